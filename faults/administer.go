@@ -12,18 +12,19 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // adminFault is a fault in which an administrator acts on one member. Each is a row of adminFaults.
 type adminFault struct {
-	plan      string             // describes the injection in the plan; WHO stands for its target
-	detail    string             // describes it in the record; %s stands for the member's name
-	role      string             // the default target
-	stopsNode bool               // the member's process is ended first, and started again at the heal
-	steps     []reckon.AdminStep // performed in order before the process ends; undone in reverse order
-	afterStop []reckon.AdminStep // performed once the process has ended
-	fatal     bool               // the store cannot survive it, so the run must be invalid
-	instant   bool               // it has no duration
+	plan      string       // describes the injection in the plan; WHO stands for its target
+	detail    string       // describes it in the record; %s stands for the member's name
+	role      string       // the default target
+	stopsNode bool         // the member's process is ended first, and started again at the heal
+	steps     []admin.Step // performed in order before the process ends; undone in reverse order
+	afterStop []admin.Step // performed once the process has ended
+	fatal     bool         // the store cannot survive it, so the run must be invalid
+	instant   bool         // it has no duration
 	minNodes  int
 }
 
@@ -43,7 +44,7 @@ var adminFaults = []struct {
 		adminFault: adminFault{
 			plan:   "kill WHO, and have the cluster forget it",
 			detail: "killed %s, which the cluster has forgotten",
-			role:   roleFollower, stopsNode: true, afterStop: []reckon.AdminStep{reckon.AdminReplace}, minNodes: 3,
+			role:   roleFollower, stopsNode: true, afterStop: []admin.Step{admin.Replace}, minNodes: 3,
 		},
 	},
 	{
@@ -56,7 +57,7 @@ var adminFaults = []struct {
 			plan:   "kill WHO, and have the cluster forget it",
 			detail: "killed %s, which the cluster has forgotten",
 			role:   roleFollower, stopsNode: true,
-			steps: []reckon.AdminStep{reckon.AdminPromote}, afterStop: []reckon.AdminStep{reckon.AdminReplaceByLearner}, minNodes: 3,
+			steps: []admin.Step{admin.Promote}, afterStop: []admin.Step{admin.ReplaceByLearner}, minNodes: 3,
 		},
 	},
 	{
@@ -70,7 +71,7 @@ var adminFaults = []struct {
 		adminFault: adminFault{
 			plan:   "kill WHO, and erase its data",
 			detail: "killed %s, and erased its data",
-			role:   roleFollower, stopsNode: true, afterStop: []reckon.AdminStep{reckon.AdminErase}, fatal: true, minNodes: 3,
+			role:   roleFollower, stopsNode: true, afterStop: []admin.Step{admin.Erase}, fatal: true, minNodes: 3,
 		},
 	},
 	{
@@ -83,7 +84,7 @@ var adminFaults = []struct {
 		adminFault: adminFault{
 			plan:   "use up the quota of disk space",
 			detail: "used up the quota of disk space, by an alarm of %s",
-			role:   roleLeader, steps: []reckon.AdminStep{reckon.AdminFill}, minNodes: 1,
+			role:   roleLeader, steps: []admin.Step{admin.Fill}, minNodes: 1,
 		},
 	},
 	{
@@ -96,7 +97,7 @@ var adminFaults = []struct {
 		adminFault: adminFault{
 			plan:   "compact the store",
 			detail: "compacted the store through %s",
-			role:   roleLeader, steps: []reckon.AdminStep{reckon.AdminCompact}, instant: true, minNodes: 1,
+			role:   roleLeader, steps: []admin.Step{admin.Compact}, instant: true, minNodes: 1,
 		},
 	},
 }
@@ -112,7 +113,7 @@ func init() {
 }
 
 func (f *adminFault) Info() reckon.FaultInfo {
-	compacts := slices.Contains(f.steps, reckon.AdminFill) || slices.Contains(f.steps, reckon.AdminCompact)
+	compacts := slices.Contains(f.steps, admin.Fill) || slices.Contains(f.steps, admin.Compact)
 	return reckon.FaultInfo{Only: reckon.RealOnly, Compacts: compacts}
 }
 
@@ -147,7 +148,7 @@ func (f *adminFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		from, to = instantWindow(s)
 	}
 	tgt := drawTarget(s, f.role, rng)
-	patient := slices.Contains(f.steps, reckon.AdminPromote) || slices.Contains(f.steps, reckon.AdminFill)
+	patient := slices.Contains(f.steps, admin.Promote) || slices.Contains(f.steps, admin.Fill)
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		n, err := tgt.resolveIn(c).targetNode(ctx)
 		if err != nil {
@@ -168,9 +169,9 @@ func (f *adminFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 }
 
 // adminActions returns the actions that perform the steps on the node.
-func adminActions(c reckon.Cluster, n reckon.Node, steps ...reckon.AdminStep) (all []action) {
+func adminActions(c reckon.Cluster, n reckon.Node, steps ...admin.Step) (all []action) {
 	for _, s := range steps {
-		all = append(all, func(ctx context.Context) (undo, error) { return reckon.Administer(ctx, c, n, s) })
+		all = append(all, func(ctx context.Context) (undo, error) { return admin.Administer(ctx, c, n, s) })
 	}
 	return all
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
@@ -49,7 +50,7 @@ func init() {
 
 // appDataFault changes what the user's application has in the store.
 type appDataFault struct {
-	step         reckon.AdminStep
+	step         admin.Step
 	plan, detail string
 	trialApp     string
 }
@@ -101,7 +102,7 @@ func (f *appDataFault) Trial() reckon.Trial {
 
 func (f *appDataFault) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := instantWindow(s)
-	steps := []reckon.AdminStep{f.step}
+	steps := []admin.Step{f.step}
 	where := ""
 	if f.step == apprecord.RevokeLeases && listsClients(s) {
 		steps = nil
@@ -114,7 +115,7 @@ func (f *appDataFault) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 }
 
 // appInjection returns an Inject function that performs the steps on the application.
-func appInjection(detail string, steps ...reckon.AdminStep) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+func appInjection(detail string, steps ...admin.Step) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 	return func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		leader, err := c.Leader(ctx)
 		if err != nil {
@@ -168,7 +169,7 @@ func (r *resolver) instanceHosts(name string) []string {
 	if !isService(r.setting, name) {
 		return targetNames(name)
 	}
-	if locator, ok := r.Cluster.(reckon.ServiceLocator); ok {
+	if locator, ok := r.Cluster.(apprecord.ServiceLocator); ok {
 		return locator.InstanceHosts(name)
 	}
 	return r.setting.Services[name]

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 func init() {
@@ -46,7 +47,7 @@ func (backup) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			return reckon.Injection{}, err
 		}
 		host := backupHost(s, n.Name())
-		return inject(ctx, "backed up "+n.Name()+" to "+host, adminActions(c, n, reckon.AdminBackUpTo(host))...)
+		return inject(ctx, "backed up "+n.Name()+" to "+host, adminActions(c, n, admin.BackUpTo(host))...)
 	}
 	name := tgt.describe("stream a snapshot from WHO to a client host")
 	return []reckon.Strike{{From: from, To: to, Patient: true, Name: name, Inject: apply}}

@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // connectionFault affects TCP connections rather than packets: those of its target, or those on chosen links.
@@ -18,7 +20,7 @@ type connectionFault struct {
 	name, doc, source string
 	summary           string
 	traits            reckon.Trait
-	action            reckon.ConnectionAction
+	action            admin.ConnectionAction
 	plan, detail      string // describe the injection in the plan and in the record, up to the hosts
 	preposition       string // precedes a target
 	requires          string
@@ -31,7 +33,7 @@ var connectionFaults = []connectionFault{
 		summary: "refuse new connections to the leader",
 		doc:     "new connections to the leader, or between chosen hosts, are refused, while existing ones continue",
 		source:  "exhausted file descriptors; a firewall's new rule; broken DNS (patroni/patroni#3335)",
-		action:  reckon.RefuseConnections, requires: reckon.Refusals,
+		action:  admin.RefuseConnections, requires: reckon.Refusals,
 		plan: "refuse new connections ", detail: "refused new connections ", preposition: "to ",
 	},
 	{
@@ -40,7 +42,7 @@ var connectionFaults = []connectionFault{
 		traits:  reckon.Instant,
 		doc:     "every connection of the leader, or between chosen hosts, is reset",
 		source:  "a restarted load balancer or firewall",
-		action:  reckon.ResetConnections, requires: reckon.ConnectionResets,
+		action:  admin.ResetConnections, requires: reckon.ConnectionResets,
 		plan: "reset the connections ", detail: "reset the connections ", preposition: "of ",
 	},
 	{
@@ -50,7 +52,7 @@ var connectionFaults = []connectionFault{
 		doc: "every connection of the leader, or between chosen hosts, goes silent for good. " +
 			"Neither end is told, and new connections work",
 		source: "a NAT or load balancer that forgets connections (cortexproject/cortex#2278, Shopify/toxiproxy#209)",
-		action: reckon.DropConnections, requires: reckon.Refusals,
+		action: admin.DropConnections, requires: reckon.Refusals,
 		plan: "drop the connections ", detail: "dropped the connections ", preposition: "of ",
 	},
 }
@@ -75,7 +77,7 @@ func (f *connectionFault) Requires() []reckon.Requirement {
 	return []reckon.Requirement{{Name: f.requires, By: "fault " + f.name}}
 }
 
-var _ reckon.FlagSharer = (*connectionFault)(nil)
+var _ plan.FlagSharer = (*connectionFault)(nil)
 
 // ShareFlagsWith leaves the chosen links to cut and shape, which cannot do without them.
 func (f *connectionFault) ShareFlagsWith(faults []string) {
@@ -118,7 +120,7 @@ func targetsClientHosts(s reckon.Setting) bool {
 
 func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := instantWindow(s)
-	if f.action == reckon.RefuseConnections {
+	if f.action == admin.RefuseConnections {
 		from, to = middleThird(s)
 	}
 	tgt := drawTarget(s, roleLeader, rng)
@@ -127,7 +129,7 @@ func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 		planned = f.describePlanned(s)
 	}
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		cluster, ok := c.(reckon.ConnectionCluster)
+		cluster, ok := c.(admin.Cluster)
 		if !ok {
 			return reckon.Injection{}, errors.New("this cluster has no TCP connections")
 		}
@@ -142,8 +144,8 @@ func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 }
 
 // resolve returns the connections that the fault affects now, and a description of them.
-func (f *connectionFault) resolve(ctx context.Context, r *resolver) (reckon.ConnectionFault, string, error) {
-	fault := reckon.ConnectionFault{Action: f.action}
+func (f *connectionFault) resolve(ctx context.Context, r *resolver) (admin.ConnectionFault, string, error) {
+	fault := admin.ConnectionFault{Action: f.action}
 	if f.given() {
 		paths, where, err := f.resolveEnds(ctx, r)
 		fault.Paths = paths

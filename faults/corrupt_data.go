@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // corrupt-data damages an acknowledged tree at rest, without the workers' knowledge. It tests the verification itself:
@@ -93,7 +94,7 @@ type damage struct {
 }
 
 // apply damages the tree and reads it back. detail describes the damage, and evidence the observation that confirms it.
-func (d damage) apply(tree string, w reckon.Worker) (detail, evidence string, err error) {
+func (d damage) apply(tree string, w worker.Worker) (detail, evidence string, err error) {
 	files, err := listFiles(tree)
 	if err != nil {
 		return "", "", err

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
-type namedWorker struct{ reckon.Worker }
+type namedWorker struct{ worker.Worker }
 
 func (namedWorker) Name() string { return "c1" }
 

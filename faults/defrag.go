@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // A node serves no requests while it is defragmented, so operators defragment only one at a time.
@@ -82,5 +83,5 @@ func defragment(ctx context.Context, c reckon.Cluster, name string) (reckon.Inje
 		return reckon.Injection{}, err
 	}
 	i := slices.IndexFunc(c.Nodes(), func(n reckon.Node) bool { return n.Name() == name })
-	return inject(ctx, "defragmented "+name, adminActions(c, c.Nodes()[i], reckon.AdminDefragment)...)
+	return inject(ctx, "defragmented "+name, adminActions(c, c.Nodes()[i], admin.Defragment)...)
 }

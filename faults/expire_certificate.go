@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -81,14 +82,14 @@ func (f *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.S
 		if f.of != ofClients {
 			detail = "expired the certificate of " + joinNodes(nodes)
 			for _, n := range nodes {
-				acts = append(acts, adminActions(c, n, reckon.AdminExpire)...)
+				acts = append(acts, adminActions(c, n, admin.Expire)...)
 			}
 		}
 		if f.of == ofBoth {
 			detail += " and of all clients"
 		}
 		if f.of != ofMembers {
-			acts = append(acts, adminActions(c, nodes[0], reckon.AdminExpireClients)...)
+			acts = append(acts, adminActions(c, nodes[0], admin.ExpireClients)...)
 		}
 		return inject(ctx, detail, acts...)
 	}

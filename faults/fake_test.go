@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -164,7 +165,7 @@ func (c *cluster) MoveLeader(_ context.Context, to reckon.Node) (func(context.Co
 	return func(context.Context) error { return nil }, nil
 }
 
-func (c *cluster) Administer(_ context.Context, n reckon.Node, s reckon.AdminStep) (func(context.Context) error, error) {
+func (c *cluster) Administer(_ context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
 	if err := c.try("have "+n.Name(), string(s)); err != nil {
 		return nil, err
 	}
@@ -178,7 +179,7 @@ func (n node) Harm(_ context.Context, h reckon.Harm) (func(context.Context) erro
 	return func(context.Context) error { return n.c.try("mend "+n.name, h.String()) }, nil
 }
 
-func (c *cluster) BreakConnections(_ context.Context, f reckon.ConnectionFault) (func(context.Context) error, error) {
+func (c *cluster) BreakConnections(_ context.Context, f admin.ConnectionFault) (func(context.Context) error, error) {
 	heal := func(context.Context) error { return c.try("heal", f.Subject()) }
 	return heal, c.try(string(f.Action), fmt.Sprint(f.Paths))
 }

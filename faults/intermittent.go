@@ -107,7 +107,7 @@ func (f *intermittent) Requires() []reckon.Requirement { return cutRequirements(
 
 func (*intermittent) HealsItself() bool { return true }
 
-var _ reckon.InjectionCounter = (*intermittent)(nil)
+var _ plan.InjectionCounter = (*intermittent)(nil)
 
 // Injections returns the length of the list that Strikes would return. With jitter, it estimates a number that is far
 // above the limit.

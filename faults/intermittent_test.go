@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // cutsAndPauses returns the lengths of all cuts but the last, each followed by its pause.
@@ -27,7 +28,7 @@ func TestJitterSpreadsLengthsAroundTheMTBF(t *testing.T) {
 		spread := time.Second * time.Duration(percent) / 100
 		for s.Seed = range uint64(10) {
 			strikes := f.Strikes(s, seed.Stream(1, "test"))
-			if got := f.(reckon.InjectionCounter).Injections(s); got != len(strikes) {
+			if got := f.(plan.InjectionCounter).Injections(s); got != len(strikes) {
 				t.Errorf("%d %%, seed %d: counted %d injections, planned %d", percent, s.Seed, got, len(strikes))
 			}
 			if from, to := strikes[0].From, strikes[len(strikes)-1].To; from != 20*time.Minute || to > 40*time.Minute {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // A majority of the nodes is lost permanently, as in etcd's guide to disaster recovery. Writes that the survivor had
@@ -95,7 +96,7 @@ func (loseQuorum) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike
 				return reckon.Injection{}, err
 			}
 			n := slices.DeleteFunc(c.Nodes(), func(n reckon.Node) bool { return n.Name() == kept.Name() })[i]
-			acts := append(holdAll(c, []reckon.Node{n}, reckon.Dead), adminActions(c, n, reckon.AdminLose)...)
+			acts := append(holdAll(c, []reckon.Node{n}, reckon.Dead), adminActions(c, n, admin.Lose)...)
 			return inject(ctx, fmt.Sprintf("lost %s with its disk; %s is to survive", n.Name(), kept.Name()), acts...)
 		}
 		all = append(all, reckon.Strike{
@@ -108,7 +109,7 @@ func (loseQuorum) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		acts := append(adminActions(c, n, reckon.AdminSalvage), holdAll(c, []reckon.Node{n}, reckon.Dead)...)
+		acts := append(adminActions(c, n, admin.Salvage), holdAll(c, []reckon.Node{n}, reckon.Dead)...)
 		return inject(ctx, "ended "+n.Name()+", to make a new cluster of it", acts...)
 	}
 	return append(all, reckon.Strike{

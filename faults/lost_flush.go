@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Some disks acknowledge a flush but keep the data in their cache. This goes unnoticed until the power fails.
@@ -61,7 +62,7 @@ func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		awaitLosses = nil
 		lying := reckon.Harm{Kind: reckon.DiskTrouble, Disk: reckon.DiskFault{Kind: reckon.DiskLying}}
 		in, err := inject(ctx, "the disk of "+joinNodes(nodes)+" loses flushes", nodeFaultActions(nodes, lying)...)
-		if w, ok := c.(reckon.GenerateWatcher); ok && targetsWorker(s) { // only a completed generate must survive
+		if w, ok := c.(worker.GenerateWatcher); ok && targetsWorker(s) { // only a completed generate must survive
 			for _, host := range faulty {
 				awaitLosses = append(awaitLosses, w.NextGenerate(host))
 			}

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Errors that a disk makes without reporting them: it writes a block to the place of another, or
@@ -21,7 +21,7 @@ const blockBytes = 4 << 10
 const minMisplacedBytes = 128
 
 // misplace copies a block of one file into another, at an unaligned offset.
-func (d damage) misplace(tree string, files []string, w reckon.Worker) (detail, evidence string, err error) {
+func (d damage) misplace(tree string, files []string, w worker.Worker) (detail, evidence string, err error) {
 	for i := range files {
 		from := files[(d.file+uint64(i))%uint64(len(files))]
 		to := files[(d.file+uint64(i)+1+d.place%uint64(max(len(files)-1, 1)))%uint64(len(files))]
@@ -72,7 +72,7 @@ func (d damage) saveContents(tree string) (evidence string, err error) {
 }
 
 // loseWrite restores a block of a file that has changed since saveContents.
-func (d damage) loseWrite(tree string, files []string, w reckon.Worker) (detail, evidence string, err error) {
+func (d damage) loseWrite(tree string, files []string, w worker.Worker) (detail, evidence string, err error) {
 	for i := range files {
 		path := files[(d.file+uint64(i))%uint64(len(files))]
 		current, err := os.ReadFile(filepath.Join(tree, path))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // A host loses power. Unlike a kill, that loses what its kernel had not written back. So this fault exposes a store
@@ -104,7 +105,7 @@ func (f *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duratio
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		if w, ok := c.(reckon.GenerateWatcher); ok && targetsWorker(s) {
+		if w, ok := c.(worker.GenerateWatcher); ok && targetsWorker(s) {
 			w.AwaitWriting(ctx, nodes[0].Name(), f.maxWaitForWrites(s))
 			if err := ctx.Err(); err != nil {
 				return reckon.Injection{}, err

@@ -8,18 +8,20 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // idleWorker is a cluster and its only worker, which never writes.
 type idleWorker struct {
 	reckon.Cluster
 	reckon.Node
-	reckon.GenerateWatcher
+	worker.GenerateWatcher
 	waited      time.Duration
 	waits, cuts int
 }
 
 func (w *idleWorker) Nodes() []reckon.Node        { return nil }
+func (w *idleWorker) Workers() []worker.Worker    { return nil }
 func (w *idleWorker) Instance(string) reckon.Node { return w }
 func (w *idleWorker) Name() string                { return "c1" }
 func (w *idleWorker) State() reckon.State         { return reckon.Running }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -22,7 +23,7 @@ func init() {
 		Doc:     "as `upgrade`, but the nodes are restarted with the settings of --to-setting",
 		Source:  "etcd's guide to tuning",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
-			f := &reconfigure{rolling: operatorsRestart(reckon.AdminReconfigure)}
+			f := &reconfigure{rolling: operatorsRestart(admin.Reconfigure)}
 			fs.Var(&f.settings, "to-setting", "a flag of etcd with which the nodes are restarted, such as "+
 				exampleSetting+"; may be repeated, or list several with spaces between them")
 			return f

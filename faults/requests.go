@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
@@ -78,7 +79,7 @@ func (requestFault) Trial() reckon.Trial {
 
 func (f requestFault) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	apply := appInjection(f.detail, reckon.AdminStep(f.name))
+	apply := appInjection(f.detail, admin.Step(f.name))
 	// The heal waits until the last request has timed out.
 	return []reckon.Strike{{From: from, To: to, Patient: true, Name: f.plan, Inject: apply}}
 }

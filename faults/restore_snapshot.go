@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -76,12 +77,12 @@ func (f *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "saved a snapshot through "+n.Name(), adminActions(c, n, reckon.AdminSave)...)
+		return inject(ctx, "saved a snapshot through "+n.Name(), adminActions(c, n, admin.Save)...)
 	}
 	restore := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		acts := holdAll(c, c.Nodes(), reckon.Dead)
 		for _, n := range c.Nodes() {
-			acts = append(acts, adminActions(c, n, reckon.AdminRestoreBumped(f.bump))...)
+			acts = append(acts, adminActions(c, n, admin.RestoreBumped(f.bump))...)
 		}
 		return inject(ctx, "lost "+joinNodes(c.Nodes())+" with their disks", acts...)
 	}

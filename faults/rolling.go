@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -39,15 +40,15 @@ func init() {
 type rolling struct {
 	signal reckon.State
 	order  string
-	move   bool               // the leader hands over first
-	steps  []reckon.AdminStep // performed on each node before it is ended; undone once it runs again
-	noWait bool               // do not wait until the other nodes respond
-	to     string             // the version that a step switches to; "" is reckon's own
+	move   bool         // the leader hands over first
+	steps  []admin.Step // performed on each node before it is ended; undone once it runs again
+	noWait bool         // do not wait until the other nodes respond
+	to     string       // the version that a step switches to; "" is reckon's own
 }
 
 // operatorsRestart returns the recommended procedure, with a step that changes each node.
-func operatorsRestart(step reckon.AdminStep) rolling {
-	return rolling{signal: reckon.Terminated, order: followersFirst, move: true, steps: []reckon.AdminStep{step}}
+func operatorsRestart(step admin.Step) rolling {
+	return rolling{signal: reckon.Terminated, order: followersFirst, move: true, steps: []admin.Step{step}}
 }
 
 func (r *rolling) Validate(s reckon.Setting) error {
@@ -159,7 +160,7 @@ func (r *rolling) stopNode(
 	var others []reckon.Node
 	if !r.noWait {
 		wait := awaitOthers
-		if slices.Contains(r.steps, reckon.AdminSwitch) || slices.Contains(r.steps, reckon.AdminReconfigure) {
+		if slices.Contains(r.steps, admin.Switch) || slices.Contains(r.steps, admin.Reconfigure) {
 			wait = awaitQuorum
 		}
 		var err error
@@ -185,7 +186,7 @@ func (r *rolling) stopNode(
 		}
 	}
 	switch {
-	case slices.Contains(r.steps, reckon.AdminSwitch):
+	case slices.Contains(r.steps, admin.Switch):
 		detail += ", to run " + r.targetVersion()
 	case len(r.steps) > 0:
 		detail += ", then " + string(r.steps[0])

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -65,23 +66,23 @@ func (f *rotateCA) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	if f.how == atOnce {
 		slot := (to - from) / (n + 1)
 		renew := renewCertificates(s, from, slot, rng)
-		return append([]reckon.Strike{renew}, f.rollingRestart(s, from+slot, n*slot, reckon.AdminTrustSecond)...)
+		return append([]reckon.Strike{renew}, f.rollingRestart(s, from+slot, n*slot, admin.TrustSecond)...)
 	}
 	slot := (to - from) / (2*n + 1)
-	all := append(f.rollingRestart(s, from, n*slot, reckon.AdminTrustBoth), renewCertificates(s, from+n*slot, slot, rng))
-	return append(all, f.rollingRestart(s, from+(n+1)*slot, n*slot, reckon.AdminTrustSecond)...)
+	all := append(f.rollingRestart(s, from, n*slot, admin.TrustBoth), renewCertificates(s, from+n*slot, slot, rng))
+	return append(all, f.rollingRestart(s, from+(n+1)*slot, n*slot, admin.TrustSecond)...)
 }
 
 // rollingRestart returns injections that restart each node with the step applied. A rotation at once does not wait
 // for the other nodes.
-func (f *rotateCA) rollingRestart(s reckon.Setting, from, length time.Duration, step reckon.AdminStep) []reckon.Strike {
+func (f *rotateCA) rollingRestart(s reckon.Setting, from, length time.Duration, step admin.Step) []reckon.Strike {
 	rounds := 2
 	if f.how == atOnce {
 		rounds = 1
 	}
 	grace := shortenedGrace(s, rounds*len(s.Nodes))
 	s.FaultAt, s.FaultFor = &from, &length
-	r := rolling{signal: reckon.Terminated, order: byName, steps: []reckon.AdminStep{step}, noWait: f.how == atOnce}
+	r := rolling{signal: reckon.Terminated, order: byName, steps: []admin.Step{step}, noWait: f.how == atOnce}
 	return r.restarts(s, grace)
 }
 
@@ -92,7 +93,7 @@ func renewCertificates(s reckon.Setting, at, slot time.Duration, rng *rand.Rand)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "renewed all certificates", adminActions(c, n, reckon.AdminRenew)...)
+		return inject(ctx, "renewed all certificates", adminActions(c, n, admin.Renew)...)
 	}
 	return reckon.Strike{From: at, To: at + slot/2, Name: "renew all certificates", Inject: apply}
 }

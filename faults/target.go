@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Roles that a timeline may name as a target, in place of a node.
@@ -293,7 +294,7 @@ func (r *resolver) targetNodes(ctx context.Context) ([]reckon.Node, error) {
 		return []reckon.Node{n}, err
 	}
 	var nodes []reckon.Node
-	if c, ok := r.Cluster.(reckon.InstanceCluster); ok && targetsClient(r.setting) {
+	if c, ok := r.Cluster.(worker.Cluster); ok && targetsClient(r.setting) {
 		for _, host := range r.instanceHosts(r.role) {
 			nodes = append(nodes, c.Instance(host))
 		}

@@ -14,6 +14,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // watchedCluster also notes what faults wait for, and the deadlines of their holds.
@@ -28,6 +30,8 @@ func (c watchedCluster) WatchWrites(delay time.Duration) func(context.Context, t
 		return c.writes
 	}
 }
+
+func (watchedCluster) Workers() []worker.Worker { return nil }
 
 func (c watchedCluster) Instance(host string) reckon.Node { return node{c.cluster, host} }
 
@@ -112,13 +116,13 @@ func TestTimelineNumbersAndCountsItsEntries(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got := f.(reckon.InjectionCounter).Injections(s); got != 2 {
+	if got := f.(plan.InjectionCounter).Injections(s); got != 2 {
 		t.Errorf("counted %d injections, want the 2 of intermittent-full", got)
 	}
 }
 
 // twoPasses is a worker that rewrites its file before each time that it is at rest.
-type twoPasses struct{ worker }
+type twoPasses struct{ fakeWorker }
 
 func (w *twoPasses) AtRest(ctx context.Context, do func(string) (string, error)) error {
 	w.notes = append(w.notes, "pass")
@@ -131,8 +135,8 @@ func (w *twoPasses) AtRest(ctx context.Context, do func(string) (string, error))
 func TestOnlyALostWriteWaitsForTwoPasses(t *testing.T) {
 	for kind, want := range map[string]int{"lose": 2, "flip": 1} {
 		f, s := validLine(t, "corrupt-data --corrupt="+kind)
-		w := &twoPasses{worker{name: "c1", tree: t.TempDir()}}
-		c := withWorkers{&cluster{}, []reckon.Worker{w}}
+		w := &twoPasses{fakeWorker{name: "c1", tree: t.TempDir()}}
+		c := withWorkers{&cluster{}, []worker.Worker{w}}
 		_, err := f.Strikes(s, seed.Stream(1, "test"))[0].Inject(t.Context(), c)
 		if err != nil || len(w.notes) != want {
 			t.Errorf("%s: got %d passes, %v, want %d", kind, len(w.notes), err, want)

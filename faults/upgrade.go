@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // The nodes change their version in turn, as operators do it: they get SIGTERM, followers first, and the leader hands
@@ -34,7 +35,7 @@ func init() {
 			Name: row.name, Doc: row.doc, Source: row.source,
 			Summary: row.summary, Group: reckon.AdminFaults, Traits: reckon.Irreversible,
 			New: func(fs *pflag.FlagSet) reckon.Fault {
-				f := &upgrade{rolling: operatorsRestart(reckon.AdminSwitch), down: row.down}
+				f := &upgrade{rolling: operatorsRestart(admin.Switch), down: row.down}
 				fs.StringVar(&f.to, "to-version", "", "the version to which members are switched, "+
 					"as after the @ of the system (default: the one built into reckon)")
 				return f
@@ -93,7 +94,7 @@ func (f *upgrade) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, "allowed a downgrade", adminActions(c, leader, reckon.AdminLower)...)
+		return inject(ctx, "allowed a downgrade", adminActions(c, leader, admin.Lower)...)
 	}
 	allow := reckon.Strike{From: max(0, from-downgradeLeadTime), To: from, Name: "allow a downgrade", Inject: apply}
 	return append([]reckon.Strike{allow}, all...)

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // requireWorkers returns an error for a run without workers. Simulated runs have none.
@@ -21,11 +22,11 @@ func requireWorkers(s reckon.Setting, f reckon.Fault) error {
 }
 
 // drawWorker returns a function that picks a random worker among those that exist at the time of the injection.
-func drawWorker(rng *rand.Rand) func(c reckon.Cluster) (reckon.Worker, error) {
+func drawWorker(rng *rand.Rand) func(c reckon.Cluster) (worker.Worker, error) {
 	drawn := rng.Uint64()
-	return func(c reckon.Cluster) (reckon.Worker, error) {
-		var all []reckon.Worker
-		if cluster, ok := c.(reckon.WorkerCluster); ok {
+	return func(c reckon.Cluster) (worker.Worker, error) {
+		var all []worker.Worker
+		if cluster, ok := c.(worker.Cluster); ok {
 			all = cluster.Workers()
 		}
 		if len(all) == 0 {
@@ -39,6 +40,6 @@ func drawWorker(rng *rand.Rand) func(c reckon.Cluster) (reckon.Worker, error) {
 func nothingToHeal(context.Context) error { return nil }
 
 // describeWorkerPath returns "PATH of WORKER".
-func describeWorkerPath(path string, w reckon.Worker) string {
+func describeWorkerPath(path string, w worker.Worker) string {
 	return fmt.Sprintf("%s of %s", path, w.Name())
 }

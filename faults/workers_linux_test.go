@@ -15,32 +15,35 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // withWorkers is a cluster that also has workers.
 type withWorkers struct {
 	*cluster
-	workers []reckon.Worker
+	workers []worker.Worker
 }
 
-func (c withWorkers) Workers() []reckon.Worker { return c.workers }
+func (c withWorkers) Instance(host string) reckon.Node { return node{c.cluster, host} }
 
-// worker is one that takes notes, whose tree is always at rest.
-type worker struct {
+func (c withWorkers) Workers() []worker.Worker { return c.workers }
+
+// fakeWorker is one that takes notes, whose tree is always at rest.
+type fakeWorker struct {
 	name, tree string
 	notes      []string
 	seen       string
 }
 
-func (w *worker) Name() string { return w.name }
+func (w *fakeWorker) Name() string { return w.name }
 
-func (w *worker) Busy(context.Context) error { w.notes = append(w.notes, "busy"); return nil }
+func (w *fakeWorker) Busy(context.Context) error { w.notes = append(w.notes, "busy"); return nil }
 
-func (w *worker) Back(context.Context, time.Duration) (string, error) {
+func (w *fakeWorker) Back(context.Context, time.Duration) (string, error) {
 	return "", errors.New("nobody asks here")
 }
 
-func (w *worker) Kill(context.Context) (string, func(context.Context) (string, error), error) {
+func (w *fakeWorker) Kill(context.Context) (string, func(context.Context) (string, error), error) {
 	w.notes = append(w.notes, "killed")
 	return "", func(context.Context) (string, error) {
 		w.notes = append(w.notes, "restarted")
@@ -48,7 +51,7 @@ func (w *worker) Kill(context.Context) (string, func(context.Context) (string, e
 	}, nil
 }
 
-func (w *worker) AtRest(_ context.Context, do func(string) (string, error)) (err error) {
+func (w *fakeWorker) AtRest(_ context.Context, do func(string) (string, error)) (err error) {
 	w.seen, err = do(w.tree)
 	return err
 }
@@ -91,8 +94,8 @@ func TestNothingToDamage(t *testing.T) {
 	for _, c := range []struct{ kind, tree, want string }{
 		{"flip", empty, "no file to damage"}, {"swap", one, "one file"}, {"flip", blank, "no byte to damage"}, {"truncate", blank, "no byte to damage"},
 	} {
-		w := &worker{name: "c1", tree: c.tree}
-		_, err := strikesOf(t, "corrupt-data", plan.Flags{"corrupt": {c.kind}}, 1)[0].Inject(t.Context(), withWorkers{&cluster{}, []reckon.Worker{w}})
+		w := &fakeWorker{name: "c1", tree: c.tree}
+		_, err := strikesOf(t, "corrupt-data", plan.Flags{"corrupt": {c.kind}}, 1)[0].Inject(t.Context(), withWorkers{&cluster{}, []worker.Worker{w}})
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.kind, err, c.want)
 		}
@@ -100,9 +103,9 @@ func TestNothingToDamage(t *testing.T) {
 }
 
 func TestKillWorker(t *testing.T) {
-	w := &worker{name: "c1"}
+	w := &fakeWorker{name: "c1"}
 	s := strikesOf(t, "kill-worker", nil, 1)[0]
-	in, err := s.Inject(t.Context(), withWorkers{&cluster{}, []reckon.Worker{w}})
+	in, err := s.Inject(t.Context(), withWorkers{&cluster{}, []worker.Worker{w}})
 	if err = errors.Join(err, in.Heal(t.Context())); err != nil || in.Detail != "killed worker c1" || !slices.Equal(w.notes, []string{"busy", "killed", "restarted"}) {
 		t.Errorf("%s, %v, %v", in.Detail, w.notes, err)
 	}

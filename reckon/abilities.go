@@ -1,7 +1,8 @@
 package reckon
 
 // SystemAbilities lists the optional interfaces of a System. Each field is the system itself if it implements that
-// interface, and nil otherwise.
+// interface, and nil otherwise. A system may also be a [Describer]. Packages admin and external have the
+// interfaces that only some faults and commands need.
 type SystemAbilities struct {
 	// How its program is found, set up and described.
 	Preparer    Preparer
@@ -10,9 +11,6 @@ type SystemAbilities struct {
 	Requirer    Requirer
 	Placer      Placer
 	Initializer Initializer
-	Prefiller   Prefiller
-	Certified   Certified
-	Guest       Guest
 
 	// How clients and people use it.
 	PolicyDialer PolicyDialer
@@ -21,14 +19,10 @@ type SystemAbilities struct {
 	// Its guarantees, change history and state.
 	Guarantor     Guarantor
 	Historian     Historian
-	Forgetter     Forgetter
-	Teller        Teller
 	Hasher        Hasher
 	MetricsReader MetricsReader
-	Measurer      Measurer
 
 	// What an administrator can ask of it.
-	Maintained      Maintained
 	LeadershipMover LeadershipMover
 }
 
@@ -36,15 +30,14 @@ type SystemAbilities struct {
 func AbilitiesOf(s System) SystemAbilities {
 	return SystemAbilities{
 		Preparer: as[Preparer](s), Versioner: as[Versioner](s), Validator: as[Validator](s), Requirer: as[Requirer](s),
-		Placer: as[Placer](s), Initializer: as[Initializer](s), Prefiller: as[Prefiller](s),
-		Certified: as[Certified](s), Guest: as[Guest](s),
+		Placer: as[Placer](s), Initializer: as[Initializer](s),
 
 		PolicyDialer: as[PolicyDialer](s), Tooler: as[Tooler](s),
 
-		Guarantor: as[Guarantor](s), Historian: as[Historian](s), Forgetter: as[Forgetter](s),
-		Teller: as[Teller](s), Hasher: as[Hasher](s), MetricsReader: as[MetricsReader](s), Measurer: as[Measurer](s),
+		Guarantor: as[Guarantor](s), Historian: as[Historian](s),
+		Hasher: as[Hasher](s), MetricsReader: as[MetricsReader](s),
 
-		Maintained: as[Maintained](s), LeadershipMover: as[LeadershipMover](s),
+		LeadershipMover: as[LeadershipMover](s),
 	}
 }
 
@@ -52,24 +45,20 @@ func AbilitiesOf(s System) SystemAbilities {
 type WorkloadAbilities struct {
 	Preparer  Preparer
 	Validator Validator
+	Noter     Noter
+	Warner    Warner
 
 	// Beside the load.
 	Preloader    Preloader
 	FinalReader  FinalReader
 	WatchStarter WatchStarter
-	Launcher     Launcher
-	TreeSizer    TreeSizer
-	Fronted      Fronted
-	Shield       Shield
 }
 
 // AbilitiesOfWorkload returns the optional interfaces that the workload implements.
 func AbilitiesOfWorkload(w Workload) WorkloadAbilities {
 	return WorkloadAbilities{
-		Preparer: as[Preparer](w), Validator: as[Validator](w),
+		Preparer: as[Preparer](w), Validator: as[Validator](w), Noter: as[Noter](w), Warner: as[Warner](w),
 		Preloader: as[Preloader](w), FinalReader: as[FinalReader](w), WatchStarter: as[WatchStarter](w),
-		Launcher: as[Launcher](w), TreeSizer: as[TreeSizer](w),
-		Fronted: as[Fronted](w), Shield: as[Shield](w),
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 // Every field is set exactly where the word implements its interface: one that was added without being asked for
 // would make a store look as if it could not.
 func TestAbilitiesAreWhatWordsImplement(t *testing.T) {
-	seen := map[string]bool{"Guest": true, "Requirer": true} // a cluster that runs already has the one, stores of other modules may have the other
+	seen := map[string]bool{"Requirer": true} // stores of other modules may have it
 	compare := func(word string, value, abilities any) {
 		a := reflect.ValueOf(abilities)
 		for i := range a.NumField() {

@@ -41,9 +41,6 @@ var (
 	ErrNotReady = errors.New("not ready")
 )
 
-// WorkerCluster is a Cluster of a run that has workers.
-type WorkerCluster interface{ Workers() []Worker }
-
 // A Node is a member's process. It is dead or paused while any injection holds it in that state. Releasing the last
 // hold restarts or resumes it, so overlapping holds can heal in any order.
 type Node interface {

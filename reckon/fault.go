@@ -12,7 +12,7 @@ import (
 
 // A Fault plans what to inject and when. Only the Inject functions that it returns have side effects.
 //
-// Optional interfaces: Validator, Requirer, SelfHealing, Confined, Trialer.
+// Optional interfaces: [Validator], [Targeter], [SelfHealing], [Trialer], [Requirer], [Noter], [Warner], [Describer].
 type Fault interface {
 	// Strikes returns the injections of this run in order of From. The Inject functions of one call may share state.
 	Strikes(s Setting, rng *rand.Rand) []Strike
@@ -180,4 +180,24 @@ type Trial struct {
 	Flags    map[string][]string // by name, without dashes
 	// Invalid reports that the run must be invalid: the fault plants damage that must be detected.
 	Invalid bool
+}
+
+// Targets is a set of the kinds of values that --fault-target can have.
+type Targets uint
+
+// The kinds of targets, and the usual sets of them.
+const (
+	LeaderTarget Targets = 1 << iota
+	NodeTarget           // follower, random, or a node's name
+	GroupTarget          // followers, majority, or a list of nodes
+	AllTarget
+	ClientTarget // client hosts, if the workload has something there to hit
+
+	OneNode  = LeaderTarget | NodeTarget
+	AnyNodes = OneNode | GroupTarget | AllTarget
+)
+
+// A Targeter is a fault that may take a target. Other faults take none, unless a user's own accepts it in Validate.
+type Targeter interface {
+	Targets() Targets
 }

@@ -15,6 +15,7 @@ import (
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/info.txt")
@@ -29,7 +30,7 @@ var flagVariants = []string{
 func TestInfoOfEveryRegistration(t *testing.T) {
 	var got strings.Builder
 	writeFacts(t, &got, "system", &reckon.Systems, systemFacts)
-	writeFacts(t, &got, "external", &reckon.Guests, func(s reckon.Guest) string { return systemFacts(s) })
+	writeFacts(t, &got, "external", &external.Systems, func(s external.System) string { return systemFacts(s) })
 	writeFacts(t, &got, "workload", &reckon.Workloads, workloadFacts)
 	writeFacts(t, &got, "fault", &reckon.Faults, faultFacts)
 

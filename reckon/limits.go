@@ -30,3 +30,7 @@ func (l Limits) String() string {
 	}
 	return LimitsPrefix + ": " + strings.Join(parts, ", ")
 }
+
+// LeastPcapLimit is the smallest limit of a packet file's size that leaves room for packets, in
+// bytes.
+const LeastPcapLimit = 64 << 10

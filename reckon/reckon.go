@@ -219,3 +219,14 @@ func (s Setting) Used(client string) []string {
 type Validator interface {
 	Validate(s Setting) error
 }
+
+// Noter is a topology, workload or fault with notes on how it read the user's input.
+type Noter interface {
+	Notes() []string
+}
+
+// Warner is a fault, a topology or a workload that its flags can make do less than its name promises.
+type Warner interface {
+	// Warnings returns a sentence for each such surprise, with the flag that avoids it.
+	Warnings(Setting) []string
+}

@@ -6,7 +6,4 @@ var (
 	Topologies = Catalogue[Topology]{Kind: "topology"}
 	Workloads  = Catalogue[Workload]{Kind: "workload"}
 	Faults     = Catalogue[Fault]{Kind: "fault"}
-
-	// Guests are the systems that reckon observe knows, by the same names as in Systems.
-	Guests = Catalogue[Guest]{Kind: "system"}
 )

@@ -17,9 +17,3 @@ type Layout struct {
 	// Assumptions names the values that the user did not give and the topology filled in. A run's summary lists them.
 	Assumptions []string
 }
-
-// Contradicted is a Topology whose flags can conflict. A new run with a conflict is rejected, but a recorded run keeps
-// the meaning that it had.
-type Contradicted interface {
-	Contradiction() error
-}

@@ -6,13 +6,13 @@ import (
 	"io"
 	"os"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // logTimesSuffix ends the name of the file beside a log that says when its bytes arrived.
 const logTimesSuffix = ".times"
 
-var _ reckon.LogTimer = (*Dir)(nil)
+var _ history.Recorder = (*Dir)(nil)
 
 // LogTimes opens logs/NAME.times for appending, and returns the size of logs/NAME.log. Call Log first.
 func (d *Dir) LogTimes(name string) (times io.WriteCloser, logSize int64, err error) {

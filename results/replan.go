@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -66,7 +65,7 @@ func (d *Dir) recordedPlan(withSecrets bool) (*plan.Plan, PlanFile, error) {
 	}
 	p.FirstLeader = f.FirstLeader
 	for _, w := range p.Workloads {
-		if load, ok := w.Value.(reckon.VersionedLoad); ok {
+		if load, ok := w.Value.(plan.VersionedLoad); ok {
 			load.UseLoadVersion(f.LoadVersion)
 		}
 	}

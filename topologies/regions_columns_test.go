@@ -12,6 +12,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 // describeWAN returns the shapes from n1 to n2, from n2 to n1, from n1 to n3 and from n1 to c1, and then the notes. If a
@@ -24,7 +25,7 @@ func describeWAN(args ...string) (text, recorded string) {
 		return err.Error(), ""
 	}
 	recorded = fs.Lookup("wan-matrix").Value.String()
-	conflict := topology.(reckon.Contradicted).Contradiction()
+	conflict := topology.(plan.Contradicted).Contradiction()
 	l, err := topology.Layout()
 	if err := cmp.Or(conflict, err, l.Links.Validate()); err != nil {
 		return err.Error(), recorded
@@ -133,7 +134,7 @@ func TestOnlyAGivenLossContradictsThePairs(t *testing.T) {
 	fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 	topology := w.New(fs)
 	err := cmp.Or(fs.Set("wan-matrix", fullPairs), fs.Lookup("link-loss").Value.Set("0"))
-	if err := cmp.Or(err, topology.(reckon.Contradicted).Contradiction()); err != nil {
+	if err := cmp.Or(err, topology.(plan.Contradicted).Contradiction()); err != nil {
 		t.Errorf("with a recorded default: %v", err)
 	}
 	err = fs.Set("link-loss", "5")

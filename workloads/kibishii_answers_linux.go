@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
 
@@ -21,7 +22,7 @@ type answerConfig struct {
 }
 
 // newAnswerConfig returns nil if the run records no answers.
-func newAnswerConfig(env reckon.Env) *answerConfig {
+func newAnswerConfig(env worker.Env) *answerConfig {
 	runClock, isShared := env.Clock.(*clock.Monotonic)
 	if env.Answer == nil || !isShared {
 		return nil

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // FuzzWorkerLines reads what a Kibishii worker prints: whatever it is, it is read to its end, and a
@@ -21,7 +21,7 @@ func FuzzWorkerLines(f *testing.F) {
 	f.Add([]byte("panic: runtime error\n\n{\"msg\":\"ended\",\"error\":5}\n{\"msg\":null}\n[]\n{\"msg\":\"begins\""))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		events := 0
-		h := newWorkerHandle(&workerGroup{env: reckon.Env{Event: func(e history.Event) {
+		h := newWorkerHandle(&workerGroup{env: worker.Env{Event: func(e history.Event) {
 			if events++; e.Kind != history.Worked || e.Subject != "c1" {
 				t.Fatalf("%+v", e)
 			}

@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 var (
-	_ reckon.Holder          = (*workerGroup)(nil)
-	_ reckon.GenerateWatcher = (*workerGroup)(nil)
+	_ worker.Holder          = (*workerGroup)(nil)
+	_ worker.GenerateWatcher = (*workerGroup)(nil)
 )
 
 // Hold kills or pauses the worker on the client host.
@@ -23,7 +24,7 @@ func (g *workerGroup) Hold(client string, s reckon.State) (seen string, release 
 	return h.hold(s)
 }
 
-// NextGenerate implements reckon.GenerateWatcher.
+// NextGenerate implements worker.GenerateWatcher.
 func (g *workerGroup) NextGenerate(worker string) func(context.Context) error {
 	h, begun := g.findWorker(worker), g.lastPass.Load()
 	return func(ctx context.Context) error {
@@ -31,7 +32,7 @@ func (g *workerGroup) NextGenerate(worker string) func(context.Context) error {
 	}
 }
 
-// AwaitWriting implements reckon.GenerateWatcher.
+// AwaitWriting implements worker.GenerateWatcher.
 func (g *workerGroup) AwaitWriting(ctx context.Context, worker string, limit time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
@@ -42,8 +43,8 @@ type kibishiiWorkload struct {
 }
 
 var (
-	_ reckon.Launcher  = (*kibishiiWorkload)(nil)
-	_ reckon.TreeSizer = (*kibishiiWorkload)(nil)
+	_ worker.Launcher  = (*kibishiiWorkload)(nil)
+	_ worker.TreeSizer = (*kibishiiWorkload)(nil)
 	_ reckon.Warner    = (*kibishiiWorkload)(nil)
 )
 

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/internal/supervisor"
 )
 
@@ -28,7 +29,7 @@ type workerHandle struct {
 
 	starting   sync.Mutex // one start at a time
 	supervisor *supervisor.Supervisor
-	process    reckon.Process
+	process    worker.Process
 	outputDone chan struct{} // closed once the output of the process has been read
 	tree       string
 
@@ -90,8 +91,8 @@ func (h *workerHandle) hasCrashed() bool {
 }
 
 // startProcess starts the worker's process. It keeps the tree of an earlier process, if there is one.
-func (h *workerHandle) startProcess() (reckon.Process, error) {
-	dir, err := h.group.env.Scratch(reckon.WorkerScratch(h.group.Workload, h.name))
+func (h *workerHandle) startProcess() (worker.Process, error) {
+	dir, err := h.group.env.Scratch(worker.ScratchName(h.group.Workload, h.name))
 	if err != nil {
 		return nil, err
 	}
@@ -293,4 +294,4 @@ func (h *workerHandle) stop() {
 	}
 }
 
-var _ reckon.Worker = (*workerHandle)(nil)
+var _ worker.Worker = (*workerHandle)(nil)

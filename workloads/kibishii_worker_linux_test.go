@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
@@ -26,10 +27,10 @@ func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started fu
 	}
 	t.Cleanup(func() { on.Close() })
 	n := 0
-	g := &workerGroup{WorkerConfig: WorkerConfig{Lease: time.Second}, env: reckon.Env{
+	g := &workerGroup{WorkerConfig: WorkerConfig{Lease: time.Second}, env: worker.Env{
 		Event:   func(history.Event) {},
 		Scratch: func(string) (string, error) { return t.TempDir(), nil },
-		Start: func(_, _ string, _ reckon.Command, stdout io.Writer) (reckon.Process, error) {
+		Start: func(_, _ string, _ reckon.Command, stdout io.Writer) (worker.Process, error) {
 			script := scripts[n]
 			n++
 			return on.Start(host.Command{Path: "/bin/sh", Args: []string{"sh", "-c", script}, Stdout: stdout})
@@ -172,7 +173,7 @@ func TestOnlyAWorkerThatEndsByItselfIsRecorded(t *testing.T) {
 func TestAWorkersAnswersAreRecordedWhole(t *testing.T) {
 	long := `{"answer":"read","client":"` + strings.Repeat("c", 1<<17) + "\"}\n"
 	var recorded []string
-	h := newWorkerHandle(&workerGroup{answers: &answerConfig{}, env: reckon.Env{
+	h := newWorkerHandle(&workerGroup{answers: &answerConfig{}, env: worker.Env{
 		Answer: func(line []byte) { recorded = append(recorded, string(line)) },
 	}}, "c1")
 	output := long + `{"msg":"registered"}` + "\n" + `{"answer":"re`

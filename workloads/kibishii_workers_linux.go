@@ -17,6 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
@@ -46,7 +47,7 @@ func (c WorkerConfig) Validate(s reckon.Setting) error {
 type workerGroup struct {
 	WorkerConfig
 	timeout time.Duration // of one operation
-	env     reckon.Env
+	env     worker.Env
 	answers *answerConfig // nil if they are not recorded
 	store   fleet.Etcd    // as the caller connects to it
 	caller  *fleet.Caller
@@ -68,7 +69,7 @@ var errNoWorkers = errors.New("every worker has ended by itself")
 const passTimeout = 30 * time.Second
 
 // launchWorkers starts a worker on every client host and waits until all are registered.
-func launchWorkers(ctx context.Context, config WorkerConfig, env reckon.Env) (reckon.Workers, error) {
+func launchWorkers(ctx context.Context, config WorkerConfig, env worker.Env) (worker.Group, error) {
 	g, err := newWorkerGroup(ctx, config, env)
 	if err != nil {
 		return nil, err
@@ -80,7 +81,7 @@ func launchWorkers(ctx context.Context, config WorkerConfig, env reckon.Env) (re
 	return g, nil
 }
 
-func newWorkerGroup(ctx context.Context, config WorkerConfig, env reckon.Env) (*workerGroup, error) {
+func newWorkerGroup(ctx context.Context, config WorkerConfig, env worker.Env) (*workerGroup, error) {
 	g := &workerGroup{WorkerConfig: config, env: env, trees: map[string]kibishii.PassRange{}}
 	g.passCtx, g.endPasses = context.WithCancelCause(context.Background())
 	g.timeout = plan.TimeoutsOf(env.Setting, 0).Pass
@@ -365,10 +366,10 @@ func (g *workerGroup) nodeRecord(n fleet.NodeOutcome) history.PassNode {
 // runTime converts a time of the wall clock to the run's clock.
 func (g *workerGroup) runTime(t time.Time) time.Duration { return g.env.Clock.Now() - time.Since(t) }
 
-var _ reckon.WorkerLister = (*workerGroup)(nil)
+var _ worker.Lister = (*workerGroup)(nil)
 
 // List returns the workers, for faults.
-func (g *workerGroup) List() (all []reckon.Worker) {
+func (g *workerGroup) List() (all []worker.Worker) {
 	for _, h := range g.workers {
 		all = append(all, h)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 	"github.com/reckon-bench/reckon/workloads/kibishii/fleet"
 )
@@ -28,7 +29,7 @@ func TestStrangers(t *testing.T) {
 		Starting: []string{"c1"}, Nodes: []fleet.NodeOutcome{node("c1"), node("c2")},
 		Standing: fleet.Standing{NodesStarting: "1", NodesCompleted: "3", NodesSuccessful: "c1,c2", Status: fleet.Success},
 	}
-	p := (&workerGroup{env: reckon.Env{Clock: stopped{}}}).passRecord(op, history.Load)
+	p := (&workerGroup{env: worker.Env{Clock: stopped{}}}).passRecord(op, history.Load)
 	r := check.Passes(&history.History{Passes: []history.Pass{p}, Events: []history.Event{history.NewWorked("c1", history.Started, "1")}})
 	for _, want := range []string{
 		"counts c2 as completed, which was not there when it started", "counts c2 as successful, which was not there when it started",
@@ -43,7 +44,7 @@ func TestStrangers(t *testing.T) {
 // The reason why a pass did not end is in the operation, and is recorded once.
 func TestPassWithoutEnd(t *testing.T) {
 	op := fleet.Operation{OpID: "1", Cmd: kibishii.CmdVerify, Status: fleet.Unknown, Put: time.Now(), Error: "no answer"}
-	if p := (&workerGroup{env: reckon.Env{Clock: stopped{}}}).passRecord(op, history.Load); p.Error != op.Error || p.Outcome != history.Unknown {
+	if p := (&workerGroup{env: worker.Env{Clock: stopped{}}}).passRecord(op, history.Load); p.Error != op.Error || p.Outcome != history.Unknown {
 		t.Errorf("%v: %q, want %q", p.Outcome, p.Error, op.Error)
 	}
 }

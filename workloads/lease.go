@@ -39,7 +39,7 @@ type lease struct {
 	loadVersion int
 }
 
-// UseLoadVersion implements reckon.VersionedLoad.
+// UseLoadVersion implements plan.VersionedLoad.
 func (l *lease) UseLoadVersion(version int) { l.loadVersion = version }
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 // A flagCondition holds if another flag has one of the given values.
@@ -32,7 +32,7 @@ func parameterVar(fs *pflag.FlagSet, to *float64, when flagCondition, name, usag
 	fs.Var(&parameter{value: to, when: when}, name, usage)
 }
 
-var _ reckon.ConditionalFlag = (*parameter)(nil)
+var _ flags.ConditionalFlag = (*parameter)(nil)
 
 // Applies reports whether the condition holds.
 func (p *parameter) Applies() bool { return slices.Contains(p.when.values, *p.when.value) }

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 func init() {
@@ -159,9 +160,9 @@ func (u *Uniform) arrivals(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 	}
 }
 
-var _ reckon.VersionedLoad = (*Uniform)(nil)
+var _ plan.VersionedLoad = (*Uniform)(nil)
 
-// UseLoadVersion implements reckon.VersionedLoad.
+// UseLoadVersion implements plan.VersionedLoad.
 func (u *Uniform) UseLoadVersion(version int) { u.keys.countsArrivals = version < 1 }
 
 // drawArrivals yields the arrivals of one of several independent clients.

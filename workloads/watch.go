@@ -48,7 +48,7 @@ type watch struct {
 	loadVersion int
 }
 
-// UseLoadVersion implements reckon.VersionedLoad.
+// UseLoadVersion implements plan.VersionedLoad.
 func (w *watch) UseLoadVersion(version int) {
 	w.mixed.UseLoadVersion(version)
 	w.loadVersion = version

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // A WorkerWorkload has the methods that all workloads with Kibishii's workers share.
@@ -25,6 +26,6 @@ func (w WorkerWorkload) Warnings(s reckon.Setting) []string {
 }
 
 // Launch starts a worker on every client host and waits until all are registered.
-func (w WorkerWorkload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+func (w WorkerWorkload) Launch(ctx context.Context, env worker.Env) (worker.Group, error) {
 	return launchWorkers(ctx, w.Config().withLeaseFor(env.Setting, w.Flags), env)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // This file defines what a run observes of a user's application, and how that is recorded. It is pure.
@@ -67,7 +68,7 @@ type Target interface {
 	// NoteBaseline fixes what the application is expected to hold after the faults. Later calls do nothing.
 	NoteBaseline()
 	// Administer performs RevokeLeases or RewriteKeys, and describes the effect that it observed.
-	Administer(ctx context.Context, s reckon.AdminStep) (seen string, err error)
+	Administer(ctx context.Context, s admin.Step) (seen string, err error)
 	// BeginRound and EndRound enclose a time in which the fault affects the first request of each kind.
 	BeginRound(f RequestFault) (seen string, err error)
 	EndRound(ctx context.Context, f RequestFault) (seen string, err error)
@@ -98,20 +99,20 @@ type NodeFinder interface {
 
 // The steps that an administrator performs on an application's data.
 const (
-	RevokeLeases reckon.AdminStep = "revoking leases"
-	RewriteKeys  reckon.AdminStep = "rewriting keys"
+	RevokeLeases admin.Step = "revoking leases"
+	RewriteKeys  admin.Step = "rewriting keys"
 )
 
 // RevokeLeasesOf returns the step that revokes only the leases of the instance on the host, or all if host is "".
-func RevokeLeasesOf(host string) reckon.AdminStep {
+func RevokeLeasesOf(host string) admin.Step {
 	if host == "" {
 		return RevokeLeases
 	}
-	return RevokeLeases + " of " + reckon.AdminStep(host)
+	return RevokeLeases + " of " + admin.Step(host)
 }
 
 // RevokedHost reverses RevokeLeasesOf. It returns false for any other step.
-func RevokedHost(s reckon.AdminStep) (host string, ok bool) {
+func RevokedHost(s admin.Step) (host string, ok bool) {
 	rest, ok := strings.CutPrefix(string(s), string(RevokeLeases))
 	return strings.TrimPrefix(rest, " of "), ok
 }

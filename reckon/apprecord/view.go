@@ -7,11 +7,11 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // ChangeKeys is the step that runs --app-change.
-const ChangeKeys reckon.AdminStep = "changing keys"
+const ChangeKeys admin.Step = "changing keys"
 
 // The lines that differ are in the file DiffFile, in the directory ScratchName of the run's private data.
 const ViewScratchName, DiffFile = "view", "diff.txt"

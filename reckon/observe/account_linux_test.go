@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
@@ -14,7 +13,7 @@ import (
 
 // memoryRecord is a recorder that keeps events and the revisions of changes.
 type memoryRecord struct {
-	reckon.Recorder
+	history.Recorder
 	events    []history.Event
 	revisions []int64
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -26,7 +27,7 @@ const (
 )
 
 // unfit returns why a guest should not write to a store like that; "" where it may.
-func (s *Stay) unfit(v reckon.Vitals) string {
+func (s *Stay) unfit(v external.Vitals) string {
 	alarms := slices.Clone(v.Alarms)
 	for _, a := range v.Raised {
 		alarms = append(alarms, a.Kind+" of "+s.called(a.Member))
@@ -48,12 +49,12 @@ func (s *Stay) unfit(v reckon.Vitals) string {
 
 // quota returns beyond which size the member takes no writes, and whether that is the system's default, for lack of
 // any better knowledge. It is 0 where nobody knows: a store that is larger than the default has another.
-func (s *Stay) quota(v reckon.Vitals) (quota int64, assumed bool) {
+func (s *Stay) quota(v external.Vitals) (quota int64, assumed bool) {
 	if quota = cmp.Or(v.Quota, s.Quota); quota > 0 {
 		return quota, false
 	}
-	if d, ok := s.guest.(reckon.QuotaDefault); ok && v.Size < d.DefaultQuota() {
-		return d.DefaultQuota(), true
+	if v.Size < s.guest.DefaultQuota() {
+		return s.guest.DefaultQuota(), true
 	}
 	return 0, false
 }

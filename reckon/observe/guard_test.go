@@ -4,38 +4,38 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 // roomy is a guest whose members have a quota of 100 bytes unless they say otherwise.
-type roomy struct{ reckon.Guest }
+type roomy struct{ external.System }
 
 func (roomy) DefaultQuota() int64 { return 100 }
 
 // A store with an alarm, or with more than four fifths of its quota used, is none to write to. Where the member does not
 // tell its quota, the default counts, unless the store has outgrown that.
 func TestUnfit(t *testing.T) {
-	s := &Stay{guest: roomy{}, members: []Member{{Name: "n1", Vitals: reckon.Vitals{ID: 5}}}, names: map[uint64]string{5: "etcd-1", 7: "etcd-2"}}
+	s := &Stay{guest: roomy{}, members: []Member{{Name: "n1", Vitals: external.Vitals{ID: 5}}}, names: map[uint64]string{5: "etcd-1", 7: "etcd-2"}}
 	for _, c := range []struct {
-		v    reckon.Vitals
+		v    external.Vitals
 		want string // "" for a store that is fit
 	}{
-		{reckon.Vitals{Raised: []reckon.Alarm{{Member: 7, Kind: "NOSPACE"}}}, "NOSPACE of etcd-2"},
-		{reckon.Vitals{Raised: []reckon.Alarm{{Member: 5, Kind: "NOSPACE"}}}, "NOSPACE of n1 etcd-1"},
-		{reckon.Vitals{Size: 81, Quota: 100}, "81 % of its quota"},
-		{reckon.Vitals{Size: 81}, "etcd's default quota"},
-		{reckon.Vitals{}, ""},
-		{reckon.Vitals{Size: 79, Quota: 100}, ""},
-		{reckon.Vitals{Size: 79}, ""},
-		{reckon.Vitals{Size: 81, Quota: 1000}, ""},
-		{reckon.Vitals{Size: 101}, ""},
+		{external.Vitals{Raised: []external.Alarm{{Member: 7, Kind: "NOSPACE"}}}, "NOSPACE of etcd-2"},
+		{external.Vitals{Raised: []external.Alarm{{Member: 5, Kind: "NOSPACE"}}}, "NOSPACE of n1 etcd-1"},
+		{external.Vitals{Size: 81, Quota: 100}, "81 % of its quota"},
+		{external.Vitals{Size: 81}, "etcd's default quota"},
+		{external.Vitals{}, ""},
+		{external.Vitals{Size: 79, Quota: 100}, ""},
+		{external.Vitals{Size: 79}, ""},
+		{external.Vitals{Size: 81, Quota: 1000}, ""},
+		{external.Vitals{Size: 101}, ""},
 	} {
 		if why := s.unfit(c.v); (why == "") != (c.want == "") || !strings.Contains(why, c.want) {
 			t.Errorf("%+v: %q, want %q", c.v, why, c.want)
 		}
 	}
 	s.Quota = 1000
-	if why := s.unfit(reckon.Vitals{Size: 81}); why != "" {
+	if why := s.unfit(external.Vitals{Size: 81}); why != "" {
 		t.Errorf("with a quota that people gave: %q", why)
 	}
 }

@@ -11,15 +11,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/runner/conductor"
 )
 
 // logs is a recorder that has one log, with that path.
 type logs struct {
-	reckon.Recorder
+	history.Recorder
 	path string
+}
+
+func (logs) LogTimes(string) (io.WriteCloser, int64, error) {
+	times, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	return times, 0, err
 }
 
 func (l logs) Log(string) (io.WriteCloser, error) {

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 // meet asks every member how it is. Members may be down, as long as others serve: people want to see them come back.
@@ -30,7 +31,7 @@ func (s *Stay) meet(ctx context.Context) error {
 	}
 	for i := range s.members {
 		if s.members[i].Down == nil {
-			s.members[i].Front = errors.Is(err, reckon.ErrProxy) || s.front(ctx, i, list)
+			s.members[i].Front = errors.Is(err, external.ErrProxy) || s.front(ctx, i, list)
 		}
 	}
 	if err := s.welcome(); err != nil {
@@ -110,11 +111,9 @@ func same(a, b string) bool {
 func (s *Stay) roster(ctx context.Context, through reckon.Member) (list []listed, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.Patience)
 	defer cancel()
-	urls := map[uint64][]string{}
-	if r, ok := s.guest.(reckon.Roster); ok {
-		if urls, err = r.Addresses(ctx, through, s.dial(http2)); err != nil {
-			return nil, err
-		}
+	urls, err := s.guest.Addresses(ctx, through, s.dial(http2))
+	if err != nil {
+		return nil, err
 	}
 	names, err := s.guest.Names(ctx, through, s.dial(http2))
 	for _, id := range slices.Sorted(maps.Keys(names)) {
@@ -132,13 +131,12 @@ func (s *Stay) front(ctx context.Context, i int, list []listed) bool {
 			own++
 		}
 	}
-	r, ok := s.guest.(reckon.Roster)
-	if own == 1 || len(list) == 1 || !ok {
+	if own == 1 || len(list) == 1 {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.Patience)
 	defer cancel()
-	ids, _ := r.Answering(ctx, s.Plan.Members[i], s.dial(http2), 2*max(len(list), 2)) // what answered until then counts
+	ids, _ := s.guest.Answering(ctx, s.Plan.Members[i], s.dial(http2), 2*max(len(list), 2)) // what answered until then counts
 	return len(ids) > 1
 }
 

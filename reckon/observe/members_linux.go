@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
@@ -35,7 +36,7 @@ type Member struct {
 	Down     error  // why it did not answer; nil where it did
 	Front    bool   // several members answer at the endpoint, or a proxy in their place
 	Indirect bool   // the endpoint is not one that the member lists, and other members are not observed
-	reckon.Vitals
+	external.Vitals
 }
 
 // The protocols that a connection with TLS is for.
@@ -160,7 +161,7 @@ func (s *Stay) statusPatience() time.Duration {
 // A poll is what the requests for one member's status remember.
 type poll struct {
 	member      reckon.Member
-	last        reckon.Vitals
+	last        external.Vitals
 	hasAnswered bool
 }
 
@@ -206,7 +207,7 @@ func (s *Stay) ask(ctx context.Context, p *poll) {
 }
 
 // told takes in who leads according to a member, where that one is not observed.
-func (s *Stay) told(v reckon.Vitals) {
+func (s *Stay) told(v external.Vitals) {
 	observed := func(m Member) bool { return m.ID == v.Leads && !s.isFront(m.Name) }
 	if v.Leads != 0 && !slices.ContainsFunc(s.members, observed) {
 		s.leaders.told(cmp.Or(s.names[v.Leads], "another member"), v.Term)

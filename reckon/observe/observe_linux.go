@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
@@ -30,7 +31,7 @@ import (
 type Config struct {
 	Plan      *plan.Plan
 	Endpoints []Endpoint // of the plan's members, in their order
-	Access    reckon.Access
+	Access    external.Access
 	Fault     Commands      // that make a fault; none where others do
 	Patience  time.Duration // with one request, before there is any load
 	Quota     int64         // in bytes, of members that do not tell theirs; 0 for the system's default
@@ -40,7 +41,7 @@ type Config struct {
 // A Stay is a visit to the cluster.
 type Stay struct {
 	Config
-	guest   reckon.Guest
+	guest   external.System
 	members []Member
 	names   map[uint64]string // of all members, by their numbers; empty where the user may not know
 	leaders leaders
@@ -69,7 +70,7 @@ type Stay struct {
 // Run offers the plan's load and records what happens, until ctx ends or the load does. An error means
 // that the run is inconclusive, or was cut short for the cluster's sake; it is on record, except for one of the
 // record itself.
-func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(conductor.Progress)) (err error) {
+func (s *Stay) Run(ctx context.Context, rec history.Recorder, watch func(conductor.Progress)) (err error) {
 	mono := clock.NewMonotonic(clock.Epoch())
 	s.aborter = &conductor.Aborter{}
 	ctx, s.aborter.Abort = context.WithCancelCause(ctx)
@@ -85,9 +86,7 @@ func (s *Stay) Run(ctx context.Context, rec reckon.Recorder, watch func(conducto
 			driver.RunInProcess(ctx, in, out, s.Plan.Parts, s.dial(http2))
 		},
 	})
-	if g, ok := s.guest.(reckon.WriteLimiter); ok {
-		g.LimitWrites(s.admitWrite)
-	}
+	s.guest.LimitWrites(s.admitWrite)
 	for _, m := range s.members {
 		if m.Down == nil {
 			s.checkFitness(m.Name, m.Vitals, 0)

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -24,7 +24,7 @@ const (
 )
 
 // maxSize returns the size up to which a guest may fill the member.
-func (s *Stay) maxSize(v reckon.Vitals) int64 {
+func (s *Stay) maxSize(v external.Vitals) int64 {
 	if quota, _ := s.quota(v); quota > 0 {
 		return int64(fullFrom * float64(quota))
 	}
@@ -71,7 +71,7 @@ func (s *Stay) preloadExceeds(room int64) bool {
 
 // checkFitness stops all writes if the member's status shows an alarm or too little room. The status was requested at
 // the time sent.
-func (s *Stay) checkFitness(member string, v reckon.Vitals, sent time.Duration) {
+func (s *Stay) checkFitness(member string, v external.Vitals, sent time.Duration) {
 	if why := s.unfit(v); why != "" {
 		s.stopWrites("%s: %s", member, why)
 	}

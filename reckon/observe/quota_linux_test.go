@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/runner/conductor"
 )
@@ -26,7 +26,7 @@ func TestWriteWithoutRoom(t *testing.T) {
 		var cause error
 		s.aborter = &conductor.Aborter{Abort: func(why error) { cause = why }}
 		s.preloading.Store(tc.preloading)
-		s.checkFitness("n1", reckon.Vitals{Quota: 10_000}, 0)
+		s.checkFitness("n1", external.Vitals{Quota: 10_000}, 0)
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
 		done, err := s.admitWrite(ctx, 3000)

@@ -13,22 +13,24 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 // vitals asks the member how it is, with a connection first, whose error is plainer than gRPC's.
-func (s *Stay) vitals(ctx context.Context, m reckon.Member) (reckon.Vitals, error) {
+func (s *Stay) vitals(ctx context.Context, m reckon.Member) (external.Vitals, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.Patience)
 	defer cancel()
 	conn, err := s.dial(http2)(ctx, "tcp", m.Addr.String()+":0")
 	if err != nil {
-		return reckon.Vitals{}, s.reason(ctx, err)
+		return external.Vitals{}, s.reason(ctx, err)
 	}
 	conn.Close()
 	v, err := s.guest.Vitals(ctx, m, s.dial(http2))
 	if err != nil {
 		return v, cmp.Or(s.secured(ctx, m), s.alert(ctx, m), s.reason(ctx, err))
 	}
-	if x := reckon.AbilitiesOf(s.guest).Measurer; x != nil && v.Quota == 0 {
+	if x, _ := s.guest.(admin.MetricQuerier); x != nil && v.Quota == 0 {
 		if quota, err := x.Measure(ctx, m, "etcd_server_quota_backend_bytes", s.dial(http1)); err == nil {
 			v.Quota = int64(quota)
 		}

@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 // Visit makes sure that every member answers, that nothing is wrong with the cluster, and that the run's
 // keys may be written. Its error is one line for whoever gave the endpoints; nothing is left behind.
 func Visit(ctx context.Context, c Config) (*Stay, error) {
-	g := reckon.AbilitiesOf(c.Plan.System).Guest
-	if g == nil {
+	g, ok := c.Plan.System.(external.System)
+	if !ok {
 		return nil, fmt.Errorf("reckon observe does not support system %s", c.Plan.Words.System)
 	}
 	s := &Stay{Config: c, guest: g}
@@ -50,12 +50,7 @@ func (s *Stay) Leave() error {
 }
 
 // Swept returns what Leave removed of runs that were killed, for people.
-func (s *Stay) Swept() []string {
-	if x, ok := s.guest.(reckon.Sweeper); ok {
-		return x.Swept()
-	}
-	return nil
-}
+func (s *Stay) Swept() []string { return s.guest.Swept() }
 
 const leaveWithin = 30 * time.Second
 

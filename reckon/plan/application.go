@@ -15,7 +15,7 @@ func (p *Plan) applyApplication() {
 		p.Setting.Traced = store.CanTrace() && p.Next == nil // another version would leave the traces incomplete
 	}
 	for _, w := range p.Workloads {
-		if placer, ok := w.Value.(reckon.ServicePlacer); ok && !p.Recorded { // its Compose file may be gone
+		if placer, ok := w.Value.(apprecord.Workload); ok && !p.Recorded { // its Compose file may be gone
 			p.Setting.Services = placer.ServiceHosts(p.Setting)
 		}
 	}

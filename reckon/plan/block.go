@@ -1,9 +1,5 @@
 package plan
 
-import (
-	"github.com/reckon-bench/reckon/reckon"
-)
-
 // applyBlock reads --block, if it is given.
 func (p *Plan) applyBlock() (err error) {
 	if p.Options.Block == "" {
@@ -16,7 +12,7 @@ func (p *Plan) applyBlock() (err error) {
 		p.block.Leaders = []string{leader}
 	}
 	p.Setting.WorkerSeed = p.block.WorkerSeed()
-	if s, ok := p.System.(reckon.StandInChooser); ok {
+	if s, ok := p.System.(StandInChooser); ok {
 		s.ChooseStandIns(p.block.Leader(), p.block.FaultSeed())
 	}
 	return nil

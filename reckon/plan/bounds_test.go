@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -80,7 +81,13 @@ func (w preloader) Preload(s reckon.Setting, _, _ int) iter.Seq[reckon.Op] {
 	}
 }
 
-func (preloader) StartTime() time.Duration { return 7 * time.Second }
+// slowApplication is an application that needs seven seconds more to start than a cluster.
+type slowApplication struct {
+	apprecord.Workload
+	preloader
+}
+
+func (slowApplication) StartTime() time.Duration { return 7 * time.Second }
 
 func planPreloads(t *testing.T, keys ...int) *Plan {
 	t.Helper()
@@ -143,6 +150,7 @@ func TestBounds(t *testing.T) {
 			Lag: tc.lag, Late: 100 * ms, InFlight: MaxInFlight,
 			Settle: tc.settle, Ready: tc.ready, Preload: tc.preload, Final: tc.final,
 		}
+		p.Workloads = append(p.Workloads, Named[reckon.Workload]{Value: slowApplication{}})
 		if got != want || p.LaunchBound() != tc.ready+7*s {
 			t.Errorf("%s: got %+v and %v to launch, want %+v", tc.name, got, p.LaunchBound(), want)
 		}

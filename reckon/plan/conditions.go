@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // checkTriggers rejects injections that wait for a condition that cannot be observed on this store.
@@ -45,7 +46,7 @@ func (p *Plan) checkTrigger(c reckon.Trigger) error {
 		if c.Kind != reckon.TriggerMetric {
 			return nil
 		}
-		system := p.Can().Measurer
+		system, _ := p.System.(admin.MetricQuerier)
 		if system == nil {
 			return fmt.Errorf("system %s exposes no metrics; use etcd, or another condition", p.Words.System)
 		}

@@ -37,7 +37,7 @@ func (p *Plan) Dataset() *reckon.Dataset {
 
 // HasUserData reports whether the members hold the user's own data, of which nothing may reach a result.
 func (p *Plan) HasUserData() bool {
-	s := p.Can().Prefiller
+	s := p.Prefiller()
 	return s != nil && s.HasUserData()
 }
 

@@ -9,12 +9,13 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Front returns the workload whose clients use frontend servers, or nil if clients use the store directly.
-func (p *Parts) Front() reckon.Fronted {
+func (p *Parts) Front() worker.Frontend {
 	for _, w := range p.Workloads {
-		if f := reckon.AbilitiesOfWorkload(w.Value).Fronted; f != nil {
+		if f, ok := w.Value.(worker.Frontend); ok {
 			return f
 		}
 	}
@@ -24,7 +25,7 @@ func (p *Parts) Front() reckon.Fronted {
 // kubeadmStore is a system that gets other default flags behind Kubernetes' API servers.
 type kubeadmStore interface{ UseKubeadmFlags() }
 
-// setUpFrontend validates a Fronted workload, and makes the system report changes as the workload's clients see them.
+// setUpFrontend validates a workload with frontend servers, and makes the system report changes as the workload's clients see them.
 func (p *Parts) setUpFrontend() error {
 	f := p.Front()
 	if f == nil {
@@ -34,8 +35,8 @@ func (p *Parts) setUpFrontend() error {
 		return errors.New("workload " + p.Words.Workload + ": clients ask servers before the store, " +
 			"or the store itself; use only one of them")
 	}
-	t := reckon.AbilitiesOf(p.System).Teller
-	if t == nil {
+	t, ok := p.System.(worker.ChangeConverter)
+	if !ok {
 		return fmt.Errorf("workload %s: its servers store their objects in etcd, "+
 			"and system %s has no etcd API; use etcd", p.Words.Workload, p.Words.System)
 	}
@@ -57,10 +58,8 @@ func (p *Parts) setUpFrontend() error {
 // Struck returns the actual target of a fault that kills or pauses the member: the member itself, or the frontend
 // server beside it.
 func (p *Parts) Struck(member string) string {
-	for _, w := range p.Workloads {
-		if s := reckon.AbilitiesOfWorkload(w.Value).Shield; s != nil {
-			return cmp.Or(s.Instead(member), member)
-		}
+	if f := p.Front(); f != nil {
+		return cmp.Or(f.Instead(member), member)
 	}
 	return member
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -22,7 +23,7 @@ func assembleObserved(w Words, values Flags, given []string) (Parts, error) {
 	p := Parts{Words: w, Given: given, Observed: true}
 	a := &assembler{flags: values, given: given, effective: Flags{}}
 	a.declare("", p.Options.BindObserved)
-	p.System = buildOne(a, &reckon.Guests, w.System)
+	p.System = buildOne(a, &external.Systems, w.System)
 	a.declare(w.Topology, func(fs *pflag.FlagSet) {
 		o := &observedTopology{}
 		fs.IntVar(&o.members, "number-nodes", 3, "how many members are observed")

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // Prepare finds or builds the system's program, and records its exact name in the plan. It is called before anything is
@@ -58,7 +59,7 @@ func (p *Parts) workloadPreparer() reckon.Preparer {
 
 // PrepareData checks the data with which the members start, and records it in the plan. It is part of Prepare.
 func (p *Parts) PrepareData(ctx context.Context) error {
-	system := p.Can().Prefiller
+	system := p.Prefiller()
 	if system == nil {
 		return nil
 	}
@@ -74,7 +75,7 @@ func (p *Parts) PrepareData(ctx context.Context) error {
 
 // checkVersionSwitch returns an error if members cannot restart as the version to which a fault switches them.
 func (p *Parts) checkVersionSwitch() error {
-	s, administered := p.System.(reckon.AdminSystem)
+	s, administered := p.System.(admin.System)
 	if !administered {
 		return nil
 	}

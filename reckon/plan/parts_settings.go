@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -18,7 +19,7 @@ func (p *Parts) setUpNewSettings() error {
 		return errors.New("faults restart the nodes with different settings, and a run can change them only once")
 	}
 	for _, s := range []reckon.System{p.System, p.Next} {
-		if r, ok := s.(reckon.AdminReconfigurable); ok && len(all) > 0 {
+		if r, ok := s.(admin.System); ok && len(all) > 0 {
 			r.SetNewSettings(all[0])
 		}
 	}

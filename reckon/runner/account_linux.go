@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -36,7 +37,7 @@ const changePollInterval = 200 * time.Millisecond
 // followChanges collects changes in the background if members may compact. It must precede the first write, which may
 // be a worker's. It asks each member separately, so that a dead one delays no other.
 func (r *run) followChanges(context.Context) error {
-	f := r.plan.Can().Forgetter
+	f := r.plan.Compactor()
 	if f == nil || !r.plan.CollectsDuringLoad() {
 		return nil
 	}
@@ -58,14 +59,14 @@ func (r *run) followChanges(context.Context) error {
 }
 
 // storeOfApplication returns the system if the run has an application that may compact it.
-func (r *run) storeOfApplication() (s reckon.CompactedByClients, ok bool) {
-	s, ok = r.plan.System.(reckon.CompactedByClients)
+func (r *run) storeOfApplication() (s admin.Compactor, ok bool) {
+	s, ok = r.plan.System.(admin.Compactor)
 	return s, ok && r.plan.Setting.HasApp
 }
 
 // followMember records the member's new changes. An application may compact its own write at once, so there it goes on
 // until the member is lost.
-func (r *run) followMember(ctx context.Context, f reckon.Forgetter, m reckon.Member) error {
+func (r *run) followMember(ctx context.Context, f admin.Compactor, m reckon.Member) error {
 	s, ok := r.storeOfApplication()
 	if !ok {
 		return r.catchUpWith(ctx, f, m)
@@ -76,7 +77,7 @@ func (r *run) followMember(ctx context.Context, f reckon.Forgetter, m reckon.Mem
 }
 
 // catchUpWith records the member's changes that are not recorded yet.
-func (r *run) catchUpWith(ctx context.Context, f reckon.Forgetter, m reckon.Member) error {
+func (r *run) catchUpWith(ctx context.Context, f admin.Compactor, m reckon.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Timeouts().Poll) // the member may be dead or paused
 	defer cancel()
 	return r.recordChanges(f.ChangesSince(ctx, m, r.collector.newest.Load(), r.bed.Hosts[m.Name].Dial), true)
@@ -84,7 +85,7 @@ func (r *run) catchUpWith(ctx context.Context, f reckon.Forgetter, m reckon.Memb
 
 // catchUp records new changes from any of the members that has them. It succeeds if at least one member had them all.
 // Otherwise it waits for the first member without the timeout of a poll, which tells a stalled watch from a slow one.
-func (r *run) catchUp(ctx context.Context, f reckon.Forgetter, members []reckon.Member) error {
+func (r *run) catchUp(ctx context.Context, f admin.Compactor, members []reckon.Member) error {
 	errs := make([]error, len(members))
 	for i, m := range members {
 		errs[i] = r.catchUpWith(ctx, f, m)
@@ -161,13 +162,13 @@ func (r *run) collectChanges(ctx context.Context, h reckon.Historian, members []
 	if r.collector.stop == nil {
 		changes := h.Changes(ctx, first, r.bed.Hosts[first.Name].Dial)
 		if after := r.collector.skipped.Load(); after > 0 {
-			changes = r.plan.Can().Forgetter.ChangesSince(ctx, first, after, r.bed.Hosts[first.Name].Dial)
+			changes = r.plan.Compactor().ChangesSince(ctx, first, after, r.bed.Hosts[first.Name].Dial)
 		}
 		if err := r.recordChanges(changes, false); err != nil {
 			return fmt.Errorf("collect the changes from %s: %w", first.Name, err)
 		}
 	} else {
-		if err := r.catchUp(ctx, r.plan.Can().Forgetter, members); err != nil {
+		if err := r.catchUp(ctx, r.plan.Compactor(), members); err != nil {
 			return fmt.Errorf("collect the changes after revision %d, "+
 				"which the members may have compacted too early: %w", r.collector.newest.Load(), err)
 		}

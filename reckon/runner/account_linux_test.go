@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -16,7 +17,7 @@ import (
 // A compactingStore ends its first watch with an error. Later ones succeed without a change.
 type compactingStore struct {
 	sleepers
-	reckon.Historian
+	admin.Compactor
 	firstErr error
 	once     *sync.Once
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/runner/nemesis"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // application is the extension of the workload app, which drills use.
@@ -69,7 +70,7 @@ func (a application) recordPath(scratch string) string {
 	return filepath.Join(scratch, apprecord.RecordFile)
 }
 
-// A directoryRecorder is a reckon.Recorder that writes a run's directory.
+// A directoryRecorder is a history.Recorder that writes a run's directory.
 type directoryRecorder interface{ Path(...string) string }
 
 // ViewFor first notes what the application holds. A timer would race with the injection, and could miss a watch
@@ -100,7 +101,7 @@ func (a application) EndsEarly(ctx context.Context) bool {
 // omitValues keeps the application's values out of the recorded changes. That is not possible beside
 // another workload, whose checks need its values, and whose keys cannot be told from the application's.
 func (a application) omitValues() {
-	teller := a.plan.Can().Teller
+	teller, _ := a.plan.System.(worker.ChangeConverter)
 	if teller == nil || len(a.plan.Workloads) > 1 {
 		return
 	}

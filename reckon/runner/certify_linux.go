@@ -1,6 +1,9 @@
 package runner
 
-import "github.com/reckon-bench/reckon/reckon"
+import (
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
+)
 
 // createCertificates creates the run's certificates if the system uses TLS.
 func (r *run) createCertificates() error {
@@ -15,7 +18,7 @@ func (r *run) createCertificates() error {
 		return err
 	}
 	for _, s := range []reckon.System{r.plan.System, r.plan.Next} {
-		reckon.Trust(s, r.drivers.Certificates, reckon.Observer)
+		admin.Trust(s, r.drivers.Certificates, admin.Observer)
 	}
 	return nil
 }

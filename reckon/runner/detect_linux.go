@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
@@ -85,7 +86,7 @@ func (d *triggerDetector) watch(ctx context.Context, tasks *sync.WaitGroup, c re
 	case reckon.TriggerUprobe:
 		return d.watchUprobe(ctx, tasks, c.Name, found)
 	case reckon.TriggerMetric:
-		system := reckon.AbilitiesOf(d.System).Measurer
+		system, _ := d.System.(admin.MetricQuerier)
 		if system == nil {
 			return fmt.Errorf("%s: this store has no metrics", c)
 		}

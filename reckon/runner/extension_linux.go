@@ -3,9 +3,9 @@ package runner
 import (
 	"context"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/runner/nemesis"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // An extension is what a kind of workload changes about a run's faults. Each embeds faultTarget, and replaces some of
@@ -24,7 +24,7 @@ func newExtension(r *run) extension {
 		if observed, ok := w.Value.(apprecord.Observed); ok {
 			return application{faultTarget{r}, observed}
 		}
-		if reckon.AbilitiesOfWorkload(w.Value).Shield != nil {
+		if _, ok := w.Value.(worker.Frontend); ok {
 			return frontends{faultTarget{r}}
 		}
 	}

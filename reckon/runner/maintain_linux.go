@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -32,7 +33,7 @@ func (r *run) startMaintenance(loadCtx context.Context) (stop, wait func()) {
 			}
 		})
 	}
-	if system := r.plan.Can().Maintained; system != nil {
+	if system := r.plan.Compactor(); system != nil {
 		every(r.plan.Options.CompactEvery, r.compactStep(system))
 		every(r.plan.Options.DefragEvery, r.defragmentStep(system))
 	}
@@ -54,7 +55,7 @@ func (r *run) answeringMembers() (members []reckon.Member) {
 
 // compactStep returns a step that compacts up to the newest revision known at the previous step. Watches and reads of
 // the recent past thus still find their revisions.
-func (r *run) compactStep(system reckon.Maintained) func(context.Context) {
+func (r *run) compactStep(system admin.Compactor) func(context.Context) {
 	var previous int64
 	return func(ctx context.Context) {
 		until := previous
@@ -88,7 +89,7 @@ func (r *run) awaitLiveLeader(ctx context.Context) {
 
 // defragmentStep returns a step that defragments the next member in turn. The step waits for completion, even after the
 // load. Otherwise the member would continue in the background while the next one starts.
-func (r *run) defragmentStep(system reckon.Maintained) func(context.Context) {
+func (r *run) defragmentStep(system admin.Compactor) func(context.Context) {
 	next := 0
 	return func(context.Context) {
 		m := r.plan.Members[next%len(r.plan.Members)]

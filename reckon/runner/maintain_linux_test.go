@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -16,7 +17,7 @@ import (
 // A maintainedStore passes every request for maintenance to a function of the node's name.
 type maintainedStore struct {
 	sleepers
-	reckon.Forgetter
+	admin.Compactor
 	serve func(ctx context.Context, node string) error
 }
 

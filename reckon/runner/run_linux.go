@@ -84,7 +84,7 @@ type (
 // healed, and what can still be collected is collected. An error means that the run is inconclusive. If it wraps
 // ErrRecorded, it is in the history as an event, with everything before it. Any other error could not be recorded, so
 // the caller must report it.
-func Run(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress)) (err error) {
+func Run(ctx context.Context, p *plan.Plan, rec history.Recorder, watch func(Progress)) (err error) {
 	r, ctx := newRun(ctx, p, rec, watch)
 	defer func() { err = r.finish(err) }()
 
@@ -163,7 +163,7 @@ type run struct {
 }
 
 // newRun begins a run, and shows its progress until it is finished.
-func newRun(ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress)) (*run, context.Context) {
+func newRun(ctx context.Context, p *plan.Plan, rec history.Recorder, watch func(Progress)) (*run, context.Context) {
 	mono := clock.NewMonotonic(clock.Epoch())
 	r := &run{plan: p, aborter: &conductor.Aborter{}}
 	ctx, r.aborter.Abort = context.WithCancelCause(ctx)
@@ -211,7 +211,7 @@ func (r *run) build(ctx context.Context) error {
 	if !r.plan.Options.Pcap {
 		return nil
 	}
-	rec, ok := r.journal.Recorder.(reckon.PacketRecorder)
+	rec, ok := r.journal.Recorder.(testbed.PacketRecorder)
 	if !ok {
 		return errors.New("capture packets: this record has no place for them")
 	}

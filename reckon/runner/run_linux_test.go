@@ -20,13 +20,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/runner/cluster"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
 // eventRecorder keeps events alone.
 type eventRecorder struct {
-	reckon.Recorder
+	history.Recorder
 	mu   sync.Mutex
 	h    history.History
 	said []string
@@ -40,6 +41,10 @@ func (r *eventRecorder) Event(e history.Event) error {
 	return nil
 }
 
+func (r *eventRecorder) LogTimes(string) (io.WriteCloser, int64, error) {
+	return discard{io.Discard}, 0, nil
+}
+
 func (r *eventRecorder) Log(string) (io.WriteCloser, error) { return discard{io.Discard}, nil }
 
 type discard struct{ io.Writer }
@@ -49,7 +54,7 @@ func (discard) Close() error { return nil }
 // away is a worker that is not back before its workload's workers are stopped, and then seems to
 // have been killed again.
 type away struct {
-	reckon.Worker
+	worker.Worker
 	stopped chan struct{}
 }
 
@@ -66,11 +71,11 @@ func (w away) Back(context.Context, time.Duration) (string, error) {
 
 // oneWorker is workers of which there is one.
 type oneWorker struct {
-	reckon.Workers
+	worker.Group
 	worker away
 }
 
-func (o oneWorker) List() []reckon.Worker { return []reckon.Worker{o.worker} }
+func (o oneWorker) List() []worker.Worker { return []worker.Worker{o.worker} }
 func (o oneWorker) Stop()                 { close(o.worker.stopped) }
 
 // What a run that is cut short ends has not been healed: neither a worker nor a node that is waited
@@ -85,13 +90,13 @@ func TestWhatTheEndCutsShortIsNotHealed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer h.Close()
-	r.workers.Workers = oneWorker{worker: away{stopped: make(chan struct{})}}
+	r.workers.Group = oneWorker{worker: away{stopped: make(chan struct{})}}
 	r.assembleCluster()
 	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
 		t.Fatal(err)
 	}
 	view := r.administrator.ViewFor(0, nil)
-	_, restart, err := view.(reckon.WorkerCluster).Workers()[0].Kill(ctx)
+	_, restart, err := view.(worker.Cluster).Workers()[0].Kill(ctx)
 	if err == nil {
 		_, err = restart(ctx)
 	}

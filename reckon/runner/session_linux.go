@@ -21,7 +21,7 @@ import (
 //
 // It must be called in a process tree of its own (host.Settle).
 func Debug(
-	ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session),
+	ctx context.Context, p *plan.Plan, rec history.Recorder, watch func(Progress), use func(context.Context, *Session),
 ) error {
 	ready := func(r *run, ctx context.Context) error {
 		if err := r.awaitReady(ctx); err != nil {
@@ -35,14 +35,14 @@ func Debug(
 // Attempt is Debug for a system that may not work. It calls use as soon as the members are started. The context of use
 // ends when a member exits.
 func Attempt(
-	ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress), use func(context.Context, *Session),
+	ctx context.Context, p *plan.Plan, rec history.Recorder, watch func(Progress), use func(context.Context, *Session),
 ) error {
 	return runSession(ctx, p, rec, watch, func(*run, context.Context) error { return nil }, use)
 }
 
 // runSession builds the hosts, starts the members, calls ready and then use, and tears everything down.
 func runSession(
-	ctx context.Context, p *plan.Plan, rec reckon.Recorder, watch func(Progress),
+	ctx context.Context, p *plan.Plan, rec history.Recorder, watch func(Progress),
 	ready func(*run, context.Context) error, use func(context.Context, *Session),
 ) (err error) {
 	r, ctx := newRun(ctx, p, rec, watch)

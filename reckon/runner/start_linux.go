@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // startProcesses starts the members' processes. In a new cluster, some get a head start. Members that begin with a
 // dataset are already a cluster.
 func (r *run) startProcesses(ctx context.Context) error {
 	var early []reckon.Member
-	b, ok := r.plan.System.(reckon.Bootstrapper)
+	b, ok := r.plan.System.(admin.Bootstrapper)
 	if ok && len(r.plan.Members) > 1 && r.plan.Dataset() == nil {
 		early = earlyMembers(b, r.plan.Members, r.plan.FirstLeader)
 	}
@@ -34,7 +35,7 @@ func (r *run) startProcesses(ctx context.Context) error {
 
 // earlyMembers returns the members that start alone, in order. The leader is the first, so that it is likely to win
 // the first election. The member that all others ask follows, unless it asks the leader itself, and so never waits.
-func earlyMembers(b reckon.Bootstrapper, members []reckon.Member, leader string) []reckon.Member {
+func earlyMembers(b admin.Bootstrapper, members []reckon.Member, leader string) []reckon.Member {
 	asked := b.FirstMember(members)
 	switch i := slices.IndexFunc(members, func(m reckon.Member) bool { return m.Name == leader }); {
 	case i < 0 || leader == asked.Name:

@@ -5,10 +5,11 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // askedInOrder is a system whose members ask each other in the order of their list.
-type askedInOrder struct{ reckon.Bootstrapper }
+type askedInOrder struct{ admin.Bootstrapper }
 
 func (askedInOrder) FirstMember(members []reckon.Member) reckon.Member { return members[0] }
 

@@ -14,13 +14,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // workers holds the workload's worker processes. At most one workload of a run has any.
 type workers struct {
-	name           string
-	reckon.Workers        // nil before they are launched, and where no workload has any
-	leader         string // see promiseLeader
+	name         string
+	worker.Group        // nil before they are launched, and where no workload has any
+	leader       string // see promiseLeader
 
 	answers *answers.Recorder // nil if the store's answers to the workers are not recorded
 
@@ -40,7 +41,7 @@ func (r *run) launchWorkers(ctx context.Context) (err error) {
 		if err := r.beginAnswers(); err != nil {
 			return err
 		}
-		if r.workers.Workers, err = w.Value.Launch(ctx, r.workerEnv()); err != nil {
+		if r.workers.Group, err = w.Value.Launch(ctx, r.workerEnv()); err != nil {
 			r.collectAfterFailedLaunch(ctx)
 			return fmt.Errorf("start the workers of %s: %w", w.Name, err)
 		}
@@ -77,11 +78,11 @@ func (r *run) collectAfterFailedLaunch(launch context.Context) {
 }
 
 // workerEnv returns the environment in which the workers are launched.
-func (r *run) workerEnv() reckon.Env {
-	e := reckon.Env{
+func (r *run) workerEnv() worker.Env {
+	e := worker.Env{
 		Setting: r.plan.Setting, Members: r.plan.Members, Clock: r.journal.Clock, Certificates: r.drivers.Certificates,
 		Start: r.startWorker, Log: r.workerLog, Dial: r.dial, Leader: r.promiseLeader,
-		Redirect: func(name string, all []reckon.Redirect) error { return host.Redirect(r.bed.Hosts[name], all) },
+		Redirect: func(name string, all []worker.Redirect) error { return host.Redirect(r.bed.Hosts[name], all) },
 		Scratch:  r.journal.Scratch, Pass: r.journal.Pass, Event: r.journal.Event,
 	}
 	if r.workers.answers != nil {
@@ -97,8 +98,8 @@ func (r *run) workerEnv() reckon.Env {
 	return e
 }
 
-// startWorker starts a worker process on the host. It implements reckon.Env.Start.
-func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.Writer) (reckon.Process, error) {
+// startWorker starts a worker process on the host. It implements worker.Env.Start.
+func (r *run) startWorker(hostName, logName string, c reckon.Command, stdout io.Writer) (worker.Process, error) {
 	h := r.bed.Hosts[hostName]
 	if h == nil {
 		return nil, fmt.Errorf("start %s on %s: there is no such host", c.Args[0], hostName)
@@ -133,14 +134,14 @@ func (r *run) workerLog(name string) (io.Writer, error) {
 }
 
 // Holder returns the workers as a Holder, or nil if faults cannot kill or pause them.
-func (w *workers) Holder() reckon.Holder {
-	h, _ := w.Workers.(reckon.Holder)
+func (w *workers) Holder() worker.Holder {
+	h, _ := w.Group.(worker.Holder)
 	return h
 }
 
 // List returns every worker, for faults that affect them.
-func (w *workers) List() []reckon.Worker {
-	if l, ok := w.Workers.(reckon.WorkerLister); ok {
+func (w *workers) List() []worker.Worker {
+	if l, ok := w.Group.(worker.Lister); ok {
 		return l.List()
 	}
 	return nil
@@ -154,14 +155,14 @@ type faultWorkers struct {
 
 // notifyHold passes a member's Held or Released event on to the workers.
 func (w *workers) notifyHold(e history.Event) {
-	if listener, ok := w.Workers.(reckon.FaultListener); ok {
+	if listener, ok := w.Group.(worker.FaultListener); ok {
 		listener.Struck(e)
 	}
 }
 
 // run runs the workers until ctx is done. It calls failed as soon as they fail, so that the run can stop early.
 func (w *workers) run(ctx context.Context, failed func(error)) error {
-	if w.Workers == nil {
+	if w.Group == nil {
 		return nil
 	}
 	err := w.Run(ctx)
@@ -174,7 +175,7 @@ func (w *workers) run(ctx context.Context, failed func(error)) error {
 
 // finishWorkers lets the workers complete their work.
 func (r *run) finishWorkers(ctx context.Context) error {
-	if r.workers.Workers == nil {
+	if r.workers.Group == nil {
 		return nil
 	}
 	r.journal.Phase("finish " + r.workers.name)
@@ -197,7 +198,7 @@ func (r *run) reportWorkers(step string) (stop func()) {
 
 // stop ends the workers. It returns an error if their answers could not be recorded.
 func (w *workers) stop() error {
-	if w.Workers != nil {
+	if w.Group != nil {
 		w.Stop()
 	}
 	for _, l := range w.logs {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -51,7 +50,7 @@ func fingerprint(t *testing.T, run string) string {
 		flags[name] = []string{value}
 	}
 	p := planOf(t, run, flags)
-	if load, ok := p.Workloads[0].Value.(reckon.VersionedLoad); ok {
+	if load, ok := p.Workloads[0].Value.(plan.VersionedLoad); ok {
 		load.UseLoadVersion(fingerprintLoadVersion)
 	}
 	s, err := carry(t, p)

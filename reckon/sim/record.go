@@ -38,7 +38,7 @@ func Judge(ctx context.Context, p *plan.Plan, h *history.History) (all []check.R
 // Stream gives the recorder operations, and the store's account of its past, as they come, and keeps none
 // of them: they are most of a long run. Record then gives it the rest. The simulation ends at the first
 // error.
-func (s *Simulation) Stream(rec reckon.Recorder) {
+func (s *Simulation) Stream(rec history.Recorder) {
 	s.Ended = func(op history.Op) {
 		s.counts.Ops++
 		if err := rec.Op(op); err != nil {
@@ -54,10 +54,10 @@ func (s *Simulation) Stream(rec reckon.Recorder) {
 }
 
 // Record gives the recorder all that the simulation recorded.
-func (s *Simulation) Record(rec reckon.Recorder) error { return Record(&s.History, rec) }
+func (s *Simulation) Record(rec history.Recorder) error { return Record(&s.History, rec) }
 
 // Record gives the recorder a whole history.
-func Record(h *history.History, rec reckon.Recorder) error {
+func Record(h *history.History, rec history.Recorder) error {
 	events := slices.Clone(h.Events)
 	slices.SortStableFunc(events, func(a, b history.Event) int { return int(a.At - b.At) })
 	err := eachOf(events, rec.Event)

@@ -4,7 +4,7 @@ import (
 	"bufio"
 	"slices"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -15,7 +15,7 @@ const maxStartLines = 1000
 // ignoredConfigNotes returns a note for each setting that a member ignored, according to its startup log. The run then
 // differs from what its flags say. Missing logs are skipped.
 func ignoredConfigNotes(dir *results.Dir, p *plan.Plan) (notes []string) {
-	s, ok := p.System.(reckon.StartupLogReader)
+	s, ok := p.System.(admin.StartupLogReader)
 	if !ok {
 		return nil
 	}

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/judge/validity"
 )
@@ -35,7 +35,7 @@ func TestCheckedFilesAgreeWithPlan(t *testing.T) {
 				}
 				tree := n.Extra
 				for _, w := range s.p.Workloads {
-					files, _, _, _ := reckon.TreeOf(w.Value, n.Node, pass.Number)
+					files, _, _, _ := worker.TreeOf(w.Value, n.Node, pass.Number)
 					tree += files
 				}
 				want += tree

@@ -10,10 +10,11 @@ import (
 	"go.etcd.io/etcd/api/v3/version"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-var _ reckon.AdminSystem = (*etcd)(nil)
+var _ admin.System = (*etcd)(nil)
 
 // Members returns the cluster's members and learners by ID, from a linearizable read through the given member.
 func (e *etcd) Members(
@@ -141,13 +142,11 @@ func (e *etcd) Defragmented(ctx context.Context, m reckon.Member, dial reckon.Di
 	return int(finished), inFlight > 0, err
 }
 
-var _ reckon.SpaceReporter = (*etcd)(nil)
-
 // Space returns the size of the member's database, and what it has compacted.
-func (e *etcd) Space(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Space, error) {
+func (e *etcd) Space(ctx context.Context, m reckon.Member, dial reckon.Dial) (admin.Space, error) {
 	status, err := e.status(ctx, m, dial)
 	if err != nil {
-		return reckon.Space{}, err
+		return admin.Space{}, err
 	}
 	const (
 		oldest      = "etcd_debugging_mvcc_compact_revision"
@@ -155,7 +154,7 @@ func (e *etcd) Space(ctx context.Context, m reckon.Member, dial reckon.Dial) (re
 		compacted   = "etcd_debugging_mvcc_db_compaction_keys_total"
 	)
 	sample, err := e.measureAll(ctx, m, dial, oldest, compactions, compacted)
-	return reckon.Space{
+	return admin.Space{
 		Bytes: status.DbSize, OldestRevision: max(reckon.FirstRevision, int64(sample[oldest])),
 		Compactions: int64(sample[compactions]), Compacted: int64(sample[compacted]),
 	}, err

@@ -10,11 +10,12 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-var _ reckon.AdminBackupSource = (*etcd)(nil)
+var _ admin.System = (*etcd)(nil)
 
-// BackUp implements reckon.AdminBackupSource. It writes no file, because the client host shares its disk with the
+// BackUp implements admin.System. It writes no file, because the client host shares its disk with the
 // members.
 func (e *etcd) BackUp(ctx context.Context, m reckon.Member, dial reckon.Dial, begun func()) (int64, error) {
 	c, err := new(memberConns).connTo(m, dial, e.tls, e.users.dialOptions(rootUser)...)
@@ -39,23 +40,23 @@ func verifySnapshot(receive func() (*pb.SnapshotResponse, error), begun func()) 
 	begun()
 	stated := int64(len(part.GetBlob())) + int64(part.GetRemainingBytes())
 	if stated == 0 {
-		return 0, reckon.DamagedSnapshotError("is empty")
+		return 0, admin.DamagedSnapshotError("is empty")
 	}
 	hash := sha256.New()
 	for size < stated {
 		hash.Write(part.Blob)
 		size += int64(len(part.Blob))
 		if part, err = receive(); err == io.EOF {
-			return size, reckon.DamagedSnapshotError(fmt.Sprintf("ends after %d of %d bytes, without its hash", size, stated))
+			return size, admin.DamagedSnapshotError(fmt.Sprintf("ends after %d of %d bytes, without its hash", size, stated))
 		} else if err != nil {
 			return size, err
 		}
 	}
 	switch {
 	case size != stated:
-		return size, reckon.DamagedSnapshotError(fmt.Sprintf("has %d bytes, and not the %d that were stated", size, stated))
+		return size, admin.DamagedSnapshotError(fmt.Sprintf("has %d bytes, and not the %d that were stated", size, stated))
 	case !bytes.Equal(hash.Sum(nil), part.Blob):
-		return size, reckon.DamagedSnapshotError("does not have the hash that was stated")
+		return size, admin.DamagedSnapshotError("does not have the hash that was stated")
 	}
 	return size, nil
 }

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 func TestASnapshotMustHaveItsSizeAndHash(t *testing.T) {
@@ -38,7 +38,7 @@ func TestASnapshotMustHaveItsSizeAndHash(t *testing.T) {
 		if got := fmt.Sprint(size, err); !strings.Contains(got, want) || begun != 1 {
 			t.Errorf("%q: got %s after %d beginnings, want %s", parts, got, begun, want)
 		}
-		if _, isDamage := errors.AsType[reckon.DamagedSnapshotError](err); isDamage != (err != nil) {
+		if _, isDamage := errors.AsType[admin.DamagedSnapshotError](err); isDamage != (err != nil) {
 			t.Errorf("%q: got the error %#v, want a DamagedSnapshotError", parts, err)
 		}
 	}

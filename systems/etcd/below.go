@@ -13,20 +13,20 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 // A guest intercepts all requests to a cluster that reckon does not own. It adds the prefix to the keys of requests and
 // strips it from responses, so no other code sees it. A request that is not in allowedMethods is refused before it is
 // sent.
 type guest struct {
-	access reckon.Access
+	access external.Access
 	base   int64 // added to the lease IDs that the load chooses
 	leases leases
 	tokens tokens
 	// permanent is set if the cluster ends with the run, so that keys need no lease of the guest's.
 	permanent bool
-	admit     reckon.AdmitWrite // nil if writes are not limited
+	admit     external.AdmitWrite // nil if writes are not limited
 }
 
 // allowedMethods are the RPCs that a guest may call. None of them compacts, defragments, moves a leader or changes a
@@ -45,7 +45,7 @@ var allowedMethods = map[string]bool{
 	authenticateMethod:                   true,
 }
 
-func (g *guest) enter(a reckon.Access, lost func(error)) error {
+func (g *guest) enter(a external.Access, lost func(error)) error {
 	if len(a.Prefix) < 2 || !strings.HasSuffix(a.Prefix, "/") {
 		return fmt.Errorf("--prefix %q: want a name that ends with a slash, such as /reckon/", a.Prefix)
 	}

@@ -10,9 +10,10 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-var _ reckon.Bootstrapper = (*etcd)(nil)
+var _ admin.Bootstrapper = (*etcd)(nil)
 
 // peerPollInterval is the pause between attempts to connect to a member that does not listen yet.
 const peerPollInterval = 5 * time.Millisecond

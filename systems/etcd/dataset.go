@@ -15,12 +15,14 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
-var _ reckon.Prefiller = (*etcd)(nil)
+var _ admin.Prefiller = (*etcd)(nil)
 
 // dataSource has the flags that give members data before they start.
 type dataSource struct {
@@ -153,7 +155,7 @@ func (e *etcd) prefixOptions() []grpc.DialOption {
 	if prefix == "" {
 		return nil
 	}
-	return (&guest{access: reckon.Access{Prefix: prefix}, base: loadLeaseBase, permanent: true}).options()
+	return (&guest{access: external.Access{Prefix: prefix}, base: loadLeaseBase, permanent: true}).options()
 }
 
 // ownChange strips the dataset's prefix from a change and applies mapChange. own is false for a change that is part of

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/systems/internal/connection"
@@ -174,7 +175,7 @@ func measures(c *systemtest.Cluster) {
 				c.T.Errorf("%s has a metric %s, which a fault cannot wait for", m.Name, name)
 			}
 		}
-		fsyncs, err := c.System.(reckon.Measurer).Measure(c.Ctx(), m, "etcd_disk_wal_fsync_duration_seconds_count", systemtest.Direct)
+		fsyncs, err := c.System.(admin.MetricQuerier).Measure(c.Ctx(), m, "etcd_disk_wal_fsync_duration_seconds_count", systemtest.Direct)
 		if err != nil || fsyncs < sample["etcd_disk_wal_fsync_duration_seconds_count"] {
 			c.T.Errorf("%s: %v fsyncs (%v) when asked for them alone, after %v", m.Name, fsyncs, err, sample["etcd_disk_wal_fsync_duration_seconds_count"])
 		}

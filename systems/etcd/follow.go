@@ -10,11 +10,12 @@ import (
 	"google.golang.org/grpc/connectivity"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-var _ reckon.CompactedByClients = (*etcd)(nil)
+var _ admin.Compactor = (*etcd)(nil)
 
 // FollowChanges keeps one watch open. Once that has caught up, etcd sends it each change before a compaction can remove
 // it. If the watch is out of order, the error is an *answers.WatchError.

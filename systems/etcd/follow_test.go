@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/systems/internal/systemtest"
@@ -23,7 +23,7 @@ func TestFollowingAddsNoWatcherToTheApplication(t *testing.T) {
 		got, countErr = c.System.(apprecord.Store).CountWatchers(c.Ctx(), m, systemtest.Direct)
 		cancel()
 	}
-	err := c.System.(reckon.CompactedByClients).FollowChanges(ctx, m, 0, systemtest.Direct, count)
+	err := c.System.(admin.Compactor).FollowChanges(ctx, m, 0, systemtest.Direct, count)
 	if got != 0 || countErr != nil {
 		t.Errorf("got %d watchers and %v, want 0; FollowChanges ended with %v", got, countErr, err)
 	}

@@ -17,14 +17,16 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 func init() {
-	reckon.Guests.Register(reckon.Word[reckon.Guest]{
+	external.Systems.Register(reckon.Word[external.System]{
 		Name: "etcd", Doc: "an etcd cluster that runs already",
-		New: func(fs *pflag.FlagSet) reckon.Guest {
+		New: func(fs *pflag.FlagSet) external.System {
 			e := &etcd{word: "etcd", watches: watchesAhead}
 			flags.FailureTimeoutVar(fs, &e.electionTimeout)
 			flags.ChoiceVar(fs, &e.reads, "reads", linearizable, []string{linearizable, serializable},
@@ -51,7 +53,7 @@ type guestMethods interface {
 	reckon.System
 	reckon.PolicyDialer
 	reckon.MetricsReader
-	reckon.Measurer
+	admin.MetricQuerier
 	reckon.Guarantor
 }
 
@@ -71,7 +73,7 @@ func (v *externalCluster) Info() reckon.SystemInfo {
 func (v *externalCluster) Validate(_ reckon.Setting) error { return v.etcd.keepalive.validate() }
 
 // Enter sets the key prefix and the user.
-func (v *externalCluster) Enter(a reckon.Access, lost func(error)) error {
+func (v *externalCluster) Enter(a external.Access, lost func(error)) error {
 	return v.etcd.users.guest.enter(a, lost)
 }
 
@@ -219,7 +221,7 @@ func (v *externalCluster) Leave(ctx context.Context) error {
 	defer v.client.Close()
 	revokeErr := v.etcd.users.guest.leases.revokeAll(ctx, v.client)
 	defer v.registration.leave(ctx)
-	if revokeErr != nil && !errors.Is(revokeErr, reckon.ErrKeysGone) {
+	if revokeErr != nil && !errors.Is(revokeErr, external.ErrKeysGone) {
 		return revokeErr
 	}
 	left, err := v.client.Get(ctx, "", clientv3.WithPrefix()) // with WithKeysOnly, etcd 3.7 omits the leases
@@ -246,12 +248,12 @@ func (v *externalCluster) Leave(ctx context.Context) error {
 }
 
 // Vitals asks for the member's status.
-func (v *externalCluster) Vitals(ctx context.Context, m reckon.Member, dial reckon.Dial) (reckon.Vitals, error) {
+func (v *externalCluster) Vitals(ctx context.Context, m reckon.Member, dial reckon.Dial) (external.Vitals, error) {
 	st, err := v.etcd.status(ctx, m, dial)
 	if err != nil {
-		return reckon.Vitals{}, cmp.Or(v.etcd.users.guest.explainAccessError(err), err)
+		return external.Vitals{}, cmp.Or(v.etcd.users.guest.explainAccessError(err), err)
 	}
-	out := reckon.Vitals{
+	out := external.Vitals{
 		Status: statusOf(st), Leads: st.Leader, ID: st.Header.MemberId,
 		Version: st.Version, Size: st.DbSize, Quota: st.DbSizeQuota, Commits: st.RaftIndex, Learner: st.IsLearner,
 	}
@@ -261,7 +263,7 @@ func (v *externalCluster) Vitals(ctx context.Context, m reckon.Member, dial reck
 		"etcd_debugging_mvcc_current_revision":    float64(st.Header.Revision),
 	}
 	for _, e := range st.Errors {
-		var a reckon.Alarm
+		var a external.Alarm
 		if n, _ := fmt.Sscanf(e, "memberID:%d alarm:%s", &a.Member, &a.Kind); n == 2 { // an AlarmMember as text
 			out.Raised = append(out.Raised, a)
 		} else if !strings.Contains(e, "no leader") { // which is no alarm

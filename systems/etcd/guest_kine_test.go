@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 // partialServer accepts writes but cannot revoke a lease, like kine.
@@ -50,7 +51,7 @@ func (*partialServer) LeaseRevoke(context.Context, *pb.LeaseRevokeRequest) (*pb.
 }
 
 func TestVisitWritesNothingThatItCannotRemove(t *testing.T) {
-	word, err := reckon.Guests.Lookup("etcd")
+	word, err := external.Systems.Lookup("etcd")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +63,7 @@ func TestVisitWritesNothingThatItCannotRemove(t *testing.T) {
 		t.Cleanup(server.Stop)
 
 		g := word.New(pflag.NewFlagSet("", pflag.ContinueOnError))
-		if err := g.Enter(reckon.Access{Prefix: "/reckon/x/"}, func(error) {}); err != nil {
+		if err := g.Enter(external.Access{Prefix: "/reckon/x/"}, func(error) {}); err != nil {
 			t.Fatal(err)
 		}
 		dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return listener.DialContext(ctx) }

@@ -7,15 +7,15 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-var _ reckon.WriteLimiter = (*externalCluster)(nil)
+var _ external.System = (*externalCluster)(nil)
 
 // LimitWrites makes every put depend on admit, also in a transaction. Reads, deletions and leases are not limited, so
 // the run can always remove its keys.
-func (v *externalCluster) LimitWrites(admit reckon.AdmitWrite) { v.etcd.users.guest.admit = admit }
+func (v *externalCluster) LimitWrites(admit external.AdmitWrite) { v.etcd.users.guest.admit = admit }
 
 // sendIfAdmitted calls send, unless the request has a put that is refused.
 func (g *guest) sendIfAdmitted(ctx context.Context, request any, send func() error) error {

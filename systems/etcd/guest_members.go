@@ -7,18 +7,14 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
-
-var _ interface {
-	reckon.Roster
-	reckon.QuotaDefault
-} = (*externalCluster)(nil)
 
 // DefaultQuota is that of every version of etcd so far (DefaultQuotaBytes in server/storage).
 func (*externalCluster) DefaultQuota() int64 { return defaultQuotaBytes }
 
 // Addresses returns the client URLs by member ID. etcd's gRPC proxy lists itself with ID 0, which yields
-// reckon.ErrProxy.
+// external.ErrProxy.
 func (v *externalCluster) Addresses(
 	ctx context.Context, through reckon.Member, dial reckon.Dial,
 ) (map[uint64][]string, error) {
@@ -33,7 +29,7 @@ func (v *externalCluster) Addresses(
 	all := map[uint64][]string{}
 	for _, m := range list.Members {
 		if m.ID == 0 {
-			return nil, reckon.ErrProxy
+			return nil, external.ErrProxy
 		}
 		all[m.ID] = m.ClientURLs
 	}

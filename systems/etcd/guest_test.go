@@ -9,13 +9,13 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 func newGuest(t testing.TB) *guest {
 	t.Helper()
 	g := &guest{}
-	if err := g.enter(reckon.Access{Prefix: "/reckon/x/"}, func(error) {}); err != nil {
+	if err := g.enter(external.Access{Prefix: "/reckon/x/"}, func(error) {}); err != nil {
 		t.Fatal(err)
 	}
 	g.leases.all = []int64{77} // so that none has to be granted

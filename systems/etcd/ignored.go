@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-var _ reckon.StartupLogReader = (*etcd)(nil)
+var _ admin.StartupLogReader = (*etcd)(nil)
 
 // Ignored returns a warning if the log line says that etcd ignores part of its configuration, and "" otherwise. last
 // reports that the member now serves, so no such lines follow.

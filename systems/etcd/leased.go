@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 )
@@ -168,7 +169,7 @@ func (l *leases) list() []int64 {
 }
 
 var errLeaseLost = fmt.Errorf("%w: their lease was lost, because the cluster was unavailable for more than %d s, "+
-	"someone revoked the lease, or the cluster was restored to older data", reckon.ErrKeysGone, guestLeaseTTL)
+	"someone revoked the lease, or the cluster was restored to older data", external.ErrKeysGone, guestLeaseTTL)
 
 // renew keeps one lease alive. An unavailable cluster does not expire leases, so only ErrLeaseNotFound counts as a
 // loss.

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/systems/internal/connection"
 )
 
@@ -161,7 +162,7 @@ func (e *etcd) Hash(
 // auto-compaction it first compacts up to the revision.
 func (e *etcd) HashState(
 	ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial,
-) (h reckon.StateHash, err error) {
+) (h admin.StateHash, err error) {
 	c, err := e.conn(m, dial)
 	if err != nil {
 		return h, fmt.Errorf("hash %s: %w", m.Name, err)
@@ -181,7 +182,7 @@ func (e *etcd) HashState(
 		behind := err == nil && compacted && (resp.CompactRevision != revision || resp.Header.Revision != revision)
 		if err == nil && !behind {
 			at := cmp.Or(revision, resp.Header.Revision) // the store's newest; etcd up to 3.5 says nothing more exact
-			return reckon.StateHash{Revision: at, Compacted: max(0, resp.CompactRevision), Hash: resp.Hash}, nil
+			return admin.StateHash{Revision: at, Compacted: max(0, resp.CompactRevision), Hash: resp.Hash}, nil
 		}
 		if !behind && !errors.Is(rpctypes.Error(err), rpctypes.ErrFutureRev) {
 			return h, fmt.Errorf("hash %s at revision %d: %w", m.Name, revision, err)

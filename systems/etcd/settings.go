@@ -12,14 +12,15 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 // This file has the settings with which the fault reconfigure restarts members.
 
-var _ reckon.AdminReconfigurable = (*etcd)(nil)
+var _ admin.System = (*etcd)(nil)
 
-// SetNewSettings implements reckon.AdminReconfigurable.
+// SetNewSettings implements admin.System.
 func (e *etcd) SetNewSettings(settings flags.Assignments) { e.newSettings = settings }
 
 // reconfiguredSuffix follows the name of a member for its flags with the new settings.
@@ -114,7 +115,7 @@ func readStartLog(log []byte) (s startLog) {
 	return s
 }
 
-// LoggedSettings implements reckon.AdminReconfigurable. A timeout, a number or a switch that the server logs must have
+// LoggedSettings implements admin.System. A timeout, a number or a switch that the server logs must have
 // its new value there. Any other setting must be on the command line that it logs.
 func (e *etcd) LoggedSettings(m reckon.Member, log []byte) (string, error) {
 	start := readStartLog(log)

@@ -13,12 +13,13 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
 	"github.com/reckon-bench/reckon/systems/internal/connection"
 )
 
-var _ reckon.Certified = (*etcd)(nil)
+var _ admin.TLSSystem = (*etcd)(nil)
 
 // tlsSettings is the TLS setup of a run. Both ends of a connection present a certificate of the run.
 type tlsSettings struct {
@@ -137,7 +138,7 @@ func (t tlsSettings) config() (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect with TLS: %w", err)
 	}
-	c.InsecureSkipVerify = t.host == reckon.Observer // an expired certificate must not hide what its member does
+	c.InsecureSkipVerify = t.host == admin.Observer // an expired certificate must not hide what its member does
 	return c, nil
 }
 

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 // authenticateMethod is the request by which a user gets a token.
@@ -19,7 +19,7 @@ const authenticateMethod = "/etcdserverpb.Auth/Authenticate"
 // tokens holds the one auth token that all requests of a guest share. Each new token costs the cluster a consensus
 // round and a password hash.
 type tokens struct {
-	access   reckon.Access
+	access   external.Access
 	renewing contextMutex
 
 	mu         sync.Mutex

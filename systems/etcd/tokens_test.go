@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 )
 
 // answering returns a connection on which requests for tokens are answered so, and nothing is sent.
@@ -37,7 +37,7 @@ func TestTokens(t *testing.T) {
 	healthy := answering(t, func(context.Context) (string, error) { given++; return fmt.Sprint("token ", given), nil })
 	asked := make(chan bool)
 	alone := answering(t, func(ctx context.Context) (string, error) { close(asked); <-ctx.Done(); return "", ctx.Err() })
-	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, renewing: make(contextMutex, 1)}
+	k := &tokens{access: external.Access{User: "visitor", Password: "secret"}, renewing: make(contextMutex, 1)}
 	var seen []string
 	request := func(refused string) func(context.Context) error {
 		return func(ctx context.Context) error {
@@ -80,7 +80,7 @@ func TestTokens(t *testing.T) {
 func TestNoTokens(t *testing.T) {
 	asked := 0
 	cc := answering(t, func(context.Context) (string, error) { asked++; return "", rpctypes.ErrGRPCAuthNotEnabled })
-	k := &tokens{access: reckon.Access{User: "visitor", Password: "secret"}, renewing: make(contextMutex, 1)}
+	k := &tokens{access: external.Access{User: "visitor", Password: "secret"}, renewing: make(contextMutex, 1)}
 	for range 3 {
 		if err := k.callWithToken(t.Context(), cc, "", func(context.Context) error { return nil }); err != nil {
 			t.Error(err)

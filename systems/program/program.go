@@ -23,6 +23,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 func init() {
@@ -222,7 +223,7 @@ func (p *program) Command(m reckon.Member, peers []reckon.Member) reckon.Command
 	return c
 }
 
-var _ reckon.CommandRunner = (*program)(nil)
+var _ plan.CommandRunner = (*program)(nil)
 
 // UserCommands returns the commands of the members, their status and the client, and the sources of what is built.
 func (p *program) UserCommands(members []reckon.Member) (all [][]string) {

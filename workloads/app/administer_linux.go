@@ -10,13 +10,14 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 )
 
 var (
-	_ apprecord.Target      = (*Application)(nil)
-	_ reckon.ServiceLocator = (*Application)(nil)
+	_ apprecord.Target         = (*Application)(nil)
+	_ apprecord.ServiceLocator = (*Application)(nil)
 )
 
 // InstanceHosts returns the hosts of the service's instances.
@@ -57,7 +58,7 @@ func (a *Application) NoteDropped(host, node string) {
 }
 
 // Administer revokes the application's leases, rewrites keys that it watches, or runs the user's change.
-func (a *Application) Administer(ctx context.Context, step reckon.AdminStep) (seen string, err error) {
+func (a *Application) Administer(ctx context.Context, step admin.Step) (seen string, err error) {
 	if step == apprecord.ChangeKeys {
 		return a.changeKeys(ctx)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 func TestParseCommand(t *testing.T) {
@@ -64,7 +65,7 @@ func FuzzParseProbe(f *testing.F) {
 }
 
 func TestValueIsArgumentOrVariable(t *testing.T) {
-	env := reckon.Env{
+	env := worker.Env{
 		Setting: reckon.Setting{Nodes: []string{"n1", "n2"}, Endpoints: []string{"http://a:1", "http://b:1"}},
 		Addrs:   map[string]netip.Addr{"c2": netip.MustParseAddr("10.2.0.2")},
 		User:    "u", Leader: func() string { return "n2" },

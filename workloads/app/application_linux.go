@@ -11,12 +11,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // An Application is the running instances of all services.
 type Application struct {
 	config     Config
-	env        reckon.Env
+	env        worker.Env
 	instances  []*instance
 	observer   *observer // nil if the system shows nothing of the application
 	suggested  bool      // see suggestGroup
@@ -31,15 +32,15 @@ type Application struct {
 }
 
 var (
-	_ reckon.Workers = (*Application)(nil)
-	_ reckon.Holder  = (*Application)(nil)
+	_ worker.Group  = (*Application)(nil)
+	_ worker.Holder = (*Application)(nil)
 )
 
 const pollInterval = 20 * time.Millisecond
 
 // Launch starts the services in the order of their dependencies. It returns when every instance serves, and every
 // group with a leader probe has a leader. The caller must stop the application even after an error.
-func Launch(ctx context.Context, c Config, env reckon.Env) (*Application, error) {
+func Launch(ctx context.Context, c Config, env worker.Env) (*Application, error) {
 	probes, stop := context.WithCancel(context.WithoutCancel(ctx))
 	a := &Application{config: c, env: env, stopProbes: stop}
 	for i := range c.Services {

@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/internal/supervisor"
 )
 
@@ -29,7 +30,7 @@ const (
 type instance struct {
 	service    *Service
 	name, host string
-	env        reckon.Env
+	env        worker.Env
 	parameters parameters
 	log        *boundedLog
 	probeLog   func() (*boundedLog, error)
@@ -54,7 +55,7 @@ type instance struct {
 	exits     []supervisor.Exit
 }
 
-func newInstance(s *Service, host string, env reckon.Env) (*instance, error) {
+func newInstance(s *Service, host string, env worker.Env) (*instance, error) {
 	name := apprecord.Instance(s.Name, host)
 	log, err := openLog(env, apprecord.LogSource(name))
 	if err != nil {
@@ -126,7 +127,7 @@ func (in *instance) command(c reckon.Command) reckon.Command {
 	return in.parameters.expandPlaceholders(c)
 }
 
-func (in *instance) startProcess() (reckon.Process, error) {
+func (in *instance) startProcess() (worker.Process, error) {
 	c := in.command(in.ownCommand())
 	c.Daemons = true
 	p, err := in.env.Start(in.host, "", c, io.MultiWriter(&in.crashes, in.log))

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // defaultAddress is where etcd's clients connect unless they are told otherwise. Hosts have no IPv6.
@@ -25,7 +26,7 @@ func (a *Application) serveLocalhost() error {
 		if slices.ContainsFunc(a.instances, func(in *instance) bool { return in.host == host && in.service.Verbatim }) {
 			continue
 		}
-		if err := a.env.Redirect(host, []reckon.Redirect{{From: defaultAddress, To: node}}); err != nil {
+		if err := a.env.Redirect(host, []worker.Redirect{{From: defaultAddress, To: node}}); err != nil {
 			return reckon.InputError{Err: fmt.Errorf("--app-localhost: %w", err)}
 		}
 	}

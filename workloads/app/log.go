@@ -9,9 +9,9 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 const (
@@ -32,13 +32,13 @@ type boundedLog struct {
 }
 
 // openLog opens the source's private log.
-func openLog(env reckon.Env, source string) (*boundedLog, error) {
+func openLog(env worker.Env, source string) (*boundedLog, error) {
 	file, err := env.Log(plan.PrivateLog(source))
 	return &boundedLog{file: file, limit: maxLogBytes}, err
 }
 
 // probeLogOpener returns a function that opens the log of the instance's probes, once. Most probes never need one.
-func probeLogOpener(env reckon.Env, instance string) func() (*boundedLog, error) {
+func probeLogOpener(env worker.Env, instance string) func() (*boundedLog, error) {
 	return sync.OnceValues(func() (*boundedLog, error) { return openLog(env, apprecord.ProbeLogSource(instance)) })
 }
 

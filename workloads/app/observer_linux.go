@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 const (
@@ -28,7 +29,7 @@ const (
 // An observer feeds a tracker with the members' traces and with snapshots, and records all that it feeds.
 type observer struct {
 	apprecord.Source
-	env     reckon.Env
+	env     worker.Env
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
@@ -65,7 +66,7 @@ func (o *observer) follow(instances ...*instance) {
 }
 
 // startObserver observes the instances, which have all been launched, until stop is called.
-func startObserver(c Config, env reckon.Env, instances []*instance) (*observer, error) {
+func startObserver(c Config, env worker.Env, instances []*instance) (*observer, error) {
 	source, tracking := c.Rules.Source, c.Rules.Tracking
 	tracking.Traced, tracking.Recovery = source.TraceDir != "", c.Recovery
 	file, err := os.Create(source.RecordPath)

@@ -12,6 +12,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 var assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
@@ -62,7 +63,7 @@ func ParseProbe(text string) (*Probe, error) {
 		return nil, err
 	}
 	const ownHost = "own-host"
-	u, err := url.Parse(parametersOf(reckon.Env{}, ownHost).expand(strings.ReplaceAll(text, "{ip}", ownHost)))
+	u, err := url.Parse(parametersOf(worker.Env{}, ownHost).expand(strings.ReplaceAll(text, "{ip}", ownHost)))
 	if err != nil || !isProbeURL(u) {
 		return nil, fmt.Errorf(
 			"%q: want a URL such as http://localhost:8080/healthz or tcp://localhost:8080, or a command", text)

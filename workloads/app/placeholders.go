@@ -9,6 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // A parameter is a value that an instance gets from the run.
@@ -21,7 +22,7 @@ type parameter struct {
 type parameters []parameter
 
 // parametersOf returns what the instance on the host needs to reach the cluster.
-func parametersOf(env reckon.Env, host string) parameters {
+func parametersOf(env worker.Env, host string) parameters {
 	var ca, cert, key string
 	if slices.ContainsFunc(env.Setting.Endpoints, func(url string) bool { return strings.HasPrefix(url, "https:") }) {
 		ca, cert, key = env.Certificates.CA(), env.Certificates.Certificate(host), env.Certificates.Key(host)
@@ -46,7 +47,7 @@ func parametersOf(env reckon.Env, host string) parameters {
 
 // leaderEndpoint returns the URL of the node that leads when the load begins. A fault on the leader then always affects
 // a program that takes only one endpoint.
-func leaderEndpoint(env reckon.Env) string {
+func leaderEndpoint(env worker.Env) string {
 	endpoints := env.Setting.Endpoints
 	if len(endpoints) == 0 {
 		return ""
@@ -104,7 +105,7 @@ var placeholder = regexp.MustCompile(`[$%]?\{[a-z]+\}`)
 // checkPlaceholders returns an error if the text has an unknown placeholder.
 func checkPlaceholders(text string) error {
 	var known []string
-	for _, p := range parametersOf(reckon.Env{}, "") {
+	for _, p := range parametersOf(worker.Env{}, "") {
 		known = append(known, p.placeholder)
 	}
 	for _, p := range placeholder.FindAllString(text, -1) {

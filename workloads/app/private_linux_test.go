@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 func TestCrashesAreSeenInTheOutput(t *testing.T) {
@@ -63,7 +64,7 @@ func TestResponseToAProbeIsOnlyInItsLog(t *testing.T) {
 		defer server.Close()
 		var answers []string
 		logs := map[string]*strings.Builder{}
-		env := reckon.Env{
+		env := worker.Env{
 			Clock: clock.NewMonotonic(clock.Epoch()),
 			Event: func(e history.Event) { answers = append(answers, e.Detail) },
 			Log: func(name string) (io.Writer, error) {

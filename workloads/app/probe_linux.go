@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // A prober runs one probe of one instance at a fixed rate, whether or not earlier probes have returned. A serial
@@ -184,7 +185,7 @@ func (in *instance) sideCommand(side reckon.Command) reckon.Command {
 }
 
 // awaitExit waits until the process or ctx has ended, and kills what is left of the process.
-func awaitExit(ctx context.Context, p reckon.Process) error {
+func awaitExit(ctx context.Context, p worker.Process) error {
 	select {
 	case <-p.Done():
 	case <-ctx.Done():

@@ -6,16 +6,16 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 func TestHangingSerialProbeBlocksOthersUntilItIsFailed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		events, calls := make(chan history.Event, 100), make(chan struct{}, 100)
-		env := reckon.Env{Clock: clock.NewMonotonic(clock.Epoch()), Event: func(e history.Event) { events <- e }}
+		env := worker.Env{Clock: clock.NewMonotonic(clock.Epoch()), Event: func(e history.Event) { events <- e }}
 		r := newProber(&instance{env: env}, apprecord.Probed, &Probe{Serial: true, Timeout: time.Minute})
 		r.check = func(ctx context.Context) error {
 			calls <- struct{}{}

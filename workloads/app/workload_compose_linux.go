@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
@@ -132,7 +133,7 @@ func (a *workload) Notes() []string {
 	return a.compose.loaded.Notes
 }
 
-var _ reckon.ConfigAdvisor = (*workload)(nil)
+var _ apprecord.Workload = (*workload)(nil)
 
 // ConfigAdvice lists the settings of the file's etcd, for a run that applies none because they include no tuning.
 func (a *workload) ConfigAdvice() []string {
@@ -141,8 +142,6 @@ func (a *workload) ConfigAdvice() []string {
 	}
 	return a.compose.loaded.ConfigAdvice
 }
-
-var _ reckon.ServiceLister = (*workload)(nil)
 
 // ServiceTable returns a row for each service of the Compose file: its name, its hosts and its probe.
 func (a *workload) ServiceTable(s reckon.Setting) (rows [][]string) {

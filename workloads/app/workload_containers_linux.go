@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
@@ -28,7 +29,7 @@ const onlyRootHint = "Containers cannot change their user here, as that needs ne
 	"and /etc/subgid. If this one tries to, run reckon with sudo, or set user: for the service."
 
 // launchInContainers makes the containers, and starts the services in them.
-func (a *workload) launchInContainers(ctx context.Context, env reckon.Env, c containerPlan) (reckon.Workers, error) {
+func (a *workload) launchInContainers(ctx context.Context, env worker.Env, c containerPlan) (worker.Group, error) {
 	if len(c.Etcd) == 1 {
 		c.placement.Leader = env.Leader()
 	}

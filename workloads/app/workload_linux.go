@@ -15,6 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
@@ -45,7 +47,7 @@ type workload struct {
 	files               rootfs.FS // set by Prepare and Use
 }
 
-var _ reckon.Launcher = (*workload)(nil)
+var _ worker.Launcher = (*workload)(nil)
 
 const (
 	appLoadRate = 50 // operations a second: enough to detect an outage of half a second
@@ -85,19 +87,14 @@ func newWorkload(fs *pflag.FlagSet) *workload {
 	return a
 }
 
-var _ reckon.Application = (*workload)(nil)
+var _ apprecord.Workload = (*workload)(nil)
 
-// IsApplication tells the plan that the workers are a user's application.
-func (*workload) IsApplication() {}
-
-var _ reckon.CommandRunner = (*workload)(nil)
+var _ plan.CommandRunner = (*workload)(nil)
 
 // UserCommands returns the commands that the flags give.
 func (a *workload) UserCommands([]reckon.Member) [][]string {
 	return [][]string{{a.command}, {a.setup}, {a.probe}, {a.leader}, {a.view}, {a.change}}
 }
-
-var _ reckon.SlowStarter = (*workload)(nil)
 
 // StartTime returns how long the instances may take to start, and in a drill to acquire their holdings.
 func (a *workload) StartTime() time.Duration {
@@ -256,7 +253,7 @@ func (a *workload) Checks(s reckon.Setting) []reckon.Check {
 }
 
 // Launch starts the instances.
-func (a *workload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+func (a *workload) Launch(ctx context.Context, env worker.Env) (worker.Group, error) {
 	if _, err := a.changeCommand(); err != nil {
 		return nil, err
 	}
@@ -278,7 +275,7 @@ func (a *workload) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, 
 }
 
 // launch starts the services, whose containers must exist.
-func (a *workload) launch(ctx context.Context, env reckon.Env, services []Service) (*Application, error) {
+func (a *workload) launch(ctx context.Context, env worker.Env, services []Service) (*Application, error) {
 	c := Config{
 		Services: services, Ready: a.readyTime(), Recovery: a.recovery, Rules: a.rules.config(), Localhost: a.localhost,
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
 )
 
@@ -52,7 +53,7 @@ func (a *workload) Use(p reckon.Prepared) {
 }
 
 // launchInRoot starts each instance of the first service in a container of its own, as Compose would.
-func (a *workload) launchInRoot(ctx context.Context, env reckon.Env, all []Service) (reckon.Workers, error) {
+func (a *workload) launchInRoot(ctx context.Context, env worker.Env, all []Service) (worker.Group, error) {
 	s := all[0]
 	project := compose.OfImage(s.Name, len(s.Hosts), a.files.Image, s.Command.Args, s.Command.Env)
 	placement, err := project.Place(env.Setting.Nodes, s.Hosts)

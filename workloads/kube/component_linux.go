@@ -13,6 +13,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/internal/supervisor"
 )
 
@@ -45,7 +46,7 @@ type component struct {
 	path      string        // of its program
 	args      []string
 	healthURL string // the URL of its liveness probe; "" for none
-	env       reckon.Env
+	env       worker.Env
 
 	*supervisor.Supervisor // set by withSupervisor
 }
@@ -79,7 +80,7 @@ func (c *component) withSupervisor() *component {
 	return c
 }
 
-func (c *component) startProcess() (reckon.Process, error) {
+func (c *component) startProcess() (worker.Process, error) {
 	args := append([]string{componentRole, c.member.Name, c.path}, c.args...)
 	p, err := c.env.Start(c.host, c.name+"-"+c.member.Name, reckon.Command{Args: args}, nil)
 	if err == nil {

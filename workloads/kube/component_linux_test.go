@@ -15,6 +15,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 func TestPausesAreThoseOfAKubelet(t *testing.T) {
@@ -47,8 +48,8 @@ type life struct {
 
 func live(t *testing.T, health string) *life {
 	l := &life{begun: time.Now()}
-	l.component = &component{name: scheduler, member: reckon.Member{Name: "n1"}, healthURL: health, env: reckon.Env{
-		Start: func(string, string, reckon.Command, io.Writer) (reckon.Process, error) {
+	l.component = &component{name: scheduler, member: reckon.Member{Name: "n1"}, healthURL: health, env: worker.Env{
+		Start: func(string, string, reckon.Command, io.Writer) (worker.Process, error) {
 			l.last = &mortal{done: make(chan struct{})}
 			return l.last, nil
 		},

@@ -6,9 +6,10 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
-var _ reckon.Holder = (*Plane)(nil)
+var _ worker.Holder = (*Plane)(nil)
 
 // Hold puts the API server of that name into the state, until release is called.
 func (p *Plane) Hold(server string, s reckon.State) (seen string, release func() (string, error), err error) {
@@ -20,7 +21,7 @@ func (p *Plane) Hold(server string, s reckon.State) (seen string, release func()
 	return seen, func() (string, error) { return p.apis[i].Release(s.Held()) }, err
 }
 
-var _ reckon.FaultListener = (*Plane)(nil)
+var _ worker.FaultListener = (*Plane)(nil)
 
 // Struck is called when a fault kills or pauses a member, and when that fault ends. With WholeHost, it does the same to
 // the components on the member's host.

@@ -9,14 +9,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // An observer records changes of leases, nodes and pods. It watches them through every API server and uses the first
 // report of each change, so a stalled server hides nothing.
 type observer struct {
-	env     reckon.Env
+	env     worker.Env
 	cancel  context.CancelFunc
 	streams sync.WaitGroup
 
@@ -74,7 +74,7 @@ const (
 type changeHandler func(t *observedObject, removed bool)
 
 // observe watches through the servers until it is stopped.
-func observe(all []*server, env reckon.Env) *observer {
+func observe(all []*server, env worker.Env) *observer {
 	ctx, cancel := context.WithCancel(context.Background())
 	o := &observer{
 		env: env, cancel: cancel, changed: make(chan struct{}), seen: map[string]int64{},

@@ -10,6 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // What becomes of leases, nodes and pods is recorded once, though two servers tell of it.
@@ -18,7 +19,7 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 	f, m, dial := newFake(t)
 	var mu sync.Mutex
 	var got []string
-	env := reckon.Env{Clock: clock.NewMonotonic(clock.Epoch()), Event: func(e history.Event) {
+	env := worker.Env{Clock: clock.NewMonotonic(clock.Epoch()), Event: func(e history.Event) {
 		mu.Lock()
 		defer mu.Unlock()
 		got = append(got, e.Subject+" "+string(e.Step)+" "+e.Detail)

@@ -17,12 +17,13 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // A Plane is a running control plane.
 type Plane struct {
 	Config
-	env     reckon.Env
+	env     worker.Env
 	files   configDir
 	client  string    // the host from which it is watched
 	servers []*server // as adminUser
@@ -39,7 +40,7 @@ var stages []byte
 
 // Launch starts a control plane, and returns when its nodes are ready and its pods run. The caller must stop the Plane
 // even after an error.
-func Launch(ctx context.Context, c Config, env reckon.Env) (*Plane, error) {
+func Launch(ctx context.Context, c Config, env worker.Env) (*Plane, error) {
 	p := &Plane{Config: c, env: env, client: env.Setting.Clients[0]}
 	p.servers = newServers(env.Members, adminUser, env.Dial(p.client))
 	dir, err := env.Scratch("kubernetes")

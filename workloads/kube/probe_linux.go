@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // A kubelet probes the components, and kills one that fails too often in a row. These are the settings of startupProbe
@@ -34,7 +35,7 @@ func (c Config) healthURL(component string, m reckon.Member) string {
 }
 
 // probe probes the process until it exits, and terminates it after too many failures in a row.
-func (c *component) probe(p reckon.Process) {
+func (c *component) probe(p worker.Process) {
 	if c.healthURL == "" {
 		return
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads"
 )
 
@@ -43,8 +44,7 @@ type controlPlane struct {
 }
 
 var (
-	_ reckon.Fronted  = (*controlPlane)(nil)
-	_ reckon.Shield   = (*controlPlane)(nil)
+	_ worker.Frontend = (*controlPlane)(nil)
 	_ reckon.Preparer = (*controlPlane)(nil)
 )
 
@@ -218,7 +218,7 @@ func (*controlPlane) DialFront(_ context.Context, members []reckon.Member, dial 
 }
 
 // Launch starts the control plane.
-func (k *controlPlane) Launch(ctx context.Context, env reckon.Env) (reckon.Workers, error) {
+func (k *controlPlane) Launch(ctx context.Context, env worker.Env) (worker.Group, error) {
 	c := k.Config
 	c.AllMembers, c.WholeHost = k.etcd == allMembers, k.scope == scopeHost
 	return Launch(ctx, c, env)

@@ -149,7 +149,7 @@ func namedArguments(cmd *cobra.Command, args []string) (named []cli.Word) {
 		_ = all.Parse(given) // a wrong value must not prevent help
 		w.Flags = pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 		all.VisitAll(func(f *pflag.Flag) {
-			if p, ok := f.Value.(reckon.ConditionalFlag); !ok || p.Applies() {
+			if p, ok := f.Value.(flags.ConditionalFlag); !ok || p.Applies() {
 				w.Flags.AddFlag(f)
 			}
 		})

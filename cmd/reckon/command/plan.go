@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -163,7 +164,7 @@ func printFlags(out io.Writer, p *plan.Plan) {
 func printServices(out io.Writer, p *plan.Plan) {
 	var rows [][]string
 	for _, w := range p.Workloads {
-		if lister, ok := w.Value.(reckon.ServiceLister); ok {
+		if lister, ok := w.Value.(apprecord.Workload); ok {
 			rows = append(rows, lister.ServiceTable(p.Setting)...)
 		}
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
@@ -93,7 +94,7 @@ func (c *observeCall) bind(fs *pflag.FlagSet) {
 	options := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(plan.Options).BindObserved(options)
 	fs.AddFlagSet(options)
-	for _, w := range reckon.Guests.Words() {
+	for _, w := range external.Systems.Words() {
 		fs.AddFlagSet(w.Flags())
 	}
 	for _, name := range workloads {
@@ -236,7 +237,7 @@ func (c *observeCall) connect(
 	}
 	config := observe.Config{
 		Plan: p, Fault: c.fault, Patience: cluster.Patience, Quota: c.quota,
-		Access: reckon.Access{Prefix: c.prefix, User: cluster.User, Password: cluster.Password, Token: cluster.Token},
+		Access: external.Access{Prefix: c.prefix, User: cluster.User, Password: cluster.Password, Token: cluster.Token},
 	}
 	config.Unacked, _ = time.ParseDuration(p.Flags["client-timeout"][0]) // the plan has checked it
 	for _, e := range endpoints {
@@ -260,7 +261,7 @@ func (c *observeCall) runLoad(ctx context.Context, s *observe.Stay, dir *results
 		fmt.Fprintln(os.Stderr, "note:", history.Printable(what))
 	}
 	switch {
-	case errors.Is(leaveErr, reckon.ErrKeysGone) || errors.Is(err, reckon.ErrKeysGone):
+	case errors.Is(leaveErr, external.ErrKeysGone) || errors.Is(err, external.ErrKeysGone):
 		// Record the loss of the keys, because it explains whatever the checks find.
 		err = errors.Join(dir.NoteRunnerEnd(cmp.Or(leaveErr, err)), err)
 	case leaveErr != nil:

@@ -42,7 +42,7 @@ func simulated(t *testing.T, words string, seed int, flags ...string) (*history.
 		t.Fatal(err)
 	}
 	for _, w := range p.Workloads {
-		if load, ok := w.Value.(reckon.VersionedLoad); ok && slices.Contains(flags, leasesInWaves) {
+		if load, ok := w.Value.(plan.VersionedLoad); ok && slices.Contains(flags, leasesInWaves) {
 			load.UseLoadVersion(reckon.SteadyLeasesVersion - 1)
 		}
 	}

@@ -15,7 +15,7 @@ func TestOlderWatchRunsAreJudgedByTheirStreams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	load := p.Workloads[0].Value.(reckon.VersionedLoad)
+	load := p.Workloads[0].Value.(plan.VersionedLoad)
 	load.UseLoadVersion(1)
 	s, err := sim.NewOn(p, sim.Machine{})
 	if err != nil {

@@ -7,11 +7,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-var _ reckon.HostLimiter = (*Fabric)(nil)
+var _ link.HostLimiter = (*Fabric)(nil)
 
 // LimitHosts makes all that an attached host sends pass one queue of that many bits a second, before it enters its
 // path. Counters lists what that queue drops as a path to link.AllPaths.
@@ -51,5 +50,5 @@ func (s *vswitch) queueAtHost(card, next *path, f []byte, arrival int64) {
 func isProbe(f []byte) bool {
 	const protocolAt, portAt = ipAt + 9, ipAt + 22
 	return len(f) >= portAt+2 && f[protocolAt] == unix.IPPROTO_UDP &&
-		binary.BigEndian.Uint16(f[portAt:]) == reckon.ProbePort
+		binary.BigEndian.Uint16(f[portAt:]) == link.ProbePort
 }

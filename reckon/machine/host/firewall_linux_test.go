@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 func must(t *testing.T, err error) {
@@ -180,7 +180,7 @@ func TestDropFindsOneConnectionAmongThousands(t *testing.T) {
 func TestRedirectTranslatesOnlyItsProtocolAndPort(t *testing.T) {
 	_, a, b := newHosts(t)
 	tcp, udp := netip.MustParseAddrPort("127.0.0.1:2379"), netip.MustParseAddrPort("127.0.0.1:53")
-	must(t, host.Redirect(a, []reckon.Redirect{{From: tcp, To: echoAddr}, {From: udp, To: echoAddr, UDP: true}}))
+	must(t, host.Redirect(a, []worker.Redirect{{From: tcp, To: echoAddr}, {From: udp, To: echoAddr, UDP: true}}))
 	connect(t, a, "tcp", tcp, nil)
 	connect(t, a, "udp", udp, nil)
 	connect(t, a, "tcp", udp, syscall.ECONNREFUSED)

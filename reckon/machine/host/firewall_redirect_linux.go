@@ -10,7 +10,7 @@ import (
 	"github.com/google/nftables/expr"
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Offsets in the IPv4 header, and in the headers of TCP and UDP.
@@ -21,7 +21,7 @@ const (
 
 // Redirect translates the destinations of connections that the host opens, until the host ends. Unlike a proxy, this
 // leaves one connection from end to end, on which faults have their usual effect.
-func Redirect(h *Host, redirects []reckon.Redirect) error {
+func Redirect(h *Host, redirects []worker.Redirect) error {
 	if len(redirects) == 0 {
 		return nil
 	}
@@ -31,7 +31,7 @@ func Redirect(h *Host, redirects []reckon.Redirect) error {
 	return nil
 }
 
-func addRedirects(redirects []reckon.Redirect) error {
+func addRedirects(redirects []worker.Redirect) error {
 	c, err := nftables.New(nftables.AsLasting())
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func masqueradeLoopback() []expr.Any {
 	}
 }
 
-func translateDestination(r reckon.Redirect) []expr.Any {
+func translateDestination(r worker.Redirect) []expr.Any {
 	protocol := byte(unix.IPPROTO_TCP)
 	if r.UDP {
 		protocol = unix.IPPROTO_UDP

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -17,7 +19,7 @@ import (
 // for the load.
 func Notes(p *plan.Plan) (all []string) {
 	for _, w := range p.Workloads {
-		if a, ok := w.Value.(reckon.ConfigAdvisor); ok && p.Import == nil {
+		if a, ok := w.Value.(apprecord.Workload); ok && p.Import == nil {
 			all = append(all, a.ConfigAdvice()...)
 		}
 		if n, ok := w.Value.(reckon.Noter); ok {
@@ -75,7 +77,7 @@ func datasetNotes(p *plan.Plan) []string {
 
 // upgradeNotes warns of an upgrade that the store's makers do not support.
 func upgradeNotes(p *plan.Plan) []string {
-	s, ok := p.System.(reckon.UpgradeAdvisor)
+	s, ok := p.System.(admin.System)
 	if !ok || p.Next == nil {
 		return nil
 	}

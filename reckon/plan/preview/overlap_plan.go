@@ -20,9 +20,9 @@ func AnyOverlap(strikes []plan.Strike) bool {
 }
 
 // entryOf returns the entry of the plan's timeline that the injection comes from, if there is one.
-func entryOf(p *plan.Plan, s plan.Strike) (entry reckon.TimelineEntry, ok bool) {
+func entryOf(p *plan.Plan, s plan.Strike) (entry plan.TimelineEntry, ok bool) {
 	for _, f := range p.Faults {
-		if t, ok := f.Value.(reckon.Timeline); ok && s.Entry > 0 {
+		if t, ok := f.Value.(plan.Timeline); ok && s.Entry > 0 {
 			return t.Entry(s.Entry), true
 		}
 	}

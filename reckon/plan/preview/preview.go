@@ -12,9 +12,11 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // A Preview is a state of the network during the plan, as far as it can be predicted. The actual leader at the time of
@@ -125,10 +127,9 @@ type model struct {
 }
 
 var (
-	_ reckon.Cluster           = (*model)(nil)
-	_ reckon.WorkerCluster     = (*model)(nil)
-	_ reckon.InstanceCluster   = (*model)(nil)
-	_ reckon.ConnectionCluster = (*model)(nil)
+	_ reckon.Cluster = (*model)(nil)
+	_ worker.Cluster = (*model)(nil)
+	_ admin.Cluster  = (*model)(nil)
 )
 
 // applyEnd injects or heals a fault on the model.
@@ -312,7 +313,7 @@ func (m *model) withOverlays(links link.Matrix) link.Matrix {
 }
 
 // Workers returns one for each client, without a tree.
-func (m *model) Workers() (all []reckon.Worker) {
+func (m *model) Workers() (all []worker.Worker) {
 	for _, c := range m.plan.Setting.Clients {
 		all = append(all, modelWorker(c))
 	}
@@ -336,13 +337,13 @@ func (m *model) MoveLeader(_ context.Context, to reckon.Node) (func(context.Cont
 }
 
 // Administer has no effect on the model.
-func (m *model) Administer(_ context.Context, n reckon.Node, s reckon.AdminStep) (func(context.Context) error, error) {
+func (m *model) Administer(_ context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
 	m.noteAction("administer", n.Name(), s)
 	return noopHeal, nil
 }
 
 // BreakConnections has no effect on the model, which has no connections.
-func (m *model) BreakConnections(_ context.Context, f reckon.ConnectionFault) (func(context.Context) error, error) {
+func (m *model) BreakConnections(_ context.Context, f admin.ConnectionFault) (func(context.Context) error, error) {
 	m.noteAction("break connections", f.Subject())
 	return noopHeal, nil
 }

@@ -4,15 +4,15 @@ import (
 	"context"
 	"errors"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
 var (
-	_ apprecord.NodeFinder   = view{}
-	_ apprecord.FaultSkipper = view{}
-	_ reckon.ServiceLocator  = view{}
+	_ apprecord.NodeFinder     = view{}
+	_ apprecord.FaultSkipper   = view{}
+	_ apprecord.ServiceLocator = view{}
 )
 
 var errNoApplication = errors.New("the run has no application")
@@ -34,7 +34,7 @@ func (v view) SkipsFaults() bool {
 
 // InstanceHosts returns the hosts of the service's instances.
 func (v view) InstanceHosts(service string) []string {
-	if app, ok := v.administrator.Workers.Holder().(reckon.ServiceLocator); ok {
+	if app, ok := v.administrator.Workers.Holder().(apprecord.ServiceLocator); ok {
 		return app.InstanceHosts(service)
 	}
 	return nil
@@ -50,13 +50,13 @@ func (t task) noteDropped(paths []link.Path) {
 }
 
 // changesApplicationData reports whether the step acts on the keys or leases of the user's application.
-func changesApplicationData(step reckon.AdminStep) bool {
+func changesApplicationData(step admin.Step) bool {
 	_, revokes := apprecord.RevokedHost(step)
 	return revokes || step == apprecord.RewriteKeys || step == apprecord.ChangeKeys
 }
 
 // administerApplication performs a step on the data of the user's application.
-func (t task) administerApplication(ctx context.Context, step reckon.AdminStep) (string, undoFunc, error) {
+func (t task) administerApplication(ctx context.Context, step admin.Step) (string, undoFunc, error) {
 	app, ok := t.Workers.Holder().(apprecord.Target)
 	if !ok {
 		return "", nil, errNoApplication
@@ -66,7 +66,7 @@ func (t task) administerApplication(ctx context.Context, step reckon.AdminStep) 
 }
 
 // interceptRequests begins a round of the fault, which the undo function ends.
-func (t task) interceptRequests(step reckon.AdminStep) (string, undoFunc, error) {
+func (t task) interceptRequests(step admin.Step) (string, undoFunc, error) {
 	f := apprecord.RequestFault(step)
 	app, ok := t.Workers.Holder().(apprecord.Target)
 	if !ok {

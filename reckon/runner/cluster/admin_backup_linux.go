@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
@@ -15,7 +16,7 @@ import (
 // backUp starts to stream a snapshot from the member to the host, and returns when its first part has arrived. The undo
 // function waits for the rest.
 func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
-	source, ok := t.System.(reckon.AdminBackupSource)
+	source, ok := t.System.(admin.System)
 	if !ok {
 		return "", nil, errors.New("this store sends no snapshots")
 	}
@@ -62,7 +63,7 @@ func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 // backupArrival returns the event of a snapshot that has arrived, whole or damaged. It returns an error if the stream
 // broke.
 func (t task) backupArrival(to string, bytes int64, took time.Duration, err error) (history.Event, error) {
-	damage, isDamaged := errors.AsType[reckon.DamagedSnapshotError](err)
+	damage, isDamaged := errors.AsType[admin.DamagedSnapshotError](err)
 	if err != nil && !isDamaged {
 		return history.Event{}, fmt.Errorf("back up %s to %s: %w", t.m.Name, to, err)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -14,10 +15,11 @@ import (
 // A backupSource is a store whose snapshots end with the errors, in turn.
 type backupSource struct {
 	dead
+	administered
 	ends *[]error
 }
 
-var _ reckon.AdminBackupSource = backupSource{}
+var _ admin.System = backupSource{}
 
 func (s backupSource) BackUp(_ context.Context, _ reckon.Member, _ reckon.Dial, begun func()) (int64, error) {
 	begun()
@@ -27,7 +29,7 @@ func (s backupSource) BackUp(_ context.Context, _ reckon.Member, _ reckon.Dial, 
 }
 
 func TestOnlyADamagedBackupIsAViolation(t *testing.T) {
-	damaged, broken := reckon.DamagedSnapshotError("is empty"), errors.New("connection reset")
+	damaged, broken := admin.DamagedSnapshotError("is empty"), errors.New("connection reset")
 	for name, tc := range map[string]struct {
 		ends       []error
 		want       check.Verdict
@@ -50,7 +52,7 @@ func TestOnlyADamagedBackupIsAViolation(t *testing.T) {
 				missed = missed || e.Kind == history.Missed
 			}
 			for _, end := range tc.ends {
-				heal, err := a.Do(t.Context(), unseen{}, "n1", reckon.AdminBackUpTo("n2"))
+				heal, err := a.Do(t.Context(), unseen{}, "n1", admin.BackUpTo("n2"))
 				if err != nil {
 					t.Fatal(err)
 				}

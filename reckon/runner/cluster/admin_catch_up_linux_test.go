@@ -19,6 +19,7 @@ func (c *manualClock) Now() time.Duration { return c.now }
 // laggingStore takes a second to catch up, or to fail with err.
 type laggingStore struct {
 	dead
+	administered
 	clock *manualClock
 	err   error
 }

@@ -9,39 +9,40 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-var _ reckon.ConnectionCluster = view{}
+var _ admin.Cluster = view{}
 
-func (v view) BreakConnections(ctx context.Context, f reckon.ConnectionFault) (undoFunc, error) {
+func (v view) BreakConnections(ctx context.Context, f admin.ConnectionFault) (undoFunc, error) {
 	return v.administrator.breakConnections(ctx, v.View, f)
 }
 
 // connectionSteps are the steps by which faults of other modules act on a member's connections.
-var connectionSteps = map[reckon.AdminStep]reckon.ConnectionAction{
-	reckon.AdminRefuse: reckon.RefuseConnections, reckon.AdminDisconnect: reckon.ResetConnections,
+var connectionSteps = map[admin.Step]admin.ConnectionAction{
+	admin.Refuse: admin.RefuseConnections, admin.Disconnect: admin.ResetConnections,
 }
 
 func (a *Administrator) breakConnectionsOf(
-	ctx context.Context, s Strike, member string, action reckon.ConnectionAction,
+	ctx context.Context, s Strike, member string, action admin.ConnectionAction,
 ) (undoFunc, error) {
 	paths := action.PathsOf(member, slices.Sorted(maps.Keys(a.Hosts)))
-	return a.breakConnections(ctx, s, reckon.ConnectionFault{Action: action, Paths: paths, Target: member})
+	return a.breakConnections(ctx, s, admin.ConnectionFault{Action: action, Paths: paths, Target: member})
 }
 
 func (a *Administrator) breakConnections(
-	ctx context.Context, s Strike, f reckon.ConnectionFault,
+	ctx context.Context, s Strike, f admin.ConnectionFault,
 ) (undo undoFunc, err error) {
 	t := task{a, s, reckon.Member{Name: f.Subject()}}
 	s.Begin()
 	switch f.Action {
-	case reckon.RefuseConnections:
+	case admin.RefuseConnections:
 		undo, err = t.refuseConnections(ctx, f.Paths)
-	case reckon.ResetConnections:
+	case admin.ResetConnections:
 		undo, err = t.resetConnections(f)
-	case reckon.DropConnections:
+	case admin.DropConnections:
 		undo, err = t.dropConnections(f.Paths)
 	}
 	if err != nil {
@@ -77,7 +78,7 @@ func (a *Administrator) blockedPaths(paths []link.Path) map[link.Path]bool {
 	return blocked
 }
 
-func (t task) resetConnections(f reckon.ConnectionFault) (undoFunc, error) {
+func (t task) resetConnections(f admin.ConnectionFault) (undoFunc, error) {
 	seen, err := t.network.Reset(f.Paths, f.Target)
 	if err != nil {
 		return nil, err

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -15,7 +15,7 @@ const countTimeout = time.Second
 
 // defragment starts a defragmentation of the member. The undo function waits for it to end, and checks that the
 // member's defragmentation count has risen.
-func (t task) defragment(ctx context.Context, system reckon.AdminSystem) (string, undoFunc, error) {
+func (t task) defragment(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	count := func(ctx context.Context) (int, bool, error) {
 		ctx, cancel := context.WithTimeout(ctx, countTimeout)

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
 
@@ -118,11 +118,11 @@ func (o *Administrator) adjustExpiry(hosts []string, delta int) (expired bool, e
 func (t task) isUnresponsive() bool { return !slices.Contains(t.Running(), t.m.Name) }
 
 // tlsAddress returns the address at which the member serves TLS.
-func (t task) tlsAddress() string { return t.Can.Certified.Shown(t.m) }
+func (t task) tlsAddress() string { return t.System.(admin.TLSSystem).Shown(t.m) }
 
 // serverCertificate returns the certificate that the member shows to the host.
 func (t task) serverCertificate(ctx context.Context, from *host.Host) (*x509.Certificate, error) {
-	c, err := t.Certificates.Config(reckon.Observer)
+	c, err := t.Certificates.Config(admin.Observer)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -32,7 +33,7 @@ func operate(t *testing.T, running ...string) *Administrator {
 	}
 	t.Cleanup(func() { h.Close() })
 	addr := netip.MustParseAddr("127.0.0.1")
-	store, err := certificate.Make(t.TempDir(), map[string]netip.Addr{"n1": addr, "n2": addr, reckon.Observer: addr}, time.Now())
+	store, err := certificate.Make(t.TempDir(), map[string]netip.Addr{"n1": addr, "n2": addr, admin.Observer: addr}, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +44,7 @@ func operate(t *testing.T, running ...string) *Administrator {
 		monitor.Saw(0, name, reckon.Status{}, nil)
 	}
 	c := New(Config{
-		Can: reckon.AbilitiesOf(dead{}), Members: []reckon.Member{{Name: "n1"}, {Name: "n2"}},
+		System: dead{}, Members: []reckon.Member{{Name: "n1"}, {Name: "n2"}},
 		Monitor: monitor, Bound: 100 * time.Millisecond, Event: func(history.Event) {},
 	})
 	t.Cleanup(c.Verified)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
@@ -25,7 +26,7 @@ type AdministratorConfig struct {
 	Next    reckon.System // the version that members are switched to; nil if there is none
 	Hosts   map[string]*host.Host
 	Changes ChangeLog
-	Journal reckon.Recorder // gives the directories for the administrator's own files
+	Journal history.Recorder // gives the directories for the administrator's own files
 	// Certificates are those of the run, and Clients the hosts that show them to members.
 	Certificates certificate.Store
 	Clients      []string
@@ -55,7 +56,7 @@ func NewAdministrator(c AdministratorConfig) *Administrator {
 	return &Administrator{AdministratorConfig: c, network: newConnections(c.Hosts), expired: map[string]int{}}
 }
 
-// ViewFor returns the view of the cluster for one injection, based on the snapshot. The view implements reckon.AdminCluster.
+// ViewFor returns the view of the cluster for one injection, based on the snapshot. The view implements admin.Cluster.
 func (a *Administrator) ViewFor(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
 	return view{a.Cluster.ViewFor(strike, shown), a}
 }
@@ -66,10 +67,10 @@ type view struct {
 	administrator *Administrator
 }
 
-var _ reckon.AdminCluster = view{}
+var _ admin.Cluster = view{}
 
 // Administer performs the step on the node, and returns a function that undoes it.
-func (v view) Administer(ctx context.Context, n reckon.Node, s reckon.AdminStep) (func(context.Context) error, error) {
+func (v view) Administer(ctx context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
 	return v.administrator.Do(ctx, v.View, n.Name(), s)
 }
 
@@ -95,16 +96,16 @@ func eventually(ctx context.Context, do func() error) error {
 }
 
 // Do performs the step on the member for the injection s, and returns a function that undoes it.
-func (a *Administrator) Do(ctx context.Context, s Strike, member string, step reckon.AdminStep) (undoFunc, error) {
+func (a *Administrator) Do(ctx context.Context, s Strike, member string, step admin.Step) (undoFunc, error) {
 	if action, ok := connectionSteps[step]; ok {
 		return a.breakConnectionsOf(ctx, s, member, action)
 	}
 	t := task{a, s, a.member(member)}
 	s.Begin()
 	seen, undo, err := t.perform(ctx, step)
-	_, administered := a.System.(reckon.AdminSystem)
+	_, administered := a.System.(admin.System)
 	_, isBackup := step.BacksUp()
-	isRequest := slices.Contains([]reckon.AdminStep{reckon.AdminFill, reckon.AdminCompact, reckon.AdminDefragment}, step)
+	isRequest := slices.Contains([]admin.Step{admin.Fill, admin.Compact, admin.Defragment}, step)
 	needsMember := administered && (isRequest || isBackup)
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED): // as when another fault has made the member exit
@@ -119,7 +120,7 @@ func (a *Administrator) Do(ctx context.Context, s Strike, member string, step re
 }
 
 // perform performs the step. It returns what was observed, and the function that undoes the step.
-func (t task) perform(ctx context.Context, step reckon.AdminStep) (seen string, undo undoFunc, err error) {
+func (t task) perform(ctx context.Context, step admin.Step) (seen string, undo undoFunc, err error) {
 	if changesApplicationData(step) {
 		return t.administerApplication(ctx, step)
 	}
@@ -130,48 +131,48 @@ func (t task) perform(ctx context.Context, step reckon.AdminStep) (seen string, 
 		return t.backUp(ctx, to)
 	}
 	switch step {
-	case reckon.AdminExpire:
+	case admin.Expire:
 		return t.expire(ctx)
-	case reckon.AdminExpireClients:
+	case admin.ExpireClients:
 		return t.expireClients(ctx)
-	case reckon.AdminTrustBoth:
+	case admin.TrustBoth:
 		return t.trust(certificate.First, certificate.Second)
-	case reckon.AdminTrustSecond:
+	case admin.TrustSecond:
 		return t.trust(certificate.Second)
-	case reckon.AdminRenew:
+	case admin.Renew:
 		return t.renew(ctx)
-	case reckon.AdminSwitch:
+	case admin.Switch:
 		return t.switchVersion()
-	case reckon.AdminReconfigure:
+	case admin.Reconfigure:
 		return t.reconfigure()
-	case reckon.AdminErase:
+	case admin.Erase:
 		return t.erase()
-	case reckon.AdminPromote:
+	case admin.Promote:
 		return "it is to be promoted once it has caught up", t.promote, nil
 	}
 
 	// The remaining steps use the store's administrative API.
-	system, ok := t.System.(reckon.AdminSystem)
+	system, ok := t.System.(admin.System)
 	if !ok {
 		return "", nil, errors.New("this store has no members that could be administered")
 	}
 	switch step {
-	case reckon.AdminFill:
+	case admin.Fill:
 		return t.fill(ctx, system)
-	case reckon.AdminLose:
+	case admin.Lose:
 		return t.loseData(system)
-	case reckon.AdminSalvage:
+	case admin.Salvage:
 		return t.salvage(ctx, system)
-	case reckon.AdminSave:
+	case admin.Save:
 		return t.save(ctx, system)
-	case reckon.AdminCompact:
+	case admin.Compact:
 		return t.compact(ctx, system)
-	case reckon.AdminDefragment:
+	case admin.Defragment:
 		return t.defragment(ctx, system)
-	case reckon.AdminLower:
+	case admin.Lower:
 		return t.allowDowngrade(ctx, system)
-	case reckon.AdminReplace, reckon.AdminReplaceByLearner:
-		return t.replace(ctx, system, step == reckon.AdminReplaceByLearner)
+	case admin.Replace, admin.ReplaceByLearner:
+		return t.replace(ctx, system, step == admin.ReplaceByLearner)
 	}
 	if bump, ok := step.Restores(); ok {
 		return t.restore(system, bump)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -29,7 +30,7 @@ func TestFailedHealIsRecordedAtOnce(t *testing.T) {
 	a := operate(t, "n1", "n2")
 	var last history.Event
 	a.Event = func(e history.Event) { last = e }
-	heal, err := a.Do(t.Context(), unseen{}, "n2", reckon.AdminPromote) // the store has no learners
+	heal, err := a.Do(t.Context(), unseen{}, "n2", admin.Promote) // the store has no learners
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,10 +10,11 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // replace removes the member from the cluster. The undo function adds it again as a new member without data.
-func (t task) replace(ctx context.Context, system reckon.AdminSystem, learner bool) (string, undoFunc, error) {
+func (t task) replace(ctx context.Context, system admin.System, learner bool) (string, undoFunc, error) {
 	err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
 		return system.Remove(ctx, t.m, via, dial)
 	})
@@ -54,7 +55,7 @@ func (t task) replace(ctx context.Context, system reckon.AdminSystem, learner bo
 // promote makes the learner a voting member, and returns once it is one. Until then the cluster tolerates one failure
 // less.
 func (t task) promote(ctx context.Context) error {
-	system, ok := t.System.(reckon.AdminSystem)
+	system, ok := t.System.(admin.System)
 	if !ok {
 		return errors.New("this store has no learners")
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
 )
 
@@ -38,7 +38,7 @@ func (t task) trust(authorities ...certificate.Authority) (string, undoFunc, err
 
 // checkTrust checks that the member accepts a certificate of the authority if it is trusted, and refuses it otherwise.
 func (t task) checkTrust(ctx context.Context, a certificate.Authority, trusted bool) error {
-	cert, err := t.Certificates.Of(reckon.Observer, a)
+	cert, err := t.Certificates.Of(admin.Observer, a)
 	if err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (t task) checkTrust(ctx context.Context, a certificate.Authority, trusted b
 // renew gives every host a certificate of the second authority, and confirms that with a handshake with each running
 // member.
 func (t task) renew(ctx context.Context) (string, undoFunc, error) {
-	hosts := append([]string{reckon.Observer}, t.Clients...)
+	hosts := append([]string{admin.Observer}, t.Clients...)
 	for _, m := range t.Members {
 		hosts = append(hosts, m.Name)
 	}

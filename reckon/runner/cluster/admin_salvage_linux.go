@@ -8,11 +8,12 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // loseData erases the member's data. The undo function adds it to the remaining cluster as a new member.
-func (t task) loseData(system reckon.AdminSystem) (string, undoFunc, error) {
+func (t task) loseData(system admin.System) (string, undoFunc, error) {
 	if err := clearDir(t.m.Dir); err != nil {
 		return "", nil, err
 	}
@@ -40,7 +41,7 @@ func (t task) loseData(system reckon.AdminSystem) (string, undoFunc, error) {
 
 // salvage makes the member form a new single-member cluster at its next start. It first waits until the member has no
 // leader, as a leader could still acknowledge a write that the member lacks.
-func (t task) salvage(ctx context.Context, system reckon.AdminSystem) (string, undoFunc, error) {
+func (t task) salvage(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	var revision int64
 	err := eventually(ctx, func() error {

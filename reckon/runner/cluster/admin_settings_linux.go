@@ -8,12 +8,13 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // reconfigure gives the member the new settings from its next start on. The undo function runs after that start, and
 // verifies them in the log.
 func (t task) reconfigure() (string, undoFunc, error) {
-	if _, ok := t.System.(reckon.AdminReconfigurable); !ok {
+	if _, ok := t.System.(admin.System); !ok {
 		return "", nil, errors.New("this store cannot be given other settings")
 	}
 	t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) { m.Reconfigured = true })
@@ -34,7 +35,7 @@ func (t task) reconfigure() (string, undoFunc, error) {
 func (n *node) loggedSettings() (string, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	system, ok := n.system.(reckon.AdminReconfigurable) // an upgrade may have replaced it
+	system, ok := n.system.(admin.System) // an upgrade may have replaced it
 	if !ok {
 		return "", errors.New("its version cannot be given other settings")
 	}

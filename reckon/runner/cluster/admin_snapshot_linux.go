@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -24,7 +25,7 @@ type snapshot struct {
 }
 
 // save takes a snapshot through the member.
-func (t task) save(ctx context.Context, system reckon.AdminSystem) (string, undoFunc, error) {
+func (t task) save(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dir, err := t.Journal.Scratch("snapshots")
 	if err != nil {
 		return "", nil, err
@@ -50,7 +51,7 @@ func (t task) awaitCatchUp(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()
 	now := t.Clock.Now()
-	system, ok := t.System.(reckon.CatchUpWaiter)
+	system, ok := t.System.(admin.System)
 	if !ok || system.AwaitCatchUp(ctx, t.m, t.Hosts[t.m.Name].Dial) != nil {
 		return 0
 	}
@@ -58,7 +59,7 @@ func (t task) awaitCatchUp(ctx context.Context) time.Duration {
 }
 
 // restore erases the member's data. The undo function restores the last snapshot, with the revision raised by bump.
-func (t task) restore(system reckon.AdminSystem, bump int64) (string, undoFunc, error) {
+func (t task) restore(system admin.System, bump int64) (string, undoFunc, error) {
 	t.mu.Lock()
 	s := t.saved
 	t.mu.Unlock()
@@ -67,14 +68,10 @@ func (t task) restore(system reckon.AdminSystem, bump int64) (string, undoFunc, 
 	}
 	c := system.Restored(s.file, t.m, t.Members)
 	if bump > 0 {
-		bumper, ok := system.(reckon.AdminBumper)
-		if !ok {
-			return "", nil, errors.New("this store's revision cannot be bumped")
-		}
-		if err := t.Changes.SkipTo(bumper.Saved(s.file), s.revision+bump); err != nil {
+		if err := t.Changes.SkipTo(system.Saved(s.file), s.revision+bump); err != nil {
 			return "", nil, err
 		}
-		c = bumper.Bumped(c, bump)
+		c = system.Bumped(c, bump)
 	}
 	if err := clearDir(t.m.Dir); err != nil {
 		return "", nil, err

@@ -6,12 +6,13 @@ import (
 	"fmt"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // compact compacts the store to its newest revision, once the change history is recorded up to there. It verifies that
 // the store no longer has the previous revision.
-func (t task) compact(ctx context.Context, system reckon.AdminSystem) (string, undoFunc, error) {
+func (t task) compact(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	st, err := t.System.Status(ctx, t.m, dial)
 	if err != nil {
@@ -51,7 +52,7 @@ func (t task) compact(ctx context.Context, system reckon.AdminSystem) (string, u
 
 // awaitCompaction returns how many revisions of keys a compaction up to the revision has removed, by the member's own
 // count. It returns nil if the member stops answering or does not finish in time.
-func (t task) awaitCompaction(before reckon.Space, revision int64) (removed *int64) {
+func (t task) awaitCompaction(before admin.Space, revision int64) (removed *int64) {
 	if revision <= before.OldestRevision { // the store ignores such a request
 		return new(int64(0))
 	}
@@ -74,10 +75,10 @@ func (t task) awaitCompaction(before reckon.Space, revision int64) (removed *int
 }
 
 // space returns the space that the member uses, and whether it reported that.
-func (t task) space(ctx context.Context) (reckon.Space, bool) {
-	system, ok := t.System.(reckon.SpaceReporter)
+func (t task) space(ctx context.Context) (admin.Space, bool) {
+	system, ok := t.System.(admin.System)
 	if !ok {
-		return reckon.Space{}, false
+		return admin.Space{}, false
 	}
 	ctx, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()
@@ -91,7 +92,7 @@ func (t task) recordReclaimed(seen string, r history.Reclaimed) {
 }
 
 // fill makes the store report that it is full. The undo function compacts and defragments it, and enables writes again.
-func (t task) fill(ctx context.Context, system reckon.AdminSystem) (string, undoFunc, error) {
+func (t task) fill(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	dial := t.Hosts[t.m.Name].Dial
 	t.Filled.Add(1)
 	if err := system.Full(ctx, t.m, true, dial); err != nil {

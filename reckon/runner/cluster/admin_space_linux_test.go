@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // quota is a store that can be filled, unless it fails with err.
@@ -18,7 +19,7 @@ type quota struct {
 	full string
 }
 
-type administered struct{ reckon.AdminSystem }
+type administered struct{ admin.System }
 
 func (q *quota) Full(_ context.Context, _ reckon.Member, full bool, _ reckon.Dial) error {
 	if q.full = ""; full && q.err == nil {
@@ -39,7 +40,7 @@ func TestFilledAndKilled(t *testing.T) {
 	for running, notReady := range map[string]bool{"n1": true, "n2": false} {
 		o := operate(t, running)
 		o.System = &quota{err: errors.New("connection reset")}
-		_, err := o.Do(t.Context(), unseen{}, "n2", reckon.AdminFill)
+		_, err := o.Do(t.Context(), unseen{}, "n2", admin.Fill)
 		if err == nil || errors.Is(err, reckon.ErrNotReady) != notReady || o.Filled.Load() != 0 {
 			t.Errorf("%s runs: %v; filled %d times", running, err, o.Filled.Load())
 		}
@@ -66,24 +67,25 @@ func TestAlarmAfterTheHeal(t *testing.T) {
 // reports is a store that reports these spaces in turn, and then repeats the last. It fails in place of a nil.
 type reports struct {
 	dead
-	spaces []*reckon.Space
+	administered
+	spaces []*admin.Space
 }
 
-func (r *reports) Space(context.Context, reckon.Member, reckon.Dial) (reckon.Space, error) {
+func (r *reports) Space(context.Context, reckon.Member, reckon.Dial) (admin.Space, error) {
 	s := r.spaces[0]
 	if len(r.spaces) > 1 {
 		r.spaces = r.spaces[1:]
 	}
 	if s == nil {
-		return reckon.Space{}, errors.New("no answer")
+		return admin.Space{}, errors.New("no answer")
 	}
 	return *s, nil
 }
 
 func TestCompactionIsCountedByTheStore(t *testing.T) {
-	type spaces = []*reckon.Space
-	before := &reckon.Space{OldestRevision: 100, Compactions: 1, Compacted: 30}
-	ended, counted := &reckon.Space{Compactions: 2, Compacted: 30}, &reckon.Space{Compactions: 2, Compacted: 42}
+	type spaces = []*admin.Space
+	before := &admin.Space{OldestRevision: 100, Compactions: 1, Compacted: 30}
+	ended, counted := &admin.Space{Compactions: 2, Compacted: 30}, &admin.Space{Compactions: 2, Compacted: 42}
 	const unknown = -1
 	for _, tc := range []struct {
 		name, running string

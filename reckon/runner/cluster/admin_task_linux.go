@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -82,7 +83,7 @@ func (t task) askLeader(ctx context.Context, request func(via reckon.Member, dia
 }
 
 // memberList returns the membership as another member reports it: "n1, n2, n3 (a learner)".
-func (t task) memberList(ctx context.Context, system reckon.AdminSystem) (string, error) {
+func (t task) memberList(ctx context.Context, system admin.System) (string, error) {
 	m, dial, err := t.answeringPeer()
 	if err != nil {
 		return "", err

@@ -7,12 +7,13 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // switchVersion makes the member run the other version from its next start on. The undo function runs after that start,
 // and verifies the version.
 func (t task) switchVersion() (string, undoFunc, error) {
-	system, ok := t.System.(reckon.AdminSystem)
+	system, ok := t.System.(admin.System)
 	if !ok {
 		return "", nil, errors.New("this store does not say which version it is")
 	}
@@ -54,7 +55,7 @@ func (t task) nextVersion() (string, error) {
 
 // allowDowngrade allows members to run the older version. The undo function checks that the data of all members is
 // compatible with it.
-func (t task) allowDowngrade(ctx context.Context, system reckon.AdminSystem) (string, undoFunc, error) {
+func (t task) allowDowngrade(ctx context.Context, system admin.System) (string, undoFunc, error) {
 	to, err := t.nextVersion()
 	if err != nil {
 		return "", nil, err

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
@@ -92,13 +93,13 @@ type harmFunc func(Process) (end func() (string, error), seen string, err error)
 func (f harmFunc) Harm(p Process, _ reckon.Harm) (func() (string, error), string, error) { return f(p) }
 
 type fakeWorkers struct {
-	list    []reckon.Worker
-	holder  reckon.Holder
+	list    []worker.Worker
+	holder  worker.Holder
 	standIn string
 }
 
-func (w fakeWorkers) List() []reckon.Worker { return w.list }
-func (w fakeWorkers) Holder() reckon.Holder { return w.holder }
+func (w fakeWorkers) List() []worker.Worker { return w.list }
+func (w fakeWorkers) Holder() worker.Holder { return w.holder }
 func (w fakeWorkers) StandIn(string) string { return w.standIn }
 
 type nopCloser struct{ io.Writer }

@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 var (
@@ -165,7 +165,7 @@ func TestPortsOfADroppedConnectionCanBeReused(t *testing.T) {
 func TestRedirectedConnectionsAreFound(t *testing.T) {
 	l := newLab(t)
 	localhost := netip.MustParseAddrPort("127.0.0.1:2379")
-	l.must(host.Redirect(l.hosts["a"], []reckon.Redirect{{From: localhost, To: l.server("b")}}))
+	l.must(host.Redirect(l.hosts["a"], []worker.Redirect{{From: localhost, To: l.server("b")}}))
 	c := l.connect("a", nil, localhost)
 	_, err := l.Reset([]link.Path{ab}, "a")
 	l.must(err)

@@ -8,25 +8,26 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 var (
-	_ reckon.InstanceCluster = (*View)(nil)
-	_ reckon.GenerateWatcher = (*View)(nil)
+	_ worker.Cluster         = (*View)(nil)
+	_ worker.GenerateWatcher = (*View)(nil)
 )
 
-// NextGenerate asks the workers: see reckon.GenerateWatcher.
-func (v *View) NextGenerate(worker string) func(context.Context) error {
-	if w, ok := v.cluster.Workers.Holder().(reckon.GenerateWatcher); ok {
-		return w.NextGenerate(worker)
+// NextGenerate asks the workers: see worker.GenerateWatcher.
+func (v *View) NextGenerate(host string) func(context.Context) error {
+	if w, ok := v.cluster.Workers.Holder().(worker.GenerateWatcher); ok {
+		return w.NextGenerate(host)
 	}
-	return func(context.Context) error { return fmt.Errorf("%s reports no generate passes", worker) }
+	return func(context.Context) error { return fmt.Errorf("%s reports no generate passes", host) }
 }
 
-// AwaitWriting asks the workers: see reckon.GenerateWatcher.
-func (v *View) AwaitWriting(ctx context.Context, worker string, limit time.Duration) {
-	if w, ok := v.cluster.Workers.Holder().(reckon.GenerateWatcher); ok {
-		w.AwaitWriting(ctx, worker, limit)
+// AwaitWriting asks the workers: see worker.GenerateWatcher.
+func (v *View) AwaitWriting(ctx context.Context, host string, limit time.Duration) {
+	if w, ok := v.cluster.Workers.Holder().(worker.GenerateWatcher); ok {
+		w.AwaitWriting(ctx, host, limit)
 	}
 }
 
@@ -72,7 +73,7 @@ func (i instanceView) Harm(_ context.Context, h reckon.Harm) (func(context.Conte
 // A powerSwitch is a Holder that cuts the power of a process and of its disk. The host's network stays up, because a
 // load driver shares it.
 type powerSwitch struct {
-	processes reckon.Holder
+	processes worker.Holder
 	disk      poweredDisk
 }
 

@@ -18,7 +18,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
@@ -82,7 +81,7 @@ func (p *Prober) socketFor(name string) (*net.UDPConn, error) {
 	}
 	var c *net.UDPConn
 	err := h.Do(func() (err error) {
-		c, err = net.ListenUDP("udp4", net.UDPAddrFromAddrPort(netip.AddrPortFrom(h.Port().Addr, reckon.ProbePort)))
+		c, err = net.ListenUDP("udp4", net.UDPAddrFromAddrPort(netip.AddrPortFrom(h.Port().Addr, link.ProbePort)))
 		return err
 	})
 	if err != nil {
@@ -216,7 +215,7 @@ func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration, ba
 // sendOne sends one probe, which holds the train's id, its number in the train, and a checksum of both. A send that
 // fails for lack of a route counts as a refusal, not as an error.
 func (p *Prober) sendOne(from *net.UDPConn, id uint32, number int, t *Train) error {
-	to := netip.AddrPortFrom(p.hosts[t.Path.To].Port().Addr, reckon.ProbePort)
+	to := netip.AddrPortFrom(p.hosts[t.Path.To].Port().Addr, link.ProbePort)
 	packet := binary.BigEndian.AppendUint32(make([]byte, 0, link.ProbePayload), id)
 	packet = binary.BigEndian.AppendUint32(packet, uint32(number))
 	packet = binary.BigEndian.AppendUint32(packet, crc32.ChecksumIEEE(packet))

@@ -3,6 +3,8 @@ package cluster
 import (
 	"bytes"
 	"io"
+
+	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
 // output returns the writer for the output of the node's next process.
@@ -10,7 +12,7 @@ func (n *node) output() io.Writer {
 	if !n.cluster.HasUserData {
 		return n.log
 	}
-	return &redactingWriter{to: n.log, redact: n.cluster.Can.Prefiller.Redact}
+	return &redactingWriter{to: n.log, redact: n.cluster.System.(admin.Prefiller).Redact}
 }
 
 // A redactingWriter redacts and forwards whole lines. It drops an unterminated last line, because the process may have

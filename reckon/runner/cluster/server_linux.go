@@ -6,11 +6,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // holdServer puts a workload's server into the state. It records the same events as for a node, under the server's
 // name.
-func (v *View) holdServer(holder reckon.Holder, server string, s reckon.State) (func(context.Context) error, error) {
+func (v *View) holdServer(holder worker.Holder, server string, s reckon.State) (func(context.Context) error, error) {
 	seen, release, err := holder.Hold(server, s)
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 	"github.com/reckon-bench/reckon/reckon/runner/nemesis"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // leaderWaitTimeouts is how long Leader waits for a leader, in election timeouts. It is four times as long as an
@@ -40,10 +41,10 @@ type View struct {
 }
 
 var (
-	_ reckon.Cluster       = (*View)(nil)
-	_ reckon.WorkerCluster = (*View)(nil)
-	_ nemesis.Actor        = (*View)(nil)
-	_ Strike               = (*View)(nil)
+	_ reckon.Cluster = (*View)(nil)
+	_ worker.Cluster = (*View)(nil)
+	_ nemesis.Actor  = (*View)(nil)
+	_ Strike         = (*View)(nil)
 )
 
 // Number returns the number of the view's injection.
@@ -83,7 +84,7 @@ func (v *View) Enter(what string, undo func(context.Context) error) func(context
 }
 
 // Workers returns the workers of all workloads, as targets of faults.
-func (v *View) Workers() (workers []reckon.Worker) {
+func (v *View) Workers() (workers []worker.Worker) {
 	for _, w := range v.cluster.Workers.List() {
 		workers = append(workers, workerView{w, v})
 	}

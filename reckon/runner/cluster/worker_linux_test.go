@@ -13,6 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // slowWorker is a Worker for whom everything takes its time.
@@ -38,12 +39,12 @@ func (slowWorker) AtRest(_ context.Context, do func(string) (string, error)) err
 }
 
 // workerViewOf returns a view with one worker, and what is recorded of it.
-func workerViewOf(w reckon.Worker) (*View, *[]string) {
+func workerViewOf(w worker.Worker) (*View, *[]string) {
 	var said []string
 	clock := since{time.Now()}
 	monitor := clusterstate.NewMonitor(reckon.Serving{}, 0)
 	c := New(Config{
-		Monitor: monitor, Clock: clock, Bound: time.Minute, Workers: fakeWorkers{list: []reckon.Worker{w}},
+		Monitor: monitor, Clock: clock, Bound: time.Minute, Workers: fakeWorkers{list: []worker.Worker{w}},
 		Event: func(e history.Event) { said = append(said, fmt.Sprintf("%v %s %s", clock.Now(), e.Kind, e.Detail)) },
 	})
 	return c.ViewFor(0, nil), &said

@@ -3,23 +3,23 @@ package cluster
 import (
 	"context"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Workers are the processes of a run's workload, as targets of faults.
 type Workers interface {
 	// List returns the workers that have a tree of files.
-	List() []reckon.Worker
+	List() []worker.Worker
 	// Holder returns what kills and pauses the processes, or nil if faults cannot do that.
-	Holder() reckon.Holder
+	Holder() worker.Holder
 	// StandIn returns the process that faults kill or pause in place of the member, or "" if there is none.
 	StandIn(member string) string
 }
 
 // A workerView is a worker as one injection sees it. Actions on it are recorded under the injection's number.
 type workerView struct {
-	reckon.Worker
+	worker.Worker
 	view *View
 }
 

@@ -6,7 +6,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
@@ -14,7 +13,7 @@ import (
 
 // events is a record of events alone.
 type events struct {
-	reckon.Recorder
+	history.Recorder
 	mu  sync.Mutex
 	all []history.Event
 }

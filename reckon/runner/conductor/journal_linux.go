@@ -18,7 +18,7 @@ import (
 
 // A Journal is the record of a run that is under way. It is safe for concurrent use.
 type Journal struct {
-	reckon.Recorder
+	history.Recorder
 	Clock    *clock.Monotonic
 	progress progress
 	packets  *capture.Set // running packet captures, which also receive the events
@@ -34,7 +34,7 @@ type Journal struct {
 
 // NewJournal returns a journal that writes to rec and copies events to the packet captures. It calls failed once, on the
 // first error of rec.
-func NewJournal(rec reckon.Recorder, c *clock.Monotonic, packets *capture.Set, failed func(error)) *Journal {
+func NewJournal(rec history.Recorder, c *clock.Monotonic, packets *capture.Set, failed func(error)) *Journal {
 	return &Journal{Recorder: rec, Clock: c, packets: packets, failed: failed}
 }
 

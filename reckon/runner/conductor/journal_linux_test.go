@@ -3,7 +3,6 @@ package conductor
 import (
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
@@ -11,7 +10,7 @@ import (
 )
 
 // nowhere keeps no record.
-type nowhere struct{ reckon.Recorder }
+type nowhere struct{ history.Recorder }
 
 func (nowhere) Ops([]byte) error          { return nil }
 func (nowhere) Event(history.Event) error { return nil }

@@ -6,19 +6,16 @@ import (
 	"io"
 	"sync"
 	"time"
-
-	"github.com/reckon-bench/reckon/reckon"
 )
 
 // Log opens a process's log, and records beside it when its bytes arrive. Lines can then be put on the run's time
 // axis, whatever their format is.
 func (j *Journal) Log(name string) (io.WriteCloser, error) {
 	log, err := j.Recorder.Log(name)
-	recorder, ok := j.Recorder.(reckon.LogTimer)
-	if err != nil || !ok {
+	if err != nil {
 		return log, err
 	}
-	times, size, err := recorder.LogTimes(name)
+	times, size, err := j.Recorder.LogTimes(name)
 	if err != nil {
 		return nil, errors.Join(err, log.Close())
 	}

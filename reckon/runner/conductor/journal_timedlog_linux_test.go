@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 )
 
@@ -16,7 +16,7 @@ type closingBuffer struct{ bytes.Buffer }
 func (*closingBuffer) Close() error { return nil }
 
 type logRecorder struct {
-	reckon.Recorder
+	history.Recorder
 	log, times closingBuffer
 }
 

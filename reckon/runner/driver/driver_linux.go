@@ -19,6 +19,7 @@ import (
 	"github.com/moby/sys/reexec"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
@@ -69,7 +70,7 @@ func drive(in io.Reader, out *lineWriter) error {
 		return err
 	}
 	p.Use(j.Prepared)
-	reckon.Trust(p.System, j.Certificates, j.name())
+	admin.Trust(p.System, j.Certificates, j.name())
 	return serveCommands(context.Background(), commands, j, p, new(net.Dialer).DialContext, out)
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
 )
 
@@ -18,7 +18,7 @@ func (t *Testbed) Certify(dir string) (certificate.Store, error) {
 	if err := unix.Mount("reckon-certificates", dir, "tmpfs", flags, "mode=0700,size=16m"); err != nil {
 		return "", fmt.Errorf("make a place for certificates: %w", err)
 	}
-	hosts := map[string]netip.Addr{reckon.Observer: netip.AddrFrom4([4]byte{127, 0, 0, 1})}
+	hosts := map[string]netip.Addr{admin.Observer: netip.AddrFrom4([4]byte{127, 0, 0, 1})}
 	for _, h := range t.Plan.Hosts {
 		hosts[h.Name] = h.Addr
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/reckon/machine/volume"
 	"github.com/reckon-bench/reckon/reckon/runner/cluster"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Disk creates the disk that the plan gives the member, in directories from scratch. It returns the member's data
@@ -30,7 +31,7 @@ func (t *Testbed) Disk(member string, scratch func(name string) (dir string, err
 func (t *Testbed) ClientDisks(workload string, scratch func(name string) (dir string, err error)) error {
 	for _, c := range t.Plan.Setting.Clients {
 		if kind := t.Plan.ClientDisk(c); kind != reckon.DiskDir {
-			if _, err := t.createDisk(c, reckon.WorkerScratch(workload, c), kind, scratch); err != nil {
+			if _, err := t.createDisk(c, worker.ScratchName(workload, c), kind, scratch); err != nil {
 				return err
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/link/netem"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
@@ -20,7 +19,7 @@ import (
 // method Lateness. If it runs as a separate process, it has Done and Err.
 type backend interface {
 	link.Fabric
-	reckon.HostLimiter
+	link.HostLimiter
 	Attach(ctx context.Context, ports []host.Port) error
 }
 

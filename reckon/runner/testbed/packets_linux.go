@@ -7,14 +7,13 @@ import (
 	"os"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
 )
 
 // CapturePackets captures all packets of every host, from now until Stop, into files that the
 // recorder creates.
-func (t *Testbed) CapturePackets(rec reckon.PacketRecorder) error {
+func (t *Testbed) CapturePackets(rec PacketRecorder) error {
 	var sources []capture.Source
 	for _, h := range t.Plan.Hosts {
 		f, err := rec.Packets(h.Name)

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/argv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -78,11 +77,11 @@ func userCommands(p *plan.Plan) (all [][]string) {
 			all = append(all, []string{plan.FillClientCmd(p.Options.ClientCmd, nil, id)})
 		}
 	}
-	if runner, ok := p.System.(reckon.CommandRunner); ok {
+	if runner, ok := p.System.(plan.CommandRunner); ok {
 		all = append(all, runner.UserCommands(p.Members)...)
 	}
 	for _, w := range p.Workloads {
-		if runner, ok := w.Value.(reckon.CommandRunner); ok {
+		if runner, ok := w.Value.(plan.CommandRunner); ok {
 			all = append(all, runner.UserCommands(p.Members)...)
 		}
 	}

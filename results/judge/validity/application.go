@@ -4,13 +4,12 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
 var (
-	_ apprecord.NodeFinder  = (*model)(nil)
-	_ reckon.ServiceLocator = (*model)(nil)
+	_ apprecord.NodeFinder     = (*model)(nil)
+	_ apprecord.ServiceLocator = (*model)(nil)
 )
 
 // AppNode returns the node that the application was last seen to use before the current fault took effect.

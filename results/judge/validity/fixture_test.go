@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // The tables of this package give instants in seconds since the run's epoch.
@@ -153,8 +154,10 @@ func expectPart(t *testing.T, of any, got, want string) {
 // frontServers is a workload whose load goes to servers in front of the members.
 type frontServers struct {
 	fixedLoad
-	reckon.Fronted
+	worker.Frontend
 }
+
+func (frontServers) Instead(string) string { return "" }
 
 func useFronts(x *testRun) { x.use(frontServers{}) }
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Bounds on passes. wallClockSlack is how far wall-clock times may differ from the run's clock. extraPassTime is how
@@ -188,7 +188,7 @@ func (r *validator) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
 // checkTreeSize checks that a worker's tree has the planned size. It may be smaller if the worker did not succeed.
 func (r *validator) checkTreeSize(pass *history.Pass, n *history.PassNode) {
 	for _, w := range r.plan.Workloads {
-		files, dirs, bytes, ok := reckon.TreeOf(w.Value, n.Node, pass.Number)
+		files, dirs, bytes, ok := worker.TreeOf(w.Value, n.Node, pass.Number)
 		if !ok {
 			continue
 		}

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // treeWorkers is a workload whose workers generate trees of 10 files, 2 directories and 100 bytes.
 type treeWorkers struct {
 	fixedLoad
-	reckon.Launcher
+	worker.Launcher
 }
 
 func (treeWorkers) Tree(string, int32) (files, dirs, bytes int64) { return 10, 2, 100 }

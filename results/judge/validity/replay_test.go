@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -79,7 +80,7 @@ func TestModelRecordsCuts(t *testing.T) {
 
 func TestModelRemembersAChangedMembership(t *testing.T) {
 	m := &model{r: modelRun()}
-	if _, err := m.Administer(t.Context(), m.Instance("n1"), reckon.AdminReplace); err != nil || !m.membershipChanged {
+	if _, err := m.Administer(t.Context(), m.Instance("n1"), admin.Replace); err != nil || !m.membershipChanged {
 		t.Errorf("got a changed membership %t and error %v, want true and none", m.membershipChanged, err)
 	}
 }

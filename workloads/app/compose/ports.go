@@ -9,7 +9,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // A Port is a published port of a service.
@@ -75,12 +75,12 @@ func (p *Project) portConflicts(in *interpolations) (refusals []string) {
 
 // Redirects returns the redirects of a client host. All hosts reach the nodes on the client ports of the file's etcd.
 // The Local hosts also have the published ports on their localhost. addrs has the address of every host.
-func (p *Placement) Redirects(host string, addrs map[string]netip.Addr) (all []reckon.Redirect) {
+func (p *Placement) Redirects(host string, addrs map[string]netip.Addr) (all []worker.Redirect) {
 	at := func(host string, port uint16) netip.AddrPort { return netip.AddrPortFrom(addrs[host], port) }
 	publish := func(port Port, to netip.AddrPort) {
 		if slices.Contains(p.Local, host) {
 			from := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), port.Published)
-			all = append(all, reckon.Redirect{From: from, To: to, UDP: port.UDP})
+			all = append(all, worker.Redirect{From: from, To: to, UDP: port.UDP})
 		}
 	}
 	for i, etcd := range p.project.Etcd {
@@ -88,7 +88,7 @@ func (p *Placement) Redirects(host string, addrs map[string]netip.Addr) (all []r
 		for _, port := range etcd.ClientPorts {
 			for _, member := range members {
 				if port != memberPort {
-					all = append(all, reckon.Redirect{From: at(member, port), To: at(member, memberPort)})
+					all = append(all, worker.Redirect{From: at(member, port), To: at(member, memberPort)})
 				}
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -22,14 +23,16 @@ import (
 // crew is a cluster of which a fault sees only the workers.
 type crew struct {
 	reckon.Cluster
-	workers []reckon.Worker
+	workers []worker.Worker
 }
 
-func (c crew) Workers() []reckon.Worker { return c.workers }
+func (crew) Instance(string) reckon.Node { return nil }
+
+func (c crew) Workers() []worker.Worker { return c.workers }
 
 // resting is a worker whose tree is at rest after each pass.
 type resting struct {
-	reckon.Worker
+	worker.Worker
 	tree, seen string
 	pass       func()
 }
@@ -136,7 +139,7 @@ func TestDamageIsWhatVerifyingFinds(t *testing.T) {
 				if number%2 == 1 {
 					verify = naming(t, w, number)
 				}
-				in, err := corrupt(t, kind, number).Inject(t.Context(), crew{workers: []reckon.Worker{w}})
+				in, err := corrupt(t, kind, number).Inject(t.Context(), crew{workers: []worker.Worker{w}})
 				if err != nil {
 					t.Fatal(err)
 				}

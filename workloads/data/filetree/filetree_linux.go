@@ -14,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
+	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/workloads"
 	"github.com/reckon-bench/reckon/workloads/data/config"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -53,8 +54,8 @@ type fileTreeWorkload struct {
 }
 
 var (
-	_ reckon.Launcher  = (*fileTreeWorkload)(nil)
-	_ reckon.TreeSizer = (*fileTreeWorkload)(nil)
+	_ worker.Launcher  = (*fileTreeWorkload)(nil)
+	_ worker.TreeSizer = (*fileTreeWorkload)(nil)
 )
 
 // defaultTree is small, so that passes are short: passes are what a fault can hit.

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Hold kills, terminates or pauses the process, and describes what it observed. No process is started until Release.
@@ -80,14 +81,14 @@ func (s *Supervisor) resumeIfFree() (seen string, err error) {
 	return s.signalAndWait(s.process, unix.SIGCONT)
 }
 
-func (s *Supervisor) describe(p reckon.Process, state string) string {
+func (s *Supervisor) describe(p worker.Process, state string) string {
 	if s.config.Owner != "" {
 		state = "of " + s.config.Owner + " " + state
 	}
 	return fmt.Sprintf("process %d %s", p.PID(), state)
 }
 
-func (s *Supervisor) freeze(p reckon.Process) (seen string, err error) {
+func (s *Supervisor) freeze(p worker.Process) (seen string, err error) {
 	tree, ok := p.(pauser)
 	if !ok {
 		return "", fmt.Errorf("pause %s: %w", s.config.Name, errors.ErrUnsupported)
@@ -99,7 +100,7 @@ func (s *Supervisor) freeze(p reckon.Process) (seen string, err error) {
 const signalTimeout = 10 * time.Second
 
 // signalAndWait sends SIGSTOP or SIGCONT, and waits until the kernel shows the new state or the process has exited.
-func (s *Supervisor) signalAndWait(p reckon.Process, sig unix.Signal) (seen string, err error) {
+func (s *Supervisor) signalAndWait(p worker.Process, sig unix.Signal) (seen string, err error) {
 	if err := signal(p, sig); err != nil {
 		return "", fmt.Errorf("send %s to %s: %w", unix.SignalName(sig), s.config.Name, err)
 	}
@@ -118,7 +119,7 @@ func (s *Supervisor) signalAndWait(p reckon.Process, sig unix.Signal) (seen stri
 }
 
 // terminate asks the process to end, and kills it if it has not within the grace period.
-func terminate(p reckon.Process, grace time.Duration) {
+func terminate(p worker.Process, grace time.Duration) {
 	_ = signal(p, unix.SIGTERM) // it is killed in any case
 	select {
 	case <-p.Done():
@@ -128,7 +129,7 @@ func terminate(p reckon.Process, grace time.Duration) {
 }
 
 // signal sends the signal to the process and to what it started, unless it has ended.
-func signal(p reckon.Process, sig unix.Signal) error {
+func signal(p worker.Process, sig unix.Signal) error {
 	select {
 	case <-p.Done():
 		return nil

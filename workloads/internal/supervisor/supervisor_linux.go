@@ -8,15 +8,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // Config describes a supervised process. The supervisor calls one function at a time, except Watch.
 type Config struct {
 	Name  string // for errors
-	Start func() (reckon.Process, error)
+	Start func() (worker.Process, error)
 	// Watch runs in a goroutine for each process, and must return when that has ended. It may be nil.
-	Watch func(reckon.Process)
+	Watch func(worker.Process)
 	// Exited is called for each exit until Stop.
 	Exited func(Exit)
 	// Backoff returns how long to wait before the next start; restart is false if there is to be none.
@@ -46,7 +46,7 @@ type Supervisor struct {
 	config Config
 
 	mu           sync.Mutex
-	process      reckon.Process // nil while none runs
+	process      worker.Process // nil while none runs
 	reason       string         // given to Condemn
 	dead, paused int            // how many faults keep it dead, and paused
 	exits        int            // that count towards the backoff
@@ -96,7 +96,7 @@ func (s *Supervisor) startIfAllowed() error {
 }
 
 // handleExit reports the exit, unless a fault caused it, and schedules the restart. The caller holds the lock.
-func (s *Supervisor) handleExit(p reckon.Process) {
+func (s *Supervisor) handleExit(p worker.Process) {
 	if s.process != p || s.stopped {
 		return
 	}
@@ -148,7 +148,7 @@ func (s *Supervisor) Finished() bool {
 
 // Condemn terminates the process for the reason, with SIGKILL after the grace period. It does nothing and reports false
 // if the process has ended, or while a fault pauses it.
-func (s *Supervisor) Condemn(p reckon.Process, reason string, grace time.Duration) bool {
+func (s *Supervisor) Condemn(p worker.Process, reason string, grace time.Duration) bool {
 	s.mu.Lock()
 	condemned := s.process == p && s.paused == 0
 	if condemned {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 // child is a real process in a group of its own.
@@ -43,7 +44,7 @@ func supervise(t *testing.T, script string, restarts int, backoff time.Duration)
 	s := &supervised{started: make(chan *child, 10), exits: make(chan Exit, 10)}
 	s.Supervisor = New(Config{
 		Name: "app",
-		Start: func() (reckon.Process, error) {
+		Start: func() (worker.Process, error) {
 			c := &child{exec.Command("sh", "-c", script), make(chan struct{})}
 			c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 			if s.startErr != nil {

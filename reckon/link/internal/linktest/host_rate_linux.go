@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -18,7 +17,7 @@ var hostRateRules = []Rule{
 // startLimited starts n hosts with the rate, and reports whether the fabric can limit hosts.
 func (l *Lab) startLimited(n int, rate uint64) bool {
 	l.start(testSeed, n)
-	limiter, ok := l.fabric.(reckon.HostLimiter)
+	limiter, ok := l.fabric.(link.HostLimiter)
 	if ok {
 		ctx, cancel := l.ctx()
 		defer cancel()
@@ -61,7 +60,7 @@ func hostQueue(l *Lab) {
 		return
 	}
 	l.flow(there).send(round)
-	probes := l.flowTo(there, reckon.ProbePort)
+	probes := l.flowTo(there, link.ProbePort)
 	probes.send(1)
 	probes.receive()
 	if c := l.counters()[there]; c.Packets != 1 || c.Overflow != 0 {
@@ -75,7 +74,7 @@ func liftedHostRate(l *Lab) {
 	}
 	ctx, cancel := l.ctx()
 	defer cancel()
-	l.must("lift the hosts' limit", l.fabric.(reckon.HostLimiter).LimitHosts(ctx, 0))
+	l.must("lift the hosts' limit", l.fabric.(link.HostLimiter).LimitHosts(ctx, 0))
 	f := l.flow(there)
 	f.send(1)
 	f.receive()

@@ -1,4 +1,6 @@
-package reckon
+// Package worker has the contracts of workloads that run processes of their own. A [Launcher] starts a [Group] of them,
+// and faults reach each [Worker] through a [Cluster].
+package worker
 
 import (
 	"context"
@@ -7,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -16,7 +19,7 @@ import (
 // of operations or in place of one.
 type Launcher interface {
 	// Launch starts the processes, and returns when they are ready to work.
-	Launch(ctx context.Context, e Env) (Workers, error)
+	Launch(ctx context.Context, e Env) (Group, error)
 }
 
 // TreeSizer is a Workload whose workers each generate a tree of files of a size that the plan
@@ -28,7 +31,7 @@ type TreeSizer interface {
 }
 
 // TreeOf returns the size of the worker's tree after the pass. ok is false if the workload does not report it.
-func TreeOf(w Workload, worker string, pass int32) (files, dirs, bytes int64, ok bool) {
+func TreeOf(w reckon.Workload, worker string, pass int32) (files, dirs, bytes int64, ok bool) {
 	t, ok := w.(TreeSizer)
 	if ok {
 		files, dirs, bytes = t.Tree(worker, pass)
@@ -38,8 +41,8 @@ func TreeOf(w Workload, worker string, pass int32) (files, dirs, bytes int64, ok
 
 // Env gives workers access to the run: its hosts, the store's members, and the record.
 type Env struct {
-	Setting Setting
-	Members []Member
+	Setting reckon.Setting
+	Members []reckon.Member
 	Addrs   map[string]netip.Addr // of every host
 	Clock   clock.Clock
 	// Certificates are the TLS certificates for connecting to members; "" without TLS.
@@ -49,11 +52,11 @@ type Env struct {
 
 	// Start starts a process on a host. Its output is appended to the named log. If stdout is not nil, standard output
 	// goes there instead. If log is "", all output goes to stdout.
-	Start func(host, log string, c Command, stdout io.Writer) (Process, error)
+	Start func(host, log string, c reckon.Command, stdout io.Writer) (Process, error)
 	// Log opens a log of the run, which the runner closes.
 	Log func(name string) (io.Writer, error)
 	// Dial returns the function for connections from inside the host's namespace.
-	Dial func(host string) Dial
+	Dial func(host string) reckon.Dial
 	// Redirect changes the destinations of connections that the host opens from now on.
 	Redirect func(host string, redirects []Redirect) error
 	// Leader returns the member that will lead when the load begins.
@@ -87,11 +90,10 @@ type Process interface {
 	Kill() error
 }
 
-// Workers are a workload's processes at work. An error of any method makes the run inconclusive.
+// A Group is a workload's processes at work. An error of any method makes the run inconclusive.
 //
-// Optional methods: List() []Worker lets faults target workers. Struck(history.Event) receives the Held and Released
-// events of members, for workers that run on the same hosts.
-type Workers interface {
+// Optional interfaces: [Lister], [FaultListener], [Holder], [GenerateWatcher].
+type Group interface {
 	// Run works while the load lasts. When that ends, ctx is done, and Run returns once the passes
 	// under way have ended too, within a bounded time.
 	Run(ctx context.Context) error
@@ -117,4 +119,14 @@ type Worker interface {
 	// else uses the tree meanwhile. Changes last until a pass overwrites them. do describes what it observed, or
 	// returns "" if it only read.
 	AtRest(ctx context.Context, do func(tree string) (seen string, err error)) error
+}
+
+// A Lister is a Group whose workers can be the targets of faults.
+type Lister interface {
+	List() []Worker
+}
+
+// FaultListener is a Group that is told when a fault kills or pauses a member, and when that fault ends.
+type FaultListener interface {
+	Struck(history.Event)
 }

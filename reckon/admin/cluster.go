@@ -1,15 +1,30 @@
-package reckon
+package admin
 
 import (
 	"context"
+	"errors"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// ConnectionCluster is a reckon.Cluster whose TCP connections can be the targets of faults.
-type ConnectionCluster interface {
+// A Cluster is a [reckon.Cluster] on which an administrator can act, and whose TCP connections faults can target.
+type Cluster interface {
+	// Administer returns when the step has been taken on the node. undo takes it back.
+	Administer(ctx context.Context, n reckon.Node, s Step) (undo func(context.Context) error, err error)
 	// BreakConnections returns when the fault is in effect.
 	BreakConnections(context.Context, ConnectionFault) (heal func(context.Context) error, err error)
+}
+
+// Administer takes the step on a node of the cluster.
+func Administer(
+	ctx context.Context, c reckon.Cluster, n reckon.Node, s Step,
+) (undo func(context.Context) error, err error) {
+	a, ok := c.(Cluster)
+	if !ok {
+		return nil, errors.New("nobody administers this cluster")
+	}
+	return a.Administer(ctx, n, s)
 }
 
 // A ConnectionFault is one injection into TCP connections.
@@ -51,20 +66,3 @@ func (a ConnectionAction) PathsOf(target string, hosts []string) (paths []link.P
 	}
 	return paths
 }
-
-// FlagSharer is a fault that leaves some of its flags to other faults of the same comma-separated list.
-type FlagSharer interface {
-	ShareFlagsWith(faults []string)
-}
-
-// HostLimiter is a link.Fabric that can limit what each host sends on all its paths together.
-type HostLimiter interface {
-	// LimitHosts gives every attached host one queue, which sends that many bits a second. It is as long as that of a
-	// path with the same rate. Packets enter their path, and its counters, when they leave the queue. It may be called
-	// only once, and then once with 0, which lifts the limit.
-	LimitHosts(ctx context.Context, rate uint64) error
-}
-
-// ProbePort is the UDP port of the probes that verify paths: that of OWAMP, the protocol for one-way measurements
-// (RFC 4656). Probes bypass the queues of a HostLimiter, so that an overloaded host does not look like a faulty path.
-const ProbePort = 861

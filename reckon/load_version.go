@@ -23,9 +23,3 @@ func HasLeaseWorkload(workloads string) bool {
 func HadLeaseWaves(workloads string, loadVersion int) bool {
 	return HasLeaseWorkload(workloads) && loadVersion < SteadyLeasesVersion
 }
-
-// VersionedLoad is a workload that can still generate the operations of earlier releases, with which their records are
-// compared.
-type VersionedLoad interface {
-	UseLoadVersion(version int)
-}

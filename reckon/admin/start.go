@@ -1,0 +1,37 @@
+package admin
+
+import (
+	"context"
+
+	"github.com/reckon-bench/reckon/reckon"
+)
+
+// Bootstrapper is a system whose new cluster forms sooner if one member is started before the others.
+type Bootstrapper interface {
+	// FirstMember returns the member to start first.
+	FirstMember(members []reckon.Member) reckon.Member
+	// AwaitPeerServer returns when the member answers its peers, when that cannot be found out, or when ctx ends. dial
+	// connects from the member's own host.
+	AwaitPeerServer(ctx context.Context, m reckon.Member, dial reckon.Dial)
+}
+
+// A Prefiller is a System whose members can start with data.
+type Prefiller interface {
+	// HasUserData reports whether the data is the user's own. Then none of it may reach a result.
+	HasUserData() bool
+	// Dataset checks the data before anything is started, and returns nil if the members start empty. The error is
+	// for the user. The system gets the dataset back as part of Prepared.
+	Dataset(ctx context.Context) (*reckon.Dataset, error)
+	// WriteDataset writes the data to a new file, and calls progress with the bytes written so far.
+	WriteDataset(ctx context.Context, file string, progress func(bytes int64)) error
+	// Prefill returns the command that makes the member's data directory from that file.
+	Prefill(file string, m reckon.Member, peers []reckon.Member) reckon.Command
+	// Redact returns a line of a member's log without the user's data.
+	Redact(line []byte) []byte
+}
+
+// StartupLogReader is a system whose members log the settings that they ignore.
+type StartupLogReader interface {
+	// Ignored returns a warning if the log line names such a setting. last reports that no such line can follow.
+	Ignored(line []byte) (what string, last bool)
+}
