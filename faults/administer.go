@@ -112,6 +112,8 @@ func init() {
 	}
 }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*adminFault)(nil)
+
 func (f *adminFault) Info() reckon.FaultInfo {
 	compacts := slices.Contains(f.steps, admin.Fill) || slices.Contains(f.steps, admin.Compact)
 	return reckon.FaultInfo{Only: reckon.RealOnly, Compacts: compacts}
@@ -121,7 +123,11 @@ func (f *adminFault) Info() reckon.FaultInfo {
 // cluster of three that has lost one tolerates no other failure until the new member votes.
 func (f *adminFault) replacesMember() bool { return f.stopsNode && !f.fatal }
 
+var _ reckon.Targeter = (*adminFault)(nil)
+
 func (*adminFault) Targets() reckon.Targets { return reckon.OneNode }
+
+var _ reckon.Validator = (*adminFault)(nil)
 
 func (f *adminFault) Validate(s reckon.Setting) error {
 	errs := []error{
@@ -179,6 +185,8 @@ func adminActions(c reckon.Cluster, n reckon.Node, steps ...admin.Step) (all []a
 // minConnectedTime is how long etcd's members must have been connected before one can be replaced (HealthInterval in
 // etcdserver/server.go).
 const minConnectedTime = 5 * time.Second
+
+var _ reckon.Trialer = (*adminFault)(nil)
 
 // Trial returns the test settings. A replacement begins after minConnectedTime, because etcd neither removes nor adds a
 // member before then.

@@ -55,7 +55,11 @@ type appDataFault struct {
 	trialApp     string
 }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*appDataFault)(nil)
+
 func (*appDataFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
+
+var _ reckon.Targeter = (*appDataFault)(nil)
 
 func (f *appDataFault) Targets() reckon.Targets {
 	if f.step == apprecord.RevokeLeases {
@@ -63,6 +67,8 @@ func (f *appDataFault) Targets() reckon.Targets {
 	}
 	return 0
 }
+
+var _ reckon.Validator = (*appDataFault)(nil)
 
 func (f *appDataFault) Validate(s reckon.Setting) error {
 	if err := cmp.Or(s.Suffers(f), f.checkTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
@@ -94,6 +100,8 @@ func (f *appDataFault) checkTarget(s reckon.Setting) error {
 	}
 	return nil
 }
+
+var _ reckon.Trialer = (*appDataFault)(nil)
 
 func (f *appDataFault) Trial() reckon.Trial {
 	flags := map[string][]string{"app": {f.trialApp}, "app-ignore": {"registrations"}} // etcdctl locks only once

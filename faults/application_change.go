@@ -28,6 +28,8 @@ func init() {
 // changeKeys lets the workload app run the user's command.
 type changeKeys struct{ appDataFault }
 
+var _ reckon.Trialer = (*changeKeys)(nil)
+
 func (f *changeKeys) Trial() reckon.Trial {
 	trial := f.appDataFault.Trial()
 	trial.Flags["app-change"] = []string{"etcdctl put trial/key value"}

@@ -26,9 +26,15 @@ func init() {
 
 type backup struct{}
 
+var _ reckon.Describer[reckon.FaultInfo] = (*backup)(nil)
+
 func (backup) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
+var _ reckon.Targeter = (*backup)(nil)
+
 func (backup) Targets() reckon.Targets { return reckon.OneNode }
+
+var _ reckon.Validator = (*backup)(nil)
 
 func (f backup) Validate(s reckon.Setting) error {
 	return cmp.Or(s.Suffers(f), checkAdminSupport(s), validateTarget(s, f.Targets()))

@@ -71,7 +71,11 @@ func init() {
 	}
 }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*connectionFault)(nil)
+
 func (*connectionFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
+
+var _ reckon.Requirer = (*connectionFault)(nil)
 
 func (f *connectionFault) Requires() []reckon.Requirement {
 	return []reckon.Requirement{{Name: f.requires, By: "fault " + f.name}}
@@ -86,7 +90,11 @@ func (f *connectionFault) ShareFlagsWith(faults []string) {
 	}
 }
 
+var _ reckon.Targeter = (*connectionFault)(nil)
+
 func (*connectionFault) Targets() reckon.Targets { return reckon.AnyNodes | reckon.ClientTarget }
+
+var _ reckon.Validator = (*connectionFault)(nil)
 
 func (f *connectionFault) Validate(s reckon.Setting) error {
 	if err := s.Suffers(f); err != nil {

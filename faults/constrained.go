@@ -35,6 +35,8 @@ func init() {
 
 type constrained struct{ mode reckon.CutMode }
 
+var _ reckon.Validator = (*constrained)(nil)
+
 func (f *constrained) Validate(s reckon.Setting) error {
 	from, to := middleThird(s)
 	err := cmp.Or(
@@ -49,9 +51,15 @@ func (f *constrained) Validate(s reckon.Setting) error {
 	return err
 }
 
+var _ reckon.Requirer = (*constrained)(nil)
+
 func (f *constrained) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
 
+var _ reckon.SelfHealing = (*constrained)(nil)
+
 func (*constrained) HealsItself() bool { return true }
+
+var _ reckon.Trialer = (*constrained)(nil)
 
 func (*constrained) Trial() reckon.Trial { return fiveNodeTrial() }
 

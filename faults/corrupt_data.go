@@ -44,9 +44,15 @@ const drawnKind = "drawn"
 
 var damages = []string{"flip", "truncate", "delete", "swap", "add", "misplace", "lose"}
 
+var _ reckon.Describer[reckon.FaultInfo] = (*corruptData)(nil)
+
 func (*corruptData) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
+var _ reckon.Validator = (*corruptData)(nil)
+
 func (f *corruptData) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
+
+var _ reckon.Trialer = (*corruptData)(nil)
 
 func (*corruptData) Trial() reckon.Trial {
 	return reckon.Trial{Workload: "uniform,kibishii", Flags: map[string][]string{"number-clients": {"2"}}, Invalid: true}

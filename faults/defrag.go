@@ -34,9 +34,15 @@ func init() {
 
 type defrag struct{ order string }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*defrag)(nil)
+
 func (*defrag) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
+var _ reckon.Targeter = (*defrag)(nil)
+
 func (*defrag) Targets() reckon.Targets { return reckon.OneNode | reckon.AllTarget }
+
+var _ reckon.Validator = (*defrag)(nil)
 
 func (f *defrag) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), checkAdminSupport(s)}

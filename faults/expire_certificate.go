@@ -43,11 +43,17 @@ const (
 
 type expireCertificate struct{ of string }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*expireCertificate)(nil)
+
 func (*expireCertificate) Info() reckon.FaultInfo {
 	return reckon.FaultInfo{Only: reckon.RealOnly}
 }
 
+var _ reckon.Targeter = (*expireCertificate)(nil)
+
 func (*expireCertificate) Targets() reckon.Targets { return reckon.AnyNodes }
+
+var _ reckon.Validator = (*expireCertificate)(nil)
 
 func (f *expireCertificate) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), validateTarget(s, f.Targets())}
@@ -95,6 +101,8 @@ func (f *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.S
 	}
 	return []reckon.Strike{{From: from, To: to, Name: tgt.describe(plan), Inject: apply}}
 }
+
+var _ reckon.Trialer = (*expireCertificate)(nil)
 
 // Trial returns test settings with TLS.
 func (*expireCertificate) Trial() reckon.Trial {

@@ -165,6 +165,8 @@ func (c *cluster) MoveLeader(_ context.Context, to reckon.Node) (func(context.Co
 	return func(context.Context) error { return nil }, nil
 }
 
+var _ admin.Cluster = (*cluster)(nil)
+
 func (c *cluster) Administer(_ context.Context, n reckon.Node, s admin.Step) (func(context.Context) error, error) {
 	if err := c.try("have "+n.Name(), string(s)); err != nil {
 		return nil, err

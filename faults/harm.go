@@ -32,9 +32,15 @@ func newNodeFault(h nodeFault) func(*pflag.FlagSet) reckon.Fault {
 	}
 }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*nodeFault)(nil)
+
 func (*nodeFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.SimulatedOnly} }
 
+var _ reckon.Targeter = (*nodeFault)(nil)
+
 func (*nodeFault) Targets() reckon.Targets { return reckon.AnyNodes }
+
+var _ reckon.Validator = (*nodeFault)(nil)
 
 func (h *nodeFault) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(h), validateTarget(s, h.Targets())}

@@ -38,7 +38,11 @@ func stateVerbs(s reckon.State) (verb, pastTense string) {
 	return "kill", "killed"
 }
 
+var _ reckon.Targeter = (*hold)(nil)
+
 func (*hold) Targets() reckon.Targets { return reckon.AnyNodes | reckon.ClientTarget }
+
+var _ reckon.Validator = (*hold)(nil)
 
 func (h *hold) Validate(s reckon.Setting) error {
 	if targetsClient(s) {
@@ -49,6 +53,8 @@ func (h *hold) Validate(s reckon.Setting) error {
 	}
 	return requireFollower(s)
 }
+
+var _ reckon.SelfHealing = (*hold)(nil)
 
 // HealsItself reports whether the fault's own window ends before the load does.
 func (h *hold) HealsItself() bool {

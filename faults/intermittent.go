@@ -78,7 +78,11 @@ func newIntermittent(f intermittent) func(*pflag.FlagSet) reckon.Fault {
 // minMTBF limits the number of injections in a window.
 const minMTBF = 10 * time.Millisecond
 
+var _ reckon.Targeter = (*intermittent)(nil)
+
 func (*intermittent) Targets() reckon.Targets { return reckon.OneNode }
+
+var _ reckon.Validator = (*intermittent)(nil)
 
 func (f *intermittent) Validate(s reckon.Setting) error {
 	minNodes, why := 3, "so that the others are a majority"
@@ -101,9 +105,15 @@ func (f *intermittent) Validate(s reckon.Setting) error {
 	return cmp.Or(errs...)
 }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*intermittent)(nil)
+
 func (f *intermittent) Info() reckon.FaultInfo { return reckon.FaultInfo{Isolates: f.isolates} }
 
+var _ reckon.Requirer = (*intermittent)(nil)
+
 func (f *intermittent) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
+
+var _ reckon.SelfHealing = (*intermittent)(nil)
 
 func (*intermittent) HealsItself() bool { return true }
 

@@ -37,7 +37,11 @@ type killN struct {
 	signal reckon.State
 }
 
+var _ reckon.Targeter = (*killN)(nil)
+
 func (*killN) Targets() reckon.Targets { return reckon.OneNode }
+
+var _ reckon.Validator = (*killN)(nil)
 
 func (f *killN) Validate(s reckon.Setting) error {
 	if f.n < 0 || f.n > len(s.Nodes) {

@@ -29,9 +29,15 @@ type killWorker struct{}
 // workerDowntime is how long the worker stays dead.
 const workerDowntime = time.Second
 
+var _ reckon.Describer[reckon.FaultInfo] = (*killWorker)(nil)
+
 func (killWorker) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
 
+var _ reckon.Validator = (*killWorker)(nil)
+
 func (f killWorker) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
+
+var _ reckon.Trialer = (*killWorker)(nil)
 
 // Trial returns test settings whose passes are long enough to be interrupted. The fault causes no election, so the
 // election timeout may be longer.

@@ -42,6 +42,8 @@ func (f *loadSpike) rateIn(s reckon.Setting) float64 {
 	return cmp.Or(f.rate, defaultSpikeFactor*s.Rate)
 }
 
+var _ reckon.Validator = (*loadSpike)(nil)
+
 func (f *loadSpike) Validate(s reckon.Setting) error {
 	switch rate := f.rateIn(s); {
 	case s.InFlight > 0:

@@ -33,11 +33,17 @@ func init() {
 
 type loseQuorum struct{}
 
+var _ reckon.Describer[reckon.FaultInfo] = (*loseQuorum)(nil)
+
 func (loseQuorum) Info() reckon.FaultInfo {
 	return reckon.FaultInfo{Only: reckon.RealOnly, Rebuilds: true}
 }
 
+var _ reckon.Targeter = (*loseQuorum)(nil)
+
 func (loseQuorum) Targets() reckon.Targets { return reckon.OneNode }
+
+var _ reckon.Validator = (*loseQuorum)(nil)
 
 func (f loseQuorum) Validate(s reckon.Setting) error {
 	errs := []error{
@@ -78,6 +84,8 @@ func replacementTime(to time.Duration, i int) time.Duration {
 	}
 	return to + firstJoinDelay + time.Duration(i)*joinInterval
 }
+
+var _ reckon.Trialer = (*loseQuorum)(nil)
 
 // Trial returns test settings with a load that is long enough for three nodes.
 func (loseQuorum) Trial() reckon.Trial {

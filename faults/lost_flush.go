@@ -32,14 +32,22 @@ const lostFlushName = "lost-flush"
 
 type lostFlush struct{}
 
+var _ reckon.Requirer = (*lostFlush)(nil)
+
 func (lostFlush) Requires() []reckon.Requirement {
 	return diskRequirements(lostFlushName, reckon.DiskBlock)
 }
 
+var _ reckon.Trialer = (*lostFlush)(nil)
+
 // Trial expects an invalid run: etcd does not survive it.
 func (lostFlush) Trial() reckon.Trial { return reckon.Trial{Invalid: true} }
 
+var _ reckon.Targeter = (*lostFlush)(nil)
+
 func (lostFlush) Targets() reckon.Targets { return reckon.OneNode | reckon.ClientTarget }
+
+var _ reckon.Validator = (*lostFlush)(nil)
 
 func (f lostFlush) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {

@@ -27,7 +27,11 @@ func init() {
 
 type leaderTransfer struct{}
 
+var _ reckon.Targeter = (*leaderTransfer)(nil)
+
 func (leaderTransfer) Targets() reckon.Targets { return reckon.NodeTarget }
+
+var _ reckon.Validator = (*leaderTransfer)(nil)
 
 func (f leaderTransfer) Validate(s reckon.Setting) error {
 	if s.Target == roleLeader {

@@ -29,12 +29,16 @@ func init() {
 
 type idle struct{}
 
+var _ reckon.Validator = (*idle)(nil)
+
 func (idle) Validate(s reckon.Setting) error {
 	if s.Target != "" {
 		return errors.New("it has no target")
 	}
 	return nil
 }
+
+var _ reckon.SelfHealing = (*idle)(nil)
 
 func (idle) HealsItself() bool { return true }
 

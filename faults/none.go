@@ -23,6 +23,8 @@ func init() {
 
 type none struct{}
 
+var _ reckon.Validator = (*none)(nil)
+
 func (none) Validate(s reckon.Setting) error { return requireNoTarget(s) }
 
 func (none) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike { return nil }

@@ -40,15 +40,23 @@ type powerCut struct {
 	off   time.Duration
 }
 
+var _ reckon.Requirer = (*powerCut)(nil)
+
 func (*powerCut) Requires() []reckon.Requirement {
 	return diskRequirements("power-cut", reckon.DiskFS)
 }
+
+var _ reckon.SelfHealing = (*powerCut)(nil)
 
 func (*powerCut) HealsItself() bool { return true }
 
 func (f *powerCut) hasExtremeSize() bool { return f.times.isControl() }
 
+var _ reckon.Targeter = (*powerCut)(nil)
+
 func (*powerCut) Targets() reckon.Targets { return reckon.AnyNodes | reckon.ClientTarget }
+
+var _ reckon.Validator = (*powerCut)(nil)
 
 func (f *powerCut) Validate(s reckon.Setting) error {
 	from, to := f.window(s)

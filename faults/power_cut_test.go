@@ -20,12 +20,17 @@ type idleWorker struct {
 	waits, cuts int
 }
 
-func (w *idleWorker) Nodes() []reckon.Node        { return nil }
-func (w *idleWorker) Workers() []worker.Worker    { return nil }
+func (w *idleWorker) Nodes() []reckon.Node     { return nil }
+func (w *idleWorker) Workers() []worker.Worker { return nil }
+
+var _ worker.Cluster = (*idleWorker)(nil)
+
 func (w *idleWorker) Instance(string) reckon.Node { return w }
 func (w *idleWorker) Name() string                { return "c1" }
 func (w *idleWorker) State() reckon.State         { return reckon.Running }
 func (w *idleWorker) Ready(context.Context) error { return nil }
+
+var _ worker.GenerateWatcher = (*idleWorker)(nil)
 
 func (w *idleWorker) AwaitWriting(_ context.Context, _ string, limit time.Duration) {
 	w.waited, w.waits = w.waited+limit, w.waits+1

@@ -105,6 +105,8 @@ func (v *weightsValue) Set(s string) error {
 	return nil
 }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*random)(nil)
+
 // Info restricts the fault to simulated clusters. Overlapping faults may leave no target for the next one, which would
 // make a real run inconclusive.
 func (f *random) Info() reckon.FaultInfo {
@@ -112,6 +114,8 @@ func (f *random) Info() reckon.FaultInfo {
 	info.Only = reckon.SimulatedOnly
 	return info
 }
+
+var _ reckon.Validator = (*random)(nil)
 
 func (f *random) Validate(s reckon.Setting) error {
 	if minLoad := minRandomLoadTimeouts * s.ElectionTimeout; s.Duration < minLoad {
@@ -132,10 +136,14 @@ func (*random) window(s reckon.Setting) (from, to time.Duration) {
 	return max(from, s.ElectionTimeout), min(to, s.Duration-s.ElectionTimeout)
 }
 
+var _ reckon.Trialer = (*random)(nil)
+
 // Trial returns test settings with a load that is long enough.
 func (*random) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"duration": {"20s"}}}
 }
+
+var _ reckon.Requirer = (*random)(nil)
 
 // Requires returns nothing: simulated clusters can do all that a fault requires.
 func (*random) Requires() []reckon.Requirement { return nil }

@@ -50,11 +50,17 @@ func (l *settingList) Set(s string) error {
 	return nil
 }
 
+var _ reckon.SelfHealing = (*reconfigure)(nil)
+
 func (*reconfigure) HealsItself() bool { return false } // unlike rolling, the nodes do not go back
+
+var _ reckon.Describer[reckon.FaultInfo] = (*reconfigure)(nil)
 
 func (f *reconfigure) Info() reckon.FaultInfo {
 	return reckon.FaultInfo{Only: reckon.RealOnly, NewSettings: []flags.Assignments{f.settings.Assignments}}
 }
+
+var _ reckon.Validator = (*reconfigure)(nil)
 
 func (f *reconfigure) Validate(s reckon.Setting) error {
 	err := cmp.Or(s.Suffers(f), checkAdminSupport(s), f.rolling.Validate(s))
@@ -63,6 +69,8 @@ func (f *reconfigure) Validate(s reckon.Setting) error {
 	}
 	return err
 }
+
+var _ reckon.Trialer = (*reconfigure)(nil)
 
 func (*reconfigure) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"to-setting": {exampleSetting}, "duration": {"12s"}}}

@@ -61,6 +61,8 @@ func (f *region) bind(fs *pflag.FlagSet) {
 	fs.StringVar(&f.name, "fault-region", "", "the region that is lost or cut off (default: the leader's)")
 }
 
+var _ reckon.Validator = (*region)(nil)
+
 func (f *region) Validate(s reckon.Setting) error {
 	if s.Regions == nil {
 		return errors.New("there are no regions; want a topology that has some, such as wan")
@@ -81,7 +83,11 @@ func (f *region) Validate(s reckon.Setting) error {
 	return cmp.Or(errs...)
 }
 
+var _ reckon.Requirer = (*region)(nil)
+
 func (f *region) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
+
+var _ reckon.Trialer = (*region)(nil)
 
 // Trial returns test settings in which each node has its own region.
 func (f *region) Trial() reckon.Trial { return reckon.Trial{Topology: "wan"} }

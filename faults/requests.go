@@ -57,7 +57,11 @@ func init() {
 	}
 }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*requestFault)(nil)
+
 func (requestFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
+
+var _ reckon.Validator = (*requestFault)(nil)
 
 func (f requestFault) Validate(s reckon.Setting) error {
 	if err := cmp.Or(s.Suffers(f), requireNoTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
@@ -68,6 +72,8 @@ func (f requestFault) Validate(s reckon.Setting) error {
 	}
 	return nil
 }
+
+var _ reckon.Trialer = (*requestFault)(nil)
 
 func (requestFault) Trial() reckon.Trial {
 	const app = "sh -c 'while :; do etcdctl put out v; etcdctl get in; timeout 1 etcdctl watch in; done'"

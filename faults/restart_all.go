@@ -34,7 +34,11 @@ func init() {
 
 type restartAll struct{ signal reckon.State }
 
+var _ reckon.Validator = (*restartAll)(nil)
+
 func (*restartAll) Validate(s reckon.Setting) error { return requireNoTarget(s) }
+
+var _ reckon.SelfHealing = (*restartAll)(nil)
 
 func (*restartAll) HealsItself() bool { return true }
 

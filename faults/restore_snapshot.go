@@ -46,9 +46,13 @@ const maxBump = 1_000_000_000_000
 // minTimeToSnapshot is the earliest time at which nodes can be lost. A snapshot must be saved before then.
 const minTimeToSnapshot = time.Second
 
+var _ reckon.Describer[reckon.FaultInfo] = (*restoreSnapshot)(nil)
+
 func (*restoreSnapshot) Info() reckon.FaultInfo {
 	return reckon.FaultInfo{Only: reckon.RealOnly, Rebuilds: true}
 }
+
+var _ reckon.Validator = (*restoreSnapshot)(nil)
 
 func (f *restoreSnapshot) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), requireNoTarget(s), checkAdminSupport(s)}

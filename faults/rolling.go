@@ -51,6 +51,8 @@ func operatorsRestart(step admin.Step) rolling {
 	return rolling{signal: reckon.Terminated, order: followersFirst, move: true, steps: []admin.Step{step}}
 }
 
+var _ reckon.Validator = (*rolling)(nil)
+
 func (r *rolling) Validate(s reckon.Setting) error {
 	if err := requireNoTarget(s); err != nil || !r.move {
 		return err
@@ -63,6 +65,8 @@ func (r *rolling) Validate(s reckon.Setting) error {
 
 // targetVersion returns the name of the version that nodes are switched to.
 func (r *rolling) targetVersion() string { return cmp.Or(r.to, "the version built into reckon") }
+
+var _ reckon.SelfHealing = (*rolling)(nil)
 
 func (*rolling) HealsItself() bool { return true }
 

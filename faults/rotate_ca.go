@@ -43,7 +43,11 @@ const (
 
 type rotateCA struct{ how string }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*rotateCA)(nil)
+
 func (*rotateCA) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
+
+var _ reckon.Validator = (*rotateCA)(nil)
 
 func (f *rotateCA) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), requireNoTarget(s)}
@@ -52,6 +56,8 @@ func (f *rotateCA) Validate(s reckon.Setting) error {
 	}
 	return cmp.Or(errs...)
 }
+
+var _ reckon.Trialer = (*rotateCA)(nil)
 
 // Trial returns test settings that leave time for six restarts.
 func (*rotateCA) Trial() reckon.Trial {

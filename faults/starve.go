@@ -38,9 +38,15 @@ const starveName = "starve"
 
 type starve struct{ reckon.Limits }
 
+var _ reckon.SelfHealing = (*starve)(nil)
+
 func (*starve) HealsItself() bool { return true }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*starve)(nil)
+
 func (*starve) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
+
+var _ reckon.Requirer = (*starve)(nil)
 
 func (f *starve) Requires() []reckon.Requirement {
 	all := []reckon.Requirement{{Name: reckon.ControlGroups, By: "fault " + starveName}}
@@ -53,7 +59,11 @@ func (f *starve) Requires() []reckon.Requirement {
 // minMemoryBytes is the memory that a program needs to run at all.
 const minMemoryBytes = 4 << 20
 
+var _ reckon.Targeter = (*starve)(nil)
+
 func (*starve) Targets() reckon.Targets { return reckon.AnyNodes }
+
+var _ reckon.Validator = (*starve)(nil)
 
 func (f *starve) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f), validateTarget(s, f.Targets())}

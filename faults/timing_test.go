@@ -33,7 +33,11 @@ func (c watchedCluster) WatchWrites(delay time.Duration) func(context.Context, t
 
 func (watchedCluster) Workers() []worker.Worker { return nil }
 
+var _ worker.Cluster = (*watchedCluster)(nil)
+
 func (c watchedCluster) Instance(host string) reckon.Node { return node{c.cluster, host} }
+
+var _ worker.GenerateWatcher = (*watchedCluster)(nil)
 
 func (c watchedCluster) AwaitWriting(_ context.Context, worker string, limit time.Duration) {
 	c.note("await %s for %v", worker, limit)
@@ -129,7 +133,7 @@ func (w *twoPasses) AtRest(ctx context.Context, do func(string) (string, error))
 	if err := os.WriteFile(filepath.Join(w.tree, "file"), fmt.Append(nil, len(w.notes)), 0o666); err != nil {
 		return err
 	}
-	return w.worker.AtRest(ctx, do)
+	return w.fakeWorker.AtRest(ctx, do)
 }
 
 func TestOnlyALostWriteWaitsForTwoPasses(t *testing.T) {

@@ -29,13 +29,21 @@ const tornWriteName = "torn-write"
 
 type tornWrite struct{}
 
+var _ reckon.Requirer = (*tornWrite)(nil)
+
 func (tornWrite) Requires() []reckon.Requirement {
 	return diskRequirements(tornWriteName, reckon.DiskBlock)
 }
 
+var _ reckon.SelfHealing = (*tornWrite)(nil)
+
 func (tornWrite) HealsItself() bool { return true }
 
+var _ reckon.Targeter = (*tornWrite)(nil)
+
 func (tornWrite) Targets() reckon.Targets { return reckon.AnyNodes }
+
+var _ reckon.Validator = (*tornWrite)(nil)
 
 func (f tornWrite) Validate(s reckon.Setting) error {
 	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, reckon.DiskBlock))

@@ -45,9 +45,15 @@ func diskRequirements(faultName string, kind reckon.DiskKind) []reckon.Requireme
 	return []reckon.Requirement{{Name: need[kind], By: "fault " + faultName}}
 }
 
+var _ reckon.Requirer = (*diskFault)(nil)
+
 func (f *diskFault) Requires() []reckon.Requirement { return diskRequirements(f.name, f.Needs()) }
 
+var _ reckon.SelfHealing = (*diskFault)(nil)
+
 func (*diskFault) HealsItself() bool { return true }
+
+var _ reckon.Targeter = (*diskFault)(nil)
 
 func (f *diskFault) Targets() reckon.Targets {
 	if f.hitsWorkers {
@@ -55,6 +61,8 @@ func (f *diskFault) Targets() reckon.Targets {
 	}
 	return reckon.AnyNodes
 }
+
+var _ reckon.Validator = (*diskFault)(nil)
 
 func (f *diskFault) Validate(s reckon.Setting) error {
 	var errs []error

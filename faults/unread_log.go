@@ -27,12 +27,18 @@ func init() {
 
 type unreadLog struct{ nodeFault }
 
+var _ reckon.Describer[reckon.FaultInfo] = (*unreadLog)(nil)
+
 func (*unreadLog) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.RealOnly} }
+
+var _ reckon.Validator = (*unreadLog)(nil)
 
 // Validate overrides nodeFault.Validate, which accepts only simulated clusters.
 func (f *unreadLog) Validate(s reckon.Setting) error {
 	return cmp.Or(s.Suffers(f), validateTarget(s, f.Targets()))
 }
+
+var _ reckon.Trialer = (*unreadLog)(nil)
 
 // Trial returns test settings in which etcd logs enough to block.
 func (*unreadLog) Trial() reckon.Trial {

@@ -49,11 +49,17 @@ type upgrade struct {
 	down bool
 }
 
+var _ reckon.SelfHealing = (*upgrade)(nil)
+
 func (*upgrade) HealsItself() bool { return false } // unlike rolling, the members do not go back
+
+var _ reckon.Describer[reckon.FaultInfo] = (*upgrade)(nil)
 
 func (f *upgrade) Info() reckon.FaultInfo {
 	return reckon.FaultInfo{Only: reckon.RealOnly, Upgrade: &reckon.Upgrade{To: f.to, Lowers: f.down}}
 }
+
+var _ reckon.Validator = (*upgrade)(nil)
 
 func (f *upgrade) Validate(s reckon.Setting) error {
 	errs := []error{s.Suffers(f)}
@@ -62,6 +68,8 @@ func (f *upgrade) Validate(s reckon.Setting) error {
 	}
 	return cmp.Or(append(errs, f.rolling.Validate(s))...)
 }
+
+var _ reckon.Trialer = (*upgrade)(nil)
 
 // Trial returns the test settings. An upgrade goes to reckon's own binary, which contains etcd. A downgrade goes to the
 // previous minor version, and leaves etcd time to prepare for it.

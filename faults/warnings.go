@@ -24,8 +24,12 @@ type spellingWarner interface {
 	spelledWarnings(reckon.Setting, spelling) []string
 }
 
+var _ reckon.Warner = (*configuredLinkFault)(nil)
+
 // Warnings reports impairments that differ from what they seem to be.
 func (f *configuredLinkFault) Warnings(reckon.Setting) []string { return f.impairments.warnings() }
+
+var _ reckon.Warner = (*powerCut)(nil)
 
 // Warnings reports that repeating shortens the cut. A repetition lasts at most half its interval by default.
 func (f *powerCut) Warnings(s reckon.Setting) []string {
@@ -35,6 +39,8 @@ func (f *powerCut) Warnings(s reckon.Setting) []string {
 	return []string{fmt.Sprintf("power-cut lasts %v, half its interval, instead of --power-off %v; "+
 		"set its length with --fault-for, or with for in a timeline", *s.FaultEvery/2, f.off)}
 }
+
+var _ reckon.Warner = (*intermittent)(nil)
 
 // Warnings reports that the link does not flap.
 func (f *intermittent) Warnings(s reckon.Setting) []string { return f.spelledWarnings(s, asFlag) }
@@ -53,8 +59,12 @@ func (f *intermittent) spelledWarnings(s reckon.Setting, spell spelling) []strin
 		spell("mtbf", f.mtbf.String()), (to - from).Round(time.Millisecond), advice)}
 }
 
+var _ reckon.Warner = (*customLinkFault)(nil)
+
 // Warnings reports impairments that differ from what they seem to be.
 func (f *customLinkFault) Warnings(reckon.Setting) []string { return f.impairments.warnings() }
+
+var _ reckon.Warner = (*timeline)(nil)
 
 // Warnings returns those of the entries, each labelled with its position in the file.
 func (t *timeline) Warnings(s reckon.Setting) (all []string) {

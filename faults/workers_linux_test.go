@@ -24,6 +24,8 @@ type withWorkers struct {
 	workers []worker.Worker
 }
 
+var _ worker.Cluster = (*withWorkers)(nil)
+
 func (c withWorkers) Instance(host string) reckon.Node { return node{c.cluster, host} }
 
 func (c withWorkers) Workers() []worker.Worker { return c.workers }

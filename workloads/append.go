@@ -38,9 +38,13 @@ const (
 	maxAppendTxns = 36 * 36 * 36 * 36 * 36 / 2
 )
 
+var _ reckon.Describer[reckon.WorkloadInfo] = (*appendWorkload)(nil)
+
 func (*appendWorkload) Info() reckon.WorkloadInfo {
 	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Transactions}}
 }
+
+var _ reckon.Validator = (*appendWorkload)(nil)
 
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.
 func (a *appendWorkload) Validate(s reckon.Setting) error {

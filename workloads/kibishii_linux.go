@@ -48,6 +48,8 @@ var (
 	_ reckon.Warner    = (*kibishiiWorkload)(nil)
 )
 
+var _ reckon.Validator = (*kibishiiWorkload)(nil)
+
 // Validate returns an error for a store that workers cannot use, or a tree that cannot exist.
 func (k *kibishiiWorkload) Validate(s reckon.Setting) error {
 	if err := k.workerConfig().Validate(s); err != nil {

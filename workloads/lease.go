@@ -14,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
 func init() {
@@ -39,6 +40,8 @@ type lease struct {
 	loadVersion int
 }
 
+var _ plan.VersionedLoad = (*lease)(nil)
+
 // UseLoadVersion implements plan.VersionedLoad.
 func (l *lease) UseLoadVersion(version int) { l.loadVersion = version }
 
@@ -51,10 +54,14 @@ const (
 	maxSharedTTL = 2 * time.Minute
 )
 
+var _ reckon.Describer[reckon.WorkloadInfo] = (*lease)(nil)
+
 // Info asks for leases, and for watches to observe them.
 func (*lease) Info() reckon.WorkloadInfo {
 	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Leases, reckon.Watches}}
 }
+
+var _ reckon.Validator = (*lease)(nil)
 
 // Validate returns an error for a load that cannot be sent.
 func (l *lease) Validate(s reckon.Setting) error {
@@ -148,6 +155,8 @@ func (l *lease) leaseOps(s reckon.Setting, n int) (ops []reckon.Op) {
 	}
 	return ops
 }
+
+var _ reckon.WatchStarter = (*lease)(nil)
 
 // Watches returns one stream per client, which records when keys were deleted.
 func (l *lease) Watches(reckon.Setting, int) []reckon.Watch {

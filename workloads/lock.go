@@ -49,12 +49,16 @@ func (*lock) pause(s reckon.Setting) time.Duration {
 // minOpTimeout allows for an operation's own pause, after it has waited for two other holders that pause.
 func (l *lock) minOpTimeout(s reckon.Setting) time.Duration { return 3 * l.pause(s) }
 
+var _ reckon.Describer[reckon.WorkloadInfo] = (*lock)(nil)
+
 func (l *lock) Info() reckon.WorkloadInfo {
 	return reckon.WorkloadInfo{
 		Needs:        []reckon.Power{reckon.Transactions, reckon.Leases},
 		MinOpTimeout: l.minOpTimeout,
 	}
 }
+
+var _ reckon.Validator = (*lock)(nil)
 
 // Validate returns an error for a load that cannot be sent.
 func (l *lock) Validate(s reckon.Setting) error {

@@ -46,11 +46,15 @@ func (m *mixed) keyName(key int) string {
 }
 func (m *mixed) groupPrefix(key int) string { return fmt.Sprintf("%s%d/", m.prefix, key/groupSize) }
 
+var _ reckon.Describer[reckon.WorkloadInfo] = (*mixed)(nil)
+
 func (m *mixed) Info() reckon.WorkloadInfo {
 	info := m.Uniform.Info()
 	info.Needs = []reckon.Power{reckon.Transactions}
 	return info
 }
+
+var _ reckon.Validator = (*mixed)(nil)
 
 // Validate returns an error if the store lacks global revisions, or if the workload's settings are invalid.
 func (m *mixed) Validate(s reckon.Setting) error {
@@ -145,6 +149,8 @@ func (m *mixed) compareAllTxn(a history.Action) *history.Txn {
 	return &history.Txn{If: []history.Compare{allExist}, Then: []history.Action{a}}
 }
 
+var _ reckon.Preloader = (*mixed)(nil)
+
 // Preload writes every key once; clients share the keys.
 func (m *mixed) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
@@ -156,6 +162,8 @@ func (m *mixed) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.O
 		}
 	}
 }
+
+var _ reckon.FinalReader = (*mixed)(nil)
 
 // Final reads every key.
 func (m *mixed) Final(reckon.Setting) iter.Seq[reckon.Op] {

@@ -231,6 +231,8 @@ func (s *parsedScript) parseAction(fields []string) (a history.Action, err error
 	return a, nil
 }
 
+var _ reckon.Describer[reckon.WorkloadInfo] = (*script)(nil)
+
 // Info asks for the features that the script uses.
 func (w *script) Info() reckon.WorkloadInfo {
 	info := reckon.WorkloadInfo{NeedsOwnClient: true}
@@ -243,6 +245,8 @@ func (w *script) Info() reckon.WorkloadInfo {
 	}
 	return info
 }
+
+var _ reckon.Validator = (*script)(nil)
 
 // Validate returns an error if the script is invalid, does not suit the cluster, or outlasts the load.
 func (w *script) Validate(s reckon.Setting) error {
@@ -303,6 +307,8 @@ func (w *script) Ops(_ reckon.Setting, client int, _ *rand.Rand) iter.Seq[reckon
 	}
 }
 
+var _ reckon.WatchStarter = (*script)(nil)
+
 // Watches returns the script's watch streams for the first client, and nil for all others.
 func (w *script) Watches(s reckon.Setting, client int) []reckon.Watch {
 	if client > 0 {
@@ -314,6 +320,8 @@ func (w *script) Watches(s reckon.Setting, client int) []reckon.Watch {
 	}
 	return parsed.watches
 }
+
+var _ reckon.FinalReader = (*script)(nil)
 
 // Final reads the keys that the script names.
 func (w *script) Final(reckon.Setting) iter.Seq[reckon.Op] {

@@ -45,6 +45,8 @@ const (
 	maxTurns = 100_000
 )
 
+var _ reckon.Validator = (*sessions)(nil)
+
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.
 func (w *sessions) Validate(s reckon.Setting) error {
 	if !(w.rate > 0 && w.rate <= 1e6) {
@@ -92,6 +94,8 @@ func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[re
 		}
 	}
 }
+
+var _ reckon.FinalReader = (*sessions)(nil)
 
 // Final reads every key.
 func (w *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {

@@ -37,6 +37,8 @@ type set struct{ rate float64 }
 // maxElements limits the elements of a run, because each is read through every node at the end.
 const maxElements = 100_000
 
+var _ reckon.Validator = (*set)(nil)
+
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.
 func (w *set) Validate(s reckon.Setting) error {
 	if !(w.rate > 0 && w.rate <= 1e6) {
@@ -76,6 +78,8 @@ func (w *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.
 		}
 	}
 }
+
+var _ reckon.FinalReader = (*set)(nil)
 
 // Final reads every element.
 func (w *set) Final(s reckon.Setting) iter.Seq[reckon.Op] {

@@ -68,6 +68,8 @@ const maxRate = 1e6
 // maxCallers limits a closed-loop load, because each caller takes about 10 KiB.
 const maxCallers = 100_000
 
+var _ reckon.Describer[reckon.WorkloadInfo] = (*Uniform)(nil)
+
 // Info has the number of callers of a closed-loop load.
 func (u *Uniform) Info() reckon.WorkloadInfo {
 	if u.arrivalProcess != closedLoop {
@@ -75,6 +77,8 @@ func (u *Uniform) Info() reckon.WorkloadInfo {
 	}
 	return reckon.WorkloadInfo{InFlight: int(u.callers)}
 }
+
+var _ reckon.Validator = (*Uniform)(nil)
 
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.
 func (u *Uniform) Validate(s reckon.Setting) error {
@@ -215,6 +219,8 @@ func (u *Uniform) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[rec
 // preloadValueIndex returns the index of the value that a preload attempt writes to the key.
 func (u *Uniform) preloadValueIndex(attempt, key int) int { return attempt*(u.maxKey+1) + key }
 
+var _ reckon.Preloader = (*Uniform)(nil)
+
 // Preload writes every key once; clients share the keys.
 func (u *Uniform) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
@@ -229,6 +235,8 @@ func (u *Uniform) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon
 		}
 	}
 }
+
+var _ reckon.FinalReader = (*Uniform)(nil)
 
 // Final reads every key.
 func (u *Uniform) Final(reckon.Setting) iter.Seq[reckon.Op] {

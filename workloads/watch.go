@@ -48,6 +48,8 @@ type watch struct {
 	loadVersion int
 }
 
+var _ plan.VersionedLoad = (*watch)(nil)
+
 // UseLoadVersion implements plan.VersionedLoad.
 func (w *watch) UseLoadVersion(version int) {
 	w.mixed.UseLoadVersion(version)
@@ -57,11 +59,15 @@ func (w *watch) UseLoadVersion(version int) {
 // maxWatchers bounds the streams of a run.
 const maxWatchers = 10_000
 
+var _ reckon.Describer[reckon.WorkloadInfo] = (*watch)(nil)
+
 func (w *watch) Info() reckon.WorkloadInfo {
 	info := w.Uniform.Info()
 	info.Needs = []reckon.Power{reckon.Transactions, reckon.Watches}
 	return info
 }
+
+var _ reckon.Validator = (*watch)(nil)
 
 // Validate returns an error for a load that cannot be sent.
 func (w *watch) Validate(s reckon.Setting) error {
@@ -88,6 +94,8 @@ func checkPatient(patient bool, s reckon.Setting) error {
 	}
 	return nil
 }
+
+var _ reckon.WatchStarter = (*watch)(nil)
 
 // Watches returns the client's share of the streams.
 func (w *watch) Watches(s reckon.Setting, client int) (all []reckon.Watch) {

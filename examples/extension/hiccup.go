@@ -26,6 +26,8 @@ func init() {
 
 type hiccup struct{ length time.Duration }
 
+var _ reckon.Validator = (*hiccup)(nil)
+
 // Validate refuses what the fault would ignore.
 func (h *hiccup) Validate(s reckon.Setting) error {
 	if s.Target != "" {

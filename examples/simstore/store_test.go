@@ -37,6 +37,8 @@ type system struct {
 	forgetSync    bool
 }
 
+var _ reckon.Placer = (*system)(nil)
+
 // Place runs the store on the first node only.
 func (*system) Place(nodes []string) []string { return nodes[:1] }
 

@@ -10,6 +10,8 @@ import (
 // roomy is a guest whose members have a quota of 100 bytes unless they say otherwise.
 type roomy struct{ external.System }
 
+var _ external.System = (*roomy)(nil)
+
 func (roomy) DefaultQuota() int64 { return 100 }
 
 // A store with an alarm, or with more than four fifths of its quota used, is none to write to. Where the member does not

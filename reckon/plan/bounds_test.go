@@ -70,6 +70,8 @@ func TestQuickestWriteWaitsForTheNearestMajority(t *testing.T) {
 // preloader is a workload whose clients share the preloading of its keys, with values of 1000 bytes.
 type preloader struct{ shelf }
 
+var _ reckon.Preloader = (*preloader)(nil)
+
 func (w preloader) Preload(s reckon.Setting, _, _ int) iter.Seq[reckon.Op] {
 	value := string(make([]byte, 1000))
 	return func(yield func(reckon.Op) bool) {
@@ -86,6 +88,8 @@ type slowApplication struct {
 	apprecord.Workload
 	preloader
 }
+
+var _ apprecord.Workload = (*slowApplication)(nil)
 
 func (slowApplication) StartTime() time.Duration { return 7 * time.Second }
 

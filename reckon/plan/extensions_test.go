@@ -20,6 +20,8 @@ func (bareFault) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike { return ni
 
 type targetedFault struct{ bareFault }
 
+var _ reckon.Targeter = (*targetedFault)(nil)
+
 func (targetedFault) Targets() reckon.Targets { return reckon.OneNode }
 
 func init() {

@@ -18,7 +18,11 @@ type shelf struct {
 	keys int
 }
 
+var _ reckon.Preloader = (*shelf)(nil)
+
 func (shelf) Preload(reckon.Setting, int, int) iter.Seq[reckon.Op] { return nil }
+
+var _ reckon.FinalReader = (*shelf)(nil)
 
 func (s shelf) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {

@@ -24,6 +24,8 @@ type compactingStore struct {
 
 func (compactingStore) Forgets() bool { return true }
 
+var _ admin.Compactor = (*compactingStore)(nil)
+
 func (s compactingStore) ChangesSince(
 	context.Context, reckon.Member, int64, reckon.Dial,
 ) iter.Seq2[history.Change, error] {

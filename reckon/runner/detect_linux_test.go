@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
@@ -29,6 +30,8 @@ func (s *store) Status(context.Context, reckon.Member, reckon.Dial) (reckon.Stat
 }
 
 func (s *store) Measures(string) error { return nil }
+
+var _ admin.MetricQuerier = (*store)(nil)
 
 func (s *store) Measure(context.Context, reckon.Member, string, reckon.Dial) (float64, error) {
 	s.mu.Lock()

@@ -21,6 +21,8 @@ type maintainedStore struct {
 	serve func(ctx context.Context, node string) error
 }
 
+var _ admin.Compactor = (*maintainedStore)(nil)
+
 func (s maintainedStore) Compact(ctx context.Context, m reckon.Member, _ int64, _ reckon.Dial) error {
 	return s.serve(ctx, m.Name)
 }
@@ -28,6 +30,8 @@ func (s maintainedStore) Compact(ctx context.Context, m reckon.Member, _ int64, 
 func (s maintainedStore) Defragment(ctx context.Context, m reckon.Member, _ reckon.Dial) error {
 	return s.serve(ctx, m.Name)
 }
+
+var _ reckon.Hasher = (*maintainedStore)(nil)
 
 func (s maintainedStore) Hash(
 	ctx context.Context, m reckon.Member, revision int64, _ reckon.Dial,

@@ -75,6 +75,8 @@ type oneWorker struct {
 	worker away
 }
 
+var _ worker.Lister = (*oneWorker)(nil)
+
 func (o oneWorker) List() []worker.Worker { return []worker.Worker{o.worker} }
 func (o oneWorker) Stop()                 { close(o.worker.stopped) }
 

@@ -139,6 +139,8 @@ func (w *workers) Holder() worker.Holder {
 	return h
 }
 
+var _ worker.Lister = (*workers)(nil)
+
 // List returns every worker, for faults that affect them.
 func (w *workers) List() []worker.Worker {
 	if l, ok := w.Group.(worker.Lister); ok {

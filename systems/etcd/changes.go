@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
 const (
@@ -26,6 +27,8 @@ const (
 	watchBudget = 64 << 20
 )
 
+var _ reckon.Historian = (*etcd)(nil)
+
 // Changes yields the changes of all keys through the member, from the first revision to the newest acknowledged write.
 // The member may have to catch up first. Compacted history is an error. If a watch stalls or is out of order, the error
 // is an *answers.WatchError.
@@ -35,6 +38,8 @@ func (e *etcd) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial) i
 		return err
 	})
 }
+
+var _ worker.ChangeConverter = (*etcd)(nil)
 
 // TellAs sets a function through which Changes passes each change and its stored value. The function may rewrite the
 // change, or return false to drop it.

@@ -110,6 +110,8 @@ func (e *etcd) path() string {
 	return found
 }
 
+var _ reckon.Preparer = (*etcd)(nil)
+
 // Prepare builds the requested version or examines the given binary, and checks that it accepts its command line.
 func (e *etcd) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
 	if e.builtIn() {
@@ -148,6 +150,8 @@ func (e *etcd) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepare
 
 // Use makes Command run the prepared program.
 func (e *etcd) Use(p reckon.Prepared) { e.program = p }
+
+var _ reckon.Versioner = (*etcd)(nil)
 
 // Version asks the program for its version, unless it is the built-in one.
 func (e *etcd) Version() (string, error) {

@@ -200,6 +200,8 @@ func (e *etcd) endpoints(members []reckon.Member) (urls []string) {
 
 func milliseconds(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
 
+var _ reckon.Validator = (*etcd)(nil)
+
 // Validate returns an error for what etcd would refuse when it starts, and for what would make the
 // plan differ from what runs.
 func (e *etcd) Validate(s reckon.Setting) error {

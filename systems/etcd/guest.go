@@ -62,6 +62,8 @@ func (*externalCluster) Command(reckon.Member, []reckon.Member) reckon.Command {
 	return reckon.Command{}
 }
 
+var _ reckon.Describer[reckon.SystemInfo] = (*externalCluster)(nil)
+
 // Info has only those of etcd's facts that do not depend on how the nodes were started.
 func (v *externalCluster) Info() reckon.SystemInfo {
 	own := v.etcd.Info()
@@ -69,6 +71,8 @@ func (v *externalCluster) Info() reckon.SystemInfo {
 		Serving: own.Serving, Revisions: own.Revisions, Features: own.Features, MaxRequestBytes: defaultMaxRequestBytes,
 	}
 }
+
+var _ reckon.Validator = (*externalCluster)(nil)
 
 func (v *externalCluster) Validate(_ reckon.Setting) error { return v.etcd.keepalive.validate() }
 

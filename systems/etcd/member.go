@@ -72,6 +72,8 @@ func (e *etcd) conn(m reckon.Member, dial reckon.Dial) (*memberConn, error) {
 	return e.conns.connTo(m, dial, e.tls, e.users.dialOptions(rootUser)...)
 }
 
+var _ reckon.Describer[reckon.SystemInfo] = (*etcd)(nil)
+
 // Info returns etcd's facts. Its revisions count the changes of all keys (mvcc).
 func (e *etcd) Info() reckon.SystemInfo {
 	info := reckon.SystemInfo{
@@ -100,6 +102,8 @@ func (e *etcd) serving() reckon.Serving {
 	}
 	return s
 }
+
+var _ reckon.Guarantor = (*etcd)(nil)
 
 // Guarantees returns true for every check, except for linearizable if reads are serializable.
 func (e *etcd) Guarantees(check string) bool { return check != linearizable || e.reads == linearizable }
@@ -148,6 +152,8 @@ func askStatus(ctx context.Context, m reckon.Member, c *memberConn, err error) (
 	}
 	return resp, nil
 }
+
+var _ reckon.Hasher = (*etcd)(nil)
 
 // Hash implements reckon.Hasher.
 func (e *etcd) Hash(
@@ -239,6 +245,8 @@ func (e *etcd) Defragment(ctx context.Context, m reckon.Member, dial reckon.Dial
 	_, err = pb.NewMaintenanceClient(c).Defragment(ctx, &pb.DefragmentRequest{})
 	return err
 }
+
+var _ reckon.LeadershipMover = (*etcd)(nil)
 
 // MoveLeadership asks the leader, from, to transfer leadership to the member to.
 func (e *etcd) MoveLeadership(ctx context.Context, from, to reckon.Member, dial reckon.Dial) error {

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -46,6 +47,8 @@ var recordedMetrics = map[string]struct{ buckets bool }{
 	"process_resident_memory_bytes":             {},
 	"process_start_time_seconds":                {},
 }
+
+var _ reckon.MetricsReader = (*etcd)(nil)
 
 // Metrics reads the member's /metrics, summing each metric over its labels. A histogram h yields h_sum and h_count. If
 // its buckets are recorded, it also yields h_le_X, the number of observations of at most X.
@@ -160,6 +163,8 @@ func similarMetrics(name string, known []string) (similar []string) {
 	}
 	return similar
 }
+
+var _ admin.MetricQuerier = (*etcd)(nil)
 
 // Measure returns the member's metric, summed over its labels.
 func (e *etcd) Measure(ctx context.Context, m reckon.Member, name string, dial reckon.Dial) (float64, error) {

@@ -24,6 +24,8 @@ var serviceConfigs = map[string]string{
 // noLeaderPause is the wait before a request is sent again. etcd's client waits as long between its own attempts.
 const noLeaderPause = 25 * time.Millisecond
 
+var _ reckon.PolicyDialer = (*etcd)(nil)
+
 // DialWithPolicy is Dial with the policy's balancer, and with its response to a member that has no leader.
 func (e *etcd) DialWithPolicy(
 	_ context.Context, members []reckon.Member, dial reckon.Dial, policy reckon.ClientPolicy,

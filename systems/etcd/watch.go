@@ -26,6 +26,8 @@ const (
 	progressInterval = 100 * time.Millisecond
 )
 
+var _ reckon.Watcher = (*etcdClient)(nil)
+
 // Watch uses the API directly: etcd's client would hide events that a stream received twice, or out
 // of order.
 func (c *etcdClient) Watch(ctx context.Context, w reckon.Watch, record func(history.Notice)) {

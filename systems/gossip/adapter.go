@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/systems/etcd"
 	"github.com/reckon-bench/reckon/systems/gossip/server"
 	"github.com/reckon-bench/reckon/systems/internal/connection"
@@ -66,6 +67,8 @@ func (g *gossipStore) Command(m reckon.Member, peers []reckon.Member) reckon.Com
 	return reckon.Command{Args: append(args, g.tuning.Args()...)}
 }
 
+var _ reckon.Validator = (*gossipStore)(nil)
+
 // Validate refuses what a member would refuse when it starts.
 func (g *gossipStore) Validate(s reckon.Setting) error {
 	return cmp.Or(g.tuning.Valid(), g.api.Validate(s))
@@ -74,6 +77,8 @@ func (g *gossipStore) Validate(s reckon.Setting) error {
 // roundsToAgree is how many rounds of anti-entropy members may take to agree: usually 3 s, the
 // bound on the 99th percentile after a heal.
 const roundsToAgree = 12
+
+var _ reckon.Describer[reckon.SystemInfo] = (*gossipStore)(nil)
 
 // Info reports that a node serves reads from its own state, without a quorum, and counts what it applied.
 func (g *gossipStore) Info() reckon.SystemInfo {
@@ -86,11 +91,15 @@ func (g *gossipStore) Info() reckon.SystemInfo {
 	}
 }
 
+var _ reckon.Guarantor = (*gossipStore)(nil)
+
 // Guarantees returns false for the checks that need a total order of operations or a full change log. The store
 // promises only that connected members converge, and that only a later write replaces an acknowledged one.
 func (g *gossipStore) Guarantees(check string) bool {
 	return !slices.Contains([]string{"linearizable", "durable", "replicas"}, check)
 }
+
+var _ reckon.Versioner = (*gossipStore)(nil)
 
 // Version returns the version to record with the run.
 func (g *gossipStore) Version() (string, error) { return "gossip, built in", nil }
@@ -103,6 +112,8 @@ func (g *gossipStore) endpoints(members []reckon.Member) (urls []string) {
 	}
 	return urls
 }
+
+var _ reckon.Tooler = (*gossipStore)(nil)
 
 // Tools has etcdctl find all members.
 func (g *gossipStore) Tools(members []reckon.Member) reckon.Tools {
@@ -121,6 +132,8 @@ func (g *gossipStore) Status(ctx context.Context, m reckon.Member, dial reckon.D
 	return reckon.Status{Ready: ready, Leader: ready, Term: g.rank(m.Name)}, nil
 }
 
+var _ plan.StandInChooser = (*gossipStore)(nil)
+
 // ChooseStandIns gives all rows of a matrix the same stand-ins.
 func (g *gossipStore) ChooseStandIns(first string, seed uint64) {
 	g.first = first
@@ -136,6 +149,8 @@ func (g *gossipStore) rank(name string) uint64 {
 	fmt.Fprintf(h, "%d %s", g.seed, name)
 	return 1 + uint64(h.Sum32())
 }
+
+var _ reckon.MetricsReader = (*gossipStore)(nil)
 
 // Metrics reads the member's /metrics, all of them.
 func (g *gossipStore) Metrics(ctx context.Context, m reckon.Member, dial reckon.Dial) (map[string]float64, error) {

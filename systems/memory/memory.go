@@ -66,6 +66,8 @@ func (l *lies) bind(fs *pflag.FlagSet) {
 	flags.SeedVar(fs, &l.seed)
 }
 
+var _ reckon.Placer = (*memory)(nil)
+
 // Place picks the first node.
 func (s *memory) Place(nodes []string) []string { return nodes[:min(1, len(nodes))] }
 
@@ -79,6 +81,8 @@ func (s *memory) Command(m reckon.Member, _ []reckon.Member) reckon.Command {
 	}
 	return reckon.Command{Args: args}
 }
+
+var _ reckon.Describer[reckon.SystemInfo] = (*memory)(nil)
 
 // Info reports that the single node serves reads by itself, and counts the changes of all keys.
 func (*memory) Info() reckon.SystemInfo {
@@ -107,6 +111,8 @@ func (s *memory) client(m reckon.Member, dial reckon.Dial) *memoryClient {
 	return c
 }
 
+var _ reckon.Historian = (*memory)(nil)
+
 // Changes yields what the server stored, which is the truth even if it lied to clients.
 func (s *memory) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial) iter.Seq2[history.Change, error] {
 	return func(yield func(history.Change, error) bool) {
@@ -132,6 +138,8 @@ func (s *memory) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial)
 		}
 	}
 }
+
+var _ reckon.Hasher = (*memory)(nil)
 
 // Hash returns a checksum of the changes up to the revision.
 func (s *memory) Hash(

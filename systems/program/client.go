@@ -197,6 +197,8 @@ func (c *programClient) applyAnswer(op *reckon.Op, a programAnswer) {
 	}
 }
 
+var _ reckon.DurableClient = (*programClient)(nil)
+
 // Ended reports whether the program has exited. While it runs, it manages its own connections.
 func (c *programClient) Ended() bool { return c.exitError() != nil }
 

@@ -60,6 +60,8 @@ type program struct {
 	termsFromZero   atomic.Bool // a leader reported term 0, which means none in reckon.Status, so add 1 to all
 }
 
+var _ reckon.Validator = (*program)(nil)
+
 // Validate refuses a run without a description, and settings that it does not have.
 func (p *program) Validate(reckon.Setting) error {
 	if len(p.description.Command) == 0 {
@@ -80,6 +82,8 @@ func (p *program) Validate(reckon.Setting) error {
 	}
 	return nil
 }
+
+var _ reckon.Preparer = (*program)(nil)
 
 // Prepare locates the files that the store needs, and builds the programs that the description lists for building.
 func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Prepared, err error) {
@@ -269,6 +273,8 @@ func (p *program) memberReplacer(m reckon.Member) *strings.Replacer {
 		"{dir}", m.Dir, "{election_ms}", strconv.FormatInt(p.electionTimeout.Milliseconds(), 10))
 }
 
+var _ reckon.Describer[reckon.SystemInfo] = (*program)(nil)
+
 // Info reports a leaderless store if the description has no status.leader. Members of a store that is not
 // linearizable may disagree for an election timeout.
 func (p *program) Info() reckon.SystemInfo {
@@ -279,6 +285,8 @@ func (p *program) Info() reckon.SystemInfo {
 	return reckon.SystemInfo{Serving: s}
 }
 
+var _ reckon.Guarantor = (*program)(nil)
+
 // Guarantees returns true for the checks that the description promises. It is also true for those that every store must
 // pass, such as never returning a value that nobody wrote.
 func (p *program) Guarantees(check string) bool {
@@ -288,6 +296,8 @@ func (p *program) Guarantees(check string) bool {
 	return slices.ContainsFunc(p.description.Guarantees,
 		func(name string) bool { return slices.Contains(checksByGuarantee[name], check) })
 }
+
+var _ reckon.Versioner = (*program)(nil)
 
 // Version returns the store's name, the settings that were overridden, and its file system.
 func (p *program) Version() (string, error) {

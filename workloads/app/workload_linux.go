@@ -116,6 +116,8 @@ func (a *workload) readyTime() time.Duration {
 	return a.ready + p.StartTime()
 }
 
+var _ reckon.Validator = (*workload)(nil)
+
 // Validate returns an error if the application cannot be started with these flags.
 func (a *workload) Validate(s reckon.Setting) error {
 	switch {

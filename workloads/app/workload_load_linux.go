@@ -20,10 +20,14 @@ func (a *workload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[re
 	return withAppPrefix(a.Uniform.Ops(load, client, rng))
 }
 
+var _ reckon.Preloader = (*workload)(nil)
+
 // Preload writes every key of the light load.
 func (a *workload) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return withAppPrefix(a.Uniform.Preload(s, client, attempt))
 }
+
+var _ reckon.FinalReader = (*workload)(nil)
 
 // Final reads every key of the light load.
 func (a *workload) Final(s reckon.Setting) iter.Seq[reckon.Op] {

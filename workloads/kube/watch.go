@@ -41,6 +41,8 @@ const (
 	endMark = "end-of-watch"
 )
 
+var _ reckon.Watcher = (*client)(nil)
+
 // Watch watches the load's objects as an informer does. It lists them and watches from that revision. If the stream is
 // lost, it resumes after the last event, or lists again if that is too old.
 func (c *client) Watch(ctx context.Context, w reckon.Watch, record func(history.Notice)) {

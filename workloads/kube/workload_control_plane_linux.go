@@ -76,6 +76,8 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	return k
 }
 
+var _ reckon.Validator = (*controlPlane)(nil)
+
 // Validate returns an error for a load that cannot be sent.
 func (k *controlPlane) Validate(s reckon.Setting) error {
 	k.members = len(s.Nodes)
@@ -147,6 +149,8 @@ func (k *controlPlane) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 	}
 }
 
+var _ reckon.Preloader = (*controlPlane)(nil)
+
 // Preload creates the objects that are there from the beginning.
 func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
@@ -161,6 +165,8 @@ func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[r
 	}
 }
 
+var _ reckon.FinalReader = (*controlPlane)(nil)
+
 // Final reads every object, including those that the load tried to create.
 func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
@@ -173,6 +179,8 @@ func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 		}
 	}
 }
+
+var _ reckon.WatchStarter = (*controlPlane)(nil)
 
 // Watches returns an informer for each client.
 func (k *controlPlane) Watches(_ reckon.Setting, client int) []reckon.Watch {
@@ -216,6 +224,8 @@ func (k *controlPlane) Told(c history.Change, stored string) (history.Change, bo
 func (*controlPlane) DialFront(_ context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error) {
 	return Dial(members, dial), nil
 }
+
+var _ worker.Launcher = (*controlPlane)(nil)
 
 // Launch starts the control plane.
 func (k *controlPlane) Launch(ctx context.Context, env worker.Env) (worker.Group, error) {

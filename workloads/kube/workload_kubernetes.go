@@ -51,9 +51,13 @@ func eventTTL(s reckon.Setting) time.Duration { return max(4*time.Second, s.Leas
 
 func podKey(n int) string { return fmt.Sprintf("%sdefault/pod-%05d", podPrefix, n) }
 
+var _ reckon.Describer[reckon.WorkloadInfo] = (*kubernetes)(nil)
+
 func (*kubernetes) Info() reckon.WorkloadInfo {
 	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches}}
 }
+
+var _ reckon.Validator = (*kubernetes)(nil)
 
 // Validate returns an error for a load that cannot be sent.
 func (k *kubernetes) Validate(reckon.Setting) error {
@@ -117,10 +121,14 @@ func (k *kubernetes) randomOp(rng *rand.Rand, n int, lease int64) reckon.Op {
 	}}
 }
 
+var _ reckon.WatchStarter = (*kubernetes)(nil)
+
 // Watches returns a watch of pods and a watch of events for each client, like those of an API server.
 func (k *kubernetes) Watches(reckon.Setting, int) []reckon.Watch {
 	return []reckon.Watch{{Key: podPrefix, Prefix: true}, {Key: eventPrefix, Prefix: true, From: 1}}
 }
+
+var _ reckon.FinalReader = (*kubernetes)(nil)
 
 // Final reads every pod.
 func (k *kubernetes) Final(reckon.Setting) iter.Seq[reckon.Op] {

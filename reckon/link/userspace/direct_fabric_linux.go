@@ -151,6 +151,8 @@ func (f *DirectFabric) Apply(ctx context.Context, m link.Matrix) error {
 	return nil
 }
 
+var _ link.HostLimiter = (*DirectFabric)(nil)
+
 // LimitHosts limits the hosts' rate in the switch, and routes every path through it from then on.
 func (f *DirectFabric) LimitHosts(ctx context.Context, rate uint64) error {
 	f.mu.Lock()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 )
 
@@ -23,6 +24,8 @@ type laggingStore struct {
 	clock *manualClock
 	err   error
 }
+
+var _ admin.System = (*laggingStore)(nil)
 
 func (s laggingStore) AwaitCatchUp(context.Context, reckon.Member, reckon.Dial) error {
 	s.clock.now += time.Second

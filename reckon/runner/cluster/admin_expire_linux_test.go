@@ -19,6 +19,8 @@ import (
 // dead is a System whose members cannot be reached.
 type dead struct{ reckon.System }
 
+var _ admin.TLSSystem = (*dead)(nil)
+
 func (dead) Certified() reckon.Certificates  { return reckon.Certificates{Members: true} }
 func (dead) Shown(reckon.Member) string      { return "127.0.0.1:1" }
 func (dead) Trust(certificate.Store, string) {}

@@ -21,6 +21,8 @@ type quota struct {
 
 type administered struct{ admin.System }
 
+var _ admin.System = (*quota)(nil)
+
 func (q *quota) Full(_ context.Context, _ reckon.Member, full bool, _ reckon.Dial) error {
 	if q.full = ""; full && q.err == nil {
 		q.full = "NOSPACE"
@@ -31,6 +33,8 @@ func (q *quota) Full(_ context.Context, _ reckon.Member, full bool, _ reckon.Dia
 func (q *quota) Status(context.Context, reckon.Member, reckon.Dial) (reckon.Status, error) {
 	return reckon.Status{Full: q.full}, nil
 }
+
+var _ admin.Compactor = (*quota)(nil)
 
 func (*quota) Defragment(context.Context, reckon.Member, reckon.Dial) error { return nil }
 
@@ -70,6 +74,8 @@ type reports struct {
 	administered
 	spaces []*admin.Space
 }
+
+var _ admin.System = (*reports)(nil)
 
 func (r *reports) Space(context.Context, reckon.Member, reckon.Dial) (admin.Space, error) {
 	s := r.spaces[0]

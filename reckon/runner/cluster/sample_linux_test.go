@@ -79,9 +79,13 @@ func (s virtualSystem) Status(context.Context, reckon.Member, reckon.Dial) (reck
 	return s.v.status, nil
 }
 
+var _ reckon.MetricsReader = (*virtualSystem)(nil)
+
 func (virtualSystem) Metrics(context.Context, reckon.Member, reckon.Dial) (map[string]float64, error) {
 	return map[string]float64{"keys": 1}, nil
 }
+
+var _ reckon.LeadershipMover = (*virtualSystem)(nil)
 
 func (s virtualSystem) MoveLeadership(context.Context, reckon.Member, reckon.Member, reckon.Dial) error {
 	return s.v.handOver()

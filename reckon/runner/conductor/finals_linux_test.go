@@ -46,6 +46,8 @@ type finalKeys struct {
 	n int
 }
 
+var _ reckon.FinalReader = (*finalKeys)(nil)
+
 func (w finalKeys) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		for i := 0; i < w.n && yield(reckon.Op{Kind: history.Read, Key: strconv.Itoa(i)}); i++ {

@@ -32,6 +32,8 @@ type idleClient struct{ reckon.Client }
 
 func (idleClient) Close() error { return nil }
 
+var _ reckon.Describer[reckon.SystemInfo] = (*idleStore)(nil)
+
 func (s idleStore) Info() reckon.SystemInfo {
 	return reckon.SystemInfo{Serving: reckon.Serving{Agree: s.agree}}
 }

@@ -159,6 +159,8 @@ func (dead) Do(_ context.Context, op reckon.Op) reckon.Op {
 	return op
 }
 
+var _ reckon.DurableClient = (*dead)(nil)
+
 func (dead) Ended() bool { return true }
 
 // A load whose client ended by itself is not what was planned, and the report says why.
@@ -190,6 +192,8 @@ type slowStarter struct {
 func (slowStarters) Dial(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error) {
 	return slowStarter{ready: time.Now().Add(2 * time.Second)}, nil
 }
+
+var _ reckon.DurableClient = (*slowStarter)(nil)
 
 func (slowStarter) Ended() bool { return false }
 

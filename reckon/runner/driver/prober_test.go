@@ -60,6 +60,8 @@ type oneMember struct {
 
 type durable struct{ *oneMember }
 
+var _ reckon.DurableClient = (*durable)(nil)
+
 func (d durable) Ended() bool { return time.Since(d.made) > 10*time.Second }
 
 func (c *oneMember) Do(ctx context.Context, op reckon.Op) reckon.Op {

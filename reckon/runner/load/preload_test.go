@@ -18,6 +18,8 @@ type preloadedKeys struct {
 	keys, size int
 }
 
+var _ reckon.Preloader = (*preloadedKeys)(nil)
+
 func (w preloadedKeys) Preload(reckon.Setting, int, int) iter.Seq[reckon.Op] {
 	value := strings.Repeat("x", w.size)
 	return func(yield func(reckon.Op) bool) {

@@ -28,6 +28,8 @@ type userStore struct {
 	args []string
 }
 
+var _ plan.CommandRunner = (*userStore)(nil)
+
 func (s userStore) UserCommands([]reckon.Member) [][]string { return [][]string{s.args} }
 
 func planWithStore(args ...string) *plan.Plan {

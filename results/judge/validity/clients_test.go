@@ -79,9 +79,13 @@ func TestClientsSendTheirPlans(t *testing.T) {
 // oneKey is a workload whose first client preloads the key k, which is also read in the end.
 type oneKey struct{ fixedLoad }
 
+var _ reckon.Preloader = (*oneKey)(nil)
+
 func (oneKey) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return fixedLoad{{Key: "k", Value: fmt.Sprint(attempt)}}.Ops(s, client, nil)
 }
+
+var _ reckon.FinalReader = (*oneKey)(nil)
 
 func (oneKey) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	return slices.Values([]reckon.Op{{Key: "k"}})

@@ -157,6 +157,8 @@ type frontServers struct {
 	worker.Frontend
 }
 
+var _ worker.Frontend = (*frontServers)(nil)
+
 func (frontServers) Instead(string) string { return "" }
 
 func useFronts(x *testRun) { x.use(frontServers{}) }

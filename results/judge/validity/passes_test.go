@@ -14,6 +14,8 @@ type treeWorkers struct {
 	worker.Launcher
 }
 
+var _ worker.TreeSizer = (*treeWorkers)(nil)
+
 func (treeWorkers) Tree(string, int32) (files, dirs, bytes int64) { return 10, 2, 100 }
 
 func TestPassesFollowEachOther(t *testing.T) {

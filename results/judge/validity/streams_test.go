@@ -11,6 +11,8 @@ import (
 // oneStream is a workload whose first client watches the key k, from 1 s after the start of the load.
 type oneStream struct{ fixedLoad }
 
+var _ reckon.WatchStarter = (*oneStream)(nil)
+
 func (oneStream) Watches(_ reckon.Setting, client int) []reckon.Watch {
 	return []reckon.Watch{{Key: "k", Open: sec(1)}}[client:]
 }

@@ -38,6 +38,8 @@ type planted struct {
 	defect etcdmodel.Defect
 }
 
+var _ reckon.Describer[reckon.SystemInfo] = (*planted)(nil)
+
 func (p planted) Info() reckon.SystemInfo {
 	return reckon.SystemInfo{Serving: reckon.SystemInfoOf(p.System).Serving}
 }

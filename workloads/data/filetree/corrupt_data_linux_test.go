@@ -26,6 +26,8 @@ type crew struct {
 	workers []worker.Worker
 }
 
+var _ worker.Cluster = (*crew)(nil)
+
 func (crew) Instance(string) reckon.Node { return nil }
 
 func (c crew) Workers() []worker.Worker { return c.workers }

@@ -61,6 +61,8 @@ var (
 // defaultTree is small, so that passes are short: passes are what a fault can hit.
 const defaultTree = "size=8MiB,files=100,directories=10"
 
+var _ reckon.Validator = (*fileTreeWorkload)(nil)
+
 // Validate returns an error for a store that workers cannot use, or a tree that cannot exist.
 func (f *fileTreeWorkload) Validate(s reckon.Setting) (err error) {
 	if err := f.workerConfig().Validate(s); err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
 	"github.com/reckon-bench/reckon/reckon/machine/files"
+	"github.com/reckon-bench/reckon/reckon/runner/testbed"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -15,6 +16,8 @@ const packetsDir = "pcap"
 
 // Packets is a run's directory with a place for captured packets.
 type Packets struct{ *results.Dir }
+
+var _ testbed.PacketRecorder = (*Packets)(nil)
 
 // Packets creates the file for the host's packets.
 func (p Packets) Packets(host string) (*os.File, error) {

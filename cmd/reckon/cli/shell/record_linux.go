@@ -7,6 +7,7 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/runner/testbed"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -41,6 +42,8 @@ func (r *sessionRecord) Event(e history.Event) error {
 	r.events = append(r.events, e)
 	return nil
 }
+
+var _ testbed.PacketRecorder = (*sessionRecord)(nil)
 
 // Packets are recorded if --pcap asks for them.
 func (r *sessionRecord) Packets(host string) (*os.File, error) {

@@ -29,6 +29,8 @@ func (l liar) Apply(ctx context.Context, m link.Matrix) error {
 	return l.Fabric.Apply(ctx, twisted)
 }
 
+var _ link.HostLimiter = (*liar)(nil)
+
 func (l liar) LimitHosts(ctx context.Context, rate uint64) error {
 	return l.Fabric.LimitHosts(ctx, l.twist(link.Path{}, link.Shape{Rate: rate}).Rate)
 }

@@ -34,6 +34,8 @@ func init() {
 
 type pauseFirst struct{}
 
+var _ reckon.SelfHealing = (*pauseFirst)(nil)
+
 func (pauseFirst) HealsItself() bool { return true }
 
 func (pauseFirst) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
