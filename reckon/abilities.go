@@ -1,7 +1,7 @@
 package reckon
 
 // SystemAbilities lists the optional interfaces of a System. Each field is the system itself if it implements that
-// interface, and nil otherwise. A system may also be a [Describer]. Packages admin and external have the
+// interface, and nil otherwise. A system may also be a [Describer]. Packages admin, external and plan have the
 // interfaces that only some faults and commands need.
 type SystemAbilities struct {
 	// How its program is found, set up and described.
@@ -41,7 +41,8 @@ func AbilitiesOf(s System) SystemAbilities {
 	}
 }
 
-// WorkloadAbilities lists the optional interfaces of a Workload, as SystemAbilities does for a System.
+// WorkloadAbilities lists the optional interfaces of a Workload, as SystemAbilities does for a System. A workload may
+// also be a [Describer]. Package worker has the interfaces of one that runs processes of its own.
 type WorkloadAbilities struct {
 	Preparer  Preparer
 	Validator Validator

@@ -5,10 +5,24 @@
 //
 //	reckon SYSTEM TOPOLOGY WORKLOAD FAULT
 //
-// To add one, implement its interface and register a [Word] in [Systems], [Topologies], [Workloads] or [Faults]. A Word
-// has the name on the command line, a line of help, and a constructor that declares flags. In this repository, put the
-// file in systems/, topologies/, workloads/ or faults/, and run "make reference". In another module, register the Word
-// in a test, and start runs with package reckontest.
+// To add one, you need only these interfaces:
+//
+//   - for a fault: [Fault], and the [Cluster] and [Node] on which it acts
+//   - for a workload: [Workload]
+//   - for a system: [System] and its [Client]
+//   - for a topology: [Topology]
+//
+// All others are optional. The usual ones are [Validator], which rejects settings, and [Describer], which states facts.
+// reckon ignores an optional method with a wrong signature, so assert each one:
+//
+//	var _ reckon.Validator = (*stall)(nil)
+//
+// # Registering
+//
+// Implement the interface, and register a [Word] in [Systems], [Topologies], [Workloads] or [Faults]. A Word has the
+// name on the command line, a line of help, and a constructor that declares flags. In this repository, put the file in
+// systems/, topologies/, workloads/ or faults/, and run "make reference". In another module, register the Word in a
+// test, and start runs with package reckontest.
 //
 // # Adding a fault
 //
@@ -80,7 +94,7 @@
 // An [Op] is one client operation. Its outcome is ok, failed or unknown. A load driver is the process that sends
 // operations. It is usually open-loop: it sends each when it is due, even if earlier ones have not returned. A logical
 // process is a sequence of operations that do not overlap, and it is retired after an unknown outcome. A workload may
-// also have [Workers]: its own processes, whose work is divided into passes.
+// also have workers: its own processes, whose work is divided into passes. Package worker has their contracts.
 //
 // A [Strike] is one planned injection of a fault. A hold keeps a process dead or paused, and a cut drops the packets of
 // some paths. The nemesis runs the injections. An independent observer confirms that each took effect, and later that
