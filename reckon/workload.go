@@ -65,7 +65,8 @@ type FinalReader interface {
 	Final(s Setting) iter.Seq[Op]
 }
 
-// An InputError is an error of a workload that the user's input caused. It ends the run with status 2.
+// An InputError is an error of a workload that the user's input caused. It ends the run with status 2. It
+// does not unwrap, so that a timeout within it is not taken for one of the run.
 type InputError struct{ Err error }
 
 func (e InputError) Error() string { return e.Err.Error() }

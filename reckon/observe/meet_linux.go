@@ -136,7 +136,8 @@ func (s *Stay) front(ctx context.Context, i int, list []listed) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.Patience)
 	defer cancel()
-	ids, _ := s.guest.Answering(ctx, s.Plan.Members[i], s.dial(http2), 2*max(len(list), 2)) // what answered until then counts
+	// After an error, what answered until then counts.
+	ids, _ := s.guest.Answering(ctx, s.Plan.Members[i], s.dial(http2), 2*max(len(list), 2))
 	return len(ids) > 1
 }
 

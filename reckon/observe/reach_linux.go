@@ -30,7 +30,7 @@ func (s *Stay) vitals(ctx context.Context, m reckon.Member) (external.Vitals, er
 	if err != nil {
 		return v, cmp.Or(s.secured(ctx, m), s.alert(ctx, m), s.reason(ctx, err))
 	}
-	if x, _ := s.guest.(admin.MetricQuerier); x != nil && v.Quota == 0 {
+	if x, ok := s.guest.(admin.MetricQuerier); ok && v.Quota == 0 {
 		if quota, err := x.Measure(ctx, m, "etcd_server_quota_backend_bytes", s.dial(http1)); err == nil {
 			v.Quota = int64(quota)
 		}

@@ -85,8 +85,8 @@ func (w preloader) Preload(s reckon.Setting, _, _ int) iter.Seq[reckon.Op] {
 
 // slowApplication is an application that needs seven seconds more to start than a cluster.
 type slowApplication struct {
+	shelf
 	apprecord.Workload
-	preloader
 }
 
 var _ apprecord.Workload = (*slowApplication)(nil)

@@ -46,8 +46,8 @@ func (p *Plan) checkTrigger(c reckon.Trigger) error {
 		if c.Kind != reckon.TriggerMetric {
 			return nil
 		}
-		system, _ := p.System.(admin.MetricQuerier)
-		if system == nil {
+		system, ok := p.System.(admin.MetricQuerier)
+		if !ok {
 			return fmt.Errorf("system %s exposes no metrics; use etcd, or another condition", p.Words.System)
 		}
 		return system.Measures(c.Name)

@@ -25,7 +25,8 @@ func (p *Parts) Front() worker.Frontend {
 // kubeadmStore is a system that gets other default flags behind Kubernetes' API servers.
 type kubeadmStore interface{ UseKubeadmFlags() }
 
-// setUpFrontend validates a workload with frontend servers, and makes the system report changes as the workload's clients see them.
+// setUpFrontend validates a workload with frontend servers, and makes the system report changes as the workload's
+// clients see them.
 func (p *Parts) setUpFrontend() error {
 	f := p.Front()
 	if f == nil {

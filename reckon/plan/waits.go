@@ -30,7 +30,8 @@ func (p *Plan) LiftedTimeout() time.Duration { return max(p.Bounds.Settle, p.Set
 // checkSettleTimeout rejects a timeout that a healthy cluster would miss after an election.
 func (p *Plan) checkSettleTimeout() error {
 	const probeTime, longest = 2 * time.Second, 24 * time.Hour
-	shortest := probeTime + max(history.StableTenure(p.Options.FailureTimeout), reckon.SystemInfoOf(p.System).Serving.Agree)
+	agree := reckon.SystemInfoOf(p.System).Serving.Agree
+	shortest := probeTime + max(history.StableTenure(p.Options.FailureTimeout), agree)
 	if t := p.Options.SettleTimeout; t != nil && (*t < shortest || *t > longest) {
 		return fmt.Errorf("--settle-timeout %v: must be from %v to 24h", *t, shortest)
 	}

@@ -101,8 +101,8 @@ func (a application) EndsEarly(ctx context.Context) bool {
 // omitValues keeps the application's values out of the recorded changes. That is not possible beside
 // another workload, whose checks need its values, and whose keys cannot be told from the application's.
 func (a application) omitValues() {
-	teller, _ := a.plan.System.(worker.ChangeConverter)
-	if teller == nil || len(a.plan.Workloads) > 1 {
+	teller, ok := a.plan.System.(worker.ChangeConverter)
+	if !ok || len(a.plan.Workloads) > 1 {
 		return
 	}
 	teller.TellAs(func(c history.Change, _ string) (history.Change, bool) {

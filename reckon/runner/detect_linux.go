@@ -86,8 +86,8 @@ func (d *triggerDetector) watch(ctx context.Context, tasks *sync.WaitGroup, c re
 	case reckon.TriggerUprobe:
 		return d.watchUprobe(ctx, tasks, c.Name, found)
 	case reckon.TriggerMetric:
-		system, _ := d.System.(admin.MetricQuerier)
-		if system == nil {
+		system, ok := d.System.(admin.MetricQuerier)
+		if !ok {
 			return fmt.Errorf("%s: this store has no metrics", c)
 		}
 		w := reckon.NewTriggerWatch(c, nil)

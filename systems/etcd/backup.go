@@ -13,8 +13,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
 
-var _ admin.System = (*etcd)(nil)
-
 // BackUp implements admin.System. It writes no file, because the client host shares its disk with the
 // members.
 func (e *etcd) BackUp(ctx context.Context, m reckon.Member, dial reckon.Dial, begun func()) (int64, error) {

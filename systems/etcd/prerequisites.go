@@ -5,11 +5,8 @@ import (
 	"fmt"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
-
-var _ admin.System = (*etcd)(nil)
 
 // UpgradeWarnings returns a line if etcd's guides do not support a rolling upgrade to the other version.
 func (e *etcd) UpgradeWarnings(next reckon.System) []string {

@@ -12,13 +12,10 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
 // This file has the settings with which the fault reconfigure restarts members.
-
-var _ admin.System = (*etcd)(nil)
 
 // SetNewSettings implements admin.System.
 func (e *etcd) SetNewSettings(settings flags.Assignments) { e.newSettings = settings }

@@ -16,11 +16,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
-
-var _ admin.System = (*etcd)(nil)
 
 // AwaitCatchUp makes a linearizable read through the member.
 func (e *etcd) AwaitCatchUp(ctx context.Context, m reckon.Member, dial reckon.Dial) error {

@@ -20,7 +20,8 @@ func (a *Application) serveLocalhost() error {
 	}
 	node, err := netip.ParseAddrPort(addressOf(leaderEndpoint(a.env)))
 	if err != nil {
-		return reckon.InputError{Err: fmt.Errorf("--app-localhost: the system's endpoints must have IP addresses: %w", err)}
+		err = fmt.Errorf("--app-localhost: the system's endpoints must have IP addresses: %w", err)
+		return reckon.InputError{Err: err}
 	}
 	for _, host := range a.env.Setting.Clients {
 		if slices.ContainsFunc(a.instances, func(in *instance) bool { return in.host == host && in.service.Verbatim }) {

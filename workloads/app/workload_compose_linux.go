@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
-	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/workloads/app/compose"
@@ -132,8 +131,6 @@ func (a *workload) Notes() []string {
 	}
 	return a.compose.loaded.Notes
 }
-
-var _ apprecord.Workload = (*workload)(nil)
 
 // ConfigAdvice lists the settings of the file's etcd, for a run that applies none because they include no tuning.
 func (a *workload) ConfigAdvice() []string {

@@ -5,8 +5,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
-var _ apprecord.Workload = (*workload)(nil)
-
 // ServiceHosts returns the hosts of each Compose service, and of "app" for --app. Until the run, the
 // instance that holds the lock is taken to be on the first host.
 func (a *workload) ServiceHosts(s reckon.Setting) map[string][]string {

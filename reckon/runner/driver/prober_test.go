@@ -98,7 +98,8 @@ type bench struct {
 }
 
 func newBench(t *testing.T, store liars, members ...string) *bench {
-	b := &bench{clock: since{time.Now()}, monitor: clusterstate.NewMonitor(reckon.SystemInfoOf(store).Serving, time.Second)}
+	monitor := clusterstate.NewMonitor(reckon.SystemInfoOf(store).Serving, time.Second)
+	b := &bench{clock: since{time.Now()}, monitor: monitor}
 	c := proberConfig{
 		Client: "c1", Clients: 1, Clock: b.clock, ElectionTimeout: time.Second, Answer: b.answered,
 		Timeout: cmp.Or(store.timeout, 2*time.Second),

@@ -44,6 +44,8 @@ func (p planted) Info() reckon.SystemInfo {
 	return reckon.SystemInfo{Serving: reckon.SystemInfoOf(p.System).Serving}
 }
 
+var _ world.Simulable = planted{}
+
 func (p planted) Simulate(s reckon.Setting, _ *invariant.Checker) (node.System, error) {
 	honest, err := p.System.(world.Simulable).Simulate(s, nil)
 	if err != nil {

@@ -21,16 +21,17 @@ var optionalInterfaces = map[string]string{
 		reckon.Versioner reckon.Initializer reckon.Historian reckon.Hasher reckon.MetricsReader reckon.LeadershipMover
 		reckon.PolicyDialer reckon.Tooler admin.System admin.Compactor admin.TLSSystem admin.MetricQuerier
 		admin.Bootstrapper admin.Prefiller admin.StartupLogReader external.System worker.ChangeConverter
-		plan.StandInChooser plan.CommandRunner`,
+		apprecord.Store plan.StandInChooser plan.CommandRunner world.Simulable`,
 	"reckon.Client":   `reckon.Watcher reckon.DurableClient`,
 	"reckon.Topology": `reckon.Requirer reckon.Noter reckon.Warner plan.Contradicted`,
 	"reckon.Workload": `reckon.Describer reckon.Validator reckon.Preparer reckon.Noter reckon.Warner reckon.Preloader
 		reckon.FinalReader reckon.WatchStarter worker.Launcher worker.TreeSizer worker.Frontend apprecord.Workload
-		plan.VersionedLoad plan.CommandRunner`,
+		apprecord.Observed plan.VersionedLoad plan.CommandRunner`,
 	"reckon.Fault": `reckon.Describer reckon.Validator reckon.Requirer reckon.Noter reckon.Warner reckon.SelfHealing
 		reckon.Targeter reckon.Trialer plan.Timeline plan.InjectionCounter plan.FlagSharer plan.CompositeFault`,
-	"reckon.Cluster":   `admin.Cluster worker.Cluster worker.GenerateWatcher apprecord.ServiceLocator`,
-	"worker.Group":     `worker.Lister worker.FaultListener worker.Holder worker.GenerateWatcher apprecord.ServiceLocator`,
+	"reckon.Cluster": `admin.Cluster worker.Cluster worker.GenerateWatcher apprecord.ServiceLocator`,
+	"worker.Group": `worker.Lister worker.FaultListener worker.Holder worker.GenerateWatcher
+		apprecord.ServiceLocator apprecord.Target`,
 	"history.Recorder": `testbed.PacketRecorder`,
 	"link.Fabric":      `link.HostLimiter`,
 }
@@ -38,8 +39,12 @@ var optionalInterfaces = map[string]string{
 // plainInterfaces are the other interfaces of the packages that hold only contracts. Nothing about them is optional.
 const plainInterfaces = "reckon.Node worker.Process worker.Worker"
 
-// accidentalMethods share their name with a method of an optional interface that their type does not implement.
-var accidentalMethods = []string{"network.Network.LimitHosts", "simstore.store.Changes"}
+// exemptMethods need no assertion.
+var exemptMethods = []string{
+	"network.Network.LimitHosts", // it only shares its name with the method of link.HostLimiter
+	"simstore.store.Changes",     // it belongs to the node's program, which embeds the system
+	"simstore.system.Simulate",   // users copy it, and package world is not promised; a wrong signature is refused
+}
 
 // A method with a wrong signature compiles, and is never called. Only an assertion makes it an error.
 func TestOptionalMethodsAreAsserted(t *testing.T) {
@@ -215,10 +220,11 @@ func (m *sourceModule) missingAssertions(t *testing.T, optional map[string]strin
 			for name := range strings.FieldsSeq(names) {
 				for method := range lookUp(name).ExplicitMethods() {
 					receiver := receivers[method.Name()]
-					if receiver == nil || isAsserted[assertion{declared, name}] || isAsserted[assertion{receiver, name}] {
+					isCovered := isAsserted[assertion{declared, name}] || isAsserted[assertion{receiver, name}]
+					if receiver == nil || isCovered {
 						continue
 					}
-					if !slices.Contains(accidentalMethods, qualifiedName(receiver)+"."+method.Name()) {
+					if !slices.Contains(exemptMethods, qualifiedName(receiver)+"."+method.Name()) {
 						problems = append(problems, fmt.Sprintf("%s: %s has %s, but no assertion for %s",
 							m.fset.File(declared.Pos()).Name(), declared.Name(), method.Name(), name))
 					}

@@ -56,6 +56,7 @@ type fileTreeWorkload struct {
 var (
 	_ worker.Launcher  = (*fileTreeWorkload)(nil)
 	_ worker.TreeSizer = (*fileTreeWorkload)(nil)
+	_ reckon.Warner    = (*fileTreeWorkload)(nil)
 )
 
 // defaultTree is small, so that passes are short: passes are what a fault can hit.
