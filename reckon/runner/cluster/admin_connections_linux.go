@@ -14,8 +14,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-var _ admin.Cluster = view{}
-
 func (v view) BreakConnections(ctx context.Context, f admin.ConnectionFault) (undoFunc, error) {
 	return v.administrator.breakConnections(ctx, v.View, f)
 }

@@ -11,6 +11,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
 )
 
+// A PacketRecorder is a history.Recorder with a place for packets. --pcap needs one.
+type PacketRecorder interface {
+	// Packets makes the file for the packets of a host.
+	Packets(host string) (*os.File, error)
+}
+
 // CapturePackets captures all packets of every host, from now until Stop, into files that the
 // recorder creates.
 func (t *Testbed) CapturePackets(rec PacketRecorder) error {
