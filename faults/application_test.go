@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
-// firstStrike returns the first injection of the fault with those flags.
-func firstStrike(t *testing.T, s reckon.Setting, name string, args ...string) reckon.Strike {
+// firstInjection returns the first injection of the fault with those flags.
+func firstInjection(t *testing.T, s reckon.Setting, name string, args ...string) reckon.Strike {
 	t.Helper()
 	word, err := reckon.Faults.Lookup(name)
 	if err != nil {
@@ -39,7 +39,7 @@ func TestAppNodeIsTheOneThatTheApplicationUses(t *testing.T) {
 	s.HasApp, s.Traced, s.Target = true, true, "app-node"
 	for _, used := range s.Nodes {
 		c := &cluster{names: s.Nodes, leader: "n1", dead: map[string]int{}, paused: map[string]int{}}
-		_, err := firstStrike(t, s, "pause").Inject(t.Context(), clusterWithApp{c, used})
+		_, err := firstInjection(t, s, "pause").Inject(t.Context(), clusterWithApp{c, used})
 		if err != nil || c.paused[used] != 1 {
 			t.Errorf("it uses %s, and %v were paused: %v", used, c.paused, err)
 		}
@@ -50,7 +50,7 @@ func TestGraceIsShortenedOnlyIfClientsMayWatch(t *testing.T) {
 	for _, c := range []struct{ watches, workers bool }{{false, false}, {true, false}, {false, true}} {
 		s := setting(3, 30*time.Second)
 		s.HasWatches, s.HasWorkers = c.watches, c.workers
-		first, want := firstStrike(t, s, "rolling", "--signal=term"), c.watches || c.workers
+		first, want := firstInjection(t, s, "rolling", "--signal=term"), c.watches || c.workers
 		if strings.Contains(first.Name, "SIGKILL after") != want || (first.ShortGrace > 0) != want {
 			t.Errorf("%+v: got %q with a grace period of %v, want a shortened one: %v", c, first.Name, first.ShortGrace, want)
 		}

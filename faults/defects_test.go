@@ -21,7 +21,7 @@ var defects = []struct {
 		"reckon/runner/cluster/links_flapping_linux_test.go": {"TestFlappingIsVerified", "TestFlappingUnderLoadIsVerified", "TestFlappingThatNeverHeals"},
 	}},
 	{"a fault that raised an error was recorded as a normal run", map[string][]string{
-		"reckon/runner/nemesis/nemesis_test.go": {"TestStrikes"},
+		"reckon/runner/nemesis/nemesis_test.go": {"TestInjections"},
 		"results/judge/summary/summary_test.go": {"TestSummary"},
 	}},
 	{"a crashed run exited with status 0", map[string][]string{
@@ -54,7 +54,7 @@ var defects = []struct {
 		"reckon/link/userspace/fabric_linux_test.go": {"TestFullQueueOverflows"},
 	}},
 	{"a blackhole let writes through (etcd#17737)", map[string][]string{
-		"reckon/runner/cluster/links_verify_linux_test.go": {"TestStrikesThatLieAreFoundOut", "TestCutsTooMuch"},
+		"reckon/runner/cluster/links_verify_linux_test.go": {"TestFalseInjectionsAreDetected", "TestCutsTooMuch"},
 	}},
 	{"seeds came from the clock", map[string][]string{
 		"workloads/uniform_test.go":    {"TestSameSeedSameLoad"},

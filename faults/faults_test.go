@@ -176,9 +176,9 @@ func onlySimulated(f reckon.Fault) bool { return reckon.FaultInfoOf(f).Only == r
 
 // moment is one end of a strike.
 type moment struct {
-	at     time.Duration
-	strike int
-	heal   bool
+	at        time.Duration
+	injection int
+	heal      bool
 }
 
 // play lists the strikes and carries them out in the order of their times.
@@ -213,18 +213,18 @@ func (x *trial) play(ctx context.Context) string {
 		x.cluster.notes = nil
 		var said string
 		if m.heal {
-			if heals[m.strike] == nil {
+			if heals[m.injection] == nil {
 				continue
 			}
 			said = "healed"
-			if err := heals[m.strike](ctx); err != nil {
+			if err := heals[m.injection](ctx); err != nil {
 				said = "heal: " + strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
 		} else {
-			in, err := all[m.strike].Inject(ctx, x.cluster)
-			heals[m.strike], said = in.Heal, in.Detail
+			in, err := all[m.injection].Inject(ctx, x.cluster)
+			heals[m.injection], said = in.Heal, in.Detail
 			if err != nil {
-				said, heals[m.strike] = "missed: "+err.Error(), nil
+				said, heals[m.injection] = "missed: "+err.Error(), nil
 			} else {
 				x.cluster.leader = cmp.Or(x.later, x.cluster.leader)
 			}
@@ -260,29 +260,29 @@ func TestExampleTimeline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	plan := func(value string) (written, strikes string) {
+	plan := func(value string) (written, injections string) {
 		x := &trial{words: "timeline", flags: plan.Flags{"faults": {value}}, setting: setting(5, time.Minute), cluster: &cluster{}}
 		all, err := x.list()
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, s := range all {
-			strikes += fmt.Sprintf("%v %v %s %s %s\n", s.From, s.To, s.Word, s.Name, s.Line)
+			injections += fmt.Sprintf("%v %v %s %s %s\n", s.From, s.To, s.Word, s.Name, s.Line)
 		}
 		fs := pflag.NewFlagSet("timeline", pflag.ContinueOnError)
 		w.New(fs)
 		if err := fs.Set("faults", value); err != nil {
 			t.Fatal(err)
 		}
-		return fs.Lookup("faults").Value.String(), strikes
+		return fs.Lookup("faults").Value.String(), injections
 	}
-	written, strikes := plan(testenv.Path("examples/timeline.yaml"))
+	written, injections := plan(testenv.Path("examples/timeline.yaml"))
 	again, same := plan(written)
-	if again != written || same != strikes {
-		t.Errorf("%s\nwrites itself down as\n%s\nand does\n%s\nnot\n%s", written, again, same, strikes)
+	if again != written || same != injections {
+		t.Errorf("%s\nwrites itself down as\n%s\nand does\n%s\nnot\n%s", written, again, same, injections)
 	}
-	if n := strings.Count(strikes, "\n"); n != 12 {
-		t.Errorf("%d strikes:\n%s", n, strikes)
+	if n := strings.Count(injections, "\n"); n != 12 {
+		t.Errorf("%d strikes:\n%s", n, injections)
 	}
 }
 

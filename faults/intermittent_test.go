@@ -15,9 +15,9 @@ import (
 )
 
 // cutsAndPauses returns the lengths of all cuts but the last, each followed by its pause.
-func cutsAndPauses(strikes []reckon.Strike) (lengths []time.Duration) {
-	for i, next := range strikes[1:] {
-		lengths = append(lengths, strikes[i].To-strikes[i].From, next.From-strikes[i].To)
+func cutsAndPauses(planned []reckon.Strike) (lengths []time.Duration) {
+	for i, next := range planned[1:] {
+		lengths = append(lengths, planned[i].To-planned[i].From, next.From-planned[i].To)
 	}
 	return lengths
 }
@@ -27,14 +27,14 @@ func TestJitterSpreadsLengthsAroundTheMTBF(t *testing.T) {
 		f, s := made(t, "intermittent-full", fmt.Sprint("mtbf-jitter=", percent)), setting(3, time.Hour)
 		spread := time.Second * time.Duration(percent) / 100
 		for s.Seed = range uint64(10) {
-			strikes := f.Strikes(s, seed.Stream(1, "test"))
-			if got := f.(plan.InjectionCounter).Injections(s); got != len(strikes) {
-				t.Errorf("%d %%, seed %d: counted %d injections, planned %d", percent, s.Seed, got, len(strikes))
+			planned := f.Strikes(s, seed.Stream(1, "test"))
+			if got := f.(plan.InjectionCounter).Injections(s); got != len(planned) {
+				t.Errorf("%d %%, seed %d: counted %d injections, planned %d", percent, s.Seed, got, len(planned))
 			}
-			if from, to := strikes[0].From, strikes[len(strikes)-1].To; from != 20*time.Minute || to > 40*time.Minute {
+			if from, to := planned[0].From, planned[len(planned)-1].To; from != 20*time.Minute || to > 40*time.Minute {
 				t.Errorf("%d %%, seed %d: got cuts from %v to %v, want the middle third", percent, s.Seed, from, to)
 			}
-			lengths := cutsAndPauses(strikes)
+			lengths := cutsAndPauses(planned)
 			for _, got := range []time.Duration{time.Second - slices.Min(lengths), slices.Max(lengths) - time.Second} {
 				if got > spread || got < spread*9/10 {
 					t.Errorf("%d %%, seed %d: lengths deviate by up to %v, want %v", percent, s.Seed, got, spread)

@@ -59,7 +59,7 @@ func (f *killN) Validate(s reckon.Setting) error {
 func (f *killN) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := wholeLoad(s)
 	if f.n == 0 {
-		return controlStrikes(from, to)
+		return controlInjections(from, to)
 	}
 	tgt := drawTarget(s, roleRandom, rng)
 	verb, pastTense := stateVerbs(f.signal)

@@ -84,7 +84,7 @@ func (f *powerCut) window(s reckon.Setting) (from, to time.Duration) {
 func (f *powerCut) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	from, to := f.window(s)
 	if f.times.isControl() {
-		return controlStrikes(from, to)
+		return controlInjections(from, to)
 	}
 	if !f.times.given {
 		return []reckon.Strike{f.injection(s, drawTarget(s, roleLeader, rng), from, to, false)}

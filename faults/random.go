@@ -150,7 +150,7 @@ func (*random) Requires() []reckon.Requirement { return nil }
 
 func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	if f.count.isControl() {
-		return controlStrikes(f.window(s))
+		return controlInjections(f.window(s))
 	}
 	count := cmp.Or(f.count.n, defaultRandomCount)
 	from, to := f.window(s)
@@ -168,10 +168,10 @@ func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 		if !ok {
 			return nil
 		}
-		for _, strike := range drawn.fault.Strikes(faultSetting, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))) {
-			strike.Word, strike.Line = drawn.name, fmt.Sprintf("%d %s", i, strike.Line)
-			strike.Inject = skipOnError(strike.Inject)
-			all = append(all, strike)
+		for _, planned := range drawn.fault.Strikes(faultSetting, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))) {
+			planned.Word, planned.Line = drawn.name, fmt.Sprintf("%d %s", i, planned.Line)
+			planned.Inject = skipOnError(planned.Inject)
+			all = append(all, planned)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b reckon.Strike) int { return int(a.From - b.From) })

@@ -29,9 +29,9 @@ func (t *timeline) defaultTimeWarnings(s reckon.Setting) []string {
 // spans returns those of the entries that inject something, in the order of their starts.
 func (t *timeline) spans(s reckon.Setting) (all []entrySpan) {
 	for i, e := range t.entries {
-		strikes, _ := e.injections(s, i) // Validate found no error
+		planned, _ := e.injections(s, i) // Validate found no error
 		span := entrySpan{timelineEntry: &t.entries[i], index: i, from: s.Duration}
-		for _, k := range strikes {
+		for _, k := range planned {
 			if !k.Prepares {
 				span.from = min(span.from, k.From.Truncate(time.Millisecond))
 				span.to = max(span.to, k.To.Truncate(time.Millisecond))

@@ -78,8 +78,8 @@ func TestWaitsAndDeadlines(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			f, s := validLine(t, line)
 			c := watchedCluster{cluster: &cluster{names: s.Nodes, leader: "n1"}}
-			for _, strike := range f.Strikes(s, seed.Stream(1, "test")) {
-				if _, err := strike.Inject(t.Context(), c); err != nil {
+			for _, planned := range f.Strikes(s, seed.Stream(1, "test")) {
+				if _, err := planned.Inject(t.Context(), c); err != nil {
 					t.Fatalf("%s: %v", line, err)
 				}
 			}
@@ -99,11 +99,11 @@ func TestConstrainedNeedsAWriteBetweenItsCuts(t *testing.T) {
 	s.Links[link.Path{From: "n4", To: "n5"}] = link.Shape{Delay: 70 * time.Millisecond}
 	for _, writes := range []bool{false, true} {
 		c := watchedCluster{&cluster{names: s.Nodes, leader: "n1"}, writes}
-		strikes := f.Strikes(s, seed.Stream(1, "test"))
-		if _, err := strikes[0].Inject(t.Context(), c); err != nil {
+		planned := f.Strikes(s, seed.Stream(1, "test"))
+		if _, err := planned[0].Inject(t.Context(), c); err != nil {
 			t.Fatal(err)
 		}
-		in, err := strikes[1].Inject(t.Context(), c)
+		in, err := planned[1].Inject(t.Context(), c)
 		if err != nil || in.Ineffective == writes || !slices.Contains(c.notes, "await a write after 90ms for 2.5s") {
 			t.Errorf("with writes %v: got %+v, %v after %q", writes, in, err, c.notes)
 		}
@@ -113,8 +113,8 @@ func TestConstrainedNeedsAWriteBetweenItsCuts(t *testing.T) {
 func TestTimelineNumbersAndCountsItsEntries(t *testing.T) {
 	f, s := validLine(t, "timeline --faults=intermittent-full at=2s for=4s mtbf=1s; pause at=1s queue=q")
 	var got []string
-	for _, strike := range f.Strikes(s, seed.Stream(1, "test")) {
-		got = append(got, fmt.Sprintf("%d %s %q", strike.Entry, strike.Word, strike.Line))
+	for _, planned := range f.Strikes(s, seed.Stream(1, "test")) {
+		got = append(got, fmt.Sprintf("%d %s %q", planned.Entry, planned.Word, planned.Line))
 	}
 	want := []string{`2 pause "queue q"`, `1 intermittent-full "1 "`, `1 intermittent-full "1 "`}
 	if !slices.Equal(got, want) {

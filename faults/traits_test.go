@@ -80,8 +80,8 @@ func healsInTime(name string, f reckon.Fault) bool {
 		if f.(reckon.Validator).Validate(s) != nil {
 			continue
 		}
-		strikes := f.Strikes(s, seed.Stream(1, name))
-		return len(strikes) > 0 && !slices.ContainsFunc(strikes, func(k reckon.Strike) bool { return k.To >= s.Duration })
+		planned := f.Strikes(s, seed.Stream(1, name))
+		return len(planned) > 0 && !slices.ContainsFunc(planned, func(k reckon.Strike) bool { return k.To >= s.Duration })
 	}
 	return false
 }

@@ -88,7 +88,7 @@ func (f *diskFault) hasExtremeSize() bool {
 
 func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	if f.hasExtremeSize() {
-		return controlStrikes(middleThird(s))
+		return controlInjections(middleThird(s))
 	}
 	h := nodeFault{
 		Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.DiskFault}, role: f.role, plan: f.plan, window: middleThird,

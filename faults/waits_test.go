@@ -57,15 +57,15 @@ func TestWhatWaits(t *testing.T) {
 		{made(t, "timeline", "faults=lose-quorum at=20s for=20s when=leader-change"),
 			map[string]reckon.Trigger{"(1 of 2)": change, "(2 of 2)": change, "make a new cluster": {}}},
 	} {
-		strikes, err := reckon.Once(many, nil, c.fault.Strikes(s, rand.New(rand.NewPCG(1, 1))), s.Duration)
+		planned, err := reckon.Once(many, nil, c.fault.Strikes(s, rand.New(rand.NewPCG(1, 1))), s.Duration)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(strikes) != len(c.want) {
-			t.Errorf("%d strikes: %+v", len(strikes), strikes)
+		if len(planned) != len(c.want) {
+			t.Errorf("%d strikes: %+v", len(planned), planned)
 		}
 		lines := map[string]string{}
-		for _, k := range strikes {
+		for _, k := range planned {
 			for part, want := range c.want {
 				if !strings.Contains(k.Name, part) {
 					continue

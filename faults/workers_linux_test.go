@@ -58,8 +58,8 @@ func (w *fakeWorker) AtRest(_ context.Context, do func(string) (string, error)) 
 	return err
 }
 
-// strikesOf returns the word's, with that seed.
-func strikesOf(t *testing.T, word string, flags plan.Flags, number uint64) []reckon.Strike {
+// injectionsOf returns the word's, with that seed.
+func injectionsOf(t *testing.T, word string, flags plan.Flags, number uint64) []reckon.Strike {
 	t.Helper()
 	var given []string
 	for name, values := range flags {
@@ -74,8 +74,8 @@ var damageKinds = []string{"flip", "truncate", "delete", "swap", "add", "misplac
 func TestDamageIsDrawn(t *testing.T) {
 	kinds := map[string]bool{}
 	for number := range uint64(40) {
-		name := strikesOf(t, "corrupt-data", nil, number)[0].Name
-		if again := strikesOf(t, "corrupt-data", nil, number)[0].Name; again != name {
+		name := injectionsOf(t, "corrupt-data", nil, number)[0].Name
+		if again := injectionsOf(t, "corrupt-data", nil, number)[0].Name; again != name {
 			t.Errorf("seed %d draws %q, and then %q", number, name, again)
 		}
 		kinds[name] = true
@@ -97,7 +97,7 @@ func TestNothingToDamage(t *testing.T) {
 		{"flip", empty, "no file to damage"}, {"swap", one, "one file"}, {"flip", blank, "no byte to damage"}, {"truncate", blank, "no byte to damage"},
 	} {
 		w := &fakeWorker{name: "c1", tree: c.tree}
-		_, err := strikesOf(t, "corrupt-data", plan.Flags{"corrupt": {c.kind}}, 1)[0].Inject(t.Context(), withWorkers{&cluster{}, []worker.Worker{w}})
+		_, err := injectionsOf(t, "corrupt-data", plan.Flags{"corrupt": {c.kind}}, 1)[0].Inject(t.Context(), withWorkers{&cluster{}, []worker.Worker{w}})
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.kind, err, c.want)
 		}
@@ -106,7 +106,7 @@ func TestNothingToDamage(t *testing.T) {
 
 func TestKillWorker(t *testing.T) {
 	w := &fakeWorker{name: "c1"}
-	s := strikesOf(t, "kill-worker", nil, 1)[0]
+	s := injectionsOf(t, "kill-worker", nil, 1)[0]
 	in, err := s.Inject(t.Context(), withWorkers{&cluster{}, []worker.Worker{w}})
 	if err = errors.Join(err, in.Heal(t.Context())); err != nil || in.Detail != "killed worker c1" || !slices.Equal(w.notes, []string{"busy", "killed", "restarted"}) {
 		t.Errorf("%s, %v, %v", in.Detail, w.notes, err)
@@ -126,7 +126,7 @@ func TestWordsThatNeedACrew(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "use kibishii or filetree") {
 			t.Errorf("%s: %v", word, err)
 		}
-		if _, err := strikesOf(t, word, nil, 1)[0].Inject(t.Context(), &cluster{}); err == nil {
+		if _, err := injectionsOf(t, word, nil, 1)[0].Inject(t.Context(), &cluster{}); err == nil {
 			t.Errorf("%s strikes where no worker is", word)
 		}
 	}

@@ -58,16 +58,16 @@ type Strike struct {
 // Once makes the first injection of each line wait for the condition, unless it already has one. within limits the
 // wait. The default limit is the time from the end of the line to the end of the load. If the line ends with the load,
 // it is half the length of the first injection.
-func Once(c Trigger, within *time.Duration, strikes []Strike, load time.Duration) ([]Strike, error) {
+func Once(c Trigger, within *time.Duration, planned []Strike, load time.Duration) ([]Strike, error) {
 	lineEnd, seenLine := map[string]time.Duration{}, map[string]bool{}
-	for i, s := range strikes {
+	for i, s := range planned {
 		if s.Joins != "" {
-			s.Line, strikes[i].Line = s.Joins, s.Joins
+			s.Line, planned[i].Line = s.Joins, s.Joins
 		}
 		lineEnd[s.Line] = max(lineEnd[s.Line], s.To)
 	}
-	for i := range strikes {
-		s := &strikes[i]
+	for i := range planned {
+		s := &planned[i]
 		if seenLine[s.Line] {
 			continue
 		}
@@ -89,7 +89,7 @@ func Once(c Trigger, within *time.Duration, strikes []Strike, load time.Duration
 		}
 		s.Once, s.Name = c, fmt.Sprintf("once %s: %s", c, s.Name)
 	}
-	return strikes, nil
+	return planned, nil
 }
 
 // Injection is a fault in effect. Heal undoes it, whatever else has been injected since.

@@ -19,7 +19,7 @@ import (
 
 // A run whose strikes waited for other conditions than this version would have them wait for is judged by its
 // own plan. It has no stored effects, so other words count as another effect.
-func TestStrikesThatWaitedForOtherConditions(t *testing.T) {
+func TestInjectionsThatWaitedForOtherConditions(t *testing.T) {
 	const name = "once leader-change: pause a follower"
 	for recorded, other := range map[string]bool{
 		name:                                    false,

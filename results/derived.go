@@ -17,22 +17,22 @@ import (
 
 // The code in this file stores what followed from a run's flags, and gives it back to the plan of the stored run.
 
-// PlanVersion is the form of Derived. Version 3 added Shapes, and the fields of PlannedStrike after Patient.
+// PlanVersion is the form of Derived. Version 3 added Shapes, and the fields of PlannedInjection after Patient.
 const PlanVersion = 3
 
 // Derived is the part of a PlanFile that follows from words and flags.
 type Derived struct {
 	Hosts []plan.Host `json:"hosts"`
 	// Links has the rounded text of each path's shape, and Shapes the exact ones.
-	Links   map[string]string `json:"links"`
-	Shapes  []link.Group      `json:"link_shapes,omitempty"`
-	Strikes []PlannedStrike   `json:"strikes"`
-	Bounds  map[string]string `json:"bounds"`
+	Links      map[string]string  `json:"links"`
+	Shapes     []link.Group       `json:"link_shapes,omitempty"`
+	Injections []PlannedInjection `json:"strikes"`
+	Bounds     map[string]string  `json:"bounds"`
 }
 
-// A PlannedStrike is one fault injection in plan.json. Times are in seconds since the start of the load.
+// A PlannedInjection is one fault injection in plan.json. Times are in seconds since the start of the load.
 // [plan.Strike] describes the fields.
-type PlannedStrike struct {
+type PlannedInjection struct {
 	Fault      string  `json:"fault"`
 	Name       string  `json:"name"`
 	From       float64 `json:"from_s"`
@@ -56,8 +56,8 @@ func derive(p *plan.Plan) Derived {
 			d.Links[path.String()] = text
 		}
 	}
-	for _, s := range p.Strikes {
-		d.Strikes = append(d.Strikes, PlannedStrike{
+	for _, s := range p.Injections {
+		d.Injections = append(d.Injections, PlannedInjection{
 			Fault: s.Fault, Name: s.Name, From: s.From.Seconds(), To: s.To.Seconds(), Patient: s.Patient,
 			Entry: s.Entry, Queue: s.Queue, Prepares: s.Prepares, Continues: s.Continues,
 			ShortGrace: s.ShortGrace.Seconds(),
@@ -72,7 +72,7 @@ func derive(p *plan.Plan) Derived {
 // addEffects adds the effects of the plan's injections. That replays them all, so derive does not do it.
 func (d Derived) addEffects(p *plan.Plan) {
 	for i, effect := range preview.Effects(p) {
-		d.Strikes[i].Effect = effect
+		d.Injections[i].Effect = effect
 	}
 }
 
@@ -134,14 +134,14 @@ func (f PlanFile) restoreHosts(p *plan.Plan) {
 
 // restoreInjections replaces the plan's injections with the recorded ones, which cannot be executed.
 func (f PlanFile) restoreInjections(p *plan.Plan) {
-	recorded := f.Strikes
+	recorded := f.Injections
 	if f.PlanVersion < PlanVersion {
-		recorded = completeInjections(recorded, derive(p).Strikes)
+		recorded = completeInjections(recorded, derive(p).Injections)
 	}
 	seconds := func(s float64) time.Duration { return time.Duration(math.Round(s * 1e9)) }
-	var all []plan.Strike
+	var all []plan.Injection
 	for i, s := range recorded {
-		all = append(all, plan.Strike{
+		all = append(all, plan.Injection{
 			Strike: reckon.Strike{
 				From: seconds(s.From), To: seconds(s.To), Name: s.Name, Patient: s.Patient, Entry: s.Entry,
 				Prepares: s.Prepares, Continues: s.Continues, ShortGrace: seconds(s.ShortGrace),
@@ -154,12 +154,12 @@ func (f PlanFile) restoreInjections(p *plan.Plan) {
 
 // completeInjections returns the injections of an earlier version of plan.json, with the fields that it lacks. They
 // come from today's injection in the same place, or else from one of the same name.
-func completeInjections(recorded, today []PlannedStrike) (all []PlannedStrike) {
-	byName := map[string]PlannedStrike{}
+func completeInjections(recorded, today []PlannedInjection) (all []PlannedInjection) {
+	byName := map[string]PlannedInjection{}
 	for _, s := range today {
 		byName[s.Name] = s
 	}
-	hasSameFaults := slices.EqualFunc(recorded, today, func(a, b PlannedStrike) bool { return a.Fault == b.Fault })
+	hasSameFaults := slices.EqualFunc(recorded, today, func(a, b PlannedInjection) bool { return a.Fault == b.Fault })
 	for i, s := range recorded {
 		like := byName[s.Name]
 		s.Queue = s.Fault

@@ -25,7 +25,7 @@ func record(t *testing.T, killed bool) *Dir {
 	for range 3 {
 		mustSucceed(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
 	}
-	mustSucceed(t, dir.Event(history.Event{Kind: history.Struck}), dir.Event(history.NewPhase("load")))
+	mustSucceed(t, dir.Event(history.Event{Kind: history.Injected}), dir.Event(history.NewPhase("load")))
 	s := Summary{Ops: Ops{Offered: 3}, Phases: []PhaseAt{{Name: "load"}}}
 	if !killed {
 		mustSucceed(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),

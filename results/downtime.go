@@ -21,10 +21,10 @@ type Downtime struct {
 	// an outage.
 	Possibly bool `json:"possibly,omitempty"`
 
-	// Strike is the index in Summary.Strikes of the injection that the outage is attributed to. It is null if none had
+	// Injection is the index in Summary.Strikes of the injection that the outage is attributed to. It is null if none had
 	// acted.
-	Strike *int `json:"strike"`
-	Heal   bool `json:"heal,omitempty"` // it is attributed to the heal of that injection
+	Injection *int `json:"strike"`
+	Heal      bool `json:"heal,omitempty"` // it is attributed to the heal of that injection
 	// Restarted is the node that reckon restarted in order to inject a process fault. The outage began with that
 	// restart, before the fault was in effect.
 	Restarted string `json:"restarted,omitempty"`

@@ -69,9 +69,9 @@ type DegradedService struct {
 // LongestGap is the longest gap of a run without an outage.
 type LongestGap struct {
 	Length float64 `json:"length_ms"`
-	// Strike is the index of the only injection, if the gap is measured from when it acted, or of the injection that
+	// Injection is the index of the only injection, if the gap is measured from when it acted, or of the injection that
 	// took down the leader.
-	Strike *int `json:"strike,omitempty"`
+	Injection *int `json:"strike,omitempty"`
 	// Unclear is why the gap may still have been an outage. It is absent if the gap certainly was not one.
 	Unclear Unclear `json:"unclear,omitempty"`
 }

@@ -30,7 +30,7 @@ func FuzzRecord(f *testing.F) {
 			h, _, err := d.History()
 			if err == nil {
 				for _, e := range h.Events { // accessors must stand what the fields hold
-					_, _ = e.Strike()
+					_, _ = e.InjectionNumber()
 					e.Term()
 					e.Measurement()
 					e.Traffic()

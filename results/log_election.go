@@ -29,17 +29,17 @@ func (l *Logs) Failovers(s Summary, gap *Downtime) []Election {
 	all := l.Elections(outages, s.Outages.NoMajority)
 	for i := range all {
 		separateWait(&all[i], s)
-		all[i].BeforeFault = millisBeforeFault(all[i], s.Strikes)
+		all[i].BeforeFault = millisBeforeFault(all[i], s.Injections)
 	}
 	return all
 }
 
 // millisBeforeFault returns how much of the detection passed before a fault took the leader.
-func millisBeforeFault(e Election, strikes []Strike) float64 {
+func millisBeforeFault(e Election, injections []Injection) float64 {
 	campaigned := e.Elected - e.Voting/1e3
 	began := campaigned - e.Detection/1e3
 	first := campaigned
-	for _, k := range strikes {
+	for _, k := range injections {
 		if k.TookLeader && k.TookEffect() && (k.Healed == nil || *k.Healed > began) {
 			first = min(first, *k.Acted)
 		}
@@ -58,12 +58,12 @@ func separateWait(e *Election, s Summary) {
 		return
 	}
 	node := s.Unavailability.Outages[i].Through
-	hitsNode := func(k Strike) bool {
+	hitsNode := func(k Injection) bool {
 		return k.InForce(e.Elected) && k.Did != nil && slices.Contains(k.Did.Hosts, node)
 	}
 	for _, m := range s.Outages.Members {
 		j := slices.IndexFunc(m.Unable, hasElection)
-		if m.Name == node && j >= 0 && slices.ContainsFunc(s.Strikes, hitsNode) {
+		if m.Name == node && j >= 0 && slices.ContainsFunc(s.Injections, hitsNode) {
 			e.Awaited, e.Wait = node, min(e.CatchUp, stats.Round(1e3*(m.Unable[j][1]-e.Elected), 3))
 			e.CatchUp = stats.Round(e.CatchUp-e.Wait, 3)
 		}

@@ -18,7 +18,7 @@ func (l *Logs) eventLines(yield func(LogLine) bool) {
 	for _, e := range l.events {
 		line := LogLine{At: e.At - l.loadStart, Source: LogReckon, Level: LogFault}
 		switch {
-		case e.Kind == history.Struck:
+		case e.Kind == history.Injected:
 			line.At -= e.Attempt() // nodes react as soon as the injection begins
 			line.Message = strings.TrimSuffix("injected "+e.Subject+": "+e.Detail, ": ")
 		case e.Kind == history.Healed:

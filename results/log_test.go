@@ -35,7 +35,7 @@ func open(t *testing.T, redact bool, files map[string]string) *Logs {
 	}
 	return OpenLogs(dir, []history.Event{
 		history.NewBuild(epoch), history.NewPhase("load").When(2 * time.Second),
-		{At: 3 * time.Second, Kind: history.Struck, Subject: "leader", Detail: "killed n1"},
+		{At: 3 * time.Second, Kind: history.Injected, Subject: "leader", Detail: "killed n1"},
 	}, redact)
 }
 
@@ -150,7 +150,7 @@ func TestFailoverOfPinnedClients(t *testing.T) {
 		"n2.log": entry(2350, "n2 became pre-candidate at term 2", "") + entry(2470, "n2 became leader at term 3", ""),
 	})
 	var s Summary
-	s.Strikes = []Strike{{Acted: new(1.0), Healed: new(5.0), Did: &Deed{Hosts: []string{"n1"}}}}
+	s.Injections = []Injection{{Acted: new(1.0), Healed: new(5.0), Did: &Deed{Hosts: []string{"n1"}}}}
 	s.Findings.Outages = []Downtime{{Scope: OfAll, From: 1, Length: 4500}}
 	s.Outages.Members = []Part{
 		{Name: "n1", Unable: [][2]float64{{1, 5.3}}}, {Name: "n3", Unable: [][2]float64{{1, 2.5}}},
@@ -189,25 +189,25 @@ func TestDetectionBeforeTheFault(t *testing.T) {
 	logs := open(t, false, map[string]string{
 		"n2.log": entry(2350, "n2 became pre-candidate at term 2", "") + entry(2470, "n2 became leader at term 3", ""),
 	})
-	kill := func(acted, healed float64) Strike {
-		return Strike{TookLeader: true, Acted: &acted, Struck: &acted, Healed: &healed}
+	kill := func(acted, healed float64) Injection {
+		return Injection{TookLeader: true, Acted: &acted, InEffect: &acted, Healed: &healed}
 	}
 	ofFollower := kill(1.5, 5)
 	ofFollower.TookLeader = false
 	for name, tc := range map[string]struct {
-		strikes []Strike
-		want    float64
+		injections []Injection
+		want       float64
 	}{
 		"no fault":               {nil, 0},
-		"a kill within it":       {[]Strike{kill(1.5, 5)}, 500},
-		"a kill before it":       {[]Strike{kill(0.9, 5)}, 0},
-		"after the campaign":     {[]Strike{kill(2.4, 5)}, 0},
-		"a follower's kill":      {[]Strike{ofFollower}, 0},
-		"a second cut":           {[]Strike{kill(0.9, 1.2), kill(1.5, 5)}, 0},
-		"one was healed earlier": {[]Strike{kill(0.2, 0.5), kill(1.5, 5)}, 500},
-		"one was not injected":   {[]Strike{{TookLeader: true}, kill(1.5, 5)}, 500},
+		"a kill within it":       {[]Injection{kill(1.5, 5)}, 500},
+		"a kill before it":       {[]Injection{kill(0.9, 5)}, 0},
+		"after the campaign":     {[]Injection{kill(2.4, 5)}, 0},
+		"a follower's kill":      {[]Injection{ofFollower}, 0},
+		"a second cut":           {[]Injection{kill(0.9, 1.2), kill(1.5, 5)}, 0},
+		"one was healed earlier": {[]Injection{kill(0.2, 0.5), kill(1.5, 5)}, 500},
+		"one was not injected":   {[]Injection{{TookLeader: true}, kill(1.5, 5)}, 500},
 	} {
-		s := Summary{Strikes: tc.strikes}
+		s := Summary{Injections: tc.injections}
 		s.Findings.Outages = []Downtime{{Scope: OfAll, From: 1, Length: 2000}}
 		if got := logs.Failovers(s, nil); len(got) != 1 || got[0].BeforeFault != tc.want || got[0].Detection != 1350 {
 			t.Errorf("%s: got %+v, want %v ms of a detection of 1,350 ms before the fault", name, got, tc.want)

@@ -98,12 +98,12 @@ func (f PlanFile) firstOtherLink(now Derived) string {
 }
 
 func (f PlanFile) firstOtherInjection(now Derived) string {
-	if len(f.Strikes) != len(now.Strikes) {
-		return fmt.Sprintf(": the number of injections was %d, and is now %d", len(f.Strikes), len(now.Strikes))
+	if len(f.Injections) != len(now.Injections) {
+		return fmt.Sprintf(": the number of injections was %d, and is now %d", len(f.Injections), len(now.Injections))
 	}
-	describe := func(s PlannedStrike) string { return fmt.Sprintf("%q from %g s to %g s", s.Name, s.From, s.To) }
-	for i, was := range f.Strikes {
-		is := now.Strikes[i]
+	describe := func(s PlannedInjection) string { return fmt.Sprintf("%q from %g s to %g s", s.Name, s.From, s.To) }
+	for i, was := range f.Injections {
+		is := now.Injections[i]
 		switch {
 		case f.isSameInjection(was, is):
 		case describe(was) == describe(is):
@@ -134,7 +134,7 @@ func (f PlanFile) differingParts(p *plan.Plan) (parts []string) {
 	if hasOtherShapes || !maps.Equal(f.Links, now.Links) {
 		parts = append(parts, OtherLinks)
 	}
-	if p.HasOtherFaults || !slices.EqualFunc(f.Strikes, now.Strikes, f.isSameInjection) {
+	if p.HasOtherFaults || !slices.EqualFunc(f.Injections, now.Injections, f.isSameInjection) {
 		parts = append(parts, OtherFaults)
 	}
 	if !maps.Equal(f.Bounds, now.Bounds) {
@@ -144,7 +144,7 @@ func (f PlanFile) differingParts(p *plan.Plan) (parts []string) {
 }
 
 // isSameInjection reports whether a recorded injection does what today's does, at the same time.
-func (f PlanFile) isSameInjection(was, is PlannedStrike) bool {
+func (f PlanFile) isSameInjection(was, is PlannedInjection) bool {
 	switch {
 	case was.Fault != is.Fault, was.From != is.From, was.To != is.To, triggerOf(was) != triggerOf(is):
 		return false
@@ -157,7 +157,7 @@ func (f PlanFile) isSameInjection(was, is PlannedStrike) bool {
 }
 
 // triggerOf returns the condition that the injection waits for, or "". [reckon.Once] puts it before the name.
-func triggerOf(s PlannedStrike) string {
+func triggerOf(s PlannedInjection) string {
 	if trigger, _, _ := strings.Cut(s.Name, ": "); strings.HasPrefix(trigger, "once ") {
 		return trigger
 	}

@@ -56,8 +56,8 @@ func inVersion2(edit func(*results.PlanFile)) func(*results.PlanFile) {
 		edit(f)
 		f.PlanVersion = 2
 		f.Shapes = nil
-		for i, s := range f.Strikes {
-			f.Strikes[i] = results.PlannedStrike{Fault: s.Fault, Name: s.Name, From: s.From, To: s.To, Patient: s.Patient}
+		for i, s := range f.Injections {
+			f.Injections[i] = results.PlannedInjection{Fault: s.Fault, Name: s.Name, From: s.From, To: s.To, Patient: s.Patient}
 		}
 	}
 }
@@ -99,11 +99,11 @@ func TestAStoredRunHasNoNotesOnOtherLinks(t *testing.T) {
 func TestChangedPartsOfAStoredRun(t *testing.T) {
 	const timeline = "simple timeline --faults=leader at=2s for=1s; lossy at=9s for=2s"
 	nothing := func(*results.PlanFile) {}
-	reword := func(f *results.PlanFile) { f.Strikes[0].Name = "stop the leader" }
+	reword := func(f *results.PlanFile) { f.Injections[0].Name = "stop the leader" }
 	// The name is that of the stored injection, so only the effect differs.
 	otherLoss := func(f *results.PlanFile) {
 		withFlag("fault-loss", "7")(f)
-		f.Strikes[0].Name = strings.Replace(f.Strikes[0].Name, "5%", "7%", 1)
+		f.Injections[0].Name = strings.Replace(f.Injections[0].Name, "5%", "7%", 1)
 	}
 	for _, tc := range []struct {
 		name, line string
@@ -129,11 +129,11 @@ func TestChangedPartsOfAStoredRun(t *testing.T) {
 			if got := strings.Join(f.ChangedParts(), " "); got != tc.want {
 				t.Errorf("got the changed parts %q, want %q", got, tc.want)
 			}
-			isSame := func(a, b plan.Strike) bool {
+			isSame := func(a, b plan.Injection) bool {
 				return a.From == b.From && a.To == b.To && a.Entry == b.Entry && a.Queue == b.Queue
 			}
-			if !slices.EqualFunc(p.Strikes, ran.Strikes, isSame) {
-				t.Errorf("got the injections %+v, want %+v", p.Strikes, ran.Strikes)
+			if !slices.EqualFunc(p.Injections, ran.Injections, isSame) {
+				t.Errorf("got the injections %+v, want %+v", p.Injections, ran.Injections)
 			}
 		})
 	}

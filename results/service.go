@@ -120,9 +120,9 @@ type Outage struct {
 	At     [2]float64 `json:"at_s"`   // from, to
 	Lasted bool       `json:"lasted"` // it had not ended when the load did
 	// Answered is the share of the operations due during the outage that were also acknowledged during it.
-	Answered float64 `json:"answered_ratio"`
-	Strike   *int    `json:"strike"` // the index of the injection, from 0; null if none had acted
-	Heal     bool    `json:"heal"`   // it is attributed to the heal of that injection
+	Answered  float64 `json:"answered_ratio"`
+	Injection *int    `json:"strike"` // the index of the injection, from 0; null if none had acted
+	Heal      bool    `json:"heal"`   // it is attributed to the heal of that injection
 	// Through is the node that received at least 80% of the operations due during the outage. If nodes serve reads
 	// locally, only writes count.
 	Through string `json:"through,omitempty"`
@@ -146,15 +146,15 @@ func (u Unavailability) Total() Gap {
 // Slowest returns the index of the injection with the longest time to recover, and that time in milliseconds. If
 // service did not recover from some injection, it returns the first such index and +Inf. The index is -1 if no
 // recovery was measured.
-func (u Unavailability) Slowest() (strike int, ms float64) {
-	strike = -1
+func (u Unavailability) Slowest() (injection int, ms float64) {
+	injection = -1
 	for i, ttr := range u.TTR {
 		switch {
 		case i < len(u.Censored) && u.Censored[i]:
 			return i, math.Inf(1)
-		case ttr != nil && (strike < 0 || *ttr > ms):
-			strike, ms = i, *ttr
+		case ttr != nil && (injection < 0 || *ttr > ms):
+			injection, ms = i, *ttr
 		}
 	}
-	return strike, ms
+	return injection, ms
 }

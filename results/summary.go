@@ -54,7 +54,7 @@ type Summary struct {
 	Latency        Latency        `json:"latency_ms"`
 	Answers        Answers        `json:"answers,omitzero"` // absent if no operation was sent
 	Throughput     Throughput     `json:"throughput"`
-	Strikes        []Strike       `json:"strikes"` // the fault injections
+	Injections     []Injection    `json:"strikes"` // the fault injections
 	Unavailability Unavailability `json:"unavailability"`
 	Outages        Outages        `json:"outages"`
 	Degradation    *Degradation   `json:"degradation"`     // null if no operation was sent
@@ -154,8 +154,8 @@ type Writes struct {
 	Lost     int `json:"lost"`
 }
 
-// A Strike is one injection of a fault, as planned and as it happened.
-type Strike struct {
+// A Injection is one injection of a fault, as planned and as it happened.
+type Injection struct {
 	Fault     string     `json:"fault"`
 	Name      string     `json:"name"`                  // its name in the plan
 	Detail    string     `json:"detail"`                // what it acted on
@@ -175,7 +175,7 @@ type Strike struct {
 	AllNodes bool `json:"all_nodes,omitempty"`
 	// Acted is the time just before its first action. It can affect the system from then on.
 	Acted    *float64 `json:"acted_s"`
-	Struck   *float64 `json:"struck_s"` // when it was observed to be in effect
+	InEffect *float64 `json:"struck_s"` // when it was observed to be in effect
 	Healed   *float64 `json:"healed_s"`
 	Verified bool     `json:"verified"`         // both its effect and its end were observed
 	Missed   string   `json:"missed,omitempty"` // why it was not injected or healed as planned
@@ -245,20 +245,20 @@ type Typed struct {
 }
 
 // TookEffect reports whether it was injected, found a target, and was more than a preparation.
-func (k Strike) TookEffect() bool { return k.Struck != nil && !k.Nothing && !k.Prepares }
+func (k Injection) TookEffect() bool { return k.InEffect != nil && !k.Nothing && !k.Prepares }
 
 // InForce reports whether the fault was injected and not yet healed at the given second of the load.
-func (k Strike) InForce(at float64) bool {
+func (k Injection) InForce(at float64) bool {
 	return k.Acted != nil && *k.Acted <= at && (k.Healed == nil || at <= *k.Healed)
 }
 
 // CutOff reports whether the host was on the smaller side of its partition from all others.
-func (k Strike) CutOff(host string) bool {
+func (k Injection) CutOff(host string) bool {
 	return k.Did != nil && k.Did.Rest == "all others" && slices.Contains(k.Did.Hosts, host)
 }
 
 // Stops returns the members that the injection killed, terminated, paused or powered off.
-func (k Strike) Stops() []string {
+func (k Injection) Stops() []string {
 	if k.Did == nil || k.Did.Did == Partitioned {
 		return nil
 	}
@@ -266,7 +266,7 @@ func (k Strike) Stops() []string {
 }
 
 // Hit returns the members that the injection stopped or, if it stopped none, those that it affected otherwise.
-func (k Strike) Hit() []string {
+func (k Injection) Hit() []string {
 	if stopped := k.Stops(); stopped != nil {
 		return stopped
 	}
@@ -396,7 +396,7 @@ type Metric struct {
 
 // Injected returns the indexes in Strikes of the faults that took effect.
 func (s *Summary) Injected() (indexes []int) {
-	for i, k := range s.Strikes {
+	for i, k := range s.Injections {
 		if k.TookEffect() {
 			indexes = append(indexes, i)
 		}

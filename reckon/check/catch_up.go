@@ -23,7 +23,7 @@ func CatchUps(h *history.History) (all []CaughtUp) {
 	events := withoutSkipped(h.Events)
 	var injections []time.Duration
 	for _, e := range events {
-		if e.Kind == history.Struck {
+		if e.Kind == history.Injected {
 			injections = append(injections, e.At)
 		}
 	}
@@ -132,13 +132,13 @@ func (p *valueIndex) unseenWrites(key string) (unseen, writes int) {
 func withoutSkipped(events []history.Event) []history.Event {
 	empty, acted := map[int]bool{}, map[int]bool{}
 	for _, e := range events {
-		if i, ofInjection := e.Strike(); ofInjection {
+		if i, ofInjection := e.InjectionNumber(); ofInjection {
 			empty[i] = empty[i] || (e.Kind == history.Degraded && len(e.Overlay) == 0)
 			acted[i] = acted[i] || e.Kind == history.Held || len(e.Overlay) > 0
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(events), func(e history.Event) bool {
-		i, ofInjection := e.Strike()
+		i, ofInjection := e.InjectionNumber()
 		return ofInjection && empty[i] && !acted[i]
 	})
 }

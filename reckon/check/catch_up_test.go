@@ -31,11 +31,11 @@ func TestCatchUps(t *testing.T) {
 		}
 	}
 	h.Events = []history.Event{
-		{Kind: history.Struck, At: 20 * ms}, {Kind: history.Healed, At: 100 * ms}, {Kind: history.Struck, At: 250 * ms}, {Kind: history.Healed, At: 300 * ms},
+		{Kind: history.Injected, At: 20 * ms}, {Kind: history.Healed, At: 100 * ms}, {Kind: history.Injected, At: 250 * ms}, {Kind: history.Healed, At: 300 * ms},
 		{Kind: history.Healed, At: 900 * ms}, // nothing was read after it
 	}
 	h.Events = append(h.Events, history.NewDegraded(7, nil, "").When(400*ms), // a fault that was skipped
-		history.NewStruck(history.Injection{Strike: 7}).When(400*ms), history.NewHealed(7, "").When(450*ms))
+		history.NewInjected(history.Injection{Number: 7}).When(400*ms), history.NewHealed(7, "").When(450*ms))
 	got := CatchUps(h)
 	if len(got) != 2 || got[0].After != 20*ms || got[0].Cut || got[1].After != 20*ms || got[1].Cut {
 		t.Errorf("%+v", got)

@@ -50,6 +50,6 @@ func withStoreRevisions(h *history.History) *history.History {
 }
 
 func faultBetween(n int, from, to time.Duration) []history.Event {
-	return []history.Event{history.NewStruck(history.Injection{Strike: n}).When(from),
+	return []history.Event{history.NewInjected(history.Injection{Number: n}).When(from),
 		history.NewHealed(n, "").When(to)}
 }

@@ -227,9 +227,9 @@ func (l *leaseChecker) latestArrival(o *history.Op) time.Duration {
 func faultSpans(events []history.Event) (all []history.Span) {
 	injected := map[int]time.Duration{}
 	for _, e := range events {
-		n, _ := e.Strike()
+		n, _ := e.InjectionNumber()
 		switch e.Kind {
-		case history.Struck:
+		case history.Injected:
 			injected[n] = e.At - e.Injection().Took
 		case history.Healed:
 			all = append(all, history.Span{From: injected[n], To: e.At})

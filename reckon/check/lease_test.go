@@ -142,7 +142,7 @@ func TestSessionsThatEnd(t *testing.T) {
 			revoke.Outcome = history.Failed
 		}
 		h.Ops = append(h.Ops, revoke)
-		h.Events = append(h.Events, history.NewStruck(history.Injection{Fault: "pause"}).When(5*time.Second), history.NewHealed(0, "pause").When(20*time.Second))
+		h.Events = append(h.Events, history.NewInjected(history.Injection{Fault: "pause"}).When(5*time.Second), history.NewHealed(0, "pause").When(20*time.Second))
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
 		r := Lease(h, time.Second)
 		if r.Verdict != c.want || strings.Contains(r.Detail, "although the client lived") != (c.counted != "") || !strings.Contains(r.Detail, c.counted) {

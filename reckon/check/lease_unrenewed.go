@@ -106,18 +106,18 @@ func (n *nodeRenewals) stuckNode(events []history.Event) (node, detail string) {
 func keepAliveFaults(events []history.Event) (starts []time.Duration, excused []history.Span) {
 	type fault struct {
 		history.Span
-		struck, stops, doesMore bool
+		injected, stops, doesMore bool
 	}
 	faults := map[int]fault{}
 	for _, e := range events {
-		i, ofFault := e.Strike()
+		i, ofFault := e.InjectionNumber()
 		if !ofFault {
 			continue
 		}
 		f := faults[i]
 		switch {
-		case e.Kind == history.Struck:
-			f.struck = true
+		case e.Kind == history.Injected:
+			f.injected = true
 			f.From = e.At - e.Injection().Took
 		case e.Kind == history.Healed:
 			// TCP doubles its delay with each retransmission, so a connection may stall for as long again. A short rest
@@ -131,7 +131,7 @@ func keepAliveFaults(events []history.Event) (starts []time.Duration, excused []
 		faults[i] = f
 	}
 	for _, f := range faults {
-		if !f.struck {
+		if !f.injected {
 			continue
 		}
 		starts = append(starts, f.From)

@@ -27,7 +27,7 @@ func TestANodeThatFailsEveryKeepAlive(t *testing.T) {
 	answered := func(from, to time.Duration) edit { return between(from, to, history.KeepAlive, answer) }
 	lose := func(o *history.Op) { o.Outcome, o.Return = history.Unknown, o.Call+5*s }
 	fault := func(from, to time.Duration, effects ...history.Event) (all []history.Event) {
-		for _, e := range append(effects, history.NewStruck(history.Injection{})) {
+		for _, e := range append(effects, history.NewInjected(history.Injection{})) {
 			all = append(all, e.When(from))
 		}
 		if to > 0 {

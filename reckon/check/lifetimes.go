@@ -16,13 +16,13 @@ func membersUndisturbed(events []history.Event, from, to time.Duration) bool {
 	probed := false
 	mild, injected, healed := map[int]bool{}, map[int]time.Duration{}, map[int]time.Duration{}
 	for _, e := range events {
-		n, _ := e.Strike()
+		n, _ := e.InjectionNumber()
 		switch {
 		case e.Kind == history.Probed:
 			probed = true
 		case e.Kind == history.Degraded, e.Kind == history.Held && e.State == history.Paused:
 			mild[n] = true
-		case e.Kind == history.Struck:
+		case e.Kind == history.Injected:
 			injected[n] = e.At - e.Injection().Took
 		case e.Kind == history.Healed:
 			healed[n] = e.At

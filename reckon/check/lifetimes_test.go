@@ -21,8 +21,8 @@ func circumstances() []circumstance {
 	const ms = time.Millisecond
 	probed := history.Event{Kind: history.Probed}
 	fault := func(from, to time.Duration, did ...history.Event) []history.Event {
-		struck := history.NewStruck(history.Injection{Fault: "f"}).When(from)
-		return append(did, probed, struck, history.NewHealed(0, "f").When(to))
+		injected := history.NewInjected(history.Injection{Fault: "f"}).When(from)
+		return append(did, probed, injected, history.NewHealed(0, "f").When(to))
 	}
 	cut := history.Event{Kind: history.Degraded, Data: map[string]float64{"strike": 0}}
 	killed := history.NewHeld(0, "n1", history.Dead)

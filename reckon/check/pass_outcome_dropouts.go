@@ -39,7 +39,7 @@ func calmUntil(h *history.History) time.Duration {
 		case history.Links:
 			t := e.Traffic()
 			isLossless = t.Lost+t.Overflow+t.Corrupted == 0
-		case history.Struck:
+		case history.Injected:
 			until = min(until, e.At-e.Injection().Took)
 		case history.Defragmented:
 			d, _ := e.Defragmentation()

@@ -11,7 +11,7 @@ import (
 // A HostFault is an injection that acted on a host's processes, disk or files, or a command that a user ran there.
 // Partitions and impairments are none, because they cannot reach a worker's files.
 type HostFault struct {
-	Strike int // the injection's number; -1 for a command
+	Injection int // the injection's number; -1 for a command
 	// Time lasts from when it may first have acted until its heal was observed. What a command did has no end.
 	history.Span
 }
@@ -24,9 +24,9 @@ func HostFaultsOf(h *history.History) HostFaults {
 	loadStart, _ := h.PhaseStart("load")
 	planned := map[int]time.Duration{} // an effect is recorded only some time after it began
 	for _, e := range h.Events {
-		if e.Kind == history.Struck {
+		if e.Kind == history.Injected {
 			i := e.Injection()
-			planned[i.Strike] = loadStart + i.PlannedFrom
+			planned[i.Number] = loadStart + i.PlannedFrom
 		}
 	}
 	all := HostFaults{}
@@ -36,8 +36,8 @@ func HostFaultsOf(h *history.History) HostFaults {
 			took, _ := e.Typed()
 			all.add(e.Subject, -1, e.At-took)
 		case history.Held, history.Verified:
-			n, _ := e.Strike()
-			i := slices.IndexFunc(all[e.Subject], func(f HostFault) bool { return f.Strike == n })
+			n, _ := e.InjectionNumber()
+			i := slices.IndexFunc(all[e.Subject], func(f HostFault) bool { return f.Injection == n })
 			if i < 0 {
 				all.add(e.Subject, n, min(e.At, planned[n]))
 			} else if e.End == history.EndHealed {
@@ -48,8 +48,8 @@ func HostFaultsOf(h *history.History) HostFaults {
 	return all
 }
 
-func (all HostFaults) add(host string, strike int, from time.Duration) {
-	all[host] = append(all[host], HostFault{strike, history.Span{From: from, To: math.MaxInt64}})
+func (all HostFaults) add(host string, injection int, from time.Duration) {
+	all[host] = append(all[host], HostFault{injection, history.Span{From: from, To: math.MaxInt64}})
 }
 
 // During returns the faults on the host that were in effect at some time from one instant to the other.

@@ -13,7 +13,7 @@ func TestOnlyAFaultOnTheWorkerExplainsAMissingResult(t *testing.T) {
 	held := func(host string, from, to time.Duration) []history.Event {
 		return []history.Event{
 			history.NewHeld(0, host, history.Dead).When(from * time.Second),
-			history.NewStruck(history.Injection{PlannedFrom: from * time.Second}).When(from * time.Second),
+			history.NewInjected(history.Injection{PlannedFrom: from * time.Second}).When(from * time.Second),
 			history.NewVerified(0, history.EndHealed, host, "").When(to * time.Second),
 		}
 	}
@@ -54,7 +54,7 @@ func TestALeaseThatIsLostBeforeAnyFaultIsUnknown(t *testing.T) {
 	links := func(t history.Traffic) history.Event { return history.NewLinks("userspace", "", t, nil) }
 	lossless := links(history.Traffic{Packets: 9, Cut: 1})
 	fault := func(from, to time.Duration) history.Event {
-		return history.NewStruck(history.Injection{Took: (to - from) * time.Second}).When(to * time.Second)
+		return history.NewInjected(history.Injection{Took: (to - from) * time.Second}).When(to * time.Second)
 	}
 	defragmented := history.NewDefragmented("n1", 20*time.Second, nil).When(25 * time.Second)
 	for name, tc := range map[string]struct {

@@ -273,7 +273,7 @@ func TestStale(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.Events = append(h.Events, history.Event{Kind: history.Struck, At: 22 * time.Millisecond}, history.Event{Kind: history.Healed, At: 30 * time.Millisecond})
+	h.Events = append(h.Events, history.Event{Kind: history.Injected, At: 22 * time.Millisecond}, history.Event{Kind: history.Healed, At: 30 * time.Millisecond})
 	s := Measure(h)
 	if s.Reads != 4 || s.Fresh != 2 || s.Behind[0] != 2 || s.Behind[1] != 1 || s.Behind[3] != 1 {
 		t.Errorf("%+v", s)

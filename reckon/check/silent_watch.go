@@ -118,9 +118,9 @@ func (s *service) timeServed(r route, revision int64, within history.Span) (serv
 func delayingFaults(events []history.Event) (all []history.Span) {
 	spans, kills := map[int]history.Span{}, map[int]bool{}
 	for _, e := range events {
-		n, _ := e.Strike()
+		n, _ := e.InjectionNumber()
 		switch {
-		case e.Kind == history.Struck:
+		case e.Kind == history.Injected:
 			spans[n] = history.Span{From: e.At - e.Injection().Took, To: time.Duration(afterAll)}
 		case e.Kind == history.Healed:
 			spans[n] = history.Span{From: spans[n].From, To: e.At}

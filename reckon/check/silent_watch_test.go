@@ -46,8 +46,8 @@ func TestASilentWatchIsUnknownUnlessSomethingExplainsIt(t *testing.T) {
 		return func(h *history.History) { h.Events = slices.Concat(events, h.Events) }
 	}
 	fault := func(from, to time.Duration) edit { return with(faultBetween(0, from, to)...) }
-	struck := func(name string, at time.Duration) history.Event {
-		return history.NewStruck(history.Injection{Fault: name}).When(at)
+	injected := func(name string, at time.Duration) history.Event {
+		return history.NewInjected(history.Injection{Fault: name}).When(at)
 	}
 	healed := history.NewHealed(0, "").When(3 * s)
 	held := func(node string, state history.State) history.Event {
@@ -74,13 +74,13 @@ func TestASilentWatchIsUnknownUnlessSomethingExplainsIt(t *testing.T) {
 		{"10 s after a heal", fault(s, 20*s), Unknown},
 		{"9 s after a heal", fault(s, 21*s), Valid},
 		{"before a fault", fault(15*s, 30*s), Unknown},
-		{"a fault that is never healed", with(struck("starve", 2*s)), Valid},
-		{"another node stays dead", with(held("n1", history.Dead), struck("leader-only", 2*s)), Unknown},
-		{"another node stays paused", with(held("n1", history.Paused), struck("pause", 2*s)), Valid},
-		{"another node stays without power", with(history.NewUnpowered(0, "n1"), struck("power-cut", 2*s)), Valid},
-		{"its node was paused", with(held("n2", history.Paused), struck("pause", 2*s), healed), Unknown},
-		{"its node died", with(held("n2", history.Dead), struck("power-cut", 2*s), healed), Valid},
-		{"its node died earlier", with(history.NewHeld(0, "n2", history.Dead), struck("leader", 0), healed), Unknown},
+		{"a fault that is never healed", with(injected("starve", 2*s)), Valid},
+		{"another node stays dead", with(held("n1", history.Dead), injected("leader-only", 2*s)), Unknown},
+		{"another node stays paused", with(held("n1", history.Paused), injected("pause", 2*s)), Valid},
+		{"another node stays without power", with(history.NewUnpowered(0, "n1"), injected("power-cut", 2*s)), Valid},
+		{"its node was paused", with(held("n2", history.Paused), injected("pause", 2*s), healed), Unknown},
+		{"its node died", with(held("n2", history.Dead), injected("power-cut", 2*s), healed), Valid},
+		{"its node died earlier", with(history.NewHeld(0, "n2", history.Dead), injected("leader", 0), healed), Unknown},
 		{"a clean link", path("n2>c1", history.Traffic{Packets: 99}), Unknown},
 		{"its link lost packets", path("n2>c1", history.Traffic{Lost: 1}), Valid},
 		{"its link was cut", path("c1>n2", history.Traffic{Cut: 1}), Valid},

@@ -128,7 +128,7 @@ func faultPeriod(h *history.History) (from, to time.Duration) {
 	from, to = math.MaxInt64, 0
 	for _, e := range withoutSkipped(h.Events) {
 		switch e.Kind {
-		case history.Struck:
+		case history.Injected:
 			from = min(from, e.At)
 		case history.Healed:
 			to = max(to, e.At)

@@ -229,7 +229,7 @@ func (e *Event) UnmarshalJSON(b []byte) error {
 func (e *Event) parseLegacyDetail() {
 	switch e.Kind {
 	case Verified:
-		for _, end := range []End{EndStruck, EndHealed} {
+		for _, end := range []End{EndInjected, EndHealed} {
 			if e.End == "" && strings.HasPrefix(e.Detail, string(end)) {
 				e.End = end
 			}

@@ -26,8 +26,8 @@ type End string
 
 // The ends of an injection.
 const (
-	EndStruck End = "struck"
-	EndHealed End = "healed"
+	EndInjected End = "struck"
+	EndHealed   End = "healed"
 )
 
 // A State is the state in which a node is held.
@@ -75,11 +75,11 @@ const (
 	// "load". Data of "build" holds "unix_s", the wall clock's time of the epoch in Unix seconds;
 	// that of "done" how many "ops", "changes", "passes" and "notices" were recorded.
 	Phase EventKind = "phase"
-	// Struck: injection Data["strike"] of fault Subject took effect, and Detail names its target. Injections are
+	// Injected: injection Data["strike"] of fault Subject took effect, and Detail names its target. Injections are
 	// numbered from 0 across all faults. Data["planned_from"] and ["planned_to"] are seconds since the load started.
 	// ["tries"] is the number of attempts. ["took_s"] is how many seconds before At its first action began, such as
 	// sending a signal or applying an overlay.
-	Struck EventKind = "struck"
+	Injected EventKind = "struck"
 	// Salvaged: after the permanent loss of a majority, the cluster is rebuilt from the data of member Subject, up to
 	// revision Data["revision"]. Newer writes that were acknowledged before At are lost. Revisions are reused from
 	// there on, or from Data["bump"] above it.

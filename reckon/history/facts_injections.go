@@ -6,7 +6,7 @@ import "time"
 
 // An Injection describes a fault injection that took effect.
 type Injection struct {
-	Strike                 int // the injection's number, counted from 0 across all faults
+	Number                 int // the injection's number, counted from 0 across all faults
 	Fault                  string
 	Target                 string        // for people: "killed n2"
 	PlannedFrom, PlannedTo time.Duration // since the start of the load
@@ -19,10 +19,10 @@ type Injection struct {
 	Control     bool // the fault's size is 0, so nothing was done
 }
 
-// NewStruck records that an injection took effect.
-func NewStruck(i Injection) Event {
-	e := Event{Kind: Struck, Subject: i.Fault, Detail: i.Target, Data: data{
-		"strike": float64(i.Strike), "planned_from": i.PlannedFrom.Seconds(),
+// NewInjected records that an injection took effect.
+func NewInjected(i Injection) Event {
+	e := Event{Kind: Injected, Subject: i.Fault, Detail: i.Target, Data: data{
+		"strike": float64(i.Number), "planned_from": i.PlannedFrom.Seconds(),
 		"planned_to": i.PlannedTo.Seconds(), "tries": float64(i.Tries), "took_s": i.Took.Seconds(),
 	}}
 	if i.Rate > 0 {
@@ -39,44 +39,44 @@ func NewStruck(i Injection) Event {
 
 // Injection returns the facts of a Struck event. Took is 0 in older records, which do not have it.
 func (e Event) Injection() Injection {
-	n, _ := e.Strike()
+	n, _ := e.InjectionNumber()
 	return Injection{
-		Strike: n, Fault: e.Subject, Target: e.Detail, Tries: int(e.Data["tries"]),
+		Number: n, Fault: e.Subject, Target: e.Detail, Tries: int(e.Data["tries"]),
 		PlannedFrom: seconds(e.Data["planned_from"]), PlannedTo: seconds(e.Data["planned_to"]),
 		Took: max(0, seconds(e.Data["took_s"])), Rate: e.Data["rate_per_s"], Ineffective: e.Data["ineffective"] > 0,
 		Control: e.Data["control"] > 0,
 	}
 }
 
-// maxStrike bounds injection numbers. A higher number means that the record is damaged.
-const maxStrike = 1 << 20
+// maxInjection bounds injection numbers. A higher number means that the record is damaged.
+const maxInjection = 1 << 20
 
-// Strike returns the number of the injection that the event belongs to, and whether it has one.
-func (e Event) Strike() (int, bool) {
+// InjectionNumber returns the number of the injection that the event belongs to, and whether it has one.
+func (e Event) InjectionNumber() (int, bool) {
 	n, ok := e.Data["strike"]
-	if !ok || n < 0 || n >= maxStrike {
+	if !ok || n < 0 || n >= maxInjection {
 		return 0, false
 	}
 	return int(n), true
 }
 
-func strikeData(n int) data { return data{"strike": float64(n)} }
+func injectionData(n int) data { return data{"strike": float64(n)} }
 
 // NewTriggered records that the condition that the injection waited for held. why says how that was observed.
-func NewTriggered(strike int, fault, why string) Event {
-	return Event{Kind: Triggered, Subject: fault, Detail: why, Data: strikeData(strike)}
+func NewTriggered(injection int, fault, why string) Event {
+	return Event{Kind: Triggered, Subject: fault, Detail: why, Data: injectionData(injection)}
 }
 
 // NewHealed records that the injection was healed.
-func NewHealed(strike int, fault string) Event {
-	return Event{Kind: Healed, Subject: fault, Data: strikeData(strike)}
+func NewHealed(injection int, fault string) Event {
+	return Event{Kind: Healed, Subject: fault, Data: injectionData(injection)}
 }
 
 // NewVerified records that an end of the injection was observed. subject is a node, a worker, "links", or "" for links
 // that the injector observed itself. seen describes the observation.
-func NewVerified(strike int, end End, subject, seen string) Event {
+func NewVerified(injection int, end End, subject, seen string) Event {
 	detail := string(end) + ": " + seen
-	return Event{Kind: Verified, Subject: subject, Detail: detail, Data: strikeData(strike), End: end}
+	return Event{Kind: Verified, Subject: subject, Detail: detail, Data: injectionData(injection), End: end}
 }
 
 // AsKilled returns the Verified event with the fact that SIGKILL ended its node's process.
@@ -104,8 +104,8 @@ func (e Event) Backup() (hasArrived, isDamaged bool) {
 func (e Event) Killed() bool { return e.Kind == Verified && e.Data["killed"] == 1 }
 
 // NewTooShort is NewVerified for an injection that ended before its effect could be observed.
-func NewTooShort(strike int, end End, subject, seen string) Event {
-	e := NewVerified(strike, end, subject, seen)
+func NewTooShort(injection int, end End, subject, seen string) Event {
+	e := NewVerified(injection, end, subject, seen)
 	e.Data["too_short"] = 1
 	return e
 }
@@ -142,8 +142,8 @@ func (e Event) Reclaimed() *Reclaimed {
 }
 
 // NewMissed records that the injection, or its healing, did not take effect.
-func NewMissed(strike int, fault, why string) Event {
-	return Event{Kind: Missed, Subject: fault, Detail: why, Data: strikeData(strike)}
+func NewMissed(injection int, fault, why string) Event {
+	return Event{Kind: Missed, Subject: fault, Detail: why, Data: injectionData(injection)}
 }
 
 // Attempted adds to a Missed event how long ago the failed injection began to act.
@@ -156,8 +156,8 @@ func (e Event) Attempted(ago time.Duration) Event {
 func (e Event) Attempt() time.Duration { return max(0, seconds(e.Data["took_s"])) }
 
 // NewStopped records that the injection was skipped because a member that it needs did not serve.
-func NewStopped(strike int, fault, why string) Event {
-	e := NewMissed(strike, fault, why)
+func NewStopped(injection int, fault, why string) Event {
+	e := NewMissed(injection, fault, why)
 	e.Data["stopped"] = 1
 	return e
 }
@@ -166,20 +166,20 @@ func NewStopped(strike int, fault, why string) Event {
 func (e Event) Stopped() bool { return e.Data["stopped"] == 1 }
 
 // NewUnseen records that the injection acted on the subject, but its effect was not observed.
-func NewUnseen(strike int, end End, subject string, why error) Event {
-	e := NewMissed(strike, subject, string(end)+", but "+why.Error())
+func NewUnseen(injection int, end End, subject string, why error) Event {
+	e := NewMissed(injection, subject, string(end)+", but "+why.Error())
 	e.End = end
 	return e
 }
 
 // NewHeld records that the injection put the node into the state.
-func NewHeld(strike int, node string, s State) Event {
-	return Event{Kind: Held, Subject: node, Detail: string(s), Data: strikeData(strike), State: s}
+func NewHeld(injection int, node string, s State) Event {
+	return Event{Kind: Held, Subject: node, Detail: string(s), Data: injectionData(injection), State: s}
 }
 
 // NewTerminated records that the injection ended the node's process with SIGTERM, and keeps it dead.
-func NewTerminated(strike int, node string) Event {
-	e := NewHeld(strike, node, Dead)
+func NewTerminated(injection int, node string) Event {
+	e := NewHeld(injection, node, Dead)
 	e.Data["terminated"] = 1
 	return e
 }
@@ -188,8 +188,8 @@ func NewTerminated(strike int, node string) Event {
 func (e Event) Terminated() bool { return e.Data["terminated"] == 1 }
 
 // NewUnpowered records that the injection cut the node's power, and keeps it dead.
-func NewUnpowered(strike int, node string) Event {
-	e := NewHeld(strike, node, Dead)
+func NewUnpowered(injection int, node string) Event {
+	e := NewHeld(injection, node, Dead)
 	e.Data["power_cut"] = 1
 	return e
 }
@@ -198,27 +198,27 @@ func NewUnpowered(strike int, node string) Event {
 func (e Event) Unpowered() bool { return e.Data["power_cut"] == 1 }
 
 // NewReleased records that the injection released the node.
-func NewReleased(strike int, node string, s State) Event {
-	e := NewHeld(strike, node, s)
+func NewReleased(injection int, node string, s State) Event {
+	e := NewHeld(injection, node, s)
 	e.Kind = Released
 	return e
 }
 
 // NewDegraded records that the injection applied an overlay to the links. text describes the overlay.
-func NewDegraded(strike int, overlay []Layer, text string) Event {
-	return Event{Kind: Degraded, Detail: text, Data: strikeData(strike), Overlay: overlay}
+func NewDegraded(injection int, overlay []Layer, text string) Event {
+	return Event{Kind: Degraded, Detail: text, Data: injectionData(injection), Overlay: overlay}
 }
 
 // NewRestored records that the injection removed the overlay.
-func NewRestored(strike int, overlay []Layer, text string) Event {
-	e := NewDegraded(strike, overlay, text)
+func NewRestored(injection int, overlay []Layer, text string) Event {
+	e := NewDegraded(injection, overlay, text)
 	e.Kind = Restored
 	return e
 }
 
 // NewServed records that a node that the injection affected answers clients again. after counts from the healing.
-func NewServed(strike int, node string, after time.Duration) Event {
-	e := Event{Kind: Served, Subject: node, Data: strikeData(strike)}
+func NewServed(injection int, node string, after time.Duration) Event {
+	e := Event{Kind: Served, Subject: node, Data: injectionData(injection)}
 	e.Data["after_s"] = after.Seconds()
 	return e
 }

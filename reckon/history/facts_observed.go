@@ -9,15 +9,15 @@ import (
 // start.
 
 // NewMarked records that the user marked the start of a fault. reckon does not verify it.
-func NewMarked(strike int, what string) Event {
-	e := NewStruck(Injection{Strike: strike, Fault: what, Tries: 1})
+func NewMarked(injection int, what string) Event {
+	e := NewInjected(Injection{Number: injection, Fault: what, Tries: 1})
 	e.Data["marked"] = 1
 	return e
 }
 
 // NewUnmarked records that the user marked the end of a fault.
-func NewUnmarked(strike int, what string) Event {
-	e := NewHealed(strike, what)
+func NewUnmarked(injection int, what string) Event {
+	e := NewHealed(injection, what)
 	e.Data["marked"] = 1
 	return e
 }

@@ -13,7 +13,7 @@ import (
 // went in.
 func TestFacts(t *testing.T) {
 	epoch := time.UnixMicro(1796008889375942)
-	injection := Injection{Strike: 2, Fault: "leader", Target: "killed n2", PlannedFrom: 3 * time.Second, PlannedTo: 6 * time.Second, Took: 781 * time.Microsecond, Tries: 1}
+	injection := Injection{Number: 2, Fault: "leader", Target: "killed n2", PlannedFrom: 3 * time.Second, PlannedTo: 6 * time.Second, Took: 781 * time.Microsecond, Tries: 1}
 	measured := Measurement{Path: "n1>n2", Shape: "20ms", Sent: 10, Lost: 1, Fewest: new(0), Most: new(2), Delay: &Delay{20.017, 20.153}, Bounds: &Range{19.8, 120}}
 	layers := []Layer{{From: "n1", To: "n2", Cut: true}, {From: "n2", To: "n1", Shape: "loss 30%", Lossy: true, Loss: 0.3}}
 	traffic := Traffic{Packets: 9, Lost: 1, Cut: 2, Overflow: 3, Duplicated: 4, Corrupted: 5, Reordered: 6}
@@ -25,9 +25,9 @@ func TestFacts(t *testing.T) {
 	}{
 		{NewBuild(epoch), `{"at":0,"kind":"phase","subject":"build","data":{"unix_s":1796008889.375942}}`, func(e Event) any { at, _ := e.Epoch(); return at.UnixMicro() }, epoch.UnixMicro()},
 		{NewDone(Counts{7, 8, 9, 10}), `{"at":0,"kind":"phase","subject":"done","data":{"changes":8,"notices":10,"ops":7,"passes":9}}`, func(e Event) any { n, _ := e.Done(); return n }, Counts{7, 8, 9, 10}},
-		{NewStruck(injection).When(5), `{"at":5,"kind":"struck","subject":"leader","detail":"killed n2","data":{"planned_from":3,"planned_to":6,"strike":2,"took_s":0.000781,"tries":1}}`, func(e Event) any { return e.Injection() }, injection},
-		{NewHealed(2, "leader"), `{"at":0,"kind":"healed","subject":"leader","data":{"strike":2}}`, func(e Event) any { n, _ := e.Strike(); return n }, 2},
-		{NewVerified(0, EndStruck, "n2", "process 28 of n2 is gone"), `{"at":0,"kind":"verified","subject":"n2","detail":"struck: process 28 of n2 is gone","data":{"strike":0},"end":"struck"}`, func(e Event) any { return e.End }, EndStruck},
+		{NewInjected(injection).When(5), `{"at":5,"kind":"struck","subject":"leader","detail":"killed n2","data":{"planned_from":3,"planned_to":6,"strike":2,"took_s":0.000781,"tries":1}}`, func(e Event) any { return e.Injection() }, injection},
+		{NewHealed(2, "leader"), `{"at":0,"kind":"healed","subject":"leader","data":{"strike":2}}`, func(e Event) any { n, _ := e.InjectionNumber(); return n }, 2},
+		{NewVerified(0, EndInjected, "n2", "process 28 of n2 is gone"), `{"at":0,"kind":"verified","subject":"n2","detail":"struck: process 28 of n2 is gone","data":{"strike":0},"end":"struck"}`, func(e Event) any { return e.End }, EndInjected},
 		{NewUnseen(0, EndHealed, "links", errors.New("2 probes were lost")), `{"at":0,"kind":"missed","subject":"links","detail":"healed, but 2 probes were lost","data":{"strike":0},"end":"healed"}`, func(e Event) any { return e.End }, EndHealed},
 		{NewHeld(0, "n2", Dead), `{"at":0,"kind":"held","subject":"n2","detail":"dead","data":{"strike":0},"state":"dead"}`, func(e Event) any { return e.State }, Dead},
 		{NewReleased(0, "n2", Paused), `{"at":0,"kind":"released","subject":"n2","detail":"paused","data":{"strike":0},"state":"paused"}`, func(e Event) any { return e.State }, Paused},
@@ -95,11 +95,11 @@ func TestKillsOfOldRecords(t *testing.T) {
 // Records of before facts were typed have them in the text, and are read as the same facts.
 func TestFactsOfOldRecords(t *testing.T) {
 	for line, want := range map[string]Event{
-		`{"kind":"verified","detail":"struck: 30 probes were cut"}`:        {Kind: Verified, Detail: "struck: 30 probes were cut", End: EndStruck},
+		`{"kind":"verified","detail":"struck: 30 probes were cut"}`:        {Kind: Verified, Detail: "struck: 30 probes were cut", End: EndInjected},
 		`{"kind":"verified","detail":"healed: probes pass"}`:               {Kind: Verified, Detail: "healed: probes pass", End: EndHealed},
 		`{"kind":"verified","detail":"probes pass"}`:                       {Kind: Verified, Detail: "probes pass"},
 		`{"kind":"verified","detail":"struck: as said","end":"healed"}`:    {Kind: Verified, Detail: "struck: as said", End: EndHealed},
-		`{"kind":"struck","detail":"healed: by nobody"}`:                   {Kind: Struck, Detail: "healed: by nobody"},
+		`{"kind":"struck","detail":"healed: by nobody"}`:                   {Kind: Injected, Detail: "healed: by nobody"},
 		`{"kind":"held","subject":"n2","detail":"paused"}`:                 {Kind: Held, Subject: "n2", Detail: "paused", State: Paused},
 		`{"kind":"released","subject":"n2","detail":"dead"}`:               {Kind: Released, Subject: "n2", Detail: "dead", State: Dead},
 		`{"kind":"worked","subject":"c1","detail":"lost 17"}`:              {Kind: Worked, Subject: "c1", Detail: "lost 17", Step: Lost, Pass: "17"},
@@ -115,7 +115,7 @@ func TestFactsOfOldRecords(t *testing.T) {
 	for _, line := range []string{`{"kind":"struck"}`, `{"kind":"struck","data":{"strike":-1}}`, `{"kind":"struck","data":{"strike":1e18}}`} {
 		var e Event
 		must(t, json.Unmarshal([]byte(line), &e))
-		if n, ok := e.Strike(); ok {
+		if n, ok := e.InjectionNumber(); ok {
 			t.Errorf("%s is of strike %d", line, n)
 		}
 	}

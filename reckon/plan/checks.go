@@ -163,7 +163,7 @@ func (p *Plan) Requires() (all []reckon.Requirement) {
 	case "direct":
 		all = append(all, reckon.Requirement{Name: reckon.DirectLinks, By: "--links direct"})
 	}
-	for _, s := range p.Strikes {
+	for _, s := range p.Injections {
 		if s.Once.Kind == reckon.TriggerUprobe {
 			all = append(all, reckon.Requirement{Name: reckon.FunctionProbes, By: s.Once.String()})
 		}

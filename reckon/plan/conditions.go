@@ -10,7 +10,7 @@ import (
 
 // checkTriggers rejects injections that wait for a condition that cannot be observed on this store.
 func (p *Plan) checkTriggers() error {
-	for _, s := range p.Strikes {
+	for _, s := range p.Injections {
 		if err := p.checkTrigger(s.Once); err != nil {
 			return fmt.Errorf("fault %s, once %s: %w", s.Fault, s.Once, err)
 		}

@@ -60,8 +60,8 @@ func TestWhatFollowsFromALine(t *testing.T) {
 	}
 	ends := func(p *plan.Plan) any {
 		var all []string
-		for _, e := range plan.Ends(p.StrikesAnew()) {
-			all = append(all, fmt.Sprint(e.At, " ", e.Strike.Fault, " ", e.Heal))
+		for _, e := range plan.Ends(p.NewInjections()) {
+			all = append(all, fmt.Sprint(e.At, " ", e.Injection.Fault, " ", e.Heal))
 		}
 		return strings.Join(all, "; ")
 	}
@@ -125,7 +125,7 @@ func TestPreparationEndsBeforeItsInjection(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if s := p.Strikes[2]; !s.Prepares || fmt.Sprint(s.From, s.To) != want {
+		if s := p.Injections[2]; !s.Prepares || fmt.Sprint(s.From, s.To) != want {
 			t.Errorf("%s: got %s from %v to %v, want a snapshot at %s", second, s.Name, s.From, s.To, want)
 		}
 	}

@@ -48,7 +48,7 @@ func (p *Parts) setUpFrontend() error {
 		}
 	}
 	for _, fault := range p.Faults {
-		if p.Struck("n1") != "n1" && !trait.Has(fault.Name, reckon.ProcessOnly) {
+		if p.ActualTarget("n1") != "n1" && !trait.Has(fault.Name, reckon.ProcessOnly) {
 			return fmt.Errorf("fault %s: it cannot target the servers that --fault-scope selects; use one of %s",
 				fault.Name, strings.Join(trait.FaultsWith(reckon.ProcessOnly), ", "))
 		}
@@ -56,9 +56,9 @@ func (p *Parts) setUpFrontend() error {
 	return nil
 }
 
-// Struck returns the actual target of a fault that kills or pauses the member: the member itself, or the frontend
+// ActualTarget returns the actual target of a fault that kills or pauses the member: the member itself, or the frontend
 // server beside it.
-func (p *Parts) Struck(member string) string {
+func (p *Parts) ActualTarget(member string) string {
 	if f := p.Front(); f != nil {
 		return cmp.Or(f.Instead(member), member)
 	}

@@ -11,13 +11,13 @@ import (
 // delayPreparations moves the preparation of a timeline entry to halfway between the end of the same fault's previous
 // entry and the injection that it prepares. A second restore would otherwise save its snapshot while the first keeps
 // all nodes dead. The injections must be in order of time, and stay so.
-func delayPreparations(strikes []reckon.Strike) {
+func delayPreparations(planned []reckon.Strike) {
 	preparations := map[int]*reckon.Strike{} // by entry
 	lastHeal := map[string]time.Duration{}   // by fault
 	moved := false
-	for i, s := range strikes {
+	for i, s := range planned {
 		if s.Prepares {
-			preparations[s.Entry] = &strikes[i]
+			preparations[s.Entry] = &planned[i]
 			continue
 		}
 		healed, repeated := lastHeal[s.Word]
@@ -28,6 +28,6 @@ func delayPreparations(strikes []reckon.Strike) {
 		lastHeal[s.Word] = max(healed, s.To)
 	}
 	if moved {
-		slices.SortStableFunc(strikes, func(a, b reckon.Strike) int { return cmp.Compare(a.From, b.From) })
+		slices.SortStableFunc(planned, func(a, b reckon.Strike) int { return cmp.Compare(a.From, b.From) })
 	}
 }

@@ -24,7 +24,7 @@ func TestSnapshotsAreSavedBetweenRestores(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, s := range p.Strikes {
+		for _, s := range p.Injections {
 			if s.Prepares {
 				got = append(got, fmt.Sprint("save ", s.From))
 			} else {

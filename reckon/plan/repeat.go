@@ -42,9 +42,9 @@ type RepeatWait struct {
 	Within *time.Duration // nil: one interval
 }
 
-// RepeatedStrikes returns the injections of the fault, which must be valid in the setting. With an interval, these are all
+// RepeatedInjections returns the injections of the fault, which must be valid in the setting. With an interval, these are all
 // repetitions that heal before the load ends, even after the longest wait. Each draws its targets again.
-func RepeatedStrikes(name string, f reckon.Fault, s reckon.Setting, wait RepeatWait, rng *rand.Rand) ([]reckon.Strike, error) {
+func RepeatedInjections(name string, f reckon.Fault, s reckon.Setting, wait RepeatWait, rng *rand.Rand) ([]reckon.Strike, error) {
 	if _, composite := f.(CompositeFault); composite || s.FaultEvery == nil {
 		return f.Strikes(s, rng), nil
 	}
@@ -171,8 +171,8 @@ func withDefaultWindow(f reckon.Fault, s reckon.Setting) (reckon.Setting, error)
 	return s, nil
 }
 
-func lastHeal(strikes []reckon.Strike) (to time.Duration) {
-	for _, s := range strikes {
+func lastHeal(planned []reckon.Strike) (to time.Duration) {
+	for _, s := range planned {
 		to = max(to, s.To)
 	}
 	return to
@@ -180,11 +180,11 @@ func lastHeal(strikes []reckon.Strike) (to time.Duration) {
 
 // markPunctual makes a repetition start on time. Otherwise the time that each injection takes would add up, and push
 // the last repetitions out of the load.
-func markPunctual(strikes []reckon.Strike) []reckon.Strike {
+func markPunctual(planned []reckon.Strike) []reckon.Strike {
 	started := map[string]bool{}
-	for i, s := range strikes {
-		strikes[i].Punctual = !started[s.Line]
+	for i, s := range planned {
+		planned[i].Punctual = !started[s.Line]
 		started[s.Line] = true
 	}
-	return strikes
+	return planned
 }

@@ -7,6 +7,6 @@ import "github.com/reckon-bench/reckon/reckon/history"
 const RepeatSkippedKind history.EventKind = "skipped"
 
 // NewRepeatSkipped returns an event of SkippedKind.
-func NewRepeatSkipped(strike int, fault string) history.Event {
-	return history.Event{Kind: RepeatSkippedKind, Subject: fault, Data: map[string]float64{"strike": float64(strike)}}
+func NewRepeatSkipped(injection int, fault string) history.Event {
+	return history.Event{Kind: RepeatSkippedKind, Subject: fault, Data: map[string]float64{"strike": float64(injection)}}
 }

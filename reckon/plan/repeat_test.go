@@ -70,10 +70,10 @@ func TestRepetitionsFillTheLoad(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(p.Strikes) != c.times {
-			t.Errorf("%v: got %d injections, want %d", c.flags, len(p.Strikes), c.times)
+		if len(p.Injections) != c.times {
+			t.Errorf("%v: got %d injections, want %d", c.flags, len(p.Injections), c.times)
 		}
-		for i, k := range p.Strikes {
+		for i, k := range p.Injections {
 			from := c.first + time.Duration(i)*10*s
 			if k.From != from || k.To != from+c.length || k.Punctual != (i > 0) {
 				t.Errorf("%v: got %+v, want from %v for %v, punctual unless first", c.flags, k, from, c.length)

@@ -22,7 +22,7 @@ func TestEndsThatAreGivenTwiceBothCount(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, p := range []*plan.Plan{p, again} {
-			if got := p.Strikes[0].Name; got != "cut the links "+want || len(p.Origin.Warnings) > 0 {
+			if got := p.Injections[0].Name; got != "cut the links "+want || len(p.Origin.Warnings) > 0 {
 				t.Errorf("%v: got %q and the warnings %q, want %q and none", flags, got, p.Origin.Warnings, want)
 			}
 		}

@@ -23,11 +23,11 @@ func (p *Plan) steadyRate() float64 {
 // may delay them.
 func (p *Plan) applySpikes() error {
 	mayDelay := map[string]bool{} // by queue
-	for _, s := range p.Strikes {
+	for _, s := range p.Injections {
 		mayDelay[s.Queue] = mayDelay[s.Queue] || s.Rate == 0 || !s.Once.None()
 	}
 	var all []reckon.Spike
-	for _, s := range p.Strikes {
+	for _, s := range p.Injections {
 		if s.Rate == 0 {
 			continue
 		}

@@ -70,7 +70,7 @@ func (p *Plan) refuse(reason error) error {
 }
 
 // UseStoredInjections replaces the injections with those that a stored run had. They have no Inject.
-func (p *Plan) UseStoredInjections(stored []Strike) {
-	p.Strikes = stored
+func (p *Plan) UseStoredInjections(stored []Injection) {
+	p.Injections = stored
 	p.HasOtherFaults = true
 }

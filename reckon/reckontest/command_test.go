@@ -76,7 +76,7 @@ func TestAScheduleReplacesTheFaultArgument(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := len(r.Strikes); got != 2 {
+	if got := len(r.Injections); got != 2 {
 		t.Errorf("got %d injections, want 2", got)
 	}
 }

@@ -42,7 +42,7 @@ func (a application) prepare(context.Context) error {
 		store.TraceTo(dir)
 		source.TraceDir = dir
 	}
-	for _, s := range a.plan.Strikes {
+	for _, s := range a.plan.Injections {
 		source.BaselineAt = a.plan.Options.Duration // the first injection comes sooner
 		source.Slack = min(source.Slack, a.plan.Options.Duration-s.To-s.Within)
 	}
@@ -53,7 +53,7 @@ func (a application) prepare(context.Context) error {
 
 // firstRequestFault returns the plan's first fault on single requests, or "".
 func (a application) firstRequestFault() apprecord.RequestFault {
-	for _, s := range a.plan.Strikes {
+	for _, s := range a.plan.Injections {
 		if apprecord.IsRequestFault(s.Fault) {
 			return apprecord.RequestFault(s.Fault)
 		}
@@ -75,11 +75,11 @@ type directoryRecorder interface{ Path(...string) string }
 
 // ViewFor first notes what the application holds. A timer would race with the injection, and could miss a watch
 // that the fault has just ended.
-func (a application) ViewFor(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
+func (a application) ViewFor(injection int, shown *clusterstate.Snapshot) reckon.Cluster {
 	if app, ok := a.workers.Holder().(apprecord.Target); ok {
 		app.NoteBaseline()
 	}
-	return a.faultTarget.ViewFor(strike, shown)
+	return a.faultTarget.ViewFor(injection, shown)
 }
 
 func (a application) AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (string, error) {

@@ -19,7 +19,7 @@ func (r *run) injectFaults(ctx context.Context, start, end time.Duration) conduc
 	go func() { workersDone <- r.workers.run(ctx, r.aborter.Abort) }()
 	stopMaintenance, awaitMaintenance := r.startMaintenance(ctx)
 	n := r.newNemesis(start)
-	n.Run(ctx, end, r.plan.Strikes)
+	n.Run(ctx, end, r.plan.Injections)
 	stopMaintenance()
 	return conductor.After{Heal: n.Release, Wait: func() error {
 		awaitMaintenance()
@@ -45,15 +45,17 @@ type faultTarget struct{ *run }
 func (t faultTarget) TakeSnapshot() *clusterstate.Snapshot { return t.cluster.TakeSnapshot() }
 
 // ViewFor returns a cluster.View, to which the administrator adds its steps.
-func (t faultTarget) ViewFor(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
-	return t.administrator.ViewFor(strike, shown)
+func (t faultTarget) ViewFor(injection int, shown *clusterstate.Snapshot) reckon.Cluster {
+	return t.administrator.ViewFor(injection, shown)
 }
 
 func (t faultTarget) AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (string, error) {
 	return t.detector.Until(ctx, plan.LeaderDiscount(c, t.placementTerms), bound)
 }
 
-func (t faultTarget) Undo(ctx context.Context, strike int) string { return t.cluster.Undo(ctx, strike) }
+func (t faultTarget) Undo(ctx context.Context, injection int) string {
+	return t.cluster.Undo(ctx, injection)
+}
 
 func (faultTarget) prepare(context.Context) error { return nil }
 func (faultTarget) StandIn(string) string         { return "" }

@@ -4,7 +4,7 @@ package runner
 type frontends struct{ faultTarget }
 
 func (f frontends) StandIn(member string) string {
-	if server := f.plan.Struck(member); server != member && f.workers.Holder() != nil {
+	if server := f.plan.ActualTarget(member); server != member && f.workers.Holder() != nil {
 		return server
 	}
 	return ""

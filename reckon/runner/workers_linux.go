@@ -158,7 +158,7 @@ type faultWorkers struct {
 // notifyHold passes a member's Held or Released event on to the workers.
 func (w *workers) notifyHold(e history.Event) {
 	if listener, ok := w.Group.(worker.FaultListener); ok {
-		listener.Struck(e)
+		listener.NotifyHold(e)
 	}
 }
 

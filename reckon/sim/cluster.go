@@ -44,7 +44,9 @@ type Call struct {
 func (s *Cluster) Calls() []*Call { return s.calls }
 
 // Undo undoes what the strike still has in effect: see clusterstate.Ledger.
-func (s *Cluster) Undo(ctx context.Context, strike int) string { return s.ledger.Undo(ctx, strike) }
+func (s *Cluster) Undo(ctx context.Context, injection int) string {
+	return s.ledger.Undo(ctx, injection)
+}
 
 // End ends the record of what comes of strikes.
 func (s *Cluster) End() { s.over = true }
@@ -138,16 +140,16 @@ func (s *Cluster) Look() *clusterstate.Snapshot {
 }
 
 // As returns the cluster for one strike, as the snapshot shows it.
-func (s *Cluster) As(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
-	return &view{s: s, strike: strike, shown: shown}
+func (s *Cluster) As(injection int, shown *clusterstate.Snapshot) reckon.Cluster {
+	return &view{s: s, injection: injection, shown: shown}
 }
 
 // view is a Cluster whose actions are recorded under one strike's number.
 type view struct {
-	s      *Cluster
-	strike int
-	shown  *clusterstate.Snapshot
-	asked  time.Duration // when it first asked a leader to hand over; 0: never
+	s         *Cluster
+	injection int
+	shown     *clusterstate.Snapshot
+	asked     time.Duration // when it first asked a leader to hand over; 0: never
 }
 
 var (
@@ -184,8 +186,8 @@ func (v *view) Degrade(ctx context.Context, overlay link.Matrix) (func(context.C
 	if err != nil {
 		return nil, err
 	}
-	v.s.Event(history.NewDegraded(v.strike, overlay.Layers(), overlay.String()))
-	v.verify(history.EndStruck, overlay)
+	v.s.Event(history.NewDegraded(v.injection, overlay.Layers(), overlay.String()))
+	v.verify(history.EndInjected, overlay)
 	var over []func()
 	for _, p := range overlay.Paths() {
 		words := overlay[p].Words()
@@ -195,14 +197,14 @@ func (v *view) Degrade(ctx context.Context, overlay link.Matrix) (func(context.C
 		over = append(over, v.s.called("%s %s", p, words))
 	}
 	what := strings.ReplaceAll(overlay.String(), "\n", "; ")
-	return v.s.ledger.Enter(v.strike, what, func(ctx context.Context) error {
+	return v.s.ledger.Enter(v.injection, what, func(ctx context.Context) error {
 		if err := remove(ctx); err != nil {
 			return err
 		}
 		for _, f := range over {
 			f()
 		}
-		v.s.Event(history.NewRestored(v.strike, overlay.Layers(), overlay.String()))
+		v.s.Event(history.NewRestored(v.injection, overlay.Layers(), overlay.String()))
 		link.AfterHandover(ctx, func() { v.verify(history.EndHealed, overlay) })
 		return nil
 	}), nil
@@ -213,11 +215,11 @@ func (v *view) verify(end history.End, overlay link.Matrix) {
 	links := v.Links()
 	for _, p := range overlay.Paths() {
 		if got := v.s.Network.Shape(p); got != links[p] {
-			v.s.Event(history.NewUnseen(v.strike, end, "links", fmt.Errorf("%s does %v, and not %v", p, got, links[p])))
+			v.s.Event(history.NewUnseen(v.injection, end, "links", fmt.Errorf("%s does %v, and not %v", p, got, links[p])))
 			return
 		}
 	}
-	v.s.Event(history.NewVerified(v.strike, end, "links", fmt.Sprintf("%d paths have the planned impairments", len(overlay))))
+	v.s.Event(history.NewVerified(v.injection, end, "links", fmt.Sprintf("%d paths have the planned impairments", len(overlay))))
 }
 
 func (v *view) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) (func(context.Context) error, error) {
@@ -235,15 +237,15 @@ func (v *view) Cut(ctx context.Context, paths []link.Path, mode reckon.CutMode) 
 		v.s.disconnect(p.Back())
 	}
 	seen := fmt.Sprintf("both ends of %d paths were told that their connections are closed", len(paths))
-	v.s.Event(history.NewVerified(v.strike, history.EndStruck, "", seen))
+	v.s.Event(history.NewVerified(v.injection, history.EndInjected, "", seen))
 	if mode == reckon.Reset { // a reset leaves nothing to heal
 		return heal, nil
 	}
-	return v.s.ledger.Enter(v.strike, "an interface that is down", func(ctx context.Context) error {
+	return v.s.ledger.Enter(v.injection, "an interface that is down", func(ctx context.Context) error {
 		if err := heal(ctx); err != nil {
 			return err
 		}
-		v.s.Event(history.NewVerified(v.strike, history.EndHealed, "", "the interface is up"))
+		v.s.Event(history.NewVerified(v.injection, history.EndHealed, "", "the interface is up"))
 		return nil
 	}), nil
 }
@@ -319,17 +321,17 @@ func (n nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 		n.node.PowerCut(disk.Lose)
 	}
 	over := n.v.s.called("%s %s", n.Name(), faces[s])
-	held := clusterstate.Entered(n.v.strike, n.Name(), s)
+	held := clusterstate.Entered(n.v.injection, n.Name(), s)
 	s = s.Held()
-	n.Add(s, n.v.strike)
+	n.Add(s, n.v.injection)
 	n.settle(n.v.s.Boot)
 	n.v.s.Event(held)
-	n.verify(history.EndStruck)
-	return n.v.s.ledger.Enter(n.v.strike, n.Name()+" "+s.String(), func(context.Context) error {
+	n.verify(history.EndInjected)
+	return n.v.s.ledger.Enter(n.v.injection, n.Name()+" "+s.String(), func(context.Context) error {
 		over()
-		n.Remove(s, n.v.strike)
+		n.Remove(s, n.v.injection)
 		n.settle(n.v.s.Boot)
-		n.v.s.Event(history.NewReleased(n.v.strike, n.Name(), history.State(s.String())))
+		n.v.s.Event(history.NewReleased(n.v.injection, n.Name(), history.State(s.String())))
 		n.back()
 		return nil
 	}), nil
@@ -338,10 +340,10 @@ func (n nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 func (n nodeView) verify(end history.End) {
 	seen, ok := n.seen()
 	if !ok {
-		n.v.s.Event(history.NewUnseen(n.v.strike, end, n.Name(), fmt.Errorf("it is held %v, and that cannot be seen", n.hold.State())))
+		n.v.s.Event(history.NewUnseen(n.v.injection, end, n.Name(), fmt.Errorf("it is held %v, and that cannot be seen", n.hold.State())))
 		return
 	}
-	n.v.s.Event(history.NewVerified(n.v.strike, end, n.Name(), seen))
+	n.v.s.Event(history.NewVerified(n.v.injection, end, n.Name(), seen))
 }
 
 // back records that the node is healed: once it answers again, or at once where another strike
@@ -367,6 +369,6 @@ func (n nodeView) back() {
 		case n.hold.State() != reckon.Running:
 			seen = "it was affected again before it was asked"
 		}
-		s.Event(history.NewVerified(n.v.strike, history.EndHealed, n.Name(), seen))
+		s.Event(history.NewVerified(n.v.injection, history.EndHealed, n.Name(), seen))
 	})
 }

@@ -76,15 +76,15 @@ func (n nodeView) Harm(_ context.Context, h reckon.Harm) (func(context.Context) 
 		over = append(over, n.v.s.called("%s", call))
 	}
 	v, state := n.v, history.State(h.String())
-	v.s.Event(history.NewHeld(v.strike, n.Name(), state))
-	v.s.Event(history.NewVerified(v.strike, history.EndStruck, n.Name(), done.seen))
-	return v.s.ledger.Enter(v.strike, n.Name()+" "+h.String(), func(context.Context) error {
+	v.s.Event(history.NewHeld(v.injection, n.Name(), state))
+	v.s.Event(history.NewVerified(v.injection, history.EndInjected, n.Name(), done.seen))
+	return v.s.ledger.Enter(v.injection, n.Name()+" "+h.String(), func(context.Context) error {
 		done.mend()
 		n.v.s.damaged = slices.DeleteFunc(n.v.s.damaged, func(d damage) bool { return d == same })
 		for _, f := range over {
 			f()
 		}
-		v.s.Event(history.NewReleased(v.strike, n.Name(), state))
+		v.s.Event(history.NewReleased(v.injection, n.Name(), state))
 		n.back()
 		return nil
 	}), nil
@@ -100,9 +100,9 @@ func (v *view) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Con
 	if !v.move(ctx, from, v.s.Nodes[i]) {
 		return nil, fmt.Errorf("%s does not lead, although %s was asked to hand over", to.Name(), from.Name)
 	}
-	v.s.Event(history.NewVerified(v.strike, history.EndStruck, to.Name(), fmt.Sprintf("%s leads term %d", to.Name(), world.Member(v.s.Nodes[i]).Status().Term)))
-	return v.s.ledger.Enter(v.strike, "leadership of "+to.Name(), func(context.Context) error {
-		v.s.Event(history.NewVerified(v.strike, history.EndHealed, to.Name(), "there is nothing to undo"))
+	v.s.Event(history.NewVerified(v.injection, history.EndInjected, to.Name(), fmt.Sprintf("%s leads term %d", to.Name(), world.Member(v.s.Nodes[i]).Status().Term)))
+	return v.s.ledger.Enter(v.injection, "leadership of "+to.Name(), func(context.Context) error {
+		v.s.Event(history.NewVerified(v.injection, history.EndHealed, to.Name(), "there is nothing to undo"))
 		return nil
 	}), nil
 }

@@ -95,7 +95,7 @@ func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 			if leads.Term() > firstTerm {
 				transfers[latency]++
 			}
-			i := slices.IndexFunc(s.History.Events, func(e history.Event) bool { return e.Kind == history.Struck })
+			i := slices.IndexFunc(s.History.Events, func(e history.Event) bool { return e.Kind == history.Injected })
 			if got := s.History.Events[i].Subject; got != "leader" {
 				t.Errorf("%s, seed %d: got %s as the first fault, want leader", latency, seed+1, got)
 			}

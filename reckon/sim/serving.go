@@ -52,7 +52,7 @@ func (s *Simulation) noteEvent(e history.Event) {
 	if e.Kind == history.Leads {
 		s.service.leadingSince = e.At
 	}
-	if _, ofFault := e.Strike(); !ofFault || s.service.Monitor == nil {
+	if _, ofFault := e.InjectionNumber(); !ofFault || s.service.Monitor == nil {
 		return
 	}
 	for _, served := range s.service.Healed(e) {

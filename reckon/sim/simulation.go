@@ -150,7 +150,7 @@ func (s *Simulation) Carry() error {
 	s.Phase("probe")
 	s.probe()
 	_ = s.Conduct(world.Steps{ // an error is errEnded
-		"start": s.start, "ready": s.ready, "preload": s.prepareLoad, "load": s.loadAndStrike,
+		"start": s.start, "ready": s.ready, "preload": s.prepareLoad, "load": s.runLoadAndFaults,
 		"drain": s.drain, "settle": s.settle, "final": s.readAll, "collect": s.collect,
 	})
 	if err := s.Loop.Failure(); err != nil {
@@ -229,8 +229,8 @@ func (s *Simulation) last() {
 	}))
 }
 
-// loadAndStrike offers the load while the nemesis strikes.
-func (s *Simulation) loadAndStrike() error {
+// runLoadAndFaults offers the load while the nemesis strikes.
+func (s *Simulation) runLoadAndFaults() error {
 	start := s.Loop.Now()
 	s.end = start + s.plan.Options.Duration
 	s.watchService()
@@ -250,7 +250,7 @@ func (s *Simulation) loadAndStrike() error {
 		},
 		Target: faultTarget{s},
 	})
-	queues := nemesis.Queues(s.plan.Strikes)
+	queues := nemesis.Queues(s.plan.Injections)
 	for _, name := range slices.Sorted(maps.Keys(queues)) {
 		s.Loop.Go(name, func(c *loop.Coroutine) {
 			s.nemesis.RunQueue(withTask(ctx, c), s.end, queues[name])
@@ -266,8 +266,8 @@ type faultTarget struct{ *Simulation }
 
 func (t faultTarget) TakeSnapshot() *clusterstate.Snapshot { return t.Look() }
 
-func (t faultTarget) ViewFor(strike int, s *clusterstate.Snapshot) reckon.Cluster {
-	return t.As(strike, s)
+func (t faultTarget) ViewFor(injection int, s *clusterstate.Snapshot) reckon.Cluster {
+	return t.As(injection, s)
 }
 
 // Now returns the virtual time; with it a Simulation is a clock.Clock.

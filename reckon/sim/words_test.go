@@ -43,7 +43,7 @@ func carry(t *testing.T, p *plan.Plan) (*sim.Simulation, error) {
 
 // Every fault word that is made for nodes and links strikes simulated stores unchanged, is seen to
 // strike and to heal, and what the stores promise holds. With -short the store is etcd alone.
-func TestEveryFaultWordStrikes(t *testing.T) {
+func TestEveryFaultIsInjected(t *testing.T) {
 	for _, w := range reckon.Faults.Words() {
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
@@ -74,21 +74,21 @@ func TestEveryFaultWordStrikes(t *testing.T) {
 				}
 				return
 			}
-			strikes(t, p)
+			checkInjected(t, p)
 			if !testing.Short() && !slices.Contains([]string{"move-leader", "bad-sector", "bit-rot", "false-message", "random"}, w.Name) { // which need raft, or move clocks by an hour
 				flags := plan.Flags{"duration": {short}, "seed": {"1"}, "number-nodes": {nodes}}
 				if strings.HasPrefix(w.Name, "clock-") {
 					flags["clock-by"] = []string{"500ms"} // gossip keeps what was deleted until the clocks of all have passed it
 				}
-				strikes(t, planOf(t, "gossip "+topology+" sessions "+w.Name, flags))
+				checkInjected(t, planOf(t, "gossip "+topology+" sessions "+w.Name, flags))
 			}
 		})
 	}
 }
 
-// strikes simulates the plan: all checks of what the store guarantees are valid, and all strikes are
+// checkInjected simulates the plan: all checks of what the store guarantees are valid, and all strikes are
 // on record.
-func strikes(t *testing.T, p *plan.Plan) {
+func checkInjected(t *testing.T, p *plan.Plan) {
 	t.Helper()
 	s, err := carry(t, p)
 	if err != nil {
@@ -106,10 +106,10 @@ func strikes(t *testing.T, p *plan.Plan) {
 			t.Errorf("%s: %s", e.Kind, e.Detail)
 		}
 	}
-	observed := 2 * (len(p.Strikes) - len(p.Setting.Spikes)) // spikes are verified by the recorded operations
-	n := len(p.Strikes)
-	if counts[history.Struck] != n || counts[history.Healed] != n || counts[history.Verified] < observed {
-		t.Errorf("%d strikes were planned, %d struck, %d healed, %d verifications", n, counts[history.Struck], counts[history.Healed], counts[history.Verified])
+	observed := 2 * (len(p.Injections) - len(p.Setting.Spikes)) // spikes are verified by the recorded operations
+	n := len(p.Injections)
+	if counts[history.Injected] != n || counts[history.Healed] != n || counts[history.Verified] < observed {
+		t.Errorf("%d strikes were planned, %d struck, %d healed, %d verifications", n, counts[history.Injected], counts[history.Healed], counts[history.Verified])
 	}
 	t.Log(s)
 }
@@ -120,18 +120,18 @@ func TestTheLeaderIsMissed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var struck, recovered time.Duration
+	var injectedAt, recovered time.Duration
 	for _, e := range s.History.Events {
-		if e.Kind == history.Struck {
-			struck = e.At
+		if e.Kind == history.Injected {
+			injectedAt = e.At
 		}
 	}
 	for _, o := range s.History.Ops {
-		if o.Outcome == history.OK && o.Kind == history.Write && o.Return > struck && o.Call > struck && (recovered == 0 || o.Return < recovered) {
+		if o.Outcome == history.OK && o.Kind == history.Write && o.Return > injectedAt && o.Call > injectedAt && (recovered == 0 || o.Return < recovered) {
 			recovered = o.Return
 		}
 	}
-	if gap := recovered - struck; gap < 500*time.Millisecond || gap > 5*time.Second {
+	if gap := recovered - injectedAt; gap < 500*time.Millisecond || gap > 5*time.Second {
 		t.Errorf("the first write after the strike was acknowledged after %v", gap)
 	}
 }
@@ -190,9 +190,9 @@ func TestWhatCannotBeSimulatedIsRefusedByName(t *testing.T) {
 // Links that a run chooses are cut and shaped in virtual time too.
 func TestChosenLinks(t *testing.T) {
 	flags := plan.Flags{"duration": {"30s"}, "rate": {"50"}, "seed": {"1"}, "fault-between": {"leader,follower"}}
-	strikes(t, planOf(t, "etcd simple uniform cut", flags))
+	checkInjected(t, planOf(t, "etcd simple uniform cut", flags))
 	flags["fault-loss"], flags["fault-latency"] = []string{"20"}, []string{"100ms"}
-	strikes(t, planOf(t, "etcd simple uniform shape", flags))
+	checkInjected(t, planOf(t, "etcd simple uniform shape", flags))
 }
 
 // etcd dials a silent peer again, so an isolated node serves soon after the heal. TCP alone would wait for its next

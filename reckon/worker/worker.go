@@ -128,5 +128,5 @@ type Lister interface {
 
 // FaultListener is a Group that is told when a fault kills or pauses a member, and when that fault ends.
 type FaultListener interface {
-	Struck(history.Event)
+	NotifyHold(history.Event)
 }

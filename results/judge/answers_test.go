@@ -111,7 +111,7 @@ func TestAnEarlyEndOfAWorkersLeasePointsToTheKnownBug(t *testing.T) {
 	if notes := zoo.Notes(p, s); len(notes) > 0 {
 		t.Errorf("after a kill: got the notes %q, want none", notes)
 	}
-	s.Strikes[0].Fault = "pause"
+	s.Injections[0].Fault = "pause"
 	if notes := strings.Join(zoo.Notes(p, s), "\n"); !strings.Contains(notes, "reckon zoo lease-resume") {
 		t.Errorf("after a pause: got the notes %q, want one on lease-resume", notes)
 	}

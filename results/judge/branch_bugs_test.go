@@ -33,7 +33,7 @@ func TestOnlyAFaultThatDropsConnectionsExcusesALastingSilence(t *testing.T) {
 	for _, fault := range append(trait.FaultsWith(reckon.Silent), "reset", "move-leader", "partial-partition") {
 		h := s.history(t)
 		h.Events = append(h.Events,
-			history.NewStruck(history.Injection{Strike: 1, Fault: fault}).When(restart),
+			history.NewInjected(history.Injection{Number: 1, Fault: fault}).When(restart),
 			history.NewHealed(1, fault).When(restart))
 		want := check.Unknown
 		if trait.Has(fault, reckon.Silent) {

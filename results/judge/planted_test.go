@@ -74,13 +74,13 @@ var planted = []plant{
 	{"no leader was ever seen", validity.Leaders, func(h *history.History) {
 		edit(h, history.Leads, func(int, *history.Event) bool { return false })
 	}},
-	{"healed 56 s late", validity.Strikes, func(h *history.History) { at(h, history.Healed, 56*time.Second) }},
-	{"struck at another time", validity.Strikes, func(h *history.History) { at(h, history.Struck, -2*time.Second) }},
-	{"another fault", validity.Strikes, func(h *history.History) {
-		edit(h, history.Struck, func(_ int, e *history.Event) bool { e.Subject = "quorum-loss"; return true })
+	{"healed 56 s late", validity.Injections, func(h *history.History) { at(h, history.Healed, 56*time.Second) }},
+	{"struck at another time", validity.Injections, func(h *history.History) { at(h, history.Injected, -2*time.Second) }},
+	{"another fault", validity.Injections, func(h *history.History) {
+		edit(h, history.Injected, func(_ int, e *history.Event) bool { e.Subject = "quorum-loss"; return true })
 	}},
-	{"a strike too few", validity.Strikes, func(h *history.History) {
-		edit(h, history.Struck, func(n int, _ *history.Event) bool { return n > 0 })
+	{"a strike too few", validity.Injections, func(h *history.History) {
+		edit(h, history.Injected, func(n int, _ *history.Event) bool { return n > 0 })
 	}},
 	{"verified before it struck", validity.Observed, func(h *history.History) { at(h, history.Verified, -30*time.Second) }},
 	{"lost packets where none were planned", validity.Traffic, func(h *history.History) { carried(h, "lost", 100_000) }},
@@ -178,10 +178,10 @@ var planted = []plant{
 			return true
 		})
 	}},
-	{"a strike that did not wait for its condition", validity.Strikes, func(h *history.History) {
+	{"a strike that did not wait for its condition", validity.Injections, func(h *history.History) {
 		edit(h, history.Triggered, func(int, *history.Event) bool { return false })
 	}},
-	{"triggered before a new leader led", validity.Strikes, func(h *history.History) { at(h, history.Triggered, -100*time.Millisecond) }},
+	{"triggered before a new leader led", validity.Injections, func(h *history.History) { at(h, history.Triggered, -100*time.Millisecond) }},
 	{"half a revision", validity.Numbers, func(h *history.History) {
 		edit(h, history.Hash, func(_ int, e *history.Event) bool { e.Data["revision"] += 0.5; return true })
 	}},

@@ -88,8 +88,8 @@ func TestOldRecordsAreNotReadInto(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Verdict != results.StatusHarness || s.Strikes[0].Verified {
-		t.Errorf("%s, verified %v: nobody saw the strike", s.Verdict, s.Strikes[0].Verified)
+	if s.Verdict != results.StatusHarness || s.Injections[0].Verified {
+		t.Errorf("%s, verified %v: nobody saw the strike", s.Verdict, s.Injections[0].Verified)
 	}
 }
 
@@ -122,8 +122,8 @@ func readAny(t *testing.T, path string) (v any) {
 // forPeople reports whether the key of the object is text that may change.
 func forPeople(of map[string]any, key string) bool {
 	_, isCheck := of["detail"]
-	_, isStrike := of["planned_s"]
-	return key == "reason" || key == "notes" || isCheck && !isStrike && key == "detail" || isStrike && key == "name"
+	_, isInjection := of["planned_s"]
+	return key == "reason" || key == "notes" || isCheck && !isInjection && key == "detail" || isInjection && key == "name"
 }
 
 // differences lists where got does not hold what want does.
@@ -160,28 +160,28 @@ func TestPlanThatDoesNotFollowFromItsWords(t *testing.T) {
 	dir := copied(t, "testdata/recorded/isolate")
 	for _, c := range []struct {
 		what    string
-		change  func(*results.PlannedStrike)
+		change  func(*results.PlannedInjection)
 		refused bool
 	}{
-		{"the same", func(*results.PlannedStrike) {}, false},
-		{"another name", func(s *results.PlannedStrike) { s.Name = "cut off whoever leads" }, false},
-		{"another time", func(s *results.PlannedStrike) { s.From++ }, true},
-		{"another fault", func(s *results.PlannedStrike) { s.Fault = "leader" }, true},
+		{"the same", func(*results.PlannedInjection) {}, false},
+		{"another name", func(s *results.PlannedInjection) { s.Name = "cut off whoever leads" }, false},
+		{"another time", func(s *results.PlannedInjection) { s.From++ }, true},
+		{"another fault", func(s *results.PlannedInjection) { s.Fault = "leader" }, true},
 	} {
 		file, err := dir.ReadPlan()
 		if err != nil {
 			t.Fatal(err)
 		}
 		file.PlanVersion = results.PlanVersion // or it is the run of another version
-		was := file.Strikes[0]
-		c.change(&file.Strikes[0])
+		was := file.Injections[0]
+		c.change(&file.Injections[0])
 		if err := dir.WritePlan(file); err != nil {
 			t.Fatal(err)
 		}
 		if _, _, err := dir.Plan(); (err != nil) != c.refused {
 			t.Errorf("%s: %v", c.what, err)
 		}
-		file.Strikes[0] = was
+		file.Injections[0] = was
 		if err := dir.WritePlan(file); err != nil {
 			t.Fatal(err)
 		}

@@ -316,7 +316,7 @@ func TestStreamedDefects(t *testing.T) {
 	}
 	tried := 0
 	for _, c := range planted {
-		if !slices.Contains([]validity.Name{validity.Strikes, validity.Observed, validity.Probes, validity.Traffic, validity.Leaders}, c.want) {
+		if !slices.Contains([]validity.Name{validity.Injections, validity.Observed, validity.Probes, validity.Traffic, validity.Leaders}, c.want) {
 			continue
 		}
 		h := &history.History{Events: slices.Clone(honest)}

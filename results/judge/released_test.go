@@ -51,7 +51,7 @@ func TestRunsWhoseFlagsChangedTheirMeaningKeepTheirResults(t *testing.T) {
 				t.Fatal(err)
 			}
 			resultsOf := func(s results.Summary) []any {
-				return []any{s.Verdict, s.Harness, verdictsOf(s.Checks), s.Ops, s.Latency, s.Throughput, s.Setup, s.Strikes}
+				return []any{s.Verdict, s.Harness, verdictsOf(s.Checks), s.Ops, s.Latency, s.Throughput, s.Setup, s.Injections}
 			}
 			if diff := cmp.Diff(resultsOf(stored), resultsOf(got)); diff != "" {
 				t.Errorf("(-stored, +judged again):\n%s", diff)

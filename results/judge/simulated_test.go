@@ -23,7 +23,7 @@ func TestSimulatedRecord(t *testing.T) {
 		t.Fatalf("as recorded it is %s: %s", v, why)
 	}
 	for _, c := range []plant{
-		{"the fault was healed too early", validity.Strikes, func(h *history.History) { at(h, history.Healed, -500*time.Millisecond) }},
+		{"the fault was healed too early", validity.Injections, func(h *history.History) { at(h, history.Healed, -500*time.Millisecond) }},
 		{"an operation is missing", validity.Clients, func(h *history.History) {
 			i := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Load && o.Kind == history.Read })
 			h.Ops = slices.Delete(h.Ops, i, i+1)

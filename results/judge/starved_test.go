@@ -139,8 +139,8 @@ func TestOnlyOtherWorkExcusesOnlyMissesOfSpeed(t *testing.T) {
 }
 
 func TestARunThatStarvesItselfFailsOnABusyMachineToo(t *testing.T) {
-	inject := func(k results.Strike) func(*results.Summary) {
-		return func(s *results.Summary) { s.Strikes = append(s.Strikes, k) }
+	inject := func(k results.Injection) func(*results.Summary) {
+		return func(s *results.Summary) { s.Injections = append(s.Injections, k) }
 	}
 	useCores := func(cores float64) func(*results.Summary) {
 		return func(s *results.Summary) { s.Resources = &results.Resources{CPUTime: new(1e3 * cores * s.LoadEnd)} }
@@ -150,8 +150,8 @@ func TestARunThatStarvesItselfFailsOnABusyMachineToo(t *testing.T) {
 		change func(*results.Summary)
 		want   results.Status
 	}{
-		{"the fault starve", inject(results.Strike{Fault: "starve", Struck: new(1.0)}), results.StatusValid},
-		{"starve was not injected", inject(results.Strike{Fault: "starve"}), results.StatusHarness},
+		{"the fault starve", inject(results.Injection{Fault: "starve", InEffect: new(1.0)}), results.StatusValid},
+		{"starve was not injected", inject(results.Injection{Fault: "starve"}), results.StatusHarness},
 		{"the nodes burn a core", useCores(1), results.StatusValid},
 		{"the nodes use little", useCores(0.15), results.StatusHarness},
 		{"the nodes report nothing", func(s *results.Summary) { s.Resources = nil }, results.StatusHarness},

@@ -48,7 +48,7 @@ var ways = map[string]way{
 	"Redraw by another release": func(dir *results.Dir, stored results.Summary) (results.Summary, error) {
 		r, err := readRecord(dir)
 		r.File.Others = []string{results.OtherFaults}
-		r.Plan.UseStoredInjections(r.Plan.Strikes)
+		r.Plan.UseStoredInjections(r.Plan.Injections)
 		return r.store(stored.Checks, err)
 	},
 }

@@ -65,20 +65,20 @@ type recount struct {
 
 	judgesNodes bool // see missesNode
 
-	start, end     time.Duration // of the load
-	faulty         bool
-	struck, healed time.Duration // first strike acted, last heal
-	strikes        map[int]*struck
-	limit          time.Duration // within which an operation is good
+	start, end         time.Duration // of the load
+	faulty             bool
+	injectedAt, healed time.Duration // first strike acted, last heal
+	injections         map[int]*recountedInjection
+	limit              time.Duration // within which an operation is good
 
 	served func(*history.Op) bool // the operations that say whether there was service
 
 	wrong []string
 }
 
-// struck is when a strike acted, was in effect, and was healed (never: at the end of time), and when
+// recountedInjection is when a strike acted, was in effect, and was healed (never: at the end of time), and when
 // it was planned, since the start of the load.
-type struck struct{ acted, effect, healed, planned time.Duration }
+type recountedInjection struct{ acted, effect, healed, planned time.Duration }
 
 const never = time.Duration(math.MaxInt64)
 
@@ -101,19 +101,19 @@ func (c *recount) seconds(at time.Duration) float64 { return float64(at-c.start)
 // instants finds when the load began and ended, and when faults were in effect.
 func (c *recount) instants() {
 	last, drained := time.Duration(0), never
-	c.strikes = map[int]*struck{}
+	c.injections = map[int]*recountedInjection{}
 	for _, e := range c.h.Events {
 		last = max(last, e.At)
-		i, _ := e.Strike()
+		i, _ := e.InjectionNumber()
 		switch {
 		case e.Kind == history.Phase && e.Subject == "load":
 			c.start = e.At
 		case e.Kind == history.Phase && e.Subject == "drain":
 			drained = e.At
-		case e.Kind == history.Struck:
-			c.strikes[i] = &struck{acted: e.At - e.Injection().Took, effect: e.At, healed: never, planned: c.info.Planned[i].From}
-		case e.Kind == history.Healed && c.strikes[i] != nil:
-			c.strikes[i].healed = e.At
+		case e.Kind == history.Injected:
+			c.injections[i] = &recountedInjection{acted: e.At - e.Injection().Took, effect: e.At, healed: never, planned: c.info.Planned[i].From}
+		case e.Kind == history.Healed && c.injections[i] != nil:
+			c.injections[i].healed = e.At
 		}
 	}
 	for i := range c.h.Ops {
@@ -126,13 +126,13 @@ func (c *recount) instants() {
 	if drained == never {
 		c.end = min(c.end, max(last, c.start))
 	}
-	c.struck = never
-	maps.DeleteFunc(c.strikes, func(strike int, _ *struck) bool {
-		return c.idle(strike) || c.info.Planned[strike].Prepares
+	c.injectedAt = never
+	maps.DeleteFunc(c.injections, func(injection int, _ *recountedInjection) bool {
+		return c.idle(injection) || c.info.Planned[injection].Prepares
 	})
-	for _, k := range c.strikes {
+	for _, k := range c.injections {
 		k.acted = c.start + (k.acted - c.start).Truncate(time.Microsecond) // as exact as a summary is
-		c.faulty, c.struck = true, min(c.struck, k.acted)
+		c.faulty, c.injectedAt = true, min(c.injectedAt, k.acted)
 		if k.healed != never {
 			k.healed = c.start + (k.healed - c.start).Truncate(time.Microsecond)
 		}
@@ -144,7 +144,7 @@ func (c *recount) instants() {
 func (c *recount) bounds() {
 	c.is("load_end_s", c.s.LoadEnd, c.seconds(c.end))
 	if c.faulty && c.s.FaultFrom != nil && c.s.FaultTo != nil {
-		c.is("fault_from_s", *c.s.FaultFrom, c.seconds(c.struck))
+		c.is("fault_from_s", *c.s.FaultFrom, c.seconds(c.injectedAt))
 		c.is("fault_to_s", *c.s.FaultTo, c.seconds(c.healed))
 	}
 	c.same("a fault in the summary", c.s.FaultFrom != nil, c.faulty)
@@ -153,7 +153,7 @@ func (c *recount) bounds() {
 // phase returns the part of the load that the operation belongs to: 0 before, 1 during, 2 after.
 func (c *recount) phase(o *history.Op) int {
 	switch {
-	case !c.faulty || o.Return < c.struck:
+	case !c.faulty || o.Return < c.injectedAt:
 		return 0
 	case o.Due > c.healed:
 		return 2
@@ -260,7 +260,7 @@ func smallest(ms []float64, p float64) float64 {
 }
 
 // until returns when the strike was healed; where it never was, when the load ended.
-func (c *recount) until(k *struck) time.Duration {
+func (c *recount) until(k *recountedInjection) time.Duration {
 	if k.healed == never {
 		return c.end
 	}

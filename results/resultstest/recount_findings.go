@@ -170,8 +170,8 @@ func (c *recount) afterLoad(said *results.LoadEnd) {
 // oneCause wants an outage of all operations to have the same cause in the findings as among the numbers.
 func (c *recount) oneCause(d results.Downtime) {
 	for _, o := range c.s.Unavailability.Outages {
-		if d.Scope == results.OfAll && d.Kind == "" && o.At[0] == d.From && o.Strike != nil && d.Strike != nil {
-			c.same(fmt.Sprintf("the fault of the outage from %v s on", d.From), *d.Strike, *o.Strike)
+		if d.Scope == results.OfAll && d.Kind == "" && o.At[0] == d.From && o.Injection != nil && d.Injection != nil {
+			c.same(fmt.Sprintf("the fault of the outage from %v s on", d.From), *d.Injection, *o.Injection)
 		}
 	}
 }
@@ -275,22 +275,22 @@ func (c *recount) stoppedMembers(f results.Findings) {
 		}
 		var own []int
 		failing := c.failing(d)
-		if d.Scope == results.OfMember && d.Strike != nil && c.strikes[*d.Strike] != nil {
-			late := c.seconds(c.strikes[*d.Strike].acted) - failing
-			if late > 1e-5 && (late > 0.25 || !slices.Contains(c.s.Strikes[*d.Strike].Troubled, d.Of)) {
-				c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing, *d.Strike))
+		if d.Scope == results.OfMember && d.Injection != nil && c.injections[*d.Injection] != nil {
+			late := c.seconds(c.injections[*d.Injection].acted) - failing
+			if late > 1e-5 && (late > 0.25 || !slices.Contains(c.s.Injections[*d.Injection].Troubled, d.Of)) {
+				c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing, *d.Injection))
 			}
 		}
 		for _, e := range c.h.Events {
-			i, _ := e.Strike()
+			i, _ := e.InjectionNumber()
 			held := e.Kind == history.Held && e.Subject == d.Of && (e.State == history.Dead || e.State == history.Paused)
-			if k := c.strikes[i]; held && k != nil && i < len(c.s.Strikes) && c.s.Strikes[i].Did != nil {
+			if k := c.injections[i]; held && k != nil && i < len(c.s.Injections) && c.s.Injections[i].Did != nil {
 				if after := c.seconds(k.acted) - d.From; -1 <= after && after <= 1 && d.From+after < failing-1e-5 {
 					own = append(own, i)
 				}
 			}
 		}
-		named := d.Typed != nil || d.Strike != nil && slices.Contains(own, *d.Strike)
+		named := d.Typed != nil || d.Injection != nil && slices.Contains(own, *d.Injection)
 		if d.Scope == results.OfMember && len(own) > 0 && !named {
 			c.wrong = append(c.wrong, fmt.Sprintf("the outage of %s from %v s on is of none of the strikes %v", d.Of, d.From, own))
 		}

@@ -90,7 +90,7 @@ func (c *recount) shares() {
 // windows recounts degradation: it walks from the fault over windows of one second.
 func (c *recount) windows() {
 	d := c.s.Degradation
-	if d == nil || !c.faulty || c.struck >= c.end {
+	if d == nil || !c.faulty || c.injectedAt >= c.end {
 		return
 	}
 	rated := c.rated()
@@ -98,8 +98,8 @@ func (c *recount) windows() {
 		good, n := 0, 0
 		for _, o := range rated {
 			due := o.Due
-			if due < c.struck && c.phase(o) != 0 {
-				due = c.struck // it was under way as the fault began
+			if due < c.injectedAt && c.phase(o) != 0 {
+				due = c.injectedAt // it was under way as the fault began
 			}
 			if due < from || due >= to {
 				continue
@@ -114,15 +114,15 @@ func (c *recount) windows() {
 	down := func(from, to time.Duration) bool {
 		return slices.ContainsFunc(trouble, func(a away) bool { return a.from < to && a.to > from })
 	}
-	for to := c.struck; to-time.Second >= c.start; to -= time.Second {
+	for to := c.injectedAt; to-time.Second >= c.start; to -= time.Second {
 		if x, any := share(to-time.Second, to); any && !down(to-time.Second, to) {
 			lowest = min(lowest, x)
 		}
 	}
-	if x, any := share(c.start, c.struck); c.struck-c.start < time.Second && any && !down(c.struck-time.Second, c.struck) {
+	if x, any := share(c.start, c.injectedAt); c.injectedAt-c.start < time.Second && any && !down(c.injectedAt-time.Second, c.injectedAt) {
 		lowest = x
 	}
-	if d.Lowest == nil || c.struck-c.start < 100*time.Second && math.Abs(*d.Lowest-lowest) > 1e-5 {
+	if d.Lowest == nil || c.injectedAt-c.start < 100*time.Second && math.Abs(*d.Lowest-lowest) > 1e-5 {
 		c.wrong = append(c.wrong, fmt.Sprintf("the lowest share before the fault is %v, recounted %v", d.Lowest, lowest))
 		return
 	}
@@ -131,7 +131,7 @@ func (c *recount) windows() {
 	}
 	var degraded, lost float64
 	from, to := -1.0, -1.0
-	for at := c.struck; at < c.end; at += time.Second {
+	for at := c.injectedAt; at < c.end; at += time.Second {
 		width := min(time.Second, c.end-at)
 		if x, any := share(at, at+time.Second); any && x < *d.Lowest-1e-6 {
 			degraded, lost = degraded+millis(width), lost+(*d.Lowest-x)*width.Seconds()

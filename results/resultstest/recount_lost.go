@@ -83,7 +83,7 @@ func (c *recount) staleReads() (n, early int, by map[string]bool) {
 		if known && !(transactions && read.Serializable) && slices.ContainsFunc(writes[read.Key], func(w *history.Op) bool {
 			return w.Outcome == history.OK && w.Return < read.Call && written < w.Call
 		}) {
-			if n, by[read.Member] = n+1, true; c.faulty && read.Return < c.struck {
+			if n, by[read.Member] = n+1, true; c.faulty && read.Return < c.injectedAt {
 				early++
 			}
 		}

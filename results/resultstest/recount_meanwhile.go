@@ -98,7 +98,7 @@ func (c *recount) stillServed(f results.Findings) {
 func (c *recount) exits(said []results.Exit) {
 	held, n := map[string]map[int]bool{}, 0
 	for _, e := range c.h.Events {
-		if i, struck := e.Strike(); struck && e.Kind == history.Held {
+		if i, isInjection := e.InjectionNumber(); isInjection && e.Kind == history.Held {
 			if held[e.Subject] == nil {
 				held[e.Subject] = map[int]bool{}
 			}
@@ -107,7 +107,7 @@ func (c *recount) exits(said []results.Exit) {
 			if n++; n <= len(said) {
 				c.same("the member that exited", said[n-1].Member, e.Subject)
 				c.is("the time of its exit", said[n-1].At, c.seconds(e.At))
-				if k := said[n-1].Strike; k != nil {
+				if k := said[n-1].Injection; k != nil {
 					c.same(fmt.Sprintf("fault %d had hit %s before it exited", *k+1, e.Subject), true, held[e.Subject][*k])
 				}
 			}

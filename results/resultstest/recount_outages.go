@@ -139,7 +139,7 @@ func (c *recount) connected(first, due time.Duration) time.Duration {
 // fault returns when the first strike acted; the end where none did.
 func (c *recount) fault() time.Duration {
 	at := c.end
-	for _, k := range c.strikes {
+	for _, k := range c.injections {
 		at = min(at, k.acted)
 	}
 	return at
@@ -178,10 +178,10 @@ func (c *recount) convict(a *away, ops []*history.Op) {
 }
 
 // idle reports whether the strike was seen to act on no member and no link.
-func (c *recount) idle(strike int) bool {
+func (c *recount) idle(injection int) bool {
 	acted, seen := false, false
 	for _, e := range c.h.Events {
-		if n, ok := e.Strike(); ok && n == strike && (e.Kind == history.Held || e.Kind == history.Degraded) {
+		if n, ok := e.InjectionNumber(); ok && n == injection && (e.Kind == history.Held || e.Kind == history.Degraded) {
 			acted, seen = acted || e.Kind == history.Held || len(e.Overlay) > 0, true
 		}
 	}
@@ -342,7 +342,7 @@ func (c *recount) late() {
 		return
 	}
 	all, floor := c.felt(c.served)
-	from := c.struck
+	from := c.injectedAt
 	for _, a := range all {
 		if a.outage {
 			from = max(from, a.to)
@@ -370,7 +370,7 @@ func (c *recount) between(since, to time.Duration) (ms float64) {
 	for _, a := range all {
 		if a.to > since && a.from < to {
 			from := a.from
-			if since > c.struck {
+			if since > c.injectedAt {
 				from = max(from, since)
 			}
 			ms = math.Max(ms, millis(min(a.to, to)-from))

@@ -10,7 +10,7 @@ import (
 // recovered returns the longest outage after the strike, or the one without an end, and how long it took, at least,
 // from when the strike acted or was healed; where there was none, the longest gap, and its length. It is for runs with
 // one strike.
-func (c *recount) recovered(k *struck) (a away, took time.Duration, outage bool) {
+func (c *recount) recovered(k *recountedInjection) (a away, took time.Duration, outage bool) {
 	all, floor := c.felt(c.served)
 	since := func(a away) time.Duration {
 		at, _ := c.cause(k, a, floor)
@@ -47,7 +47,7 @@ func (c *recount) recovered(k *struck) (a away, took time.Duration, outage bool)
 }
 
 // inPause reports whether the strike took the leader or the majority in a pause of the load, and lasted until the outage that followed.
-func (c *recount) inPause(k *struck, a away) bool {
+func (c *recount) inPause(k *recountedInjection, a away) bool {
 	last := never
 	for _, o := range c.load {
 		if at := turn(o); c.served(o) && !o.Serializable && at < a.from && (last == never || at > last) {
@@ -55,11 +55,11 @@ func (c *recount) inPause(k *struck, a away) bool {
 		}
 	}
 	paused := c.info.InFlight == 0 && last < k.acted && last <= a.from-time.Second
-	return paused && (c.s.Strikes[0].TookLeader || c.s.Strikes[0].TookMajority) && k.acted < a.from && a.from < k.healed
+	return paused && (c.s.Injections[0].TookLeader || c.s.Injections[0].TookMajority) && k.acted < a.from && a.from < k.healed
 }
 
 // cause returns when the strike acted, or was healed if the outage belongs to that. It is for runs with one strike.
-func (c *recount) cause(k *struck, a away, floor time.Duration) (at time.Duration, heal bool) {
+func (c *recount) cause(k *recountedInjection, a away, floor time.Duration) (at time.Duration, heal bool) {
 	if k.healed < c.end && a.from >= k.healed-floor/2 && a.from-k.acted > floor/2 {
 		return k.healed, true
 	}
@@ -67,7 +67,7 @@ func (c *recount) cause(k *struck, a away, floor time.Duration) (at time.Duratio
 }
 
 // cutShort reports whether the load ended in a wait that may have become an outage of the strike.
-func (c *recount) cutShort(k *struck, a away) bool {
+func (c *recount) cutShort(k *recountedInjection, a away) bool {
 	_, floor := c.felt(c.served)
 	at, _ := c.cause(k, a, floor)
 	return a.open && 3*a.length() >= floor && a.from-at <= floor
@@ -86,7 +86,7 @@ func (c *recount) recoveries() {
 			c.is(fmt.Sprintf("the time to recover from strike %d", i+1), *u.TTR[i], *r.Took)
 		}
 	}
-	k := c.strikes[0]
+	k := c.injections[0]
 	if len(c.load) == 0 || len(u.Recoveries) != 1 || k == nil {
 		return
 	}
@@ -112,7 +112,7 @@ func (c *recount) recoveries() {
 
 // afterHeal returns how long after the heal service came back. An outage that began more than the length of the
 // shortest one later counts by itself.
-func (c *recount) afterHeal(a away, k *struck) time.Duration {
+func (c *recount) afterHeal(a away, k *recountedInjection) time.Duration {
 	if _, floor := c.felt(c.served); a.from-k.healed > floor {
 		return a.length()
 	}

@@ -43,7 +43,7 @@ func (c *recount) usual() (ms []float64) {
 func (c *recount) troubled() (all []away) {
 	found, floor := c.felt(c.served)
 	for _, a := range found {
-		if a.outage && (!c.faulty || a.from < c.struck-floor/2) {
+		if a.outage && (!c.faulty || a.from < c.injectedAt-floor/2) {
 			all = append(all, a)
 		}
 	}
@@ -93,8 +93,8 @@ func (c *recount) stretches() {
 			c.same(what+" leader_changes", s.Changes, changes)
 		}
 	}
-	if to := min(c.healed, c.end); c.struck < to {
-		check("in_fault", c.s.InFault, c.between(c.struck, to), c.leaderChanges(c.struck, c.healed))
+	if to := min(c.healed, c.end); c.injectedAt < to {
+		check("in_fault", c.s.InFault, c.between(c.injectedAt, to), c.leaderChanges(c.injectedAt, c.healed))
 	}
 	if c.healed < c.end {
 		check("at_heal", c.s.AtHeal, c.between(c.healed, c.end), c.leaderChanges(c.healed, never))
@@ -116,7 +116,7 @@ func (c *recount) rates() {
 	var lag, sinceCall []float64
 	for _, o := range c.load {
 		lag = append(lag, float64(o.Call-o.Due)/1e3)
-		if o.Outcome == history.OK && !c.heldUp[o] && (!c.faulty || o.Return < c.struck) {
+		if o.Outcome == history.OK && !c.heldUp[o] && (!c.faulty || o.Return < c.injectedAt) {
 			sinceCall = append(sinceCall, millis(o.Return-o.Call))
 		}
 	}

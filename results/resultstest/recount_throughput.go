@@ -59,17 +59,17 @@ func (c *recount) ratesByPhase(wanted func(*history.Op) bool, slo time.Duration)
 		all := len(inFlight)
 		return 2*len(slices.DeleteFunc(inFlight, isPrompt)) <= all
 	}
-	struck, healed := c.end, c.end
+	injectedAt, healed := c.end, c.end
 	if c.faulty {
-		struck, healed = min(max(c.start, c.struck), c.end), min(max(c.start, c.healed), c.end)
+		injectedAt, healed = min(max(c.start, c.injectedAt), c.end), min(max(c.start, c.healed), c.end)
 	}
 	waitedForHeal := func(o *history.Op, edge time.Duration) bool {
-		return edge > struck && o.Via != "" && len(c.lacking(max(o.Due, struck), edge, o.Via)) > 0
+		return edge > injectedAt && o.Via != "" && len(c.lacking(max(o.Due, injectedAt), edge, o.Via)) > 0
 	}
 	served, by := map[*history.Op]bool{}, []int{}
-	for _, edge := range []time.Duration{struck, healed, c.end} {
+	for _, edge := range []time.Duration{injectedAt, healed, c.end} {
 		steady := keptUp(edge)
-		if edge == struck && edge < c.end {
+		if edge == injectedAt && edge < c.end {
 			steady = keptUp(edge - limit)
 		}
 		for _, o := range c.load {
@@ -83,9 +83,9 @@ func (c *recount) ratesByPhase(wanted func(*history.Op) bool, slo time.Duration)
 		by = append(by, len(served))
 	}
 	caught := 0
-	if struck < c.end && keptUp(struck-limit) && (slo == 0 || slo >= limit) {
+	if injectedAt < c.end && keptUp(injectedAt-limit) && (slo == 0 || slo >= limit) {
 		for _, o := range c.load {
-			if struck-limit <= o.Due && o.Due < struck && o.Return >= struck && !served[o] {
+			if injectedAt-limit <= o.Due && o.Due < injectedAt && o.Return >= injectedAt && !served[o] {
 				caught++
 			}
 		}
@@ -101,8 +101,8 @@ func (c *recount) ratesByPhase(wanted func(*history.Op) bool, slo time.Duration)
 		}
 	}
 	add("all", by[2], c.end-c.start)
-	add("before", by[0]+min(caught, by[0]), struck-c.start)
-	add("during", by[1]-by[0], healed-struck)
+	add("before", by[0]+min(caught, by[0]), injectedAt-c.start)
+	add("during", by[1]-by[0], healed-injectedAt)
 	add("after", by[2]-by[1], c.end-healed)
 	return rates
 }

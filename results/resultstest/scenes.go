@@ -18,7 +18,7 @@ func (s Scene) ManyFaults() (*history.History, summary.Info) {
 	h, info := s.None()
 	info.Nodes, info.Clients = []string{"n1", "n2", "n3", "n4", "n5"}, []string{"c1", "c2"}
 	path := func(a, b string) link.Path { return link.Path{From: a, To: b} }
-	strikes := []struct {
+	injections := []struct {
 		detail  string
 		overlay link.Matrix
 		held    string
@@ -32,7 +32,7 @@ func (s Scene) ManyFaults() (*history.History, summary.Info) {
 		{"paused n2", nil, "n2", "paused"},
 		{"cut n2 and n3 from each other", link.Cut([]string{"n2"}, []string{"n3"}), "", ""},
 	}
-	for i, k := range strikes {
+	for i, k := range injections {
 		at := LoadAt + time.Duration(i+1)*time.Second
 		n := map[string]float64{"strike": float64(i), "planned_from": float64(i + 1), "planned_to": float64(i+1) + 0.5}
 		event := func(at time.Duration, kind history.EventKind, subject, detail string) {
@@ -46,10 +46,10 @@ func (s Scene) ManyFaults() (*history.History, summary.Info) {
 		} else {
 			h.Events = append(h.Events, history.NewHeld(i, k.held, k.state).When(at), history.NewReleased(i, k.held, k.state).When(heal))
 		}
-		event(at+1e6, history.Struck, "f", k.detail)
+		event(at+1e6, history.Injected, "f", k.detail)
 		event(heal+1e6, history.Healed, "f", "")
 		h.Events = append(h.Events,
-			history.NewVerified(i, history.EndStruck, "links", "seen").When(at+2e6),
+			history.NewVerified(i, history.EndInjected, "links", "seen").When(at+2e6),
 			history.NewVerified(i, history.EndHealed, "links", "seen").When(heal+2e6))
 		info.Planned = append(info.Planned, summary.Planned{Fault: "f", Name: "strike", From: time.Duration(i+1) * time.Second, To: time.Duration(i+1)*time.Second + 500*time.Millisecond})
 	}
@@ -111,7 +111,7 @@ func sortByTime(es []history.Event) []history.Event {
 func (s Scene) None() (*history.History, summary.Info) {
 	s.Outage = -time.Hour
 	h, info := s.Run()
-	h.Events = without(h.Events, history.Struck, history.Healed, history.Verified, history.Held, history.Released, history.Down)
+	h.Events = without(h.Events, history.Injected, history.Healed, history.Verified, history.Held, history.Released, history.Down)
 	h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Leads && (e.At > LoadAt || e.At < 0) })
 	info.Planned, info.Words[3] = nil, "none"
 	return h, info
@@ -135,31 +135,31 @@ func (s Scene) Vanished() (*history.History, summary.Info) {
 func (s Scene) Down() (*history.History, summary.Info) {
 	h, info := s.Run()
 	info.Words[3], info.Planned = "kill-n", []summary.Planned{{Fault: "kill-n", Name: "kill 2 of 3 nodes", From: s.Duration / 3, To: s.Duration}}
-	struck, end := LoadAt+s.Duration/3, LoadAt+s.Duration
+	injectedAt, end := LoadAt+s.Duration/3, LoadAt+s.Duration
 	for i := range h.Ops {
-		if o := &h.Ops[i]; o.Return > struck {
+		if o := &h.Ops[i]; o.Return > injectedAt {
 			o.Outcome, o.Error, o.Return = history.Failed, "etcdserver: no leader", o.Call+5*time.Millisecond
 			if o.Kind == history.Write && i%3 == 0 {
 				o.Outcome, o.Error, o.Return = history.Unknown, "timed out", o.Call+5*time.Second
 			}
 		}
 	}
-	h.Events = without(h.Events, history.Struck, history.Healed, history.Verified, history.Held, history.Released, history.Down)
+	h.Events = without(h.Events, history.Injected, history.Healed, history.Verified, history.Held, history.Released, history.Down)
 	h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool {
 		return (e.Kind == history.Leads || e.Kind == history.Up) && e.At > LoadAt
 	})
-	strike := map[string]float64{"strike": 0, "planned_from": 10, "planned_to": 30}
+	injection := map[string]float64{"strike": 0, "planned_from": 10, "planned_to": 30}
 	for _, n := range []string{"n2", "n3"} {
 		h.Events = append(h.Events,
-			history.NewHeld(0, n, history.Dead).When(struck),
-			history.Event{At: struck, Kind: history.Down, Subject: n},
-			history.NewVerified(0, history.EndStruck, n, "process 12 of "+n+" is gone").When(struck))
+			history.NewHeld(0, n, history.Dead).When(injectedAt),
+			history.Event{At: injectedAt, Kind: history.Down, Subject: n},
+			history.NewVerified(0, history.EndInjected, n, "process 12 of "+n+" is gone").When(injectedAt))
 	}
 	h.Events = sortByTime(append(h.Events,
-		history.Event{At: struck, Kind: history.Leads},
-		history.Event{At: struck + 1, Kind: history.Struck, Subject: "kill-n", Detail: "killed n2, n3", Data: strike},
+		history.Event{At: injectedAt, Kind: history.Leads},
+		history.Event{At: injectedAt + 1, Kind: history.Injected, Subject: "kill-n", Detail: "killed n2, n3", Data: injection},
 		history.NewReleased(0, "n2", history.Dead).When(end+5e6),
-		history.Event{At: end + 6e6, Kind: history.Healed, Subject: "kill-n", Data: strike},
+		history.Event{At: end + 6e6, Kind: history.Healed, Subject: "kill-n", Data: injection},
 		history.NewVerified(0, history.EndHealed, "n2", "n2 answers again after 890ms").When(end+9e8)))
 	return h, info
 }
@@ -221,13 +221,13 @@ func (s Scene) Flaps() (*history.History, summary.Info) {
 	for i := range 5 {
 		from := s.Duration/3 + time.Duration(2*i)*time.Second
 		info.Planned = append(info.Planned, summary.Planned{Fault: "intermittent-full", Name: "cut a follower off", From: from, To: from + time.Second})
-		h.Events = append(h.Events, struckAndHealed(i, "intermittent-full", "n2 cut from n1, n3", from, from+time.Second)...)
+		h.Events = append(h.Events, injectedAndHealed(i, "intermittent-full", "n2 cut from n1, n3", from, from+time.Second)...)
 		h.Events = append(h.Events,
 			history.NewDegraded(i, isolated.Layers(), isolated.String()).When(LoadAt+from),
 			history.NewRestored(i, isolated.Layers(), isolated.String()).When(LoadAt+from+time.Second))
 	}
 	info.Planned = append(info.Planned, summary.Planned{Fault: "pause", Name: "stop the leader", From: 14 * time.Second, To: 23 * time.Second})
-	h.Events = append(h.Events, struckAndHealed(5, "pause", "stopped n1", 14*time.Second, 23*time.Second)...)
+	h.Events = append(h.Events, injectedAndHealed(5, "pause", "stopped n1", 14*time.Second, 23*time.Second)...)
 	h.Events = sortByTime(append(h.Events,
 		history.NewHeld(5, "n1", history.Paused).When(LoadAt+14*time.Second),
 		history.NewReleased(5, "n1", history.Paused).When(LoadAt+23*time.Second),
@@ -236,10 +236,10 @@ func (s Scene) Flaps() (*history.History, summary.Info) {
 	return h, info
 }
 
-func struckAndHealed(i int, fault, detail string, from, to time.Duration) []history.Event {
+func injectedAndHealed(i int, fault, detail string, from, to time.Duration) []history.Event {
 	data := map[string]float64{"strike": float64(i), "planned_from": from.Seconds(), "planned_to": to.Seconds()}
 	return []history.Event{
-		{At: LoadAt + from, Kind: history.Struck, Subject: fault, Detail: detail, Data: data},
+		{At: LoadAt + from, Kind: history.Injected, Subject: fault, Detail: detail, Data: data},
 		{At: LoadAt + from, Kind: history.Verified, Detail: "struck: seen", Data: data},
 		{At: LoadAt + to, Kind: history.Healed, Subject: fault, Data: data},
 		{At: LoadAt + to, Kind: history.Verified, Detail: "healed: seen", Data: data},

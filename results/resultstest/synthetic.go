@@ -44,9 +44,9 @@ const LoadAt = 2 * time.Second
 // history makes the run; the same scene makes the same one.
 func (s Scene) history() *history.History {
 	rng := rand.New(rand.NewPCG(s.Seed, 1))
-	struck := LoadAt + s.Duration/3 + 12*time.Millisecond
+	injectedAt := LoadAt + s.Duration/3 + 12*time.Millisecond
 	healed := LoadAt + 2*s.Duration/3 + 9*time.Millisecond
-	h := &history.History{Events: s.events(rng, struck, healed)}
+	h := &history.History{Events: s.events(rng, injectedAt, healed)}
 	every := s.Duration / time.Duration(s.Ops)
 	process := 0
 	for i := range s.Ops {
@@ -59,11 +59,11 @@ func (s Scene) history() *history.History {
 		if rng.IntN(400) == 0 { // a slow disk
 			o.Return += time.Duration(60e6 * rng.ExpFloat64())
 		}
-		s.strike(&o, rng, struck)
+		s.applyFault(&o, rng, injectedAt)
 		if o.Outcome == history.Unknown {
 			process++
 		}
-		if s.Outage >= 0 && o.Member == "n2" && o.Return >= struck && o.Due < healed { // it is dead
+		if s.Outage >= 0 && o.Member == "n2" && o.Return >= injectedAt && o.Due < healed { // it is dead
 			o.Member = "n1"
 		}
 		if o.Via = o.Member; o.Outcome != history.OK {
@@ -75,13 +75,13 @@ func (s Scene) history() *history.History {
 	return h
 }
 
-// strike gives an operation that falls into the outage its due.
-func (s Scene) strike(o *history.Op, rng *rand.Rand, struck time.Duration) {
-	back := struck + s.Outage
+// applyFault gives an operation that falls into the outage its due.
+func (s Scene) applyFault(o *history.Op, rng *rand.Rand, injectedAt time.Duration) {
+	back := injectedAt + s.Outage
 	switch {
-	case o.Due < struck-10*time.Millisecond || o.Due > back:
-	case o.Due < struck && o.Kind == history.Write:
-		o.Outcome, o.Error, o.Return = history.Unknown, "connection closed", struck+time.Duration(rng.IntN(5e6))
+	case o.Due < injectedAt-10*time.Millisecond || o.Due > back:
+	case o.Due < injectedAt && o.Kind == history.Write:
+		o.Outcome, o.Error, o.Return = history.Unknown, "connection closed", injectedAt+time.Duration(rng.IntN(5e6))
 	case rng.IntN(10) < 6: // waits for the new leader
 		o.Return = back + time.Duration(25e6*(1+rng.ExpFloat64()))
 	case rng.IntN(4) == 0 && o.Kind == history.Write:
@@ -91,22 +91,22 @@ func (s Scene) strike(o *history.Op, rng *rand.Rand, struck time.Duration) {
 	}
 }
 
-func (s Scene) events(rng *rand.Rand, struck, healed time.Duration) []history.Event {
+func (s Scene) events(rng *rand.Rand, injectedAt, healed time.Duration) []history.Event {
 	end := LoadAt + s.Duration
-	strike := map[string]float64{"strike": 0, "planned_from": (s.Duration / 3).Seconds(), "planned_to": (2 * s.Duration / 3).Seconds()}
+	injection := map[string]float64{"strike": 0, "planned_from": (s.Duration / 3).Seconds(), "planned_to": (2 * s.Duration / 3).Seconds()}
 	term := func(t float64) map[string]float64 { return map[string]float64{"term": t} }
 	es := []history.Event{
 		{At: 0, Kind: history.Phase, Subject: "build"}, {At: 40e6, Kind: history.Phase, Subject: "start"},
 		{At: 700e6, Kind: history.Up, Subject: "n1"}, {At: 710e6, Kind: history.Up, Subject: "n2"}, {At: 720e6, Kind: history.Up, Subject: "n3"},
 		{At: 1500e6, Kind: history.Leads, Subject: "n2", Data: term(2)},
 		{At: 1600e6, Kind: history.Phase, Subject: "preload"}, {At: LoadAt, Kind: history.Phase, Subject: "load"},
-		history.NewHeld(0, "n2", history.Dead).When(struck - 1e6),
-		history.NewVerified(0, history.EndStruck, "n2", "process 231 of n2 is gone").When(struck - 1e6),
-		{At: struck, Kind: history.Down, Subject: "n2", Detail: "killed"}, {At: struck, Kind: history.Leads, Subject: ""},
-		{At: struck, Kind: history.Struck, Subject: "leader", Detail: "killed n2", Data: strike},
-		{At: struck + s.Outage - 50e6, Kind: history.Leads, Subject: "n3", Data: term(3)},
+		history.NewHeld(0, "n2", history.Dead).When(injectedAt - 1e6),
+		history.NewVerified(0, history.EndInjected, "n2", "process 231 of n2 is gone").When(injectedAt - 1e6),
+		{At: injectedAt, Kind: history.Down, Subject: "n2", Detail: "killed"}, {At: injectedAt, Kind: history.Leads, Subject: ""},
+		{At: injectedAt, Kind: history.Injected, Subject: "leader", Detail: "killed n2", Data: injection},
+		{At: injectedAt + s.Outage - 50e6, Kind: history.Leads, Subject: "n3", Data: term(3)},
 		history.NewReleased(0, "n2", history.Dead).When(healed),
-		{At: healed, Kind: history.Healed, Subject: "leader", Data: strike},
+		{At: healed, Kind: history.Healed, Subject: "leader", Data: injection},
 		{At: healed + 420e6, Kind: history.Up, Subject: "n2"},
 		history.NewVerified(0, history.EndHealed, "n2", "n2 answers again after 430ms").When(healed + 430e6),
 		{At: healed + 420e6, Kind: history.Settled, Subject: "n3"},

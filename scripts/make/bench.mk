@@ -14,7 +14,7 @@ bench-quick: ## start each benchmark behind a figure of the manual for a moment,
 	$(MAKE) -k QUICK=1 bench-overhead bench-peak bench-scale bench-growth bench-shards bench-disks bench-links bench-kibishii bench-data
 	$(BENCH) -short -bench '^Benchmark(NightlyGate.*|PullRequestGate)$$' ./results/study/gate
 	$(BENCH) -short -bench '^BenchmarkStream$$' ./reckon/check
-	$(BENCH) -short -bench '^BenchmarkStrike$$/kill' ./reckon/runner/cluster
+	$(BENCH) -short -bench '^BenchmarkInjection$$/kill' ./reckon/runner/cluster
 	$(BENCH) -short -bench '^BenchmarkSocketSample$$' ./reckon/runner/testbed
 	$(BENCH) -short -bench '^BenchmarkCosts$$' ./systems/gossip/internal/recon
 

@@ -23,9 +23,9 @@ func (p *Plane) Hold(server string, s reckon.State) (seen string, release func()
 
 var _ worker.FaultListener = (*Plane)(nil)
 
-// Struck is called when a fault kills or pauses a member, and when that fault ends. With WholeHost, it does the same to
+// NotifyHold is called when a fault kills or pauses a member, and when that fault ends. With WholeHost, it does the same to
 // the components on the member's host.
-func (p *Plane) Struck(e history.Event) {
+func (p *Plane) NotifyHold(e history.Event) {
 	state, applies := map[history.State]reckon.State{history.Dead: reckon.Dead, history.Paused: reckon.Paused}[e.State]
 	if !p.WholeHost || !applies {
 		return

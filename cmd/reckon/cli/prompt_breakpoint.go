@@ -27,7 +27,7 @@ const faultPoint = "fault"
 
 // events are the kinds of event at which a run can stop.
 var events = []history.EventKind{
-	history.Struck, history.Healed, history.Verified, history.Missed, history.Leads, history.Up, history.Down, history.Served, history.Settled,
+	history.Injected, history.Healed, history.Verified, history.Missed, history.Leads, history.Up, history.Down, history.Served, history.Settled,
 }
 
 // ParseBreakpoint reads invalid, a time such as 2.5s, or an event such as fault or leads:2.
@@ -41,7 +41,7 @@ func ParseBreakpoint(s string) (p Breakpoint, err error) {
 	name, number, numbered := strings.Cut(s, ":")
 	p = Breakpoint{Event: history.EventKind(name), Which: 1}
 	if name == faultPoint {
-		p.Event = history.Struck
+		p.Event = history.Injected
 	}
 	if numbered {
 		if p.Which, err = strconv.Atoi(number); err != nil || p.Which < 1 {
@@ -51,7 +51,7 @@ func ParseBreakpoint(s string) (p Breakpoint, err error) {
 	if !slices.Contains(events, p.Event) {
 		known := []string{WhereInvalid, "a time such as 2.5s", faultPoint}
 		for _, e := range events {
-			if e != history.Struck {
+			if e != history.Injected {
 				known = append(known, string(e))
 			}
 		}

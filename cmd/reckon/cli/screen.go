@@ -136,8 +136,8 @@ func (s *Screen) progressLine(p runner.Progress) string {
 	} else if p.Phase == "load" && !p.Leaderless {
 		parts = append(parts, "no leader")
 	}
-	if len(p.Struck) > 0 {
-		parts = append(parts, "injected: "+strings.Join(p.Struck, "; "))
+	if len(p.InEffect) > 0 {
+		parts = append(parts, "injected: "+strings.Join(p.InEffect, "; "))
 	}
 	return history.Printable(strings.Join(parts, "  "))
 }

@@ -18,7 +18,7 @@ func TestLiveLineFits(t *testing.T) {
 		for i := range 4 {
 			s.Update(runner.Progress{
 				Phase: "load", Elapsed: time.Duration(i) * 10 * time.Second, Total: 30 * time.Second, OK: 1000 * i, Leader: "n1\x1b[2J", Term: 2,
-				Struck: []string{"partial-partition: cut n1 from n2, n3, n4, n5 and n6", "leader: killed n1, and much more that nobody can read"},
+				InEffect: []string{"partial-partition: cut n1 from n2, n3, n4, n5 and n6", "leader: killed n1, and much more that nobody can read"},
 			})
 			time.Sleep(60 * time.Millisecond) // the bar draws no more often than every 50 ms
 		}

@@ -36,7 +36,7 @@ func TestEveryFaultThatHealsCanRepeat(t *testing.T) {
 			continue
 		}
 		var perMinute [3]int
-		for _, s := range p.Strikes {
+		for _, s := range p.Injections {
 			perMinute[s.From/time.Minute]++
 		}
 		if slices.Contains(perMinute[:], 0) {
@@ -55,7 +55,7 @@ func TestChosenLinksInAListBelongToCut(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := p.Strikes[0].Name; got != want {
+		if got := p.Injections[0].Name; got != want {
 			t.Errorf("%s: %s, want %s", list, got, want)
 		}
 	}

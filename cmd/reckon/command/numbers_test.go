@@ -48,7 +48,7 @@ func TestNumbersOfEveryFault(t *testing.T) {
 				t.Skip("simulated nodes have no process that could be limited")
 			}
 			if w.Name == "lost-flush" {
-				t.Skip("no store survives it: TestEveryFaultWordStrikes of the simulator wants it found")
+				t.Skip("no store survives it: TestEveryFaultIsInjected of the simulator wants it found")
 			}
 			if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
 				topology = cmp.Or(f.Trial().Topology, topology)

@@ -73,7 +73,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	}
 	printTimeline(out, p)
 
-	task := fmt.Sprintf("trying %d faults on a model of %d hosts", len(p.Strikes), len(p.Hosts))
+	task := fmt.Sprintf("trying %d faults on a model of %d hosts", len(p.Injections), len(p.Hosts))
 	done := cli.Announce(cmd.ErrOrStderr(), cli.Patience, task)
 	scenes := preview.Of(p)
 	done()
@@ -123,7 +123,7 @@ func printTimeline(out io.Writer, p *plan.Plan) {
 	if warmup := p.Options.Warmup; warmup > 0 {
 		fmt.Fprintf(w, "  %v\t\twarm-up ends; the measurement starts\n", warmup)
 	}
-	for _, s := range faultRows(p.Strikes) {
+	for _, s := range faultRows(p.Injections) {
 		fmt.Fprintf(w, "  %v\t%v\t%s: %s\n", round(s.From), round(s.To), s.Fault, s.Name)
 	}
 	fmt.Fprintf(w, "  %v\t\tload ends; every fault is healed, and the cluster settles within %v\n",
@@ -180,7 +180,7 @@ func printServices(out io.Writer, p *plan.Plan) {
 }
 
 // faultRows returns the faults, with three or more consecutive repetitions merged into one row.
-func faultRows(all []plan.Strike) (rows []plan.Strike) {
+func faultRows(all []plan.Injection) (rows []plan.Injection) {
 	for len(all) > 0 {
 		n := 1
 		for n < len(all) && all[n].Fault == all[0].Fault && all[n].Name == all[0].Name {

@@ -120,7 +120,7 @@ func TestRunsAreJudgedByTheirOwnPlan(t *testing.T) {
 	if notes := strings.Join(s.Notes, "; "); !strings.Contains(notes, "would plan other faults") {
 		t.Errorf("notes: %q", notes)
 	}
-	if p := s.Strikes[0].Planned; p[1] != 5.2 {
+	if p := s.Injections[0].Planned; p[1] != 5.2 {
 		t.Errorf("the strike is planned for %v", p)
 	}
 }

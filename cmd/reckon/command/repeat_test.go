@@ -73,7 +73,7 @@ func TestRetryRemembersAFailedCheck(t *testing.T) {
 func TestRepeatsHaveMedians(t *testing.T) {
 	took := func(ms float64, v results.Status) results.Summary {
 		s := results.Summary{Verdict: v, Ops: results.Ops{Offered: 100, OK: 90}, LoadEnd: 60}
-		s.Strikes = []results.Strike{{Fault: "leader"}}
+		s.Injections = []results.Injection{{Fault: "leader"}}
 		s.Unavailability.LongestGap, s.Unavailability.TTR, s.Unavailability.Censored = ms+100, []*float64{&ms}, []bool{false}
 		return s
 	}

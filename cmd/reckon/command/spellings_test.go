@@ -74,7 +74,7 @@ func TestParsedValuesDecideOnAControl(t *testing.T) {
 		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "lossy"}, flags)
 		got := fmt.Sprint(err)
 		if err == nil {
-			got = p.Strikes[0].Name
+			got = p.Injections[0].Name
 		}
 		if !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", args, got, want)

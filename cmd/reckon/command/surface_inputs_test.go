@@ -97,8 +97,8 @@ func (s inputPlans) addFlagFile(name, flag, path string) error {
 			facts = append(facts, fmt.Sprintf("delay=%v±%v", shape.Delay, shape.Jitter))
 		}
 	}
-	for _, strike := range p.Strikes {
-		facts = append(facts, fmt.Sprintf("%s=%v-%v", strike.Fault, strike.From, strike.To))
+	for _, injection := range p.Injections {
+		facts = append(facts, fmt.Sprintf("%s=%v-%v", injection.Fault, injection.From, injection.To))
 	}
 	s.add(name, strings.Join(facts, " "))
 	return nil

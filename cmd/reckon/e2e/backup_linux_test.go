@@ -15,9 +15,9 @@ func TestABackupOnAThinLinkDelaysTheClient(t *testing.T) {
 	_, s := validRun(t, nil, strings.Fields("etcd simple uniform backup --duration 9s --rate 40 --max-key 9 "+
 		"--failure-timeout 3s --link-latency 5ms --link-rate 8mbit --database-size 4MiB --balance follower"))
 	const fastest = 4 << 20 * 8 / 8e6 // in seconds
-	if k := s.Strikes[0]; !k.Verified || *k.Healed-*k.Struck < 0.9*fastest {
+	if k := s.Injections[0]; !k.Verified || *k.Healed-*k.InEffect < 0.9*fastest {
 		t.Errorf("got a backup from %s to %s (%v), want at least the %.1f s that the link needs",
-			moment(k.Struck), moment(k.Healed), k.Seen, fastest)
+			moment(k.InEffect), moment(k.Healed), k.Seen, fastest)
 	}
 	if !slices.ContainsFunc(s.Checks, func(c check.Result) bool { return c.Kind == check.KindBackups }) {
 		t.Errorf("got the checks %v, want backups among them", s.Checks)

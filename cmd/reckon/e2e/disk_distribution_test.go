@@ -29,8 +29,8 @@ func TestDiskDistributionMatchesEtcdsMetric(t *testing.T) {
 			--duration 12s --write-ratio 1 --link-latency 1ms --failure-timeout 3s --disk-distribution`),
 			file, "--result-location")
 	})
-	if s.Verdict != results.StatusValid || len(s.Strikes) != 1 || !s.Strikes[0].Verified {
-		t.Fatalf("%s: %s, %+v", s.Verdict, s.Reason, s.Strikes)
+	if s.Verdict != results.StatusValid || len(s.Injections) != 1 || !s.Injections[0].Verified {
+		t.Fatalf("%s: %s, %+v", s.Verdict, s.Reason, s.Injections)
 	}
 	var all, long float64
 	for _, samples := range metricsDuringFault(t, dir) {
@@ -57,8 +57,8 @@ func metricsDuringFault(t *testing.T, dir string) map[string][]map[string]float6
 			t.Fatal(err)
 		}
 		switch {
-		case e.Kind == history.Struck || e.Kind == history.Healed:
-			during = e.Kind == history.Struck
+		case e.Kind == history.Injected || e.Kind == history.Healed:
+			during = e.Kind == history.Injected
 		case e.Kind == history.Metrics && during:
 			samples[e.Subject] = append(samples[e.Subject], e.Sample())
 		}

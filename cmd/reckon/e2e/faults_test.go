@@ -28,14 +28,14 @@ import (
 
 // A faultRun is a run with a fault, and the effect that it must have on a real etcd.
 type faultRun struct {
-	words    string   // system and fault, with flags
-	flags    []string // more of them, each with its value after it
-	topology string   // "": simple
-	load     string   // the workload; "": uniform
-	nodes    int      // 0: as the flags among the words say
-	strikes  int      // how many there are, at least
-	invalid  bool     // the verdict must be invalid
-	want     []effect
+	words      string   // system and fault, with flags
+	flags      []string // more of them, each with its value after it
+	topology   string   // "": simple
+	load       string   // the workload; "": uniform
+	nodes      int      // 0: as the flags among the words say
+	injections int      // how many there are, at least
+	invalid    bool     // the verdict must be invalid
+	want       []effect
 }
 
 // An effect is what must be observed of a fault; seen returns what was observed instead, "" where
@@ -56,9 +56,9 @@ var (
 	}}
 	// keeps: the leader at the time of the strike still led when it was healed.
 	keeps = effect{"leaves the leader alone", func(s results.Summary) string {
-		struck, healed := window(s)
+		injectedAt, healed := window(s)
 		for _, l := range s.Leaders.List {
-			if l.At > struck && l.At < healed {
+			if l.At > injectedAt && l.At < healed {
 				return fmt.Sprintf("%q led from %.2f s on, in term %d", l.Node, l.At, l.Term)
 			}
 		}
@@ -75,10 +75,10 @@ var (
 	// downUntilHealed: nothing was acknowledged in the second half of the strike, nor before it was
 	// healed.
 	downUntilHealed = effect{"is down until the heal", func(s results.Summary) string {
-		struck, healed := window(s)
+		injectedAt, healed := window(s)
 		endedEarly := s.Unavailability.Gap[1] < healed && !s.Unavailability.Lasted // a slow heal may outlast the load
-		if g := s.Unavailability.Gap; g[0] > (struck+healed)/2 || endedEarly {
-			return fmt.Sprintf("struck from %.2f to %.2f s, and nothing acknowledged only from %.2f to %.2f s", struck, healed, g[0], g[1])
+		if g := s.Unavailability.Gap; g[0] > (injectedAt+healed)/2 || endedEarly {
+			return fmt.Sprintf("struck from %.2f to %.2f s, and nothing acknowledged only from %.2f to %.2f s", injectedAt, healed, g[0], g[1])
 		}
 		return ""
 	}}
@@ -92,7 +92,7 @@ var (
 	}}
 	// reclaims: a compaction removed no more revisions than the load wrote. A defragmentation has a size.
 	reclaims = effect{"says what it reclaimed", func(s results.Summary) string {
-		for _, k := range s.Strikes {
+		for _, k := range s.Injections {
 			r := k.Reclaimed
 			if r == nil || (r.Bytes == nil && (*r.Revisions < 1 || *r.Revisions > int64(s.Latency.Writes.N))) {
 				return fmt.Sprintf("%s reclaimed %+v, in a load of %d writes", k.Name, r, s.Latency.Writes.N)
@@ -140,24 +140,24 @@ var (
 	}}
 	// writesHang: no write was acknowledged until the heal.
 	writesHang = effect{"acknowledges no write until the heal", func(s results.Summary) string {
-		struck, healed := window(s)
-		if w := s.Outages.Writes; w == nil || w.At[0] > (struck+healed)/2 || w.At[1] < healed {
-			return fmt.Sprintf("struck from %.2f to %.2f s, and the longest gap of writes is %+v", struck, healed, w)
+		injectedAt, healed := window(s)
+		if w := s.Outages.Writes; w == nil || w.At[0] > (injectedAt+healed)/2 || w.At[1] < healed {
+			return fmt.Sprintf("struck from %.2f to %.2f s, and the longest gap of writes is %+v", injectedAt, healed, w)
 		}
 		return ""
 	}}
 	// losesWithQuorum: acknowledged writes are gone that the survivor, or the snapshot, did not have.
 	losesWithQuorum = effect{"loses what the survivor did not have", func(s results.Summary) string {
 		if l := s.Findings.Lost; l == nil || l.N == 0 || l.Allowed != results.QuorumLost ||
-			(s.Strikes[0].Prepares && l.Newer != l.N) {
+			(s.Injections[0].Prepares && l.Newer != l.N) {
 			return fmt.Sprintf("%+v", l)
 		}
 		return ""
 	}}
 	// inTurn: each strike began once the one before had ended.
 	inTurn = effect{"strikes one member after the other", func(s results.Summary) string {
-		for i := 1; i < len(s.Strikes); i++ {
-			if begun, ended := s.Strikes[i].Acted, s.Strikes[i-1].Healed; begun == nil || ended == nil || *begun < *ended {
+		for i := 1; i < len(s.Injections); i++ {
+			if begun, ended := s.Injections[i].Acted, s.Injections[i-1].Healed; begun == nil || ended == nil || *begun < *ended {
 				return fmt.Sprintf("strike %d began at %s, and the one before ended at %s", i+1, moment(begun), moment(ended))
 			}
 		}
@@ -206,7 +206,7 @@ var (
 )
 
 // window is from the first strike to the last heal, in seconds since the start of the load.
-func window(s results.Summary) (struck, healed float64) {
+func window(s results.Summary) (injectedAt, healed float64) {
 	if s.FaultFrom == nil || s.FaultTo == nil {
 		return 0, 0
 	}
@@ -222,101 +222,101 @@ var sessions = strings.Fields("--balance sticky --leader n2 --duration 11s --fau
 var faultRuns = []faultRun{
 	// Several mechanisms in one run each, one after the other; the faults also have runs of their own below.
 	{words: `etcd --duration 14s --faults [{"fault":"slow-disk","at":1,"for":2},{"fault":"flaky-link","at":3.5,"for":2},{"fault":"refuse","at":6,"for":2},{"fault":"isolate-follower","at":8.5,"for":2,"with":{"cut":"reset"}},{"fault":"starve","at":11,"for":2}]`,
-		nodes: 3, strikes: 5, want: []effect{answers}},
+		nodes: 3, injections: 5, want: []effect{answers}},
 	{words: `etcd --duration 16s --faults [{"fault":"pause","at":1,"for":2.5},{"fault":"partial-partition","at":5,"for":2},{"fault":"isolate","at":8,"for":2.5,"with":{"cut":"link-down"}},{"fault":"power-cut","at":12,"for":2.5,"with":{"power-off":"1s"}}]`,
-		nodes: 3, strikes: 4, want: []effect{unseats, answers}},
+		nodes: 3, injections: 4, want: []effect{unseats, answers}},
 	{words: `etcd --auth --tls all --duration 18s --faults [{"fault":"replace-member","at":6,"for":3},{"fault":"expire-certificate","at":11,"for":5},{"fault":"reset","at":12}]`,
-		nodes: 3, strikes: 3, want: []effect{unseats, answers}},
+		nodes: 3, injections: 3, want: []effect{unseats, answers}},
 	{words: "etcd none", nodes: 3},
-	{words: "etcd leader", flags: brief, nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd leader", flags: []string{"--threshold", "watch p99 < 60s"}, load: "watch", nodes: 3, strikes: 1, want: []effect{unseats, answers, watched}},
-	{words: "etcd leader-only", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd pause", flags: brief, nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd kill-n", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd kill-n --kill-n 2", nodes: 3, strikes: 1, want: []effect{neverBack}},
-	{words: "etcd restart-all", nodes: 3, strikes: 1, want: []effect{unseats, downUntilHealed}},
-	{words: "etcd power-cut --power-off 2s", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd power-cut --fault-target all --fault-at 1s --fault-for 7s --power-cuts 2 --power-off 500ms", nodes: 3, strikes: 2, want: []effect{unseats, answers}},
-	{words: "etcd starve", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd slow-disk", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd stalled-disk", nodes: 3, strikes: 1},
-	{words: "etcd failing-disk", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd full-disk", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd bit-rot", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd bad-sector", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd torn-write --fault-for 3s", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd lost-flush", nodes: 3, strikes: 2, invalid: true},
-	{words: "etcd rolling --fault-at 1s --fault-for 6s", nodes: 3, strikes: 3, want: []effect{unseats}},
-	{words: "etcd rolling --fault-at 1s --fault-for 3s --signal term --order followers-first --move-leader", nodes: 3, strikes: 3, want: []effect{unseats, answers}},
-	{words: "etcd leader --signal term", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd cut --fault-between leader,others", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd cut --leader n1 --fault-from n1,n2 --fault-to n3,n4,n5 --fault-both-ways", nodes: 5, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd cut --fault-from leader,follower --fault-to others --fault-both-ways --number-nodes 5", strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd shape --fault-between nodes --fault-mtu 1400", nodes: 3, strikes: 1, want: []effect{keeps, neverDown}},
-	{words: "etcd shape --fault-between nodes --fault-mtu 1400 --payload-size 3000", nodes: 3, strikes: 1, want: []effect{writesHang}},
+	{words: "etcd leader", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd leader", flags: []string{"--threshold", "watch p99 < 60s"}, load: "watch", nodes: 3, injections: 1, want: []effect{unseats, answers, watched}},
+	{words: "etcd leader-only", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd pause", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd kill-n", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd kill-n --kill-n 2", nodes: 3, injections: 1, want: []effect{neverBack}},
+	{words: "etcd restart-all", nodes: 3, injections: 1, want: []effect{unseats, downUntilHealed}},
+	{words: "etcd power-cut --power-off 2s", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd power-cut --fault-target all --fault-at 1s --fault-for 7s --power-cuts 2 --power-off 500ms", nodes: 3, injections: 2, want: []effect{unseats, answers}},
+	{words: "etcd starve", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd slow-disk", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd stalled-disk", nodes: 3, injections: 1},
+	{words: "etcd failing-disk", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd full-disk", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd bit-rot", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd bad-sector", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd torn-write --fault-for 3s", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd lost-flush", nodes: 3, injections: 2, invalid: true},
+	{words: "etcd rolling --fault-at 1s --fault-for 6s", nodes: 3, injections: 3, want: []effect{unseats}},
+	{words: "etcd rolling --fault-at 1s --fault-for 3s --signal term --order followers-first --move-leader", nodes: 3, injections: 3, want: []effect{unseats, answers}},
+	{words: "etcd leader --signal term", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd cut --fault-between leader,others", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd cut --leader n1 --fault-from n1,n2 --fault-to n3,n4,n5 --fault-both-ways", nodes: 5, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd cut --fault-from leader,follower --fault-to others --fault-both-ways --number-nodes 5", injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd shape --fault-between nodes --fault-mtu 1400", nodes: 3, injections: 1, want: []effect{keeps, neverDown}},
+	{words: "etcd shape --fault-between nodes --fault-mtu 1400 --payload-size 3000", nodes: 3, injections: 1, want: []effect{writesHang}},
 	{words: `etcd --leader n1 --duration 24s --faults [{"fault":"cut","at":1,"for":5,"with":{"between":"n3,nodes"}},{"fault":"lose-quorum","target":"n3","at":3,"for":4}]`,
-		nodes: 3, strikes: 4, want: []effect{losesWithQuorum}},
-	{words: "etcd restore-snapshot --duration 12s", nodes: 3, strikes: 2, want: []effect{downUntilHealed, losesWithQuorum}},
-	{words: "etcd restore-snapshot --fault-for 1s", load: "watch", nodes: 3, strikes: 2, want: []effect{deceivesWatchers}},
+		nodes: 3, injections: 4, want: []effect{losesWithQuorum}},
+	{words: "etcd restore-snapshot --duration 12s", nodes: 3, injections: 2, want: []effect{downUntilHealed, losesWithQuorum}},
+	{words: "etcd restore-snapshot --fault-for 1s", load: "watch", nodes: 3, injections: 2, want: []effect{deceivesWatchers}},
 	{words: "etcd restore-snapshot --bump-revision 1000000000 --mark-compacted --fault-for 1s", load: "watch",
-		nodes: 3, strikes: 2, want: []effect{losesWithQuorum, tellsWatchers}},
+		nodes: 3, injections: 2, want: []effect{losesWithQuorum, tellsWatchers}},
 	{words: "etcd none --defrag-every 2s", nodes: 3, want: []effect{defragments}},
-	{words: "etcd defrag --order followers-first", nodes: 3, strikes: 3, want: []effect{inTurn, answers, reclaims}},
-	{words: "etcd backup --tls all --auth --fault-at 1s --fault-every 3s", nodes: 3, strikes: 3, want: []effect{keeps, answers}},
+	{words: "etcd defrag --order followers-first", nodes: 3, injections: 3, want: []effect{inTurn, answers, reclaims}},
+	{words: "etcd backup --tls all --auth --fault-at 1s --fault-every 3s", nodes: 3, injections: 3, want: []effect{keeps, answers}},
 	{words: "etcd reconfigure --to-setting election-timeout=1000 --to-setting heartbeat-interval=100 --to-setting max-txn-ops=200 --fault-at 1s --fault-for 6s",
-		nodes: 3, strikes: 3, want: []effect{inTurn, answers}},
+		nodes: 3, injections: 3, want: []effect{inTurn, answers}},
 	{words: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s",
-		nodes: 3, strikes: 7, want: []effect{inTurn, answers}},
+		nodes: 3, injections: 7, want: []effect{inTurn, answers}},
 	{words: "etcd rotate-ca --tls all --rotation at-once --duration 15s --fault-at 1s --fault-for 8s",
-		nodes: 3, strikes: 4, want: []effect{down}},
+		nodes: 3, injections: 4, want: []effect{down}},
 	// A sticky client begins with n1.
 	{words: "etcd leader --fault-target n1 --lease-ttl 6s", flags: sessions, load: "uniform,lease",
-		nodes: 3, strikes: 1, want: []effect{keepsSessions}},
+		nodes: 3, injections: 1, want: []effect{keepsSessions}},
 	{words: "etcd pause --fault-target n1 --lease-ttl 3s", flags: sessions, load: "uniform,lease",
-		nodes: 3, strikes: 1, want: []effect{endsSessions}},
+		nodes: 3, injections: 1, want: []effect{endsSessions}},
 	{words: "etcd cut --fault-between n1,nodes --lease-ttl 3s", flags: sessions, load: "uniform,lease",
-		nodes: 3, strikes: 1, want: []effect{endsSessions}},
-	{words: "etcd shape --fault-between leader,follower --fault-latency 50ms", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd move-leader", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd partial-partition", flags: brief, nodes: 3, strikes: 1, want: []effect{keeps, answers}},
-	{words: "etcd partial-partition --cut reset", nodes: 5, strikes: 1, want: []effect{answers}},
-	{words: "etcd-no-pre-vote partial-partition", nodes: 3, strikes: 1, want: []effect{keeps, unseatsAtTheHeal, answers}},
-	{words: "etcd intermittent-partial --mtbf 500ms", nodes: 3, strikes: 3, want: []effect{answers}},
-	{words: "etcd intermittent-full --mtbf 500ms --cut reset", nodes: 3, strikes: 3, want: []effect{answers}},
-	{words: "etcd intermittent-full --mtbf 500ms --cut link-down", nodes: 3, strikes: 3, want: []effect{answers}},
-	{words: "etcd isolate", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd isolate --cut link-down", flags: brief, nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd isolate-follower --cut reset", flags: brief, nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd lose-region", topology: "wan", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd cut-region", topology: "wan", nodes: 3, strikes: 1, want: []effect{unseats, answersOthers}},
-	{words: "etcd one-way", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd one-way-in", nodes: 3, strikes: 1, want: []effect{unseats, answers}},
-	{words: "etcd majority", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd ring", nodes: 5, strikes: 1, want: []effect{answers}},
-	{words: "etcd bridge", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd quorum-loss", nodes: 5, strikes: 1, want: []effect{unseats}},
-	{words: "etcd constrained", nodes: 5, strikes: 2, want: []effect{unseats, downUntilHealed}},
-	{words: "etcd chained", nodes: 3, strikes: 1, want: []effect{keeps, answers}},
-	{words: "etcd no-quorum-leader", nodes: 5, strikes: 1, want: []effect{unseats}},
-	{words: "etcd flaky-link", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd slow-link", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd lossy", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd detach-follower", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd replace-member --auth --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd add-learner --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd restore-empty", nodes: 3, strikes: 1, invalid: true},
-	{words: "etcd quota", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd compact", nodes: 3, strikes: 1, want: []effect{answers, reclaims}},
-	{words: "etcd unread-log --etcd-flag log-level=debug", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd refuse", flags: brief, nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd reset", nodes: 3, strikes: 1, want: []effect{answers}},
-	{words: "etcd expire-certificate --tls all --expired both", nodes: 3, strikes: 1, want: []effect{keeps, answers}},
-	{words: `etcd --tls all --faults [{"fault":"expire-certificate","at":2,"for":6},{"fault":"reset","at":3}]`, nodes: 3, strikes: 2, want: []effect{unseats, answers}},
-	{words: "etcd upgrade --to-version /proc/self/exe --duration 18s --fault-at 1s --fault-for 12s", nodes: 3, strikes: 3, want: []effect{unseats, answers}},
-	{words: "etcd downgrade --to-version v3.6.16 --duration 30s --fault-at 16s --fault-for 9s", nodes: 3, strikes: 4, want: []effect{unseats, answers}},
-	{words: "etcd churn --churn-slot 2s --fault-at 1s --fault-for 6s", nodes: 3, strikes: 3},
-	{words: "etcd leader,shape --fault-between nodes --fault-loss 1", nodes: 3, strikes: 2, want: []effect{unseats, answers}},
-	{words: `etcd --faults [{"fault":"leader","target":"follower","at":2,"for":3},{"fault":"pause","at":3,"for":3}]`, nodes: 5, strikes: 2, want: []effect{unseats}},
+		nodes: 3, injections: 1, want: []effect{endsSessions}},
+	{words: "etcd shape --fault-between leader,follower --fault-latency 50ms", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd move-leader", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd partial-partition", flags: brief, nodes: 3, injections: 1, want: []effect{keeps, answers}},
+	{words: "etcd partial-partition --cut reset", nodes: 5, injections: 1, want: []effect{answers}},
+	{words: "etcd-no-pre-vote partial-partition", nodes: 3, injections: 1, want: []effect{keeps, unseatsAtTheHeal, answers}},
+	{words: "etcd intermittent-partial --mtbf 500ms", nodes: 3, injections: 3, want: []effect{answers}},
+	{words: "etcd intermittent-full --mtbf 500ms --cut reset", nodes: 3, injections: 3, want: []effect{answers}},
+	{words: "etcd intermittent-full --mtbf 500ms --cut link-down", nodes: 3, injections: 3, want: []effect{answers}},
+	{words: "etcd isolate", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd isolate --cut link-down", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd isolate-follower --cut reset", flags: brief, nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd lose-region", topology: "wan", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd cut-region", topology: "wan", nodes: 3, injections: 1, want: []effect{unseats, answersOthers}},
+	{words: "etcd one-way", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd one-way-in", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{words: "etcd majority", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd ring", nodes: 5, injections: 1, want: []effect{answers}},
+	{words: "etcd bridge", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd quorum-loss", nodes: 5, injections: 1, want: []effect{unseats}},
+	{words: "etcd constrained", nodes: 5, injections: 2, want: []effect{unseats, downUntilHealed}},
+	{words: "etcd chained", nodes: 3, injections: 1, want: []effect{keeps, answers}},
+	{words: "etcd no-quorum-leader", nodes: 5, injections: 1, want: []effect{unseats}},
+	{words: "etcd flaky-link", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd slow-link", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd lossy", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd detach-follower", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd replace-member --auth --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd add-learner --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd restore-empty", nodes: 3, injections: 1, invalid: true},
+	{words: "etcd quota", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd compact", nodes: 3, injections: 1, want: []effect{answers, reclaims}},
+	{words: "etcd unread-log --etcd-flag log-level=debug", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd refuse", flags: brief, nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd reset", nodes: 3, injections: 1, want: []effect{answers}},
+	{words: "etcd expire-certificate --tls all --expired both", nodes: 3, injections: 1, want: []effect{keeps, answers}},
+	{words: `etcd --tls all --faults [{"fault":"expire-certificate","at":2,"for":6},{"fault":"reset","at":3}]`, nodes: 3, injections: 2, want: []effect{unseats, answers}},
+	{words: "etcd upgrade --to-version /proc/self/exe --duration 18s --fault-at 1s --fault-for 12s", nodes: 3, injections: 3, want: []effect{unseats, answers}},
+	{words: "etcd downgrade --to-version v3.6.16 --duration 30s --fault-at 16s --fault-for 9s", nodes: 3, injections: 4, want: []effect{unseats, answers}},
+	{words: "etcd churn --churn-slot 2s --fault-at 1s --fault-for 6s", nodes: 3, injections: 3},
+	{words: "etcd leader,shape --fault-between nodes --fault-loss 1", nodes: 3, injections: 2, want: []effect{unseats, answers}},
+	{words: `etcd --faults [{"fault":"leader","target":"follower","at":2,"for":3},{"fault":"pause","at":3,"for":3}]`, nodes: 5, injections: 2, want: []effect{unseats}},
 }
 
 // TestFaults injects faults into a real etcd, and wants the run to be valid, every strike and its
@@ -327,14 +327,14 @@ func TestFaults(t *testing.T) {
 	for _, b := range append(slices.Clone(faultRuns), otherFaultRuns(t)...) {
 		t.Run(strings.ReplaceAll(b.words, " ", "_"), func(t *testing.T) {
 			t.Parallel()
-			strike(t, b)
+			runFault(t, b)
 		})
 	}
 }
 
-// strike runs the fault and judges the result.
-func strike(t *testing.T, b faultRun) {
-	s := struckRun(t, b)
+// runFault runs the fault and judges the result.
+func runFault(t *testing.T, b faultRun) {
+	s := runWithFault(t, b)
 	t.Logf("leader changes %d, nothing acknowledged from %.2f to %.2f s at the longest, settled after %s", s.Leaders.Changes, s.Unavailability.Gap[0], s.Unavailability.Gap[1], moment(s.Settle))
 	want := results.StatusValid
 	if b.invalid {
@@ -348,12 +348,12 @@ func strike(t *testing.T, b faultRun) {
 			t.Errorf("got %+v and rejoin %+v, want one node that never returns, and the others read", u, s.Rejoin)
 		}
 	}
-	if len(s.Strikes) < b.strikes || b.strikes == 0 && len(s.Strikes) > 0 {
-		t.Errorf("%d strikes, want %d", len(s.Strikes), b.strikes)
+	if len(s.Injections) < b.injections || b.injections == 0 && len(s.Injections) > 0 {
+		t.Errorf("%d strikes, want %d", len(s.Injections), b.injections)
 	}
-	for _, k := range s.Strikes {
-		t.Logf("%s, %s to %s: %v", k.Detail, moment(k.Struck), moment(k.Healed), k.Seen)
-		if k.Struck == nil || k.Healed == nil || !k.Verified {
+	for _, k := range s.Injections {
+		t.Logf("%s, %s to %s: %v", k.Detail, moment(k.InEffect), moment(k.Healed), k.Seen)
+		if k.InEffect == nil || k.Healed == nil || !k.Verified {
 			t.Errorf("%s: not seen to strike and to heal: %s", k.Name, k.Missed)
 		}
 	}
@@ -372,10 +372,10 @@ func moment(s *float64) string {
 	return fmt.Sprintf("%.2f s", *s)
 }
 
-// struckRun returns the summary of the run. Its election timeout is so short that two
+// runWithFault returns the summary of the run. Its election timeout is so short that two
 // elections, should the votes of the first be split, end within the strike, and so long that a load
 // generator which lags by 50 ms is no defect.
-func struckRun(t *testing.T, b faultRun) (s results.Summary) {
+func runWithFault(t *testing.T, b faultRun) (s results.Summary) {
 	return recordedBy(t, func(slow int) []string {
 		command := b.command()
 		for i, w := range command { // as long in election timeouts on any machine
@@ -423,7 +423,7 @@ func recordedBy(t *testing.T, commandOn func(slow int) []string) results.Summary
 func recordedIn(t *testing.T, dir string, commandOn func(slow int) []string) (s results.Summary) {
 	slow := slowness(t)
 	resultstest.Real(t.Logf, dir, func() int {
-		command, timeout := commandOn(slow), 500*float64(slow) // ms; the election timeout of struckRun
+		command, timeout := commandOn(slow), 500*float64(slow) // ms; the election timeout of runWithFault
 		slow = max(slow, slowMachine)
 		var out, progress bytes.Buffer
 		run := exec.Command(commandLink(t), append(command, dir)...)
@@ -502,7 +502,7 @@ func otherFaultRuns(t *testing.T) (all []faultRun) {
 // faultRunOf returns the run of a word without an entry in the table: it strikes at least once,
 // every strike and heal is observed, and the run is valid.
 func faultRunOf(w reckon.Word[reckon.Fault]) faultRun {
-	b := faultRun{words: "etcd " + w.Name, strikes: 1}
+	b := faultRun{words: "etcd " + w.Name, injections: 1}
 	if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
 		trial := f.Trial()
 		b.topology, b.load, b.invalid = trial.Topology, trial.Workload, trial.Invalid
@@ -529,7 +529,7 @@ func TestEveryFaultCanBeTried(t *testing.T) {
 		p, err := plan.New(plan.Words{System: command[0], Topology: command[1], Workload: command[2], Fault: command[3]}, given)
 		if err != nil {
 			t.Errorf("%s: %v; a fault that three nodes under uniform do not suit needs a Trial", w.Name, err)
-		} else if len(p.Strikes) == 0 && w.Name != "none" {
+		} else if len(p.Injections) == 0 && w.Name != "none" {
 			t.Errorf("%s strikes nothing in %v", w.Name, command)
 		}
 	}

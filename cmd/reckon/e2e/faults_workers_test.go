@@ -33,11 +33,11 @@ func TestFaultsOnWorkers(t *testing.T) {
 		if s.Verdict != results.StatusValid {
 			t.Fatalf("%s: %s %v %v", s.Verdict, s.Reason, s.Harness, s.Checks)
 		}
-		if len(s.Strikes) != 1 || !s.Strikes[0].Verified {
-			t.Fatalf("strikes: %+v", s.Strikes)
+		if len(s.Injections) != 1 || !s.Injections[0].Verified {
+			t.Fatalf("strikes: %+v", s.Injections)
 		}
-		t.Log(s.Strikes[0].Seen)
-		seen := strings.Join(s.Strikes[0].Seen, "\n")
+		t.Log(s.Injections[0].Seen)
+		seen := strings.Join(s.Injections[0].Seen, "\n")
 		if !strings.Contains(seen, "is gone") || !strings.Contains(seen, "registered again") {
 			t.Errorf("seen: %s", seen)
 		}
@@ -59,10 +59,10 @@ func workerRun(t *testing.T, workload string, fault ...string) results.Summary {
 // damaged wants the run to be invalid for the damage alone, and to name exactly the paths that the
 // strike damaged; of a file tree also where wrong bytes come from.
 func damaged(t *testing.T, workload, kind string, s results.Summary) {
-	if s.Verdict != results.StatusInvalid || len(s.Strikes) != 1 || !s.Strikes[0].Verified || s.Kibishii == nil {
-		t.Fatalf("%s: %s %v %+v %v", s.Verdict, s.Reason, s.Harness, s.Strikes, s.Checks)
+	if s.Verdict != results.StatusInvalid || len(s.Injections) != 1 || !s.Injections[0].Verified || s.Kibishii == nil {
+		t.Fatalf("%s: %s %v %+v %v", s.Verdict, s.Reason, s.Harness, s.Injections, s.Checks)
 	}
-	did := s.Strikes[0].Detail
+	did := s.Injections[0].Detail
 	t.Log(did)
 	var detail string
 	for _, c := range s.Checks {

@@ -18,8 +18,8 @@ func TestMainJob(t *testing.T) {
 	if s.Verdict != results.StatusValid {
 		t.Fatalf("%s: %s %q", s.Verdict, s.Reason, s.Harness)
 	}
-	if len(s.Strikes) != 1 || !s.Strikes[0].Verified || s.Kibishii == nil {
-		t.Errorf("faults %+v, workers %+v; want a verified kill and the workers' result", s.Strikes, s.Kibishii)
+	if len(s.Injections) != 1 || !s.Injections[0].Verified || s.Kibishii == nil {
+		t.Errorf("faults %+v, workers %+v; want a verified kill and the workers' result", s.Injections, s.Kibishii)
 	}
 	for _, e := range []effect{unseats, down} {
 		if why := e.seen(s); why != "" {

@@ -204,7 +204,7 @@ func TestRepeatedFaultFollowsTheLeader(t *testing.T) {
 	_, s := networkRun(t, "uniform --rate 20 --duration 11s --fault-every 5s --fault-for 4s --etcd-verify all",
 		"pause at=1s; slow-link at=1s target=n1 latency=1ms")
 	hitN1 := map[string][]bool{}
-	for _, k := range s.Strikes {
+	for _, k := range s.Injections {
 		hitN1[k.Fault] = append(hitN1[k.Fault], strings.Contains(k.Detail, "n1"))
 	}
 	if got := fmt.Sprint(hitN1); got != "map[pause:[true false] slow-link:[true true]]" {

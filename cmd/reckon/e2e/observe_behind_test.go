@@ -123,7 +123,7 @@ func (c *containers) changesLeader(inTurn bool) {
 	succeeds := func(e history.Event) bool {
 		at := (e.At - load).Seconds()
 		return e.Subject != paused && slices.Contains(c.names, e.Subject) &&
-			at > *sum.Strikes[0].Struck && at < *sum.Strikes[0].Healed
+			at > *sum.Injections[0].InEffect && at < *sum.Injections[0].Healed
 	}
 	if !slices.ContainsFunc(leads, succeeds) || leads[len(leads)-1].Subject == "" {
 		c.t.Errorf("%s led, and was paused from 2 s to 11 s after %v; leaders are said to be %v", paused, load, leads)

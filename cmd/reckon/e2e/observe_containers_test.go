@@ -84,7 +84,7 @@ func TestObserveContainers(t *testing.T) {
 			}
 			at := c.acted(name, f.event, begun)
 			from, to := inLoad(h, at), inLoad(h, c.acted(name, f.undone, at))
-			if marked := *s.Strikes[0].Struck; from < marked-0.1 || from > marked+5 {
+			if marked := *s.Injections[0].InEffect; from < marked-0.1 || from > marked+5 {
 				t.Errorf("Docker acted at %.2f s, marked was %.2f s", from, marked)
 			}
 			if !strings.Contains(s.Answer, `("`+fault+`")`) {

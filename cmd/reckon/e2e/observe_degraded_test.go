@@ -169,8 +169,8 @@ func (c *containers) notOver() {
 	c.alarm(leader, pb.AlarmRequest_DEACTIVATE)
 	c.t.Log(out)
 	c.says(out.String(), member+" still did not answer", fmt.Sprintf("NOSPACE of n%d %s", leader+1, c.names[leader]))
-	if sum, _ := c.recorded(run); len(sum.Strikes) != 1 || !slices.Contains(sum.Strikes[0].StillDown, member) {
-		c.t.Errorf("%s is dead, and the faults are %+v", member, sum.Strikes)
+	if sum, _ := c.recorded(run); len(sum.Injections) != 1 || !slices.Contains(sum.Injections[0].StillDown, member) {
+		c.t.Errorf("%s is dead, and the faults are %+v", member, sum.Injections)
 	}
 	if word := regexp.MustCompile(`\bhealed\b|\bis over\b`).FindString(out.String()); word != "" {
 		c.t.Errorf("%q is said while %s is dead", word, member)

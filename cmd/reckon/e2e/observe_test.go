@@ -365,8 +365,8 @@ func TestObserve(t *testing.T) {
 	if want := fmt.Sprintf(`("kill -STOP %d")`, pid); !strings.Contains(sum.Answer, want) {
 		t.Errorf("the answer lacks %s: %s", want, sum.Answer)
 	}
-	if len(sum.Strikes) != 1 || !sum.Strikes[0].Marked || sum.Strikes[0].Healed == nil {
-		t.Errorf("strikes: %+v", sum.Strikes)
+	if len(sum.Injections) != 1 || !sum.Injections[0].Marked || sum.Injections[0].Healed == nil {
+		t.Errorf("strikes: %+v", sum.Injections)
 	}
 	s.says(s.said, "after the load every endpoint served") // one may be a load balancer
 	if len(h.Changes) < 100 || len(sum.Members) != 3 {
@@ -460,8 +460,8 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 	}
 	s.mark(2, run, "too late")
 	sum, _ := s.recorded(run)
-	if len(sum.Strikes) != 1 || sum.Strikes[0].Fault != "cut the link to <b>dc2</b>" || sum.Strikes[0].Healed == nil {
-		t.Errorf("strikes %+v", sum.Strikes)
+	if len(sum.Injections) != 1 || sum.Injections[0].Fault != "cut the link to <b>dc2</b>" || sum.Injections[0].Healed == nil {
+		t.Errorf("strikes %+v", sum.Injections)
 	}
 	page, err := os.ReadFile(filepath.Join(run, results.ReportFile))
 	if err != nil || bytes.Contains(page, []byte("<b>dc2")) || !bytes.Contains(page, []byte("dc2")) {

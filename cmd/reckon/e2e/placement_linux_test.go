@@ -83,8 +83,8 @@ func runWatched(t *testing.T, args string, watch func(pid string)) *results.Dir 
 		t.Fatal(err)
 	}
 	s, err := dir.ReadSummary()
-	unverified := func(k results.Strike) bool { return !k.Verified }
-	if err != nil || len(s.Strikes) == 0 || slices.ContainsFunc(s.Strikes, unverified) {
+	unverified := func(k results.Injection) bool { return !k.Verified }
+	if err != nil || len(s.Injections) == 0 || slices.ContainsFunc(s.Injections, unverified) {
 		t.Fatalf("not every fault was verified: %v\n%s", err, &out)
 	}
 	return dir

@@ -37,7 +37,7 @@ func servedAsRecorded(t *testing.T, path string, s results.Summary) {
 			}
 		}
 	}
-	for _, k := range s.Strikes {
+	for _, k := range s.Injections {
 		for _, m := range k.Served {
 			at, heal := load0+time.Duration(m.At*1e9), load0+time.Duration((m.At-m.After)*1e9)-time.Millisecond
 			answered, said := map[string][]time.Duration{}, "" // by client; whose answer it was
@@ -61,14 +61,14 @@ func servedAsRecorded(t *testing.T, path string, s results.Summary) {
 		}
 	}
 	for _, e := range h.Events {
-		i, ok := e.Strike()
+		i, ok := e.InjectionNumber()
 		answered := false
 		answers(e.Subject, e.At+time.Second, func(*history.Op) { answered = true })
-		if !ok || !answered || e.Kind != history.Released || i >= len(s.Strikes) {
+		if !ok || !answered || e.Kind != history.Released || i >= len(s.Injections) {
 			continue
 		}
-		if !slices.ContainsFunc(s.Strikes[i].Served, func(m results.ServedAgain) bool { return m.Member == e.Subject }) {
-			t.Errorf("%s: %s was released and answered again, and is not said to have", s.Strikes[i].Name, e.Subject)
+		if !slices.ContainsFunc(s.Injections[i].Served, func(m results.ServedAgain) bool { return m.Member == e.Subject }) {
+			t.Errorf("%s: %s was released and answered again, and is not said to have", s.Injections[i].Name, e.Subject)
 		}
 	}
 }

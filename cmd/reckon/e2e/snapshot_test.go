@@ -50,8 +50,8 @@ func TestRunFromSnapshot(t *testing.T) {
 	noError(t, err)
 	s, err := d.ReadSummary()
 	noError(t, err)
-	if s.Verdict != results.StatusValid || len(s.Strikes) == 0 || !s.Strikes[0].Verified {
-		t.Errorf("verdict %v, faults %+v", s.Verdict, s.Strikes)
+	if s.Verdict != results.StatusValid || len(s.Injections) == 0 || !s.Injections[0].Verified {
+		t.Errorf("verdict %v, faults %+v", s.Verdict, s.Injections)
 	}
 	p, err := d.ReadPlan()
 	noError(t, err)

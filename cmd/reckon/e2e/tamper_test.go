@@ -35,7 +35,7 @@ func TestTampering(t *testing.T) {
 		broken bool   // a promise
 	}{
 		{role: "reckon-switch", signal: syscall.SIGKILL, want: "the links ended by themselves"},
-		{role: "reckon-load", signal: syscall.SIGKILL, want: "load driver on c1 ended by itself"},      // as in TestDriverDiesWhileStruck
+		{role: "reckon-load", signal: syscall.SIGKILL, want: "load driver on c1 ended by itself"},      // as in TestDriverDiesDuringAFault
 		{role: "reckon-memory", signal: syscall.SIGKILL, want: "n1 ended by itself"},                   // as the machine does when its memory is full
 		{role: "reckon-memory", signal: syscall.SIGTERM, want: "n1 ended by itself"},                   // somebody asked it to, and it did, in order
 		{role: "reckon-memory", signal: syscall.SIGQUIT, want: ", after: SIGQUIT: quit", broken: true}, // Go has it print its stacks, and may crash in doing so
@@ -99,10 +99,10 @@ func TestTampering(t *testing.T) {
 	}
 }
 
-// TestDriverDiesWhileStruck kills a load driver while the leader is held dead: the strike is
+// TestDriverDiesDuringAFault kills a load driver while the leader is held dead: the strike is
 // healed, what was recorded until then is kept, the other driver among it, and the run is no
 // result.
-func TestDriverDiesWhileStruck(t *testing.T) {
+func TestDriverDiesDuringAFault(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	mark := "RECKON_TEST_RUN=" + t.Name() + strconv.Itoa(os.Getpid())
@@ -145,8 +145,8 @@ func TestDriverDiesWhileStruck(t *testing.T) {
 	if why := strings.Join(s.Harness, "; "); s.Verdict != results.StatusHarness || !strings.Contains(why, "ended by itself (signal: killed)") {
 		t.Errorf("%s: %q", s.Verdict, why)
 	}
-	if len(s.Strikes) != 1 || s.Strikes[0].Healed == nil || *s.Strikes[0].Healed > 20 {
-		t.Errorf("not healed when the driver died: %+v", s.Strikes)
+	if len(s.Injections) != 1 || s.Injections[0].Healed == nil || *s.Injections[0].Healed > 20 {
+		t.Errorf("not healed when the driver died: %+v", s.Injections)
 	}
 	count := map[history.EventKind]int{}
 	for _, e := range h.Events {

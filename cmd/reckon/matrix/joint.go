@@ -242,10 +242,10 @@ func marked(runs []*run) (faults []outage.Fault, names []string) {
 	for _, r := range runs {
 		open := map[int]int{}
 		for _, e := range r.h.Events {
-			n, ok := e.Strike()
+			n, ok := e.InjectionNumber()
 			switch {
 			case !ok:
-			case e.Kind == history.Struck:
+			case e.Kind == history.Injected:
 				open[n] = len(all)
 				all = append(all, mark{outage.Fault{Acted: e.At - r.ahead.By, Healed: outage.Never}, e.Subject})
 			case e.Kind == history.Healed:

@@ -18,7 +18,7 @@ import (
 func TestFaultsAmongOthers(t *testing.T) {
 	for seed := range 8 {
 		_, _, s := simulatedAnyLeader(t, "etcd simple uniform random", seed, "duration=24s")
-		for i, k := range s.Strikes {
+		for i, k := range s.Injections {
 			during := func(o results.Outage) bool { return o.At[0] < *k.Acted && *k.Acted < o.At[1] }
 			if s.Unavailability.Recoveries[i].Kind == results.RecoveredNoOutage && slices.ContainsFunc(s.Unavailability.Outages, during) {
 				t.Errorf("seed %d: fault %d acted during an outage, and had %s", seed, i+1, scorecard.RecoveryText(s, i))
@@ -63,7 +63,7 @@ func TestExitsAreRecounted(t *testing.T) {
 	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || len(s.Findings.Exits) != 2 {
 		t.Fatalf("%q: %s", wrong, s.Answer)
 	}
-	if s.Findings.Exits[0].Strike = s.Findings.Exits[1].Strike; len(resultstest.Recount(h, info, s)) == 0 {
+	if s.Findings.Exits[0].Injection = s.Findings.Exits[1].Injection; len(resultstest.Recount(h, info, s)) == 0 {
 		t.Error("the recount does not miss the wrong fault")
 	}
 }
@@ -152,7 +152,7 @@ func TestWhatOnlySomeOperationsShow(t *testing.T) {
 func TestExitAtStart(t *testing.T) {
 	for fault, starting := range map[string]bool{"bit-rot": true, "failing-disk": false} {
 		_, _, s := simulated(t, "etcd simple uniform "+fault, 1, "duration=9s")
-		if all := s.Findings.Exits; len(all) == 0 || all[0].AtStart != starting || all[0].Strike == nil {
+		if all := s.Findings.Exits; len(all) == 0 || all[0].AtStart != starting || all[0].Injection == nil {
 			t.Errorf("%s: %s", fault, s.Answer)
 		}
 	}
@@ -240,8 +240,8 @@ func TestWronglyRefusedKeepAlives(t *testing.T) {
 // A member of gossip acknowledges writes while it is cut off, and then loses its log.
 func TestWhoAcknowledgedLostWrites(t *testing.T) {
 	_, _, s := simulated(t, "gossip wan set random", 6712, "duration=24s")
-	l, cut, rot := s.Findings.Lost, s.Strikes[1], s.Strikes[3]
-	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Troubled) || l.At[0] < *cut.Acted || l.At[1] > *rot.Struck ||
+	l, cut, rot := s.Findings.Lost, s.Injections[1], s.Injections[3]
+	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Troubled) || l.At[0] < *cut.Acted || l.At[1] > *rot.InEffect ||
 		!slices.Contains(l.Then, 3) {
 		t.Errorf("%+v: %s", l, s.Answer)
 	}

@@ -21,7 +21,7 @@ func TestConstrainedWaitsForAWrite(t *testing.T) {
 		for seed := range 3 {
 			flags := append([]string{"number-nodes=5", "duration=19s", "fault-at=2500ms", "fault-for=12s"}, c.flags...)
 			_, _, s := simulated(t, "etcd simple uniform constrained", seed+1, flags...)
-			second := s.Strikes[1]
+			second := s.Injections[1]
 			waited := *second.Acted - second.Planned[0]
 			warns := slices.Contains(s.Findings.Doubts, results.DoubtNoEffect)
 			if s.Verdict != results.StatusValid || warns == c.hasWrite || waited > 3.001 {

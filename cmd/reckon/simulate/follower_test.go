@@ -61,7 +61,7 @@ func TestRecordWithTheFormerFollowerStaysValid(t *testing.T) {
 		former := pauseAfterElection(t, "leader", seed)
 		former.Setting.PinnedToLeader = false
 		former.Setting.PinnedNode = pinned
-		former.Strikes = former.StrikesAnew()
+		former.Injections = former.NewInjections()
 		former.Setting.PinnedNode = "n1"
 		node, h := pausedNode(t, former)
 		if node != pinned || node == today {

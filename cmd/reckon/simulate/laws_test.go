@@ -152,7 +152,7 @@ func TestNumbersOfDowntimeAreOrdered(t *testing.T) {
 				}
 			}
 			least := results.Overlap([2]float64{0, s.LoadEnd}, s.Outages.NoMajority...)
-			if slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return k.TookLeader }) {
+			if slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return k.TookLeader }) {
 				least = max(least, s.Setup.ElectionTimeout/2)
 			}
 			held := measure.HoldTo(fmt.Sprintf("downtime < %.0fms", least-1), s, time.Second)

@@ -67,8 +67,8 @@ func simulateCell(t *testing.T, c *matrix.Cell) (leader string, latencies []time
 	}
 	start, _ := s.History.PhaseStart("load")
 	fault := time.Duration(math.MaxInt64)
-	if len(p.Strikes) > 0 {
-		fault = start + p.Strikes[0].From
+	if len(p.Injections) > 0 {
+		fault = start + p.Injections[0].From
 	}
 	for _, e := range s.History.Events {
 		if e.Kind == history.Leads && e.At <= start {

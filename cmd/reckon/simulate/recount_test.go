@@ -178,7 +178,7 @@ func TestLeasesAroundLateRequests(t *testing.T) {
 // A second flip of the same bit would mend the log.
 func TestNoBitRotsTwice(t *testing.T) {
 	_, _, s := simulatedAnyLeader(t, "etcd simple sessions random", 7325, "duration=24s")
-	if k := s.Strikes[3]; !k.Nothing || !strings.Contains(k.Detail, "has that damage already") {
+	if k := s.Injections[3]; !k.Nothing || !strings.Contains(k.Detail, "has that damage already") {
 		t.Errorf("%+v", k)
 	}
 }

@@ -34,7 +34,7 @@ func TestNumbersUnderASpike(t *testing.T) {
 		t.Run(c.words+" "+strings.Join(c.flags, " "), func(t *testing.T) {
 			t.Parallel()
 			h, info, s := simulated(t, c.words, 1, append([]string{"rate=20", "duration=12s"}, c.flags...)...)
-			if s.Verdict != results.StatusValid || !s.Strikes[0].Verified {
+			if s.Verdict != results.StatusValid || !s.Injections[0].Verified {
 				t.Fatalf("got %s (%s), want a valid run with a verified spike", s.Verdict, s.Reason)
 			}
 			checkNumbers(t, h, s)
@@ -101,9 +101,9 @@ func TestSpikeThatWasNotSentAsPlannedIsInconclusive(t *testing.T) {
 		}
 		s := judge.Of(p, results.PlanFile{Backend: results.Simulated}, &run.History, run.Verdicts(t.Context()))
 		differs := strings.Contains(strings.Join(s.Harness, "\n"), "its plan has")
-		if s.Verdict != results.StatusHarness || !differs || s.Strikes[0].Verified != c.observed {
+		if s.Verdict != results.StatusHarness || !differs || s.Injections[0].Verified != c.observed {
 			t.Errorf("%s: got %s for %q, verified: %v; want operations that differ from the plan, verified: %v",
-				name, s.Verdict, s.Harness, s.Strikes[0].Verified, c.observed)
+				name, s.Verdict, s.Harness, s.Injections[0].Verified, c.observed)
 		}
 	}
 }

@@ -20,7 +20,7 @@ func TestWarmup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if k := p.Strikes[0]; k.From != 5*time.Second || k.To != 8*time.Second {
+	if k := p.Injections[0]; k.From != 5*time.Second || k.To != 8*time.Second {
 		t.Errorf("the fault lasts from %v to %v, want the middle third of the 9 s after the warm-up", k.From, k.To)
 	}
 	s, err := sim.New(p)

@@ -30,7 +30,7 @@ func (h handover) events() []history.Event {
 	if h.registered > 0 {
 		events = append(events, apprecord.NewHolding(apprecord.Registered, apprecord.Holding{TTL: h.registered}))
 	}
-	events = append(events, history.NewStruck(history.Injection{Fault: cmp.Or(h.fault, "isolate")}))
+	events = append(events, history.NewInjected(history.Injection{Fault: cmp.Or(h.fault, "isolate")}))
 	for at := time.Duration(0); at < end; at += cmp.Or(h.interval, 100*time.Millisecond) {
 		probe := func(instance string, leads bool) history.Event {
 			return apprecord.NewProbe(apprecord.LeaderProbe, instance, apprecord.Probe{Call: at, Return: at, OK: leads}, "")

@@ -13,7 +13,7 @@ func caption(e history.Event) string {
 	switch e.Kind {
 	case history.Phase:
 		return "phase " + e.Subject
-	case history.Struck:
+	case history.Injected:
 		return fmt.Sprintf("injected %s: %s", e.Subject, e.Detail)
 	case history.Healed, history.Missed:
 		return strings.TrimSuffix(fmt.Sprintf("%s %s: %s", e.Kind, e.Subject, e.Detail), ": ")

@@ -15,7 +15,7 @@ func shortPauseWarnings(p *plan.Plan) []string {
 	}
 	var delay time.Duration // the longest of those links
 	cutUntil := map[link.Path]time.Duration{}
-	replay(p, p.StrikesAnew(), func(m *model, from, to time.Duration) {
+	replay(p, p.NewInjections(), func(m *model, from, to time.Duration) {
 		for path, shape := range m.withOverlays(link.Matrix{}) {
 			if !shape.Cut {
 				continue
@@ -40,7 +40,7 @@ func mayPauseTooBriefly(p *plan.Plan) bool {
 		longest = max(longest, shape.Delay)
 	}
 	lastHeal := map[string]time.Duration{} // by queue
-	for _, s := range p.Strikes {
+	for _, s := range p.Injections {
 		if (s.Continues || s.Punctual) && s.From-lastHeal[s.Queue] <= longest {
 			return true
 		}
@@ -54,7 +54,7 @@ func linkDownWarnings(p *plan.Plan) []string {
 	if !p.Simulated || !hasOnlyBuiltInFaults(p) {
 		return nil
 	}
-	if !replay(p, p.StrikesAnew(), func(*model, time.Duration, time.Duration) {}).tookLinkDown {
+	if !replay(p, p.NewInjections(), func(*model, time.Duration, time.Duration) {}).tookLinkDown {
 		return nil
 	}
 	return []string{"with link-down, the simulator closes the host's connections, but Linux keeps them; " +

@@ -13,17 +13,17 @@ import (
 // Effects returns a hash for each injection, of what it does to a model of the cluster. A run stores them, so that a
 // later version can tell whether its faults still do the same. The result is nil if the plan has a user's own fault.
 func Effects(p *plan.Plan) []string {
-	if len(p.Strikes) == 0 || !hasOnlyBuiltInFaults(p) {
+	if len(p.Injections) == 0 || !hasOnlyBuiltInFaults(p) {
 		return nil
 	}
 	// What a fault does to a named node can depend on whether that leads, so the model runs under two leaders.
 	elected := *p
 	elected.FirstLeader = ""
-	effects := make([]string, len(p.Strikes))
+	effects := make([]string, len(p.Injections))
 	for favourite := range min(2, len(p.Members)) {
 		m := newModel(&elected, favourite)
 		m.effects = effects
-		m.replay(p.StrikesAnew(), func(*model, time.Duration, time.Duration) {})
+		m.replay(p.NewInjections(), func(*model, time.Duration, time.Duration) {})
 	}
 	return effects
 }
@@ -39,7 +39,7 @@ func (m *model) noteAction(parts ...any) {
 }
 
 // hashActions adds the actions since the last call to the effect of the injection. Their order does not count.
-func (m *model) hashActions(s plan.Strike) {
+func (m *model) hashActions(s plan.Injection) {
 	if m.effects == nil {
 		return
 	}

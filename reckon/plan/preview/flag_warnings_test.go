@@ -46,7 +46,7 @@ func TestPowerCutWarnsExactlyIfItsIntervalShortensIt(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			planned := p.Strikes[0].To - p.Strikes[0].From
+			planned := p.Injections[0].To - p.Injections[0].From
 			got := strings.Join(preview.FlagWarnings(p), "")
 			if want := length == nil && planned < off; strings.Contains(got, "--fault-for") != want {
 				t.Errorf("--power-off %v --fault-for %v lasts %v: got %q, want a warning: %v",

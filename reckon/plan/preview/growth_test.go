@@ -12,7 +12,7 @@ func TestPreviewGrowsWithTheDistinctStates(t *testing.T) {
 	allocations := func(states int) float64 {
 		var faults script
 		for i := range states {
-			s := strikeAt(0, 0, overlays(fmt.Sprint("cut ", i), link.Cut([]string{"n1"}, []string{"n2"})))
+			s := injectionAt(0, 0, overlays(fmt.Sprint("cut ", i), link.Cut([]string{"n1"}, []string{"n2"})))
 			s.From = time.Duration(1+i) * 10 * time.Millisecond
 			s.To = s.From + 5*time.Millisecond
 			faults = append(faults, s)

@@ -15,7 +15,7 @@ func majorityWarnings(p *plan.Plan) []string {
 	if !hasCombinedFaults(p) {
 		return nil
 	}
-	if err := checkMajority(p, timedStrikes, 0); err != nil {
+	if err := checkMajority(p, timedInjections, 0); err != nil {
 		return []string{err.Error()}
 	}
 	return nil
@@ -23,20 +23,20 @@ func majorityWarnings(p *plan.Plan) []string {
 
 // checkMajority returns an error if the cluster loses its majority only because entries of a timeline have their
 // default length. It compares the injections with ones in which those entries end before the next one begins.
-func checkMajority(p *plan.Plan, strikesOf func(*plan.Plan) []plan.Strike, favourite int) (err error) {
+func checkMajority(p *plan.Plan, injectionsOf func(*plan.Plan) []plan.Injection, favourite int) (err error) {
 	if p.Setting.Leaderless || p.Options.FaultFor != nil {
 		return nil
 	}
-	strikes := strikesOf(p)
-	shortened := shortenDefaults(p, strikes)
+	injections := injectionsOf(p)
+	shortened := shortenDefaults(p, injections)
 	if len(shortened) == 0 {
 		return nil
 	}
 	keepsMajority := map[time.Duration]bool{}
-	replayElecting(p, favourite, strikes, func(m *model, from, _ time.Duration) {
+	replayElecting(p, favourite, injections, func(m *model, from, _ time.Duration) {
 		keepsMajority[from] = m.leader() != ""
 	})
-	replayElecting(p, favourite, strikesOf(p), func(m *model, from, _ time.Duration) {
+	replayElecting(p, favourite, injectionsOf(p), func(m *model, from, _ time.Duration) {
 		if err != nil || !keepsMajority[from] || m.leader() != "" {
 			return
 		}
@@ -53,40 +53,40 @@ func checkMajority(p *plan.Plan, strikesOf func(*plan.Plan) []plan.Strike, favou
 	return err
 }
 
-// timedStrikes plans the injections again, in order of time. It leaves out the queues that wait for a condition.
-func timedStrikes(p *plan.Plan) []plan.Strike {
-	all := p.StrikesAnew()
+// timedInjections plans the injections again, in order of time. It leaves out the queues that wait for a condition.
+func timedInjections(p *plan.Plan) []plan.Injection {
+	all := p.NewInjections()
 	waits := map[string]bool{}
 	for _, s := range all {
 		waits[s.Queue] = waits[s.Queue] || !s.Once.None()
 	}
-	slices.SortStableFunc(all, func(a, b plan.Strike) int { return cmp.Compare(a.From, b.From) })
-	return slices.DeleteFunc(all, func(s plan.Strike) bool { return waits[s.Queue] })
+	slices.SortStableFunc(all, func(a, b plan.Injection) int { return cmp.Compare(a.From, b.From) })
+	return slices.DeleteFunc(all, func(s plan.Injection) bool { return waits[s.Queue] })
 }
 
 // shortenDefaults ends each entry without a length halfway to the next injection, if it would overlap that. The strikes
 // are in order of time. It returns the changed ones as they were, by their Index. It leaves alone faults such as
 // rolling, whose length is not that of one injection.
-func shortenDefaults(p *plan.Plan, strikes []plan.Strike) map[int]plan.Strike {
+func shortenDefaults(p *plan.Plan, planned []plan.Injection) map[int]plan.Injection {
 	injections := map[int]int{}  // by entry
 	repetitions := map[int]int{} // after the first
-	for _, s := range strikes {
+	for _, s := range planned {
 		injections[s.Entry]++
 		if s.Punctual {
 			repetitions[s.Entry]++
 		}
 	}
-	changed := map[int]plan.Strike{}
+	changed := map[int]plan.Injection{}
 	next := p.Options.Duration
-	for i, s := range slices.Backward(strikes) {
-		if i+1 < len(strikes) && strikes[i+1].From > s.From {
-			next = strikes[i+1].From
+	for i, s := range slices.Backward(planned) {
+		if i+1 < len(planned) && planned[i+1].From > s.From {
+			next = planned[i+1].From
 		}
 		entry, ok := entryOf(p, s)
 		isWhole := injections[s.Entry] == repetitions[s.Entry]+1
 		if ok && !entry.HasLength && isWhole && next < s.To {
 			changed[s.Index] = s
-			strikes[i].To = (s.From + next) / 2
+			planned[i].To = (s.From + next) / 2
 		}
 	}
 	return changed

@@ -171,7 +171,7 @@ func TestFaultsAndTargetsThatAreGivenTwiceBothCount(t *testing.T) {
 			t.Fatal(err)
 		}
 		var names []string
-		for _, s := range p.Strikes {
+		for _, s := range p.Injections {
 			names = append(names, s.Name)
 		}
 		if got := strings.Join(names, "; "); got != want {

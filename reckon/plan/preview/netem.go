@@ -13,10 +13,10 @@ import (
 // CheckNetem returns an error if the kernel's netem cannot emulate the plan's links, or what a built-in fault adds.
 func CheckNetem(p *plan.Plan) error {
 	jitter := maxJitter(p.Links)
-	strikes := slices.DeleteFunc(p.StrikesAnew(), func(s plan.Strike) bool {
+	injections := slices.DeleteFunc(p.NewInjections(), func(s plan.Injection) bool {
 		return !trait.IsBuiltIn(s.Fault) // a user's own fault may have side effects
 	})
-	replay(p, strikes, func(m *model, _, _ time.Duration) {
+	replay(p, injections, func(m *model, _, _ time.Duration) {
 		for _, overlay := range m.overlays { // jitters never add up
 			jitter = max(jitter, maxJitter(*overlay))
 		}

@@ -22,7 +22,7 @@ func opTimeoutWarnings(p *plan.Plan) []string {
 		return nil
 	}
 	leaders := plan.LeaderCandidates(s)
-	if p.FirstLeader != "" && len(p.Strikes) == 0 {
+	if p.FirstLeader != "" && len(p.Injections) == 0 {
 		leaders = []string{p.FirstLeader}
 	}
 	r := slowestRoute(s, leaders)

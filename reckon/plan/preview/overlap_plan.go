@@ -9,8 +9,8 @@ import (
 )
 
 // AnyOverlap reports whether two of the injections are in effect at the same time.
-func AnyOverlap(strikes []plan.Strike) bool {
-	ends := plan.Ends(strikes)
+func AnyOverlap(injections []plan.Injection) bool {
+	ends := plan.Ends(injections)
 	for i := 1; i < len(ends); i++ {
 		if !ends[i-1].Heal && !ends[i].Heal {
 			return true
@@ -20,7 +20,7 @@ func AnyOverlap(strikes []plan.Strike) bool {
 }
 
 // entryOf returns the entry of the plan's timeline that the injection comes from, if there is one.
-func entryOf(p *plan.Plan, s plan.Strike) (entry plan.TimelineEntry, ok bool) {
+func entryOf(p *plan.Plan, s plan.Injection) (entry plan.TimelineEntry, ok bool) {
 	for _, f := range p.Faults {
 		if t, ok := f.Value.(plan.Timeline); ok && s.Entry > 0 {
 			return t.Entry(s.Entry), true
@@ -30,7 +30,7 @@ func entryOf(p *plan.Plan, s plan.Strike) (entry plan.TimelineEntry, ok bool) {
 }
 
 // isDrawn reports whether the injection comes from a fault such as churn, which drew it at random.
-func isDrawn(p *plan.Plan, s plan.Strike) bool {
+func isDrawn(p *plan.Plan, s plan.Injection) bool {
 	if entry, ok := entryOf(p, s); ok {
 		return entry.Draws
 	}
@@ -47,7 +47,7 @@ func Allow(p *plan.Plan) {
 }
 
 // targetOf returns the target that the user gave the injection's fault, or "".
-func targetOf(p *plan.Plan, s plan.Strike) string {
+func targetOf(p *plan.Plan, s plan.Injection) string {
 	if entry, ok := entryOf(p, s); ok {
 		return entry.Target
 	}
@@ -55,7 +55,7 @@ func targetOf(p *plan.Plan, s plan.Strike) string {
 }
 
 // TargetsAll reports whether the injection is aimed at every live node at once.
-func TargetsAll(p *plan.Plan, s plan.Strike) bool {
+func TargetsAll(p *plan.Plan, s plan.Injection) bool {
 	target := targetOf(p, s)
 	return trait.Has(s.Fault, reckon.HitsAll) || (target == "all" && !trait.Has(s.Fault, reckon.TakesTurns))
 }

@@ -36,7 +36,7 @@ type Preview struct {
 func Of(p *plan.Plan) []Preview {
 	var all []Preview
 	places := map[string]int{} // the index in all of each state
-	replay(p, p.StrikesAnew(), func(m *model, from, to time.Duration) {
+	replay(p, p.NewInjections(), func(m *model, from, to time.Duration) {
 		if (len(m.details) == 0 && len(m.errors) == 0) || from == to {
 			return
 		}
@@ -53,16 +53,16 @@ func Of(p *plan.Plan) []Preview {
 }
 
 // replay injects and heals the faults in a new model, and calls visit for each state between two instants.
-func replay(p *plan.Plan, strikes []plan.Strike, visit func(m *model, from, to time.Duration)) *model {
-	return replayElecting(p, 0, strikes, visit)
+func replay(p *plan.Plan, injections []plan.Injection, visit func(m *model, from, to time.Duration)) *model {
+	return replayElecting(p, 0, injections, visit)
 }
 
 // replayElecting is replay with elections that prefer the member of that index, and then those after it.
 func replayElecting(
-	p *plan.Plan, favourite int, strikes []plan.Strike, visit func(m *model, from, to time.Duration),
+	p *plan.Plan, favourite int, injections []plan.Injection, visit func(m *model, from, to time.Duration),
 ) *model {
 	m := newModel(p, favourite)
-	m.replay(strikes, visit)
+	m.replay(injections, visit)
 	return m
 }
 
@@ -74,8 +74,8 @@ func newModel(p *plan.Plan, favourite int) *model {
 	}
 }
 
-func (m *model) replay(strikes []plan.Strike, visit func(m *model, from, to time.Duration)) {
-	ends := plan.Ends(strikes)
+func (m *model) replay(injections []plan.Injection, visit func(m *model, from, to time.Duration)) {
+	ends := plan.Ends(injections)
 	for i := 0; i < len(ends); {
 		at := ends[i].At
 		m.errors = nil
@@ -134,13 +134,13 @@ var (
 
 // applyEnd injects or heals a fault on the model.
 func (m *model) applyEnd(e plan.End) {
-	defer m.hashActions(e.Strike)
+	defer m.hashActions(e.Injection)
 	if e.Heal {
-		if heal := m.healing[e.Strike.Index]; heal != nil {
-			m.recordError(e.Strike, heal(context.Background()))
-			delete(m.healing, e.Strike.Index)
-			delete(m.details, e.Strike.Index)
-			delete(m.disrupts, e.Strike.Index)
+		if heal := m.healing[e.Injection.Index]; heal != nil {
+			m.recordError(e.Injection, heal(context.Background()))
+			delete(m.healing, e.Injection.Index)
+			delete(m.details, e.Injection.Index)
+			delete(m.disrupts, e.Injection.Index)
 		}
 		return
 	}
@@ -150,29 +150,29 @@ func (m *model) applyEnd(e plan.End) {
 			m.states[x.Name] = m.state(x.Name)
 		}
 	}
-	m.acting = Injection{Fault: e.Strike.Fault, Entry: e.Strike.Entry, From: e.Strike.From, To: e.Strike.To}
-	m.acting.AllNodes = TargetsAll(m.plan, e.Strike)
+	m.acting = Injection{Fault: e.Injection.Fault, Entry: e.Injection.Entry, From: e.Injection.From, To: e.Injection.To}
+	m.acting.AllNodes = TargetsAll(m.plan, e.Injection)
 	m.isDisrupting = false
-	in, err := e.Strike.Inject(context.Background(), m)
+	in, err := e.Injection.Inject(context.Background(), m)
 	if err != nil {
-		m.recordError(e.Strike, err)
-		failed := Injection{Fault: e.Strike.Fault, Entry: e.Strike.Entry}
-		target := targetOf(m.plan, e.Strike)
-		if e.Strike.Once.None() && slices.Contains(m.plan.Setting.Nodes, target) { // it may have found the node dead
-			failed.From, failed.To = e.Strike.From, e.Strike.To
+		m.recordError(e.Injection, err)
+		failed := Injection{Fault: e.Injection.Fault, Entry: e.Injection.Entry}
+		target := targetOf(m.plan, e.Injection)
+		if e.Injection.Once.None() && slices.Contains(m.plan.Setting.Nodes, target) { // it may have found the node dead
+			failed.From, failed.To = e.Injection.From, e.Injection.To
 			failed.Targets = [][]string{{target}}
 		}
 		m.injections = append(m.injections, failed) // advice must not drop it
 		return
 	}
-	m.healing[e.Strike.Index], m.details[e.Strike.Index] = in.Heal, in.Detail
-	m.disrupts[e.Strike.Index] = m.isDisrupting
-	if e.Strike.Once.None() { // otherwise its time is not known
+	m.healing[e.Injection.Index], m.details[e.Injection.Index] = in.Heal, in.Detail
+	m.disrupts[e.Injection.Index] = m.isDisrupting
+	if e.Injection.Once.None() { // otherwise its time is not known
 		m.injections = append(m.injections, m.acting)
 	}
 }
 
-func (m *model) recordError(s plan.Strike, err error) {
+func (m *model) recordError(s plan.Injection, err error) {
 	if err != nil {
 		m.errors = append(m.errors, fmt.Sprintf("%s: %v", s.Fault, err))
 	}
@@ -362,9 +362,9 @@ func (n modelNode) Hold(_ context.Context, s reckon.State) (func(context.Context
 	s = s.Held()
 	n.m.isDisrupting = true
 	if acting := &n.m.acting; s == reckon.Dead {
-		acting.Killed = append(acting.Killed, n.m.plan.Struck(n.name))
+		acting.Killed = append(acting.Killed, n.m.plan.ActualTarget(n.name))
 	} else {
-		acting.Targets = append(acting.Targets, []string{n.m.plan.Struck(n.name)})
+		acting.Targets = append(acting.Targets, []string{n.m.plan.ActualTarget(n.name)})
 	}
 	if n.m.holds[n.name] == nil {
 		n.m.holds[n.name] = map[reckon.State]int{}

@@ -20,8 +20,8 @@ type script []reckon.Strike
 
 func (s script) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike { return s }
 
-// strikeAt returns a strike that calls do.
-func strikeAt(from, to int, do func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error)) reckon.Strike {
+// injectionAt returns a strike that calls do.
+func injectionAt(from, to int, do func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error)) reckon.Strike {
 	return reckon.Strike{From: time.Duration(from) * time.Second, To: time.Duration(to) * time.Second, Name: "strike", Inject: do}
 }
 
@@ -99,7 +99,7 @@ func TestWarnsOfAFaultOnADeadNode(t *testing.T) {
 			heal, err := c.Nodes()[node].Harm(ctx, reckon.Harm{Kind: reckon.ClockJump})
 			return reckon.Injection{Heal: heal}, err
 		}
-		got := Warnings(planOf(t, 3, 1, script{strikeAt(1, 9, killsLeader)}, script{strikeAt(1, 9, jump)}))
+		got := Warnings(planOf(t, 3, 1, script{injectionAt(1, 9, killsLeader)}, script{injectionAt(1, 9, jump)}))
 		if len(got) != want || (want > 0 && !strings.HasPrefix(got[0], `f2 tests nothing: fault "f1" keeps`)) {
 			t.Errorf("n%d: got %q, want %d warnings", node+1, got, want)
 		}
@@ -109,7 +109,7 @@ func TestWarnsOfAFaultOnADeadNode(t *testing.T) {
 // A host without power is dead, as one is whose process was ended in another way.
 func TestWaysToEnd(t *testing.T) {
 	for _, end := range []reckon.State{reckon.Dead, reckon.Terminated, reckon.PowerOff} {
-		all := scenes(t, 3, 1, script{strikeAt(1, 9, func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		all := scenes(t, 3, 1, script{injectionAt(1, 9, func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			heal, err := c.Nodes()[0].Hold(ctx, end)
 			return reckon.Injection{Detail: "ended n1", Heal: heal}, err
 		})})
@@ -121,7 +121,7 @@ func TestWaysToEnd(t *testing.T) {
 
 // A preview answers whether there is still a quorum.
 func TestQuorum(t *testing.T) {
-	all := scenes(t, 3, 1, script{strikeAt(1, 9, killsLeader), strikeAt(3, 5, killsNext)})
+	all := scenes(t, 3, 1, script{injectionAt(1, 9, killsLeader), injectionAt(3, 5, killsNext)})
 	want := []string{
 		"quorum: n2 reaches 2 of 3 members, itself among them",
 		"no quorum: no member reaches 2 of 3, so nobody leads and no write is acknowledged",
@@ -141,7 +141,7 @@ func TestPreview(t *testing.T) {
 	for name, c := range map[string]struct{ got, want string }{
 		"nothing": {previewed(t, 3, 1), ""},
 		"a kill and, at the same instant, another of who led": {
-			previewed(t, 3, 1, script{strikeAt(10, 20, killsLeader)}, script{strikeAt(10, 15, killsLeader)}), `
+			previewed(t, 3, 1, script{injectionAt(10, 20, killsLeader)}, script{injectionAt(10, 15, killsLeader)}), `
 10s to 15s: killed n1; killed n1
 from\to  n1  n2  n3
 n1       ·   †   †   dead
@@ -154,7 +154,7 @@ n2       †   ·   ✓   leads
 n3       †   ✓   ·
 `},
 		"a majority is dead": {
-			previewed(t, 3, 1, script{strikeAt(1, 2, killsLeader), strikeAt(1, 2, killsNext)}), `
+			previewed(t, 3, 1, script{injectionAt(1, 2, killsLeader), injectionAt(1, 2, killsNext)}), `
 1s to 2s: killed n1; killed n2
 from\to  n1  n2  n3
 n1       ·   †   †   dead
@@ -162,7 +162,7 @@ n2       †   ·   †   dead
 n3       †   †   ·
 `},
 		"the leader is cut off, and its successor killed": {
-			previewed(t, 5, 1, script{strikeAt(2, 10, overlays("isolated n1", link.Cut([]string{"n1"}, []string{"n2", "n3", "n4", "n5"}))), strikeAt(5, 7, killsLeader)}), `
+			previewed(t, 5, 1, script{injectionAt(2, 10, overlays("isolated n1", link.Cut([]string{"n1"}, []string{"n2", "n3", "n4", "n5"}))), injectionAt(5, 7, killsLeader)}), `
 2s to 5s: isolated n1
 from\to  n1  n2  n3  n4  n5
 n1       ·   ✗   ✗   ✗   ✗
@@ -186,14 +186,14 @@ n4       ✗   ✓   ✓   ·   ✓
 n5       ✗   ✓   ✓   ✓   ·
 `},
 		"one way, flapping": {
-			previewed(t, 2, 1, script{strikeAt(1, 2, overlays("cut", cut)), strikeAt(3, 4, overlays("cut", cut)), strikeAt(5, 6, overlays("cut", cut))}), `
+			previewed(t, 2, 1, script{injectionAt(1, 2, overlays("cut", cut)), injectionAt(3, 4, overlays("cut", cut)), injectionAt(5, 6, overlays("cut", cut))}), `
 1s to 2s, and 2 more times: cut
 from\to  n1  n2
 n1       ·   ✗
 n2       ✓   ·
 `},
 		"overlapping": {
-			previewed(t, 2, 1, script{strikeAt(1, 5, overlays("cut", both))}, script{strikeAt(3, 9, overlays("loss", lossy))}), `
+			previewed(t, 2, 1, script{injectionAt(1, 5, overlays("cut", both))}, script{injectionAt(3, 9, overlays("loss", lossy))}), `
 1s to 3s: cut
 from\to  n1  n2
 n1       ·   ✗
@@ -208,7 +208,7 @@ n1       ·   + 180ms, loss 30%  leads
 n2       ✓   ·
 `},
 		"clients alike share a row": {
-			previewed(t, 2, 4, script{strikeAt(1, 2, overlays("isolated", link.Cut([]string{"n2"}, []string{"n1", "c1", "c2", "c3", "c4"})))}), `
+			previewed(t, 2, 4, script{injectionAt(1, 2, overlays("isolated", link.Cut([]string{"n2"}, []string{"n1", "c1", "c2", "c3", "c4"})))}), `
 1s to 2s: isolated
 from\to      n1  n2  c1..c4 (4)
 n1           ·   ✗   ✓
@@ -216,7 +216,7 @@ n2           ✗   ·   ✗
 c1..c4 (4)   ✓   ✗   ✓
 `},
 		"cannot": {
-			previewed(t, 1, 1, script{strikeAt(1, 2, func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+			previewed(t, 1, 1, script{injectionAt(1, 2, func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 				return reckon.Injection{}, errors.New("no follower")
 			})}), `
 1s to 2s: f1: no follower

@@ -20,7 +20,7 @@ func AllWarnings(p *plan.Plan) []string {
 
 // Warnings returns a sentence for each fault that tests nothing, or less than it says, because a target is down.
 func Warnings(p *plan.Plan) []string {
-	all := replay(p, p.StrikesAnew(), func(*model, time.Duration, time.Duration) {}).injections
+	all := replay(p, p.NewInjections(), func(*model, time.Duration, time.Duration) {}).injections
 	return append(OverlapWarnings(all, p.Options.Warmup), EarlyReturns(all, p.Setting.Nodes)...)
 }
 
@@ -59,13 +59,13 @@ func FlagWarnings(p *plan.Plan) []string {
 // hasCombinedFaults reports whether the user listed several built-in faults that overlap. A single fault, such as
 // random, overlaps on purpose.
 func hasCombinedFaults(p *plan.Plan) bool {
-	hasSeveral := len(p.Faults) > 1 || slices.ContainsFunc(p.Strikes, func(s plan.Strike) bool { return s.Entry > 1 })
-	return hasSeveral && hasOnlyBuiltInFaults(p) && AnyOverlap(p.Strikes)
+	hasSeveral := len(p.Faults) > 1 || slices.ContainsFunc(p.Injections, func(s plan.Injection) bool { return s.Entry > 1 })
+	return hasSeveral && hasOnlyBuiltInFaults(p) && AnyOverlap(p.Injections)
 }
 
 // hasOnlyBuiltInFaults reports whether a run may try its faults on the model. A user's own fault may have side effects.
 func hasOnlyBuiltInFaults(p *plan.Plan) bool {
-	return !slices.ContainsFunc(p.Strikes, func(s plan.Strike) bool {
+	return !slices.ContainsFunc(p.Injections, func(s plan.Injection) bool {
 		return !trait.IsBuiltIn(s.Fault)
 	})
 }

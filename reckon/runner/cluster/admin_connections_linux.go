@@ -24,14 +24,14 @@ var connectionSteps = map[admin.Step]admin.ConnectionAction{
 }
 
 func (a *Administrator) breakConnectionsOf(
-	ctx context.Context, s Strike, member string, action admin.ConnectionAction,
+	ctx context.Context, s Injection, member string, action admin.ConnectionAction,
 ) (undoFunc, error) {
 	paths := action.PathsOf(member, slices.Sorted(maps.Keys(a.Hosts)))
 	return a.breakConnections(ctx, s, admin.ConnectionFault{Action: action, Paths: paths, Target: member})
 }
 
 func (a *Administrator) breakConnections(
-	ctx context.Context, s Strike, f admin.ConnectionFault,
+	ctx context.Context, s Injection, f admin.ConnectionFault,
 ) (undo undoFunc, err error) {
 	t := task{a, s, reckon.Member{Name: f.Subject()}}
 	s.Begin()
@@ -54,7 +54,7 @@ func (t task) refuseConnections(ctx context.Context, paths []link.Path) (undoFun
 	if err != nil {
 		return nil, err
 	}
-	t.injection.Verified(history.EndStruck, t.m.Name, refusal.Seen)
+	t.injection.Verified(history.EndInjected, t.m.Name, refusal.Seen)
 	return func(ctx context.Context) error {
 		seen, err := refusal.End(ctx)
 		if err == nil {
@@ -81,7 +81,7 @@ func (t task) resetConnections(f admin.ConnectionFault) (undoFunc, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.injection.Verified(history.EndStruck, t.m.Name, seen)
+	t.injection.Verified(history.EndInjected, t.m.Name, seen)
 	return t.noUndo, nil
 }
 
@@ -97,9 +97,9 @@ func (t task) dropConnections(paths []link.Path) (undoFunc, error) {
 	t.noteDropped(paths)
 	record := sync.OnceFunc(func() {
 		if seen, err := verify(); err != nil {
-			t.Event(history.NewUnseen(t.injection.Number(), history.EndStruck, t.m.Name, err))
+			t.Event(history.NewUnseen(t.injection.Number(), history.EndInjected, t.m.Name, err))
 		} else {
-			t.injection.Verified(history.EndStruck, t.m.Name, seen)
+			t.injection.Verified(history.EndInjected, t.m.Name, seen)
 		}
 	})
 	time.AfterFunc(silenceTime, record)

@@ -66,7 +66,7 @@ func TestExpiredAndKilled(t *testing.T) {
 }
 
 // unseen is a strike of which nothing is recorded.
-type unseen struct{ Strike }
+type unseen struct{ Injection }
 
 func (unseen) Begin()                               {}
 func (unseen) Number() int                          { return 0 }

@@ -57,8 +57,8 @@ func NewAdministrator(c AdministratorConfig) *Administrator {
 }
 
 // ViewFor returns the view of the cluster for one injection, based on the snapshot. The view implements admin.Cluster.
-func (a *Administrator) ViewFor(strike int, shown *clusterstate.Snapshot) reckon.Cluster {
-	return view{a.Cluster.ViewFor(strike, shown), a}
+func (a *Administrator) ViewFor(injection int, shown *clusterstate.Snapshot) reckon.Cluster {
+	return view{a.Cluster.ViewFor(injection, shown), a}
 }
 
 // A view adds administrative steps to a View.
@@ -96,7 +96,7 @@ func eventually(ctx context.Context, do func() error) error {
 }
 
 // Do performs the step on the member for the injection s, and returns a function that undoes it.
-func (a *Administrator) Do(ctx context.Context, s Strike, member string, step admin.Step) (undoFunc, error) {
+func (a *Administrator) Do(ctx context.Context, s Injection, member string, step admin.Step) (undoFunc, error) {
 	if action, ok := connectionSteps[step]; ok {
 		return a.breakConnectionsOf(ctx, s, member, action)
 	}
@@ -115,7 +115,7 @@ func (a *Administrator) Do(ctx context.Context, s Strike, member string, step ad
 	case err != nil:
 		return nil, err
 	}
-	s.Verified(history.EndStruck, member, seen)
+	s.Verified(history.EndInjected, member, seen)
 	return s.Enter(member+" "+string(step), t.recordingFailure(undo)), nil
 }
 

@@ -15,7 +15,7 @@ import (
 // A task is the work on one member for one injection.
 type task struct {
 	*Administrator
-	injection Strike
+	injection Injection
 	m         reckon.Member
 }
 

@@ -118,9 +118,9 @@ func (b *bed) state(t *testing.T, name string) string {
 	return rest[:1]
 }
 
-func (b *bed) hold(t *testing.T, strike int, s reckon.State) (release func()) {
+func (b *bed) hold(t *testing.T, injection int, s reckon.State) (release func()) {
 	t.Helper()
-	r, err := b.ViewFor(strike, nil).Nodes()[0].Hold(t.Context(), s)
+	r, err := b.ViewFor(injection, nil).Nodes()[0].Hold(t.Context(), s)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,13 +46,13 @@ func (victims) Command(reckon.Member, []reckon.Member) reckon.Command {
 	return reckon.Command{Args: []string{"test-victim"}}
 }
 
-// BenchmarkStrike measures from the planned instant of a strike to the strike in effect, the leader
+// BenchmarkInjection measures from the planned instant of a strike to the strike in effect, the leader
 // known, on real hosts. The promise is of the median of 100: a cut at most 2 ms, a kill at most 5
 // ms.
-func BenchmarkStrike(b *testing.B) {
+func BenchmarkInjection(b *testing.B) {
 	for _, mode := range []reckon.CutMode{reckon.Drop, reckon.Reset, reckon.LinkDown} {
 		b.Run("cut/"+mode.String(), func(b *testing.B) {
-			benchStrikes(b, func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+			benchInjections(b, func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 				n, err := c.Leader(ctx)
 				if err != nil {
 					return reckon.Injection{}, err
@@ -63,7 +63,7 @@ func BenchmarkStrike(b *testing.B) {
 		})
 	}
 	b.Run("kill", func(b *testing.B) {
-		benchStrikes(b, func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		benchInjections(b, func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			n, err := c.Leader(ctx)
 			if err != nil {
 				return reckon.Injection{}, err
@@ -80,10 +80,10 @@ const (
 	benchApart = 60 * time.Millisecond
 )
 
-func benchStrikes(b *testing.B, inject func(context.Context, reckon.Cluster) (reckon.Injection, error)) {
+func benchInjections(b *testing.B, inject func(context.Context, reckon.Cluster) (reckon.Injection, error)) {
 	var late []time.Duration
 	for b.Loop() {
-		late = strikeOften(b, inject)
+		late = injectOften(b, inject)
 	}
 	slices.Sort(late)
 	ms := func(q float64) float64 { return float64(stats.Quantile(late, q).Microseconds()) / 1e3 }
@@ -93,9 +93,9 @@ func benchStrikes(b *testing.B, inject func(context.Context, reckon.Cluster) (re
 	b.ReportMetric(float64(len(late)), "strikes")
 }
 
-// strikeOften carries out strikes as a run does, and returns how long after its planned instant
+// injectOften carries out strikes as a run does, and returns how long after its planned instant
 // each was in effect.
-func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (reckon.Injection, error)) (late []time.Duration) {
+func injectOften(b *testing.B, inject func(context.Context, reckon.Cluster) (reckon.Injection, error)) (late []time.Duration) {
 	hosttest.Need(b)
 	mono := clock.NewMonotonic(clock.Epoch())
 	start := mono.Now() + time.Second
@@ -106,7 +106,7 @@ func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 		switch e.Kind {
 		case history.Missed:
 			b.Errorf("strike %v missed: %s", e.Data["strike"], e.Detail)
-		case history.Struck:
+		case history.Injected:
 			late = append(late, e.At-start-time.Duration(e.Data["planned_from"]*1e9))
 		}
 	}
@@ -114,10 +114,10 @@ func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 	defer end()
 	leads := func() { c.allNodes()[0].recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil) }
 	leads()
-	var strikes []plan.Strike
+	var injections []plan.Injection
 	for i := range benchCount { // each in a queue of its own, so that none waits for another
 		from := time.Duration(i) * benchApart
-		strikes = append(strikes, plan.Strike{Fault: "bench", Queue: fmt.Sprint(i), Index: i, Strike: reckon.Strike{From: from, To: from + benchApart/2,
+		injections = append(injections, plan.Injection{Fault: "bench", Queue: fmt.Sprint(i), Index: i, Strike: reckon.Strike{From: from, To: from + benchApart/2,
 			Inject: func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 				in, err := inject(ctx, c)
 				heal := in.Heal
@@ -136,7 +136,7 @@ func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 		Target: benchTarget{Cluster: c},
 		Wait:   func(ctx context.Context, until time.Duration) error { return clock.WaitUntil(ctx, mono, until) },
 	})
-	n.Run(b.Context(), start+benchCount*benchApart+time.Second, strikes)
+	n.Run(b.Context(), start+benchCount*benchApart+time.Second, injections)
 	if err := n.Release(context.Background()); err != nil {
 		b.Error(err)
 	}
@@ -146,8 +146,8 @@ func strikeOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 // A benchTarget is a nemesis.Target whose faults have no conditions.
 type benchTarget struct{ *Cluster }
 
-func (t benchTarget) ViewFor(strike int, s *clusterstate.Snapshot) reckon.Cluster {
-	return t.Cluster.ViewFor(strike, s)
+func (t benchTarget) ViewFor(injection int, s *clusterstate.Snapshot) reckon.Cluster {
+	return t.Cluster.ViewFor(injection, s)
 }
 
 func (benchTarget) AwaitCondition(context.Context, reckon.Trigger, time.Duration) (string, error) {

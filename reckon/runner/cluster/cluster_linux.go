@@ -248,7 +248,9 @@ func (c *Cluster) states() map[string]reckon.State {
 }
 
 // Undo undoes everything that the injection still has in effect, and returns a description of it, "" for nothing.
-func (c *Cluster) Undo(ctx context.Context, strike int) string { return c.ledger.Undo(ctx, strike) }
+func (c *Cluster) Undo(ctx context.Context, injection int) string {
+	return c.ledger.Undo(ctx, injection)
+}
 
 // Change changes how the member is started from now on.
 func (c *Cluster) Change(member string, edit func(*reckon.Member, *reckon.System)) {

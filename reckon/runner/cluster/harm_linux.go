@@ -41,8 +41,8 @@ func (v nodeView) Harm(ctx context.Context, h reckon.Harm) (func(context.Context
 		return nil, fmt.Errorf("%s: %w", v.Name(), err)
 	}
 	state := history.State(h.String())
-	v.view.cluster.Event(history.NewHeld(v.view.strike, v.Name(), state))
-	v.view.Verified(history.EndStruck, v.Name(), seen)
+	v.view.cluster.Event(history.NewHeld(v.view.injection, v.Name(), state))
+	v.view.Verified(history.EndInjected, v.Name(), seen)
 	return v.view.Enter(v.Name()+" "+h.String(), func(context.Context) error { return v.release(state, end) }), nil
 }
 

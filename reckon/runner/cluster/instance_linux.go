@@ -66,7 +66,7 @@ func (i instanceView) Harm(_ context.Context, h reckon.Harm) (func(context.Conte
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", i.host, err)
 	}
-	c.Event(history.NewHeld(i.view.strike, i.host, history.State(h.String())))
+	c.Event(history.NewHeld(i.view.injection, i.host, history.State(h.String())))
 	return i.view.trackHold(i.host, h.String(), seen, end), nil
 }
 

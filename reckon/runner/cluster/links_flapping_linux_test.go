@@ -21,7 +21,7 @@ func TestFlappingIsVerified(t *testing.T) {
 	l.survey(wires)
 	cut := link.Cut([]string{"n1"}, []string{"n2"})
 	for i := range 10 {
-		heal := l.strike(i, cut)
+		heal := l.inject(i, cut)
 		heal()
 	}
 	l.allSeen()
@@ -58,7 +58,7 @@ func TestFlappingUnderLoadIsVerified(t *testing.T) {
 	l.flood("n2", "n1")
 	cut := link.Cut([]string{"n1"}, []string{"n2"})
 	for i := range 60 {
-		l.strike(i, cut)()
+		l.inject(i, cut)()
 	}
 	l.allSeen()
 }
@@ -78,7 +78,7 @@ func TestFlappingThatNeverHeals(t *testing.T) {
 	l.survey(wires)
 	l.flood("n1", "n2")
 	for i := range 10 {
-		l.strike(i, link.Cut([]string{"n1"}, []string{"n2"}))()
+		l.inject(i, link.Cut([]string{"n1"}, []string{"n2"}))()
 	}
 	if why, _ := l.verdict(); len(why) < 5 || !strings.Contains(why[0], "which is no longer cut") {
 		t.Errorf("got %q", why)
@@ -94,7 +94,7 @@ func TestHealsAtOneInstant(t *testing.T) {
 	l.survey(wires)
 	l.flood("n1", "n2")
 	cut := link.Matrix{p: {Cut: true}}
-	first, second := l.strike(0, cut), l.strike(1, cut)
+	first, second := l.inject(0, cut), l.inject(1, cut)
 	l.verifier.Wait()
 	f := &heard{Fabric: l.verifier.Fabric}
 	f.then = func() { // once the counters have been read

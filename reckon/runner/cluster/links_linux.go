@@ -26,8 +26,8 @@ import (
 //
 // Package link works out what probes of a path may measure.
 
-// A Strike is the fault injection for which the links are changed. In a run, it is a cluster.View.
-type Strike interface {
+// A Injection is the fault injection for which the links are changed. In a run, it is a cluster.View.
+type Injection interface {
 	Number() int
 	// Begin notes that the injection is about to act.
 	Begin()
@@ -58,7 +58,7 @@ func NewLinks(c LinksConfig) *Links { return &Links{c} }
 
 // Cut cuts the paths for the injection in the given mode, and Matrix shows them as cut in every mode.
 func (l *Links) Cut(
-	ctx context.Context, s Strike, paths []link.Path, mode reckon.CutMode,
+	ctx context.Context, s Injection, paths []link.Path, mode reckon.CutMode,
 ) (func(context.Context) error, error) {
 	overlay := link.CutPaths(paths...)
 	switch mode {
@@ -83,7 +83,7 @@ type extraActions struct {
 }
 
 // Degrade applies the overlay for the injection, and returns a function that removes it.
-func (l *Links) Degrade(ctx context.Context, s Strike, overlay link.Matrix) (func(context.Context) error, error) {
+func (l *Links) Degrade(ctx context.Context, s Injection, overlay link.Matrix) (func(context.Context) error, error) {
 	return l.applyOverlay(ctx, s, overlay, extraActions{})
 }
 
@@ -93,7 +93,7 @@ func (l *Links) Matrix() link.Matrix { return l.Net.Links() }
 // applyOverlay applies the overlay and the extra actions, records when they took effect, and returns a function that
 // undoes both. The injection and its heal are verified in the background.
 func (l *Links) applyOverlay(
-	ctx context.Context, s Strike, overlay link.Matrix, extra extraActions,
+	ctx context.Context, s Injection, overlay link.Matrix, extra extraActions,
 ) (func(context.Context) error, error) {
 	l.Verifier.AwaitHeals(ctx, overlay)
 	if ctx.Err() != nil { // the fabric would apply the overlay before it notices
@@ -120,7 +120,7 @@ func (l *Links) applyOverlay(
 	}
 	s.Record(history.NewDegraded(s.Number(), overlay.Layers(), overlay.String()))
 	if seen != "" {
-		s.Verified(history.EndStruck, "", seen)
+		s.Verified(history.EndInjected, "", seen)
 	}
 	observation := l.Verifier.VerifyInjection(s.Number(), overlay)
 	return s.Enter(strings.ReplaceAll(overlay.String(), "\n", "; "), func(ctx context.Context) error {
@@ -131,7 +131,7 @@ func (l *Links) applyOverlay(
 
 // heal undoes the extra actions, only once, and removes the overlay. It may be called again after a failure.
 func (l *Links) heal(
-	ctx context.Context, s Strike, overlay link.Matrix, extra *extraActions, remove func(context.Context) error,
+	ctx context.Context, s Injection, overlay link.Matrix, extra *extraActions, remove func(context.Context) error,
 ) error {
 	seen := ""
 	err := l.Packets.Healed(l.Net, overlay, func() (err error) {

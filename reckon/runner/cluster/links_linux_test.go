@@ -30,7 +30,7 @@ import (
 // cut cuts the paths as strike i and returns its heal.
 func (l *linkLab) cut(i int, mode reckon.CutMode, paths ...link.Path) (heal func()) {
 	l.Helper()
-	h, err := l.links.Cut(l.Context(), labStrike{l, i}, paths, mode)
+	h, err := l.links.Cut(l.Context(), labInjection{l, i}, paths, mode)
 	if err != nil {
 		l.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func (l *linkLab) cut(i int, mode reckon.CutMode, paths ...link.Path) (heal func
 // took records that strike i took effect and returns its heal.
 func (l *linkLab) took(i int, h func(context.Context) error) (heal func()) {
 	data := map[string]float64{"strike": float64(i)}
-	l.Event(history.Event{Kind: history.Struck, Data: data})
+	l.Event(history.Event{Kind: history.Injected, Data: data})
 	return func() {
 		l.Helper()
 		if err := h(l.Context()); err != nil {
@@ -119,11 +119,11 @@ func TestCutByReset(t *testing.T) {
 		t.Errorf("a connection beside the cut: %v", err)
 	}
 	heal()
-	why, strikes := l.verdict()
+	why, injections := l.verdict()
 	if len(why) > 0 {
 		t.Errorf("found out: %q", why)
 	}
-	if seen := strings.Join(strikes[1].Seen, "\n"); !strings.Contains(seen, "of connections were reset at 2 hosts, and none is left") || !strikes[1].Verified {
+	if seen := strings.Join(injections[1].Seen, "\n"); !strings.Contains(seen, "of connections were reset at 2 hosts, and none is left") || !injections[1].Verified {
 		t.Errorf("seen: %s", seen)
 	}
 }
@@ -181,7 +181,7 @@ func TestCancelledCutNeverReachesTheFabric(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	loadEnded := errors.New("the load ended")
 	cancel(loadEnded)
-	_, err := l.links.Cut(ctx, labStrike{l, 0}, []link.Path{n1n2}, reckon.Drop)
+	_, err := l.links.Cut(ctx, labInjection{l, 0}, []link.Path{n1n2}, reckon.Drop)
 	if !errors.Is(err, loadEnded) || cuts.Load() != 0 {
 		t.Errorf("got %v and %d cuts in the fabric, want %v and none", err, cuts.Load(), loadEnded)
 	}
@@ -198,7 +198,7 @@ func TestCutThatIsTakenBackCountsAsAChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := v.snapshot()
-	_, err = NewLinks(LinksConfig{Net: v.Net, Verifier: v}).Cut(ctx, labStrike{}, []link.Path{n1n2}, reckon.Drop)
+	_, err = NewLinks(LinksConfig{Net: v.Net, Verifier: v}).Cut(ctx, labInjection{}, []link.Path{n1n2}, reckon.Drop)
 	if unchanged := v.unchangedSince(before, n1n2); err == nil || unchanged {
 		t.Errorf("got %v and unchanged %t, want an error and false", err, unchanged)
 	}
@@ -283,18 +283,18 @@ func testLinkDown(t *testing.T, l *linkLab) {
 	if _, err := b.Read(make([]byte, 1)); err != nil {
 		t.Errorf("a connection does not outlive it: %v", err)
 	}
-	why, strikes := l.verdict()
+	why, injections := l.verdict()
 	if len(why) > 0 {
 		t.Errorf("found out: %q", why)
 	}
 	for i, want := range []string{"eth0 of n1 is down; no probe could even be sent on n1>n2 n1>n3; eth0 of n1 is still held down by another fault; 4 paths are still cut", "eth0 of n1 is down; eth0 of n1 is up again; probes pass", "probes pass n1>n2"} {
-		seen := strings.Join(strikes[i].Seen, "; ")
+		seen := strings.Join(injections[i].Seen, "; ")
 		for w := range strings.SplitSeq(want, "; ") {
 			if !strings.Contains(seen, w) {
 				t.Errorf("strike %d: nobody saw %q in %s", i, w, seen)
 			}
 		}
-		if !strikes[i].Verified {
+		if !injections[i].Verified {
 			t.Errorf("strike %d is not verified: %s", i, seen)
 		}
 	}
@@ -308,7 +308,7 @@ func TestLinkDownIsForAllPathsOfAHost(t *testing.T) {
 		isolated("n1")[:3],
 		slices.Concat(isolated("n1"), []link.Path{path("n2", "n3")}),
 	} {
-		_, err := l.links.Cut(t.Context(), labStrike{l, 0}, paths, reckon.LinkDown)
+		_, err := l.links.Cut(t.Context(), labInjection{l, 0}, paths, reckon.LinkDown)
 		if err == nil || !strings.Contains(err.Error(), "exactly one host") {
 			t.Errorf("%v: %v", paths, err)
 		}
@@ -349,7 +349,7 @@ func testSenderIsTold(t *testing.T, kind int, want string) {
 func TestLinksWorkWithoutAVerifier(t *testing.T) {
 	net := hostlessVerifier(t, link.Shape{}).Net
 	links := NewLinks(LinksConfig{Clock: stopped{}, Net: net})
-	heal, err := links.Cut(t.Context(), labStrike{lab: &linkLab{}}, []link.Path{n1n2}, reckon.Drop)
+	heal, err := links.Cut(t.Context(), labInjection{lab: &linkLab{}}, []link.Path{n1n2}, reckon.Drop)
 	if err == nil {
 		err = heal(t.Context())
 	}

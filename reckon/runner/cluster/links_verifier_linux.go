@@ -129,7 +129,7 @@ func (v *Verifier) Wait() {
 
 // VerifyInjection checks in the background that the overlay is in effect, and records the result under the injection's
 // number.
-func (v *Verifier) VerifyInjection(strike int, overlay link.Matrix) *Observation {
+func (v *Verifier) VerifyInjection(injection int, overlay link.Matrix) *Observation {
 	if v == nil {
 		return nil
 	}
@@ -138,13 +138,13 @@ func (v *Verifier) VerifyInjection(strike int, overlay link.Matrix) *Observation
 	v.watching.Go(func() {
 		defer o.markProbed()
 		seen, err := v.observeInjection(overlay, o)
-		v.recordResult(strike, history.EndStruck, seen, err)
+		v.recordResult(injection, history.EndInjected, seen, err)
 	})
 	return o
 }
 
 // VerifyHeal checks in the background that the overlay is gone, and records the result under the injection's number.
-func (v *Verifier) VerifyHeal(strike int, overlay link.Matrix) {
+func (v *Verifier) VerifyHeal(injection int, overlay link.Matrix) {
 	if v == nil {
 		return
 	}
@@ -159,20 +159,20 @@ func (v *Verifier) VerifyHeal(strike int, overlay link.Matrix) {
 		v.heals = slices.DeleteFunc(v.heals, func(x *Observation) bool { return x == o })
 		v.mu.Unlock()
 		o.markProbed()
-		v.recordResult(strike, history.EndHealed, seen, err)
+		v.recordResult(injection, history.EndHealed, seen, err)
 	})
 }
 
 // recordResult records whether the injection or its heal was verified, unless the run has ended.
-func (v *Verifier) recordResult(strike int, end history.End, seen string, err error) {
+func (v *Verifier) recordResult(injection int, end history.End, seen string, err error) {
 	switch {
 	case v.RunCtx.Err() != nil: // the run has ended
 	case errors.Is(err, errTooShort):
-		v.Event(history.NewTooShort(strike, end, "links", err.Error()+": "+seen))
+		v.Event(history.NewTooShort(injection, end, "links", err.Error()+": "+seen))
 	case err != nil:
-		v.Event(history.NewUnseen(strike, end, "links", err))
+		v.Event(history.NewUnseen(injection, end, "links", err))
 	default:
-		v.Event(history.NewVerified(strike, end, "links", seen))
+		v.Event(history.NewVerified(injection, end, "links", seen))
 	}
 }
 

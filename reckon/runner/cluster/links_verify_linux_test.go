@@ -39,22 +39,22 @@ type linkLab struct {
 	h  history.History
 }
 
-// labStrike is an injection that records in a lab.
-type labStrike struct {
+// labInjection is an injection that records in a lab.
+type labInjection struct {
 	lab    *linkLab
 	number int
 }
 
-func (s labStrike) Number() int { return s.number }
-func (labStrike) Begin()        {}
+func (s labInjection) Number() int { return s.number }
+func (labInjection) Begin()        {}
 
-func (s labStrike) Record(e history.Event) { s.lab.Event(e) }
+func (s labInjection) Record(e history.Event) { s.lab.Event(e) }
 
-func (s labStrike) Verified(end history.End, subject, seen string) {
+func (s labInjection) Verified(end history.End, subject, seen string) {
 	s.lab.Event(history.NewVerified(s.number, end, subject, seen))
 }
 
-func (labStrike) Enter(_ string, undo func(context.Context) error) func(context.Context) error {
+func (labInjection) Enter(_ string, undo func(context.Context) error) func(context.Context) error {
 	return undo
 }
 
@@ -140,10 +140,10 @@ func (l *linkLab) survey(plan link.Matrix) {
 	}
 }
 
-// strike lays the overlay as strike i and returns its heal.
-func (l *linkLab) strike(i int, overlay link.Matrix) (heal func()) {
+// inject lays the overlay as strike i and returns its heal.
+func (l *linkLab) inject(i int, overlay link.Matrix) (heal func()) {
 	l.Helper()
-	h, err := l.links.Degrade(l.Context(), labStrike{l, i}, overlay)
+	h, err := l.links.Degrade(l.Context(), labInjection{l, i}, overlay)
 	if err != nil {
 		l.Fatal(err)
 	}
@@ -151,7 +151,7 @@ func (l *linkLab) strike(i int, overlay link.Matrix) (heal func()) {
 }
 
 // verdict returns what the record amounts to once everything has been looked at, and why.
-func (l *linkLab) verdict() (harness []string, strikes []results.Strike) {
+func (l *linkLab) verdict() (harness []string, injections []results.Injection) {
 	l.verifier.Wait()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -162,7 +162,7 @@ func (l *linkLab) verdict() (harness []string, strikes []results.Strike) {
 			harness = append(harness, why)
 		}
 	}
-	return harness, s.Strikes
+	return harness, s.Injections
 }
 
 var labPlan = link.Matrix{
@@ -256,7 +256,7 @@ var wires = link.Matrix{
 
 // Strikes on links are seen to take effect and to end, without those who strike doing anything for
 // it.
-func TestStrikesOnLinksAreVerified(t *testing.T) {
+func TestLinkInjectionsAreVerified(t *testing.T) {
 	cut := link.Cut([]string{"n1"}, []string{"n2"})
 	slow := link.Matrix{path("n1", "n2"): {Delay: 20 * millisecond}, path("n2", "n1"): {Delay: 20 * millisecond}}
 	for _, c := range []struct {
@@ -264,23 +264,23 @@ func TestStrikesOnLinksAreVerified(t *testing.T) {
 		do   func(l *linkLab)
 		want []string // for each strike, what was seen
 	}{
-		{"a cut", func(l *linkLab) { l.strike(0, cut)() }, []string{"10 probes on n1>n2 n2>n1 were cut and none arrived; probes still pass n1>n3", "probes pass n1>n2 n2>n1"}},
-		{"one way", func(l *linkLab) { l.strike(0, link.Matrix{path("n1", "n2"): {Cut: true}})() }, []string{"5 probes on n1>n2 were cut", "probes still pass n1>n3"}},
-		{"everything", func(l *linkLab) { l.strike(0, link.Cut([]string{"n1", "n2", "n3"}, []string{"n1", "n2", "n3"}))() }, []string{"30 probes", "probes pass"}},
-		{"slow", func(l *linkLab) { l.strike(0, slow)() }, []string{"probes on n1>n2 n2>n1 met 22ms", "probes pass"}},
-		{"lossy", func(l *linkLab) { l.strike(0, link.Matrix{path("n2", "n3"): {Loss: 0.3}})() }, []string{"met 2ms, loss 30%", "probes pass n2>n3"}},
+		{"a cut", func(l *linkLab) { l.inject(0, cut)() }, []string{"10 probes on n1>n2 n2>n1 were cut and none arrived; probes still pass n1>n3", "probes pass n1>n2 n2>n1"}},
+		{"one way", func(l *linkLab) { l.inject(0, link.Matrix{path("n1", "n2"): {Cut: true}})() }, []string{"5 probes on n1>n2 were cut", "probes still pass n1>n3"}},
+		{"everything", func(l *linkLab) { l.inject(0, link.Cut([]string{"n1", "n2", "n3"}, []string{"n1", "n2", "n3"}))() }, []string{"30 probes", "probes pass"}},
+		{"slow", func(l *linkLab) { l.inject(0, slow)() }, []string{"probes on n1>n2 n2>n1 met 22ms", "probes pass"}},
+		{"lossy", func(l *linkLab) { l.inject(0, link.Matrix{path("n2", "n3"): {Loss: 0.3}})() }, []string{"met 2ms, loss 30%", "probes pass n2>n3"}},
 		{
-			"an MTU", func(l *linkLab) { l.strike(0, link.Matrix{path("n2", "n3"): {MTU: 500}})() },
+			"an MTU", func(l *linkLab) { l.inject(0, link.Matrix{path("n2", "n3"): {MTU: 500}})() },
 			[]string{"packets of 501 bytes vanished on n2>n3", "packets of 501 bytes pass n2>n3"},
 		},
 		{"a cut over a cut", func(l *linkLab) {
-			a, b := l.strike(0, cut), l.strike(1, cut)
+			a, b := l.inject(0, cut), l.inject(1, cut)
 			a()
 			l.verifier.Wait()
 			b()
 		}, []string{"2 paths are still cut by another fault", "probes pass n1>n2 n2>n1"}},
 		{"a cut over a slow link", func(l *linkLab) {
-			a, b := l.strike(0, slow), l.strike(1, cut)
+			a, b := l.inject(0, slow), l.inject(1, cut)
 			l.verifier.Wait() // or the slow link is healed before anybody can see it
 			b()
 			a()
@@ -291,11 +291,11 @@ func TestStrikesOnLinksAreVerified(t *testing.T) {
 			l := newLabOf(t, wires, honest)
 			l.survey(wires)
 			c.do(l)
-			why, strikes := l.verdict()
+			why, injections := l.verdict()
 			if len(why) > 0 {
 				t.Errorf("found out: %q", why)
 			}
-			all := fmt.Sprint(strikes)
+			all := fmt.Sprint(injections)
 			for _, w := range c.want {
 				if !strings.Contains(all, w) {
 					t.Errorf("nobody saw %q in %v", w, all)
@@ -307,7 +307,7 @@ func TestStrikesOnLinksAreVerified(t *testing.T) {
 
 // A cut that does not cut, a heal that does not heal, a cut that cuts too much: the run is no
 // result.
-func TestStrikesThatLieAreFoundOut(t *testing.T) {
+func TestFalseInjectionsAreDetected(t *testing.T) {
 	cut := link.Cut([]string{"n1"}, []string{"n2"})
 	for _, c := range []struct {
 		name    string
@@ -342,7 +342,7 @@ func TestStrikesThatLieAreFoundOut(t *testing.T) {
 				return c.lie(heard[p]-1, p, s)
 			})
 			l.survey(wires)
-			l.strike(0, c.overlay)()
+			l.inject(0, c.overlay)()
 			if why, _ := l.verdict(); len(why) != 1 || !strings.Contains(why[0], c.want) {
 				t.Errorf("got %q, want %q", why, c.want)
 			}
@@ -360,7 +360,7 @@ func TestCutsTooMuch(t *testing.T) {
 	if err := behind.Apply(t.Context(), link.Matrix{path("n2", "n3"): {Cut: true}}); err != nil {
 		t.Fatal(err)
 	}
-	l.strike(0, link.Cut([]string{"n1"}, []string{"n2"}))()
+	l.inject(0, link.Cut([]string{"n1"}, []string{"n2"}))()
 	if why, _ := l.verdict(); len(why) != 1 || !strings.Contains(why[0], "came through n2>n3, which is not cut") {
 		t.Errorf("got %q", why)
 	}
@@ -369,11 +369,11 @@ func TestCutsTooMuch(t *testing.T) {
 // allSeen wants every strike seen, and nothing found out.
 func (l *linkLab) allSeen() {
 	l.Helper()
-	why, strikes := l.verdict()
+	why, injections := l.verdict()
 	if len(why) > 0 {
 		l.Errorf("found out: %q", why)
 	}
-	for i, s := range strikes {
+	for i, s := range injections {
 		if !s.Verified {
 			l.Errorf("strike %d was not seen: %v", i, s.Seen)
 		}
@@ -389,19 +389,19 @@ func TestACutOverProbesOnTheirWay(t *testing.T) {
 		l := newLabOf(t, wires, honest)
 		l.survey(wires)
 		before := l.packets(p)
-		straighten := l.strike(0, link.Matrix{p: {Delay: 2 * time.Second}})
+		straighten := l.inject(0, link.Matrix{p: {Delay: 2 * time.Second}})
 		for l.packets(p) < before+10 { // of its probes; they are on their way for as long
 			time.Sleep(millisecond)
 		}
 		time.Sleep(100 * millisecond) // and the verifier knows
-		mend := l.strike(1, link.Matrix{p: {Cut: true}})
+		mend := l.inject(1, link.Matrix{p: {Cut: true}})
 		straighten()
 		l.verifier.Wait()
 		mend()
-		why, strikes := l.verdict()
-		saysSo := strings.Contains(fmt.Sprint(strikes[0].Seen), "too short to tell")
-		if len(why) > 0 || strikes[0].Verified || !saysSo || !strikes[1].Verified {
-			t.Errorf("got the defects %q and %+v, want none, and only the cut verified", why, strikes)
+		why, injections := l.verdict()
+		saysSo := strings.Contains(fmt.Sprint(injections[0].Seen), "too short to tell")
+		if len(why) > 0 || injections[0].Verified || !saysSo || !injections[1].Verified {
+			t.Errorf("got the defects %q and %+v, want none, and only the cut verified", why, injections)
 		}
 	})
 }

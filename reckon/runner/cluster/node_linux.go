@@ -54,14 +54,14 @@ func (n *node) State() reckon.State { return n.holds.State() }
 
 // hold holds the node in the state for the injection, and returns what was observed. grace is how long a
 // terminated process may take to exit.
-func (n *node) hold(strike int, s reckon.State, grace time.Duration) (seen string, err error) {
+func (n *node) hold(injection int, s reckon.State, grace time.Duration) (seen string, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	requested := s
 	s = s.Held()
 	others, dead := n.holds.By(s), n.holds.By(reckon.Dead)
 	switch {
-	case s == reckon.Paused && len(dead) > 0 && strike == clusterstate.ByHand:
+	case s == reckon.Paused && len(dead) > 0 && injection == clusterstate.ByHand:
 		return "", fmt.Errorf("pause %s: it is dead, held so by %s", n.Name(), clusterstate.Holders(dead))
 	case s == reckon.Paused && len(dead) > 0: // by an injection of the same instant, in whichever order
 		seen = fmt.Sprintf("%s is dead, held so by %s, and is stopped as soon as it is started",
@@ -72,18 +72,18 @@ func (n *node) hold(strike int, s reckon.State, grace time.Duration) (seen strin
 		seen, err = n.verifyState(s)
 		seen += fmt.Sprintf(", and was before: held so by %s", clusterstate.Holders(others))
 	default:
-		seen, err = n.enterState(strike, requested, grace)
+		seen, err = n.enterState(injection, requested, grace)
 	}
 	if err != nil {
 		return "", err
 	}
-	n.holds.Add(s, strike)
+	n.holds.Add(s, injection)
 	n.cluster.Monitor.Moved(n.Name())
 	return seen, nil
 }
 
 // enterState puts the node into the state. If that fails, the node is left as it was.
-func (n *node) enterState(strike int, s reckon.State, grace time.Duration) (seen string, err error) {
+func (n *node) enterState(injection int, s reckon.State, grace time.Duration) (seen string, err error) {
 	if s == reckon.Paused {
 		if err = n.process.Pause(); err == nil {
 			seen, err = n.verifyState(s)
@@ -93,7 +93,7 @@ func (n *node) enterState(strike int, s reckon.State, grace time.Duration) (seen
 		}
 		return seen, nil
 	}
-	if n.hasExited() && strike != clusterstate.ByHand {
+	if n.hasExited() && injection != clusterstate.ByHand {
 		return "", fmt.Errorf("%w: kill %s: its process has ended by itself (%v)",
 			reckon.ErrNotReady, n.Name(), n.process.State())
 	}
@@ -149,10 +149,10 @@ func (n *node) endSilence() error {
 
 // release ends the injection's hold; if it was the last, the process is started or resumed. It returns what was
 // observed, how often the node had changed its state by then, and whether no injection holds it any more.
-func (n *node) release(strike int, s reckon.State) (seen string, moves int, free bool, err error) {
+func (n *node) release(injection int, s reckon.State) (seen string, moves int, free bool, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	others := n.holds.Others(s, strike)
+	others := n.holds.Others(s, injection)
 	switch dead := n.holds.By(reckon.Dead); {
 	case len(others) > 0:
 		seen = fmt.Sprintf("%s is still held %s by %s", n.Name(), s, clusterstate.Holders(others))
@@ -164,7 +164,7 @@ func (n *node) release(strike int, s reckon.State) (seen string, moves int, free
 	if err != nil {
 		return "", 0, false, err
 	}
-	n.holds.Remove(s, strike)
+	n.holds.Remove(s, injection)
 	n.cluster.Monitor.Moved(n.Name())
 	return seen, n.cluster.Monitor.Node(n.Name()).Moves, free, nil
 }

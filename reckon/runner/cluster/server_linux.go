@@ -16,20 +16,20 @@ func (v *View) holdServer(holder worker.Holder, server string, s reckon.State) (
 	if err != nil {
 		return nil, err
 	}
-	v.cluster.Event(clusterstate.Entered(v.strike, server, s))
+	v.cluster.Event(clusterstate.Entered(v.injection, server, s))
 	return v.trackHold(server, s.Held().String(), seen, release), nil
 }
 
 // trackHold records that the server was seen in the state held. It returns the function that releases it, and records
 // that too.
 func (v *View) trackHold(server, held, seen string, release func() (string, error)) func(context.Context) error {
-	v.Verified(history.EndStruck, server, seen)
+	v.Verified(history.EndInjected, server, seen)
 	return v.Enter(server+" "+held, func(context.Context) error {
 		seen, err := release()
 		if err != nil {
 			return err
 		}
-		v.cluster.Event(history.NewReleased(v.strike, server, history.State(held)))
+		v.cluster.Event(history.NewReleased(v.injection, server, history.State(held)))
 		v.Verified(history.EndHealed, server, seen)
 		return nil
 	})

@@ -24,16 +24,16 @@ func (c *Cluster) leaderWait() time.Duration {
 
 // ViewFor returns a view whose actions are recorded under the injection's number. The view shows the cluster as in
 // the snapshot, or in its current state if the snapshot is nil.
-func (c *Cluster) ViewFor(strike int, snapshot *clusterstate.Snapshot) *View {
+func (c *Cluster) ViewFor(injection int, snapshot *clusterstate.Snapshot) *View {
 	c.noteActivity()
-	return &View{cluster: c, strike: strike, snapshot: snapshot}
+	return &View{cluster: c, injection: injection, snapshot: snapshot}
 }
 
 // A View is a Cluster whose actions are recorded under one injection's number.
 type View struct {
-	cluster  *Cluster
-	strike   int
-	snapshot *clusterstate.Snapshot
+	cluster   *Cluster
+	injection int
+	snapshot  *clusterstate.Snapshot
 
 	mu          sync.Mutex
 	hasActed    bool
@@ -44,11 +44,11 @@ var (
 	_ reckon.Cluster = (*View)(nil)
 	_ worker.Cluster = (*View)(nil)
 	_ nemesis.Actor  = (*View)(nil)
-	_ Strike         = (*View)(nil)
+	_ Injection      = (*View)(nil)
 )
 
 // Number returns the number of the view's injection.
-func (v *View) Number() int { return v.strike }
+func (v *View) Number() int { return v.injection }
 
 // Begin notes that the view is about to act.
 func (v *View) Begin() { v.BeginAt(v.cluster.Clock.Now()) }
@@ -75,12 +75,12 @@ func (v *View) Record(e history.Event) { v.cluster.Event(e) }
 
 // Verified records that the injection or its heal was observed on subject, which is "" for the links.
 func (v *View) Verified(end history.End, subject, seen string) {
-	v.cluster.Event(history.NewVerified(v.strike, end, subject, seen))
+	v.cluster.Event(history.NewVerified(v.injection, end, subject, seen))
 }
 
 // Enter records in the ledger what the injection did, and returns the function that undoes it.
 func (v *View) Enter(what string, undo func(context.Context) error) func(context.Context) error {
-	return v.cluster.ledger.Enter(v.strike, what, undo)
+	return v.cluster.ledger.Enter(v.injection, what, undo)
 }
 
 // Workers returns the workers of all workloads, as targets of faults.
@@ -151,7 +151,7 @@ func (v *View) MoveLeader(ctx context.Context, to reckon.Node) (func(context.Con
 	if err != nil {
 		return nil, err
 	}
-	v.Verified(history.EndStruck, to.Name(), seen)
+	v.Verified(history.EndInjected, to.Name(), seen)
 	return v.Enter("leadership of "+to.Name(), func(context.Context) error {
 		v.Verified(history.EndHealed, to.Name(), "there is nothing to undo")
 		return nil
@@ -219,19 +219,19 @@ func (v nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 	if deadline, ok := ctx.Deadline(); ok {
 		grace = min(grace, time.Until(deadline))
 	}
-	seen, err := v.node.hold(v.view.strike, s, grace)
+	seen, err := v.node.hold(v.view.injection, s, grace)
 	if err != nil {
 		return nil, err
 	}
-	v.view.cluster.Event(clusterstate.Entered(v.view.strike, v.Name(), s))
+	v.view.cluster.Event(clusterstate.Entered(v.view.injection, v.Name(), s))
 	s = s.Held()
-	verified := history.NewVerified(v.view.strike, history.EndStruck, v.Name(), seen)
+	verified := history.NewVerified(v.view.injection, history.EndInjected, v.Name(), seen)
 	if s == reckon.Dead && v.node.wasKilled() {
 		verified = verified.AsKilled()
 	}
 	v.view.cluster.Event(verified)
 	return v.view.Enter(v.Name()+" "+s.String(), func(context.Context) error {
-		end := func() (string, int, bool, error) { return v.node.release(v.view.strike, s) }
+		end := func() (string, int, bool, error) { return v.node.release(v.view.injection, s) }
 		return v.release(history.State(s.String()), end)
 	}), nil
 }
@@ -244,7 +244,7 @@ func (v nodeView) release(s history.State, end releaseFunc) error {
 	if err != nil {
 		return err
 	}
-	c.Event(history.NewReleased(v.view.strike, v.Name(), s))
+	c.Event(history.NewReleased(v.view.injection, v.Name(), s))
 	if !free {
 		v.view.Verified(history.EndHealed, v.Name(), seen)
 		return nil

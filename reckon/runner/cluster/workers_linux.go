@@ -31,7 +31,7 @@ func (w workerView) Kill(ctx context.Context) (string, func(context.Context) (st
 	if err != nil {
 		return "", nil, err
 	}
-	w.view.Verified(history.EndStruck, w.Name(), seen)
+	w.view.Verified(history.EndInjected, w.Name(), seen)
 	var restartSeen string
 	undo := w.view.Enter("worker "+w.Name()+" dead", func(ctx context.Context) (err error) {
 		if restartSeen, err = restart(ctx); err == nil {
@@ -53,7 +53,7 @@ func (w workerView) recordRecovery(restartSeen string) {
 		return
 	}
 	if err != nil {
-		w.view.cluster.Event(history.NewMissed(w.view.strike, w.Name(), "heal: "+err.Error()))
+		w.view.cluster.Event(history.NewMissed(w.view.injection, w.Name(), "heal: "+err.Error()))
 		return
 	}
 	w.view.Verified(history.EndHealed, w.Name(), restartSeen+", "+seen)
@@ -70,7 +70,7 @@ func (w workerView) AtRest(ctx context.Context, do func(tree string) (string, er
 		}
 		w.view.BeginAt(at)
 		if err == nil {
-			w.view.Verified(history.EndStruck, w.Name(), seen)
+			w.view.Verified(history.EndInjected, w.Name(), seen)
 			w.view.Verified(history.EndHealed, w.Name(),
 				"nothing to heal, what was done to the tree stays until a pass overwrites it")
 		}

@@ -23,7 +23,7 @@ type entry struct {
 
 // Enter records what the injection did, and returns the function that undoes it and removes it from the ledger. Once
 // undone, undoing it again does nothing; if undoing fails, the entry stays.
-func (l *Ledger) Enter(strike int, what string, undo func(context.Context) error) func(context.Context) error {
+func (l *Ledger) Enter(injection int, what string, undo func(context.Context) error) func(context.Context) error {
 	e := &entry{what: what}
 	var mu sync.Mutex
 	done := false
@@ -37,7 +37,7 @@ func (l *Ledger) Enter(strike int, what string, undo func(context.Context) error
 			return err
 		}
 		done = true
-		l.remove(strike, e)
+		l.remove(injection, e)
 		return nil
 	}
 	l.mu.Lock()
@@ -45,14 +45,14 @@ func (l *Ledger) Enter(strike int, what string, undo func(context.Context) error
 	if l.entries == nil {
 		l.entries = map[int][]*entry{}
 	}
-	l.entries[strike] = append(l.entries[strike], e)
+	l.entries[injection] = append(l.entries[injection], e)
 	return e.undo
 }
 
-func (l *Ledger) remove(strike int, e *entry) {
+func (l *Ledger) remove(injection int, e *entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.entries[strike] = slices.DeleteFunc(l.entries[strike], func(x *entry) bool { return x == e })
+	l.entries[injection] = slices.DeleteFunc(l.entries[injection], func(x *entry) bool { return x == e })
 }
 
 // HasEntries reports whether any injection has something in effect.
@@ -70,9 +70,9 @@ func (l *Ledger) HasEntries() bool {
 // Undo undoes everything that the injection still has in effect, the latest first, and returns a description of it, ""
 // for nothing. An injection that failed, or was healed, must leave nothing behind: a fault that never ends would make
 // the rest of the run meaningless.
-func (l *Ledger) Undo(ctx context.Context, strike int) string {
+func (l *Ledger) Undo(ctx context.Context, injection int) string {
 	l.mu.Lock()
-	left := slices.Clone(l.entries[strike])
+	left := slices.Clone(l.entries[injection])
 	l.mu.Unlock()
 	var what []string
 	for _, e := range slices.Backward(left) {

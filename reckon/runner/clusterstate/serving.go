@@ -66,9 +66,9 @@ func (a *opOutcomes) processEnded(now time.Duration) {
 
 // A nodeHeal is the heal of a fault on one node.
 type nodeHeal struct {
-	strike int
-	at     time.Duration
-	held   bool // the node was dead or paused, and could not answer
+	injection int
+	at        time.Duration
+	held      bool // the node was dead or paused, and could not answer
 }
 
 // healSlack is how long before its event is recorded a heal may already have had an effect.
@@ -107,7 +107,7 @@ func (n *Observation) servedEvents(at time.Duration) (events []history.Event) {
 			return false
 		}
 		if h.held || n.reads.resumed == at {
-			events = append(events, history.NewServed(h.strike, n.Name, at-h.at).When(at))
+			events = append(events, history.NewServed(h.injection, n.Name, at-h.at).When(at))
 		}
 		return true
 	})
@@ -116,7 +116,7 @@ func (n *Observation) servedEvents(at time.Duration) (events []history.Event) {
 
 // Healed records an event that ends a fault on a node, and returns the resulting events. It ignores other events.
 func (m *Monitor) Healed(e history.Event) (events []history.Event) {
-	strike, ok := e.Strike()
+	injection, ok := e.InjectionNumber()
 	if !ok {
 		return nil
 	}
@@ -124,7 +124,7 @@ func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 	defer m.mu.Unlock()
 	for _, n := range m.nodes {
 		if history.HealsNode(e, n.Name) {
-			events = append(events, n.recordHeal(nodeHeal{strike, e.At, e.Kind == history.Released})...)
+			events = append(events, n.recordHeal(nodeHeal{injection, e.At, e.Kind == history.Released})...)
 		}
 	}
 	return events
@@ -134,9 +134,9 @@ func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 // until the node answers a client.
 func (n *Observation) recordHeal(h nodeHeal) []history.Event {
 	if back := n.reads.resumed; !h.held && back != never && back >= h.at-healSlack {
-		return []history.Event{history.NewServed(h.strike, n.Name, max(0, back-h.at)).When(back)}
+		return []history.Event{history.NewServed(h.injection, n.Name, max(0, back-h.at)).When(back)}
 	}
-	n.healed = slices.DeleteFunc(n.healed, func(x nodeHeal) bool { return x.strike == h.strike })
+	n.healed = slices.DeleteFunc(n.healed, func(x nodeHeal) bool { return x.injection == h.injection })
 	n.healed = append(n.healed, h)
 	return nil
 }

@@ -25,7 +25,7 @@ func transcript(s reckon.Serving, script string) string {
 	say := func(events []history.Event) {
 		for _, e := range events {
 			if e.Kind == history.Served {
-				n, _ := e.Strike()
+				n, _ := e.InjectionNumber()
 				fmt.Fprintf(&out, "%s served at %v, %v after strike %d\n", e.Subject, e.At, e.After(), n)
 			}
 		}

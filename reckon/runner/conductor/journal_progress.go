@@ -29,7 +29,7 @@ type Progress struct {
 	// Leaderless: the system has no leader.
 	Leaderless bool
 	Term       uint64
-	Struck     []string // faults in effect, "kill: leader n2 killed"
+	InEffect   []string // faults in effect, "kill: leader n2 killed"
 	Notes      []string // events since the last Progress, a line each
 }
 
@@ -77,7 +77,7 @@ func (p *progress) applyEvent(e history.Event) {
 		p.activeFaults, p.holds, p.undone = map[int]string{}, map[string]int{}, map[int][]string{}
 		p.actions = map[int][]history.Event{}
 	}
-	i, _ := e.Strike()
+	i, _ := e.InjectionNumber()
 	if e.Kind == history.Held || e.Kind == history.Degraded {
 		p.actions[i] = append(p.actions[i], e)
 	}
@@ -86,7 +86,7 @@ func (p *progress) applyEvent(e history.Event) {
 		p.since = e.At
 	case history.Triggered:
 		p.note(e.At, "the condition for %s holds: %.200s", trait.KindName(e.Subject), e.Detail)
-	case history.Struck:
+	case history.Injected:
 		if e.Marked() {
 			p.activeFaults[i] = e.Subject
 			p.note(e.At, "marked: %s", e.Subject)
@@ -198,7 +198,7 @@ func (p *progress) takeSnapshot(now time.Duration) Progress {
 	}
 	out.Latencies = p.latencies
 	for _, i := range slices.Sorted(maps.Keys(p.activeFaults)) {
-		out.Struck = append(out.Struck, p.activeFaults[i])
+		out.InEffect = append(out.InEffect, p.activeFaults[i])
 	}
 	p.latencies, p.now.Notes = load.Latencies{}, nil
 	return out

@@ -57,11 +57,11 @@ func TestProgressNamesTheRolesBeforeTheInjection(t *testing.T) {
 		injection := history.Injection{Fault: tc.fault, Target: "hit n1", Took: 2 * time.Second}
 		for _, e := range []history.Event{
 			history.NewLeads("n2", 1), tc.action, history.NewLeads("n1", 2).When(2 * time.Second),
-			history.NewStruck(injection).When(3 * time.Second),
+			history.NewInjected(injection).When(3 * time.Second),
 		} {
 			p.applyEvent(e)
 		}
-		if got := p.takeSnapshot(0).Struck; !slices.Equal(got, []string{tc.want}) {
+		if got := p.takeSnapshot(0).InEffect; !slices.Equal(got, []string{tc.want}) {
 			t.Errorf("got %q, want %q", got, tc.want)
 		}
 	}

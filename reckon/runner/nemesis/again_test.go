@@ -72,9 +72,9 @@ func TestAFaultThatIsTriedAgain(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			cuts := 0
-			strike := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).Strikes(setting, seed.Stream(1, "isolate"))[0]
-			e := inject(t, strike, c.first, c.second, func(shown *clusterstate.Snapshot) reckon.Cluster { return toldCluster{shown: shown, cuts: &cuts} })
-			if e.Kind != history.Struck || e.Detail != c.want {
+			planned := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).Strikes(setting, seed.Stream(1, "isolate"))[0]
+			e := inject(t, planned, c.first, c.second, func(shown *clusterstate.Snapshot) reckon.Cluster { return toldCluster{shown: shown, cuts: &cuts} })
+			if e.Kind != history.Injected || e.Detail != c.want {
 				t.Errorf("%s: %s, want %s", e.Kind, e.Detail, c.want)
 			}
 		})
@@ -102,7 +102,7 @@ func inject(t *testing.T, s reckon.Strike, first, second *clusterstate.Snapshot,
 				return now
 			}},
 		})
-		n.Run(t.Context(), s.To+time.Second, []plan.Strike{{Strike: s}})
+		n.Run(t.Context(), s.To+time.Second, []plan.Injection{{Strike: s}})
 		if err := n.Release(t.Context()); err != nil {
 			t.Error(err)
 		}

@@ -62,7 +62,7 @@ func (a *agenda) snapshotAfter(earlier *clusterstate.Snapshot, err error) *clust
 
 // retryDeadline returns when retries of an injection stop. That is no later than its planned heal, since a later
 // injection would be a different fault.
-func (a *agenda) retryDeadline(s plan.Strike, due time.Duration) time.Duration {
+func (a *agenda) retryDeadline(s plan.Injection, due time.Duration) time.Duration {
 	return due + min(retryFor*a.timeout, s.To-s.From)
 }
 
@@ -72,9 +72,9 @@ func (a *agenda) nextTry(now time.Duration) time.Duration {
 }
 
 // Queues groups injections by queue. The injections of one queue run in sequence.
-func Queues(strikes []plan.Strike) map[string][]plan.Strike {
-	all := map[string][]plan.Strike{}
-	for _, s := range strikes {
+func Queues(injections []plan.Injection) map[string][]plan.Injection {
+	all := map[string][]plan.Injection{}
+	for _, s := range injections {
 		all[s.Queue] = append(all[s.Queue], s)
 	}
 	return all

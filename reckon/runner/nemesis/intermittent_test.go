@@ -15,7 +15,7 @@ import (
 func TestCutsOfAnIntermittentFault(t *testing.T) {
 	const ms = time.Millisecond
 	// cuts returns cuts of 1 s, one every 2 s from 1 s on, whose injections take these times.
-	cuts := func(took ...time.Duration) (all []plan.Strike) {
+	cuts := func(took ...time.Duration) (all []plan.Injection) {
 		for i, d := range took {
 			from := time.Duration(2*i+1) * time.Second
 			all = append(all, takes("f", from, from+time.Second, d))
@@ -35,9 +35,9 @@ func TestCutsOfAnIntermittentFault(t *testing.T) {
 		return reckon.Injection{}, fmt.Errorf("apply shapes: %w", context.Cause(ctx))
 	}
 	for name, tc := range map[string]struct {
-		strikes []plan.Strike
-		end     time.Duration
-		want    string
+		injections []plan.Injection
+		end        time.Duration
+		want       string
 	}{
 		"only the first shifts the series, and each keeps its length": {
 			cuts(100*ms, 200*ms, 300*ms, 0), 9000 * ms,
@@ -64,7 +64,7 @@ func TestCutsOfAnIntermittentFault(t *testing.T) {
 		"a separate injection":       {separate, 3050 * ms, "1.1s struck, 2.1s healed, 2.1s missed"},
 	} {
 		var got []string
-		for line := range strings.Lines(transcript(t, tc.end, 0, nil, tc.strikes...)) {
+		for line := range strings.Lines(transcript(t, tc.end, 0, nil, tc.injections...)) {
 			if words := strings.Fields(line); words[1] != "release" {
 				got = append(got, words[0]+" "+words[1])
 			}

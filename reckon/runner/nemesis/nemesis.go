@@ -23,11 +23,11 @@ type Target interface {
 	TakeSnapshot() *clusterstate.Snapshot
 	// ViewFor returns the cluster for one injection, as the snapshot shows it. Actions on it are recorded under the
 	// injection's number.
-	ViewFor(strike int, snapshot *clusterstate.Snapshot) reckon.Cluster
+	ViewFor(injection int, snapshot *clusterstate.Snapshot) reckon.Cluster
 	// AwaitCondition waits for the condition of a fault, no later than bound, and returns what was observed.
 	AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (why string, err error)
 	// Undo undoes everything that the injection still has in effect, and returns a description of it, "" for nothing.
-	Undo(ctx context.Context, strike int) string
+	Undo(ctx context.Context, injection int) string
 }
 
 // An EarlyEnder is a Target that may end the load once all queues are done.
@@ -67,7 +67,7 @@ func New(c Config) *Nemesis {
 
 // An activeInjection is an injection that has not been healed.
 type activeInjection struct {
-	plan.Strike
+	plan.Injection
 	heal func(context.Context) error
 }
 
@@ -80,9 +80,9 @@ type Actor interface {
 
 // Run injects and heals faults on schedule, until end or until ctx is done. It does not wait for injections still in
 // progress, which may depend on other faults being healed. Release waits for them.
-func (n *Nemesis) Run(ctx context.Context, end time.Duration, strikes []plan.Strike) {
+func (n *Nemesis) Run(ctx context.Context, end time.Duration, injections []plan.Injection) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	lists := Queues(strikes)
+	lists := Queues(injections)
 	n.loadCtx = ctx
 	n.queues = map[string]*sync.WaitGroup{}
 	for name := range lists {
@@ -91,7 +91,7 @@ func (n *Nemesis) Run(ctx context.Context, end time.Duration, strikes []plan.Str
 	for name, list := range lists {
 		n.queues[name].Go(func() { n.RunQueue(ctx, end, list) })
 	}
-	if ender, ok := n.Target.(EarlyEnder); ok && len(strikes) > 0 {
+	if ender, ok := n.Target.(EarlyEnder); ok && len(injections) > 0 {
 		go func() {
 			for _, queue := range n.queues {
 				queue.Wait()
@@ -115,7 +115,7 @@ var ErrLoadEnded = errors.New("the load ended before it could be injected")
 //
 // Run calls it for every queue. Callers that run the queues themselves, as the simulator does, cancel ctx with
 // ErrLoadEnded at the end.
-func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, injections []plan.Strike) {
+func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, injections []plan.Injection) {
 	var queue queueState
 	ends := plan.Ends(injections)
 	rows := &succession{nemesis: n}
@@ -130,7 +130,7 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, injections []
 				return
 			}
 		}
-		isLast := e.Strike.Index == injections[len(injections)-1].Index
+		isLast := e.Injection.Index == injections[len(injections)-1].Index
 		maySkip := isLast && queue.isLaterCut
 		hasLoadEnded := due >= end || context.Cause(ctx) == ErrLoadEnded // it may have ended during a long heal
 		if queue.skipsAtEnd(hasLoadEnded) {
@@ -141,15 +141,15 @@ func (n *Nemesis) RunQueue(ctx context.Context, end time.Duration, injections []
 			rows.heal(ctx, e, ends[i+1:])
 			continue
 		}
-		if !e.Strike.Once.None() {
-			at, ok := n.awaitTrigger(ctx, e.Strike, due)
+		if !e.Injection.Once.None() {
+			at, ok := n.awaitTrigger(ctx, e.Injection, due)
 			if !ok {
 				return
 			}
 			queue.noteWaited(at - due)
 			due = at
 		}
-		at, ok := n.inject(ctx, rows.finishing(e.Strike), due, maySkip)
+		at, ok := n.inject(ctx, rows.finishing(e.Injection), due, maySkip)
 		if ok {
 			queue.noteInjected(max(0, at-due))
 		} else {
@@ -163,9 +163,9 @@ func (n *Nemesis) recordPastEnd(e plan.End, maySkip bool) {
 	switch {
 	case e.Heal:
 	case maySkip:
-		n.Event(plan.NewRepeatSkipped(e.Strike.Index, e.Strike.Fault))
+		n.Event(plan.NewRepeatSkipped(e.Injection.Index, e.Injection.Fault))
 	default:
-		n.recordMissed(e.Strike, ErrLoadEnded.Error())
+		n.recordMissed(e.Injection, ErrLoadEnded.Error())
 	}
 }
 
@@ -185,8 +185,8 @@ type queueState struct {
 
 // beginStep makes e the current step.
 func (q *queueState) beginStep(e plan.End) {
-	q.isLaterCut = e.Strike.Continues && q.hasBegun
-	if !e.Heal && e.Strike.Punctual {
+	q.isLaterCut = e.Injection.Continues && q.hasBegun
+	if !e.Heal && e.Injection.Punctual {
 		q.delay = q.waited
 	}
 }
@@ -231,7 +231,7 @@ func (q *queueState) noteFailed() {
 
 // awaitTrigger waits for the injection's condition and returns when it held. If it does not hold in time, the injection
 // has missed, and so has the rest of its queue.
-func (n *Nemesis) awaitTrigger(ctx context.Context, s plan.Strike, due time.Duration) (at time.Duration, ok bool) {
+func (n *Nemesis) awaitTrigger(ctx context.Context, s plan.Injection, due time.Duration) (at time.Duration, ok bool) {
 	why, err := n.Target.AwaitCondition(ctx, s.Once, due+s.Within)
 	switch cause := context.Cause(ctx); {
 	case err == nil:
@@ -250,7 +250,7 @@ const minNoticeableAttempt = 100 * time.Millisecond
 // inject injects the fault, retrying for a bounded time, and returns when it took effect. With maySkip, it is no miss
 // if the load ends first.
 func (n *Nemesis) inject(
-	ctx context.Context, s plan.Strike, due time.Duration, maySkip bool,
+	ctx context.Context, s plan.Injection, due time.Duration, maySkip bool,
 ) (at time.Duration, ok bool) {
 	deadline := n.agenda.retryDeadline(s, due)
 	planned := s.From
@@ -304,7 +304,7 @@ func (f *failedAttempts) add(err error, from, to time.Duration) {
 }
 
 // recordGivenUp records why an injection is not tried again.
-func (n *Nemesis) recordGivenUp(ctx context.Context, s plan.Strike, failed failedAttempts, maySkip bool) {
+func (n *Nemesis) recordGivenUp(ctx context.Context, s plan.Injection, failed failedAttempts, maySkip bool) {
 	cause, err := context.Cause(ctx), failed.lastErr
 	isRunCutShort := cause != nil && cause != ErrLoadEnded
 	wasCanceled := errors.Is(err, context.Canceled) || errors.Is(err, ErrLoadEnded)
@@ -324,7 +324,7 @@ func (n *Nemesis) recordGivenUp(ctx context.Context, s plan.Strike, failed faile
 }
 
 // recordAttempted records a miss, with the time for which the store may have noticed the attempts.
-func (n *Nemesis) recordAttempted(s plan.Strike, failed failedAttempts, why string) {
+func (n *Nemesis) recordAttempted(s plan.Injection, failed failedAttempts, why string) {
 	e := history.NewMissed(s.Index, s.Fault, why)
 	if failed.noticedAt > 0 {
 		now := n.Clock.Now()
@@ -353,13 +353,13 @@ func timesTried(n int) string {
 
 // recordInjected records that the injection, which began to act at begun, is now in effect. It returns the current
 // time.
-func (n *Nemesis) recordInjected(s plan.Strike, in reckon.Injection, begun time.Duration, tries int) time.Duration {
+func (n *Nemesis) recordInjected(s plan.Injection, in reckon.Injection, begun time.Duration, tries int) time.Duration {
 	at := n.Clock.Now()
 	n.mu.Lock()
 	n.active = append(n.active, activeInjection{s, in.Heal})
 	n.mu.Unlock()
-	n.Event(history.NewStruck(history.Injection{
-		Strike: s.Index, Fault: s.Fault, Target: in.Detail, PlannedFrom: s.From, PlannedTo: s.To, Took: at - begun,
+	n.Event(history.NewInjected(history.Injection{
+		Number: s.Index, Fault: s.Fault, Target: in.Detail, PlannedFrom: s.From, PlannedTo: s.To, Took: at - begun,
 		Tries: tries, Rate: s.Rate, Ineffective: in.Ineffective, Control: in.Control,
 	}).When(at))
 	return at
@@ -377,7 +377,7 @@ func (n *Nemesis) heal(ctx context.Context, index int) error {
 	e := n.active[i]
 	n.active = slices.Delete(n.active, i, i+1)
 	n.mu.Unlock()
-	healCtx, cancel := n.healContext(ctx, e.Strike)
+	healCtx, cancel := n.healContext(ctx, e.Injection)
 	defer cancel()
 	err := e.heal(healCtx)
 	left := n.undoLeftovers(ctx, index)
@@ -385,7 +385,7 @@ func (n *Nemesis) heal(ctx context.Context, index int) error {
 		err = errors.Join(err, errors.New("it left "+left))
 	}
 	if err != nil {
-		n.recordMissed(e.Strike, "heal: "+err.Error())
+		n.recordMissed(e.Injection, "heal: "+err.Error())
 		return fmt.Errorf("heal %s: %w", e.Fault, err)
 	}
 	n.Event(history.NewHealed(index, e.Fault))
@@ -394,7 +394,7 @@ func (n *Nemesis) heal(ctx context.Context, index int) error {
 
 // healContext returns the context of a heal, which ends only at the heal's time limit. A heal may need nodes that
 // another queue holds until the load ends. If there are several queues, its time therefore counts from then.
-func (n *Nemesis) healContext(ctx context.Context, s plan.Strike) (context.Context, context.CancelFunc) {
+func (n *Nemesis) healContext(ctx context.Context, s plan.Injection) (context.Context, context.CancelFunc) {
 	ctx = context.WithoutCancel(ctx)
 	bound := n.Bound
 	if s.Patient {
@@ -455,6 +455,6 @@ func (n *Nemesis) healAll(ctx context.Context, selected func(activeInjection) bo
 	return errors.Join(errs...)
 }
 
-func (n *Nemesis) recordMissed(s plan.Strike, why string) {
+func (n *Nemesis) recordMissed(s plan.Injection, why string) {
 	n.Event(history.NewMissed(s.Index, s.Fault, why))
 }

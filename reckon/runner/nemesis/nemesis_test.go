@@ -24,7 +24,7 @@ func (s since) Now() time.Duration { return time.Since(s.t) }
 
 // transcript runs the strikes against a cluster that only takes notes, in
 // virtual time, and returns what was recorded.
-func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, strikes ...plan.Strike) string {
+func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, injections ...plan.Injection) string {
 	t.Helper()
 	var out string
 	synctest.Test(t, func(t *testing.T) {
@@ -61,10 +61,10 @@ func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, 
 		if cancelAt > 0 {
 			time.AfterFunc(cancelAt, cancel)
 		}
-		for i := range strikes {
-			strikes[i].Index = i
+		for i := range injections {
+			injections[i].Index = i
 		}
-		k.Run(ctx, end, strikes)
+		k.Run(ctx, end, injections)
 		at := clock.Now()
 		synctest.Wait() // those that the end of the load has cancelled have said so
 		mu.Lock()
@@ -79,8 +79,8 @@ func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, 
 }
 
 // takes returns a strike whose injection takes that long.
-func takes(fault string, from, to, d time.Duration) plan.Strike {
-	return plan.Strike{Fault: fault, Queue: fault, Strike: reckon.Strike{From: from, To: to, Inject: func(ctx context.Context, _ reckon.Cluster) (reckon.Injection, error) {
+func takes(fault string, from, to, d time.Duration) plan.Injection {
+	return plan.Injection{Fault: fault, Queue: fault, Strike: reckon.Strike{From: from, To: to, Inject: func(ctx context.Context, _ reckon.Cluster) (reckon.Injection, error) {
 		select {
 		case <-time.After(d):
 		case <-ctx.Done():
@@ -91,7 +91,7 @@ func takes(fault string, from, to, d time.Duration) plan.Strike {
 }
 
 // A heal that lasts beyond the load, as the defragmentation of a large database may, leaves no strike unexplained.
-func TestStrikesBehindALongHeal(t *testing.T) {
+func TestInjectionsBehindALongHeal(t *testing.T) {
 	const s = time.Second
 	slow := takes("f", 1*s, 2*s, 0)
 	slow.Inject = func(context.Context, reckon.Cluster) (reckon.Injection, error) {
@@ -103,7 +103,7 @@ func TestStrikesBehindALongHeal(t *testing.T) {
 	}
 }
 
-func TestStrikes(t *testing.T) {
+func TestInjections(t *testing.T) {
 	const s = time.Second
 	fails := func(n int, err error) func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return func(context.Context, reckon.Cluster) (reckon.Injection, error) {
@@ -113,95 +113,95 @@ func TestStrikes(t *testing.T) {
 			return reckon.Injection{Detail: "hit", Heal: func(context.Context) error { return nil }}, nil
 		}
 	}
-	tried := func(from, to time.Duration, n int) plan.Strike {
-		return plan.Strike{Fault: "f", Queue: "f", Strike: reckon.Strike{From: from, To: to, Inject: fails(n, errors.New("n2 is dead"))}}
+	tried := func(from, to time.Duration, n int) plan.Injection {
+		return plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: from, To: to, Inject: fails(n, errors.New("n2 is dead"))}}
 	}
-	broken := plan.Strike{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	broken := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return reckon.Injection{}, errors.New("no leader found")
 	}}}
-	unhealable := plan.Strike{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	unhealable := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return reckon.Injection{Detail: "hit", Heal: func(context.Context) error { return errors.New("stuck") }}, nil
 	}}}
-	hangs := plan.Strike{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	hangs := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return reckon.Injection{Detail: "hit", Heal: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }}, nil
 	}}}
 	for _, c := range []struct {
-		name    string
-		cancel  time.Duration
-		left    map[int]string
-		strikes []plan.Strike
-		want    string
+		name       string
+		cancel     time.Duration
+		left       map[int]string
+		injections []plan.Injection
+		want       string
 	}{
-		{"on time", 0, nil, []plan.Strike{takes("f", 1*s, 2*s, 0), takes("f", 3*s, 4*s, 0)}, `
+		{"on time", 0, nil, []plan.Injection{takes("f", 1*s, 2*s, 0), takes("f", 3*s, 4*s, 0)}, `
 1s struck f 0 hit
 2s healed f 0 
 3s struck f 1 hit
 4s healed f 1 
 10s release`},
-		{"one that is late shifts what follows, so windows keep their length", 0, nil, []plan.Strike{takes("f", 1*s, 2*s, s/2), takes("f", 3*s, 4*s, 0)}, `
+		{"one that is late shifts what follows, so windows keep their length", 0, nil, []plan.Injection{takes("f", 1*s, 2*s, s/2), takes("f", 3*s, 4*s, 0)}, `
 1.5s struck f 0 hit
 2.5s healed f 0 
 3.5s struck f 1 hit
 4.5s healed f 1 
 10s release`},
-		{"but not another fault's", 0, nil, []plan.Strike{takes("f", 1*s, 3*s, s/2), takes("g", 2*s, 4*s, 0)}, `
+		{"but not another fault's", 0, nil, []plan.Injection{takes("f", 1*s, 3*s, s/2), takes("g", 2*s, 4*s, 0)}, `
 1.5s struck f 0 hit
 2s struck g 1 hit
 3.5s healed f 0 
 4s healed g 1 
 10s release`},
-		{"a window that begins where another ends finds it healed", 0, nil, []plan.Strike{takes("f", 1*s, 2*s, 0), takes("f", 2*s, 3*s, 0)}, `
+		{"a window that begins where another ends finds it healed", 0, nil, []plan.Injection{takes("f", 1*s, 2*s, 0), takes("f", 2*s, 3*s, 0)}, `
 1s struck f 0 hit
 2s healed f 0 
 2s struck f 1 hit
 3s healed f 1 
 10s release`},
-		{"what lasts to the end is healed by the release, the last first", 0, nil, []plan.Strike{takes("f", 0, 10*s, 0), takes("f", 1*s, 10*s, 0)}, `
+		{"what lasts to the end is healed by the release, the last first", 0, nil, []plan.Injection{takes("f", 0, 10*s, 0), takes("f", 1*s, 10*s, 0)}, `
 0s struck f 0 hit
 1s struck f 1 hit
 10s release
 10s healed f 1 
 10s healed f 0 `},
-		{"one that does not strike is tried again while it would last, and has missed", 0, nil, []plan.Strike{broken}, `
+		{"one that does not strike is tried again while it would last, and has missed", 0, nil, []plan.Injection{broken}, `
 1.75s missed f 0 no leader found (tried 4 times)
 10s release`},
-		{"one that strikes when tried again is as late, and says so", 0, nil, []plan.Strike{tried(1*s, 3*s, 2), takes("f", 4*s, 5*s, 0)}, `
+		{"one that strikes when tried again is as late, and says so", 0, nil, []plan.Injection{tried(1*s, 3*s, 2), takes("f", 4*s, 5*s, 0)}, `
 1.5s struck f 0 hit, tried 3 times
 3.5s healed f 0 
 4.5s struck f 1 hit
 5.5s healed f 1 
 10s release`},
-		{"trying again ends after twenty election timeouts", 0, nil, []plan.Strike{tried(0, 100*s, 1000)}, `
+		{"trying again ends after twenty election timeouts", 0, nil, []plan.Injection{tried(0, 100*s, 1000)}, `
 19.75s missed f 0 n2 is dead (tried 80 times)
 40s release`},
-		{"and when the load does", 0, nil, []plan.Strike{tried(9100*time.Millisecond, 100*s, 1000)}, `
+		{"and when the load does", 0, nil, []plan.Injection{tried(9100*time.Millisecond, 100*s, 1000)}, `
 10s missed f 0 n2 is dead (tried 4 times)
 10s release`},
-		{"one that fails and leaves something is not tried again", 0, map[int]string{0: "n2 dead"}, []plan.Strike{tried(1*s, 3*s, 2)}, `
+		{"one that fails and leaves something is not tried again", 0, map[int]string{0: "n2 dead"}, []plan.Injection{tried(1*s, 3*s, 2)}, `
 1s missed f 0 n2 is dead, and it left n2 dead
 10s release`},
-		{"a heal that leaves something has missed", 0, map[int]string{0: "n1>n2: cut"}, []plan.Strike{takes("f", 1*s, 2*s, 0)}, `
+		{"a heal that leaves something has missed", 0, map[int]string{0: "n1>n2: cut"}, []plan.Injection{takes("f", 1*s, 2*s, 0)}, `
 1s struck f 0 hit
 2s missed f 0 heal: it left n1>n2: cut
 10s release`},
-		{"one that is still looking when the load ends has missed", 0, nil, []plan.Strike{takes("f", 8*s, 9*s, 60*s)}, `
+		{"one that is still looking when the load ends has missed", 0, nil, []plan.Injection{takes("f", 8*s, 9*s, 60*s)}, `
 10s missed f 0 the load ended before it could be injected
 10s release`},
-		{"one that was shifted past the end has missed", 0, nil, []plan.Strike{takes("f", 1*s, 2*s, 5*s), takes("f", 6*s, 7*s, 0)}, `
+		{"one that was shifted past the end has missed", 0, nil, []plan.Injection{takes("f", 1*s, 2*s, 5*s), takes("f", 6*s, 7*s, 0)}, `
 6s struck f 0 hit
 7s healed f 0 
 7s missed f 1 the load ended before it could be injected
 10s release`},
-		{"a heal that fails has missed", 0, nil, []plan.Strike{unhealable}, `
+		{"a heal that fails has missed", 0, nil, []plan.Injection{unhealable}, `
 1s struck f 0 hit
 2s missed f 0 heal: stuck
 10s release`},
-		{"a heal that never ends ends by its bound, and the load does not wait for it", 0, nil, []plan.Strike{hangs}, `
+		{"a heal that never ends ends by its bound, and the load does not wait for it", 0, nil, []plan.Injection{hangs}, `
 1s struck f 0 hit
 10s release
 1m2s missed f 0 heal: context deadline exceeded`},
 		{"a run that is cut short has healed what was struck, and missed nothing", 2500 * time.Millisecond, nil,
-			[]plan.Strike{takes("f", 1*s, 4*s, 0), takes("f", 2*s, 4*s, 5*s), takes("f", 6*s, 7*s, 0)}, `
+			[]plan.Injection{takes("f", 1*s, 4*s, 0), takes("f", 2*s, 4*s, 5*s), takes("f", 6*s, 7*s, 0)}, `
 1s struck f 0 hit
 2.5s release
 2.5s healed f 0 `},
@@ -211,7 +211,7 @@ func TestStrikes(t *testing.T) {
 			if strings.Contains(c.want, "40s") {
 				end = 40 * s
 			}
-			got := strings.TrimRight(transcript(t, end, c.cancel, c.left, c.strikes...), "\n")
+			got := strings.TrimRight(transcript(t, end, c.cancel, c.left, c.injections...), "\n")
 			if want := strings.TrimPrefix(c.want, "\n"); got != want {
 				t.Errorf("got\n%s\nwant\n%s", got, want)
 			}
@@ -223,11 +223,11 @@ func TestStrikes(t *testing.T) {
 // its store does.
 func TestHealsThatNeedEachOther(t *testing.T) {
 	var store chan struct{}
-	needs := plan.Strike{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	needs := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		store = make(chan struct{})
 		return reckon.Injection{Detail: "hit", Heal: func(context.Context) error { <-store; return nil }}, nil
 	}}}
-	holds := plan.Strike{Fault: "g", Queue: "g", Strike: reckon.Strike{From: 2 * time.Second, To: 10 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	holds := plan.Injection{Fault: "g", Queue: "g", Strike: reckon.Strike{From: 2 * time.Second, To: 10 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return reckon.Injection{Detail: "hit", Heal: func(context.Context) error { close(store); return nil }}, nil
 	}}}
 	late := takes("h", 3*time.Second, 5*time.Second, 0)
@@ -274,7 +274,7 @@ func TestSnapshotsOfOneInstant(t *testing.T) {
 			return nil
 		}},
 	})
-	s := plan.Strike{Strike: reckon.Strike{From: 0, To: time.Minute, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	s := plan.Injection{Strike: reckon.Strike{From: 0, To: time.Minute, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		if len(seen) < 4 {
 			leads = "n2" // but the strikes of this instant have seen n1 lead
 			return reckon.Injection{}, []error{errors.New("busy"), fmt.Errorf("look: %w", reckon.ErrNoLeader), errors.New("busy")}[len(seen)-1]
@@ -298,7 +298,7 @@ func (a *acting) FirstActionTime() (time.Duration, bool) { return a.at, a.at > 0
 // A strike says how long it took from the first thing that it did to when it was in effect: looking
 // for the leader is not part of that, nor is an attempt that came to nothing. Its lateness is what
 // it was, to when it was in effect.
-func TestStrikesSayWhenTheyBegan(t *testing.T) {
+func TestInjectionsSayWhenTheyBegan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clock := since{time.Now()}
 		var events []history.Event
@@ -313,7 +313,7 @@ func TestStrikesSayWhenTheyBegan(t *testing.T) {
 			Target: FakeTarget{View: func(*clusterstate.Snapshot) reckon.Cluster { c = &acting{}; return c }},
 		})
 		tries := 0
-		s := plan.Strike{Fault: "f", Queue: "f", Strike: reckon.Strike{From: time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+		s := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 			time.Sleep(300 * time.Millisecond) // looks for whom to strike
 			c.at = clock.Now()
 			time.Sleep(70 * time.Millisecond)
@@ -322,10 +322,10 @@ func TestStrikesSayWhenTheyBegan(t *testing.T) {
 			}
 			return reckon.Injection{Heal: func(context.Context) error { return nil }}, nil
 		}}}
-		k.Run(t.Context(), 10*time.Second, []plan.Strike{s})
+		k.Run(t.Context(), 10*time.Second, []plan.Injection{s})
 		synctest.Wait()
 		const want = 1*time.Second + 370*time.Millisecond + 250*time.Millisecond + 370*time.Millisecond
-		if e := events[0]; e.Kind != history.Struck || e.At != want || e.Data["took_s"] != 0.07 {
+		if e := events[0]; e.Kind != history.Injected || e.At != want || e.Data["took_s"] != 0.07 {
 			t.Errorf("got %v at %v, which took %v s; want one at %v that took 0.07 s", e.Kind, e.At, e.Data["took_s"], want)
 		}
 
@@ -336,7 +336,7 @@ func TestStrikesSayWhenTheyBegan(t *testing.T) {
 			time.Sleep(time.Second)
 			return reckon.Injection{}, errors.New("it does not hand over")
 		}
-		k.Run(t.Context(), 30*time.Second, []plan.Strike{s})
+		k.Run(t.Context(), 30*time.Second, []plan.Injection{s})
 		synctest.Wait()
 		if e := events[0]; e.Kind != history.Missed || e.At-e.Attempt() != s.From {
 			t.Errorf("got %+v, want one that began at %v", e, s.From)
@@ -348,13 +348,13 @@ func TestStrikesSayWhenTheyBegan(t *testing.T) {
 func TestPunctualInjectionsDoNotDrift(t *testing.T) {
 	const s = time.Second
 	for _, punctual := range []bool{true, false} {
-		var strikes []plan.Strike
+		var injections []plan.Injection
 		for at := 1 * s; at < 20*s; at += 4 * s {
 			k := takes("f", at, at+s, s)
 			k.Punctual = punctual
-			strikes = append(strikes, k)
+			injections = append(injections, k)
 		}
-		if got := transcript(t, 20*s, 0, nil, strikes...); strings.Contains(got, "19s healed f 4") != punctual {
+		if got := transcript(t, 20*s, 0, nil, injections...); strings.Contains(got, "19s healed f 4") != punctual {
 			t.Errorf("punctual %v:\n%s", punctual, got)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // withHeal returns the injection with another heal. The end of the load does not cancel it.
-func withHeal(s plan.Strike, heal func(context.Context) error) plan.Strike {
+func withHeal(s plan.Injection, heal func(context.Context) error) plan.Injection {
 	inject := s.Inject
 	s.Inject = func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		_, err := inject(context.WithoutCancel(ctx), c)
@@ -23,7 +23,7 @@ func withHeal(s plan.Strike, heal func(context.Context) error) plan.Strike {
 
 func TestNoHealBlocksAnother(t *testing.T) {
 	const s, end = time.Second, 100 * time.Second
-	for name, c := range map[string]struct{ waiter, holder plan.Strike }{
+	for name, c := range map[string]struct{ waiter, holder plan.Injection }{
 		"the holder takes effect after the load": {takes("f", 90*s, 95*s, 0), takes("g", 94*s, 96*s, 10*s)},
 		"both last until the end":                {takes("f", 2*s, end, 0), takes("g", s, end, 0)},
 		"the holder outlasts a heal's limit":     {takes("f", s, 3*s, 0), takes("g", 2*s, 90*s, 0)},

@@ -13,26 +13,26 @@ import (
 type succession struct {
 	nemesis  *Nemesis
 	handover link.Handover
-	replaced *plan.Strike // whose heal is not finished; nil if there is none
+	replaced *plan.Injection // whose heal is not finished; nil if there is none
 }
 
 // heal heals the injection of e. rest has the queue's later steps.
 func (s *succession) heal(ctx context.Context, e plan.End, rest []plan.End) {
-	if len(rest) > 0 && rest[0].At == e.At && !rest[0].Heal && rest[0].Strike.Replaces {
-		s.replaced = &e.Strike
+	if len(rest) > 0 && rest[0].At == e.At && !rest[0].Heal && rest[0].Injection.Replaces {
+		s.replaced = &e.Injection
 		ctx = s.handover.Begin(ctx)
 	}
-	_ = s.nemesis.heal(ctx, e.Strike.Index) // an error has been recorded as a miss
+	_ = s.nemesis.heal(ctx, e.Injection.Index) // an error has been recorded as a miss
 }
 
 // finishing returns the injection, changed so that its first attempt finishes the heal of the one that it replaces.
-func (s *succession) finishing(strike plan.Strike) plan.Strike {
-	inject := strike.Inject
-	strike.Inject = func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+func (s *succession) finishing(injection plan.Injection) plan.Injection {
+	inject := injection.Inject
+	injection.Inject = func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		defer s.finish(ctx)
 		return inject(ctx, c)
 	}
-	return strike
+	return injection
 }
 
 // finish does what the latest heal has left undone.

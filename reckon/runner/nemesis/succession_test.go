@@ -24,7 +24,7 @@ func TestAReplacedInjectionEndsAfterTheFirstAttemptOfTheNext(t *testing.T) {
 		{true, 1, "inject 0, inject 1, end 0, inject 1, end 1"},
 	} {
 		var steps []string
-		row := func(i, failures int) plan.Strike {
+		row := func(i, failures int) plan.Injection {
 			heal := func(ctx context.Context) error {
 				link.AfterHandover(ctx, func() { steps = append(steps, fmt.Sprint("end ", i)) })
 				return nil
@@ -39,7 +39,7 @@ func TestAReplacedInjectionEndsAfterTheFirstAttemptOfTheNext(t *testing.T) {
 			}
 			from := time.Duration(i) * time.Second
 			s := reckon.Strike{From: from, To: from + time.Second, Replaces: tc.replaces && i > 0, Inject: inject}
-			return plan.Strike{Strike: s}
+			return plan.Injection{Strike: s}
 		}
 		transcript(t, time.Minute, 0, nil, row(0, 0), row(1, tc.failures))
 		if got := strings.Join(steps, ", "); got != tc.want {

@@ -34,4 +34,4 @@ func (f FakeTarget) AwaitCondition(_ context.Context, _ reckon.Trigger, bound ti
 	return f.Until(bound)
 }
 
-func (f FakeTarget) Undo(_ context.Context, strike int) string { return f.Left[strike] }
+func (f FakeTarget) Undo(_ context.Context, injection int) string { return f.Left[injection] }

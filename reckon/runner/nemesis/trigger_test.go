@@ -59,15 +59,15 @@ func TestConditions(t *testing.T) {
 				inject := func(_ context.Context, c reckon.Cluster) (reckon.Injection, error) {
 					return reckon.Injection{Detail: "under " + c.(seeing).snapshot.Leader(), Heal: func(context.Context) error { return nil }}, nil
 				}
-				strikes := []reckon.Strike{{From: time.Second, To: 3 * time.Second, Inject: inject}, {From: 4 * time.Second, To: 5 * time.Second, Inject: inject}}
+				planned := []reckon.Strike{{From: time.Second, To: 3 * time.Second, Inject: inject}, {From: 4 * time.Second, To: 5 * time.Second, Inject: inject}}
 				condition, err := reckon.ParseTrigger("leader-change")
 				if err == nil {
-					strikes, err = reckon.Once(condition, nil, strikes, 9*time.Second)
+					planned, err = reckon.Once(condition, nil, planned, 9*time.Second)
 				}
 				if err != nil {
 					t.Fatal(err)
 				}
-				n.Run(t.Context(), 9*time.Second, []plan.Strike{{Strike: strikes[0], Queue: "f"}, {Strike: strikes[1], Queue: "f", Index: 1}})
+				n.Run(t.Context(), 9*time.Second, []plan.Injection{{Strike: planned[0], Queue: "f"}, {Strike: planned[1], Queue: "f", Index: 1}})
 				if err := n.Release(t.Context()); err != nil {
 					t.Error(err)
 				}

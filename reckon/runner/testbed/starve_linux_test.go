@@ -93,12 +93,12 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	strikes := 0
+	injections := 0
 	return c.ViewFor(100, nil).Nodes()[0], func() func(context.Context) error {
 		t.Helper()
-		strikes++
+		injections++
 		h := reckon.Harm{Kind: reckon.Starved, Only: reckon.Limits{CPU: 0.5}}
-		end, err := c.ViewFor(strikes, nil).Nodes()[0].Harm(t.Context(), h)
+		end, err := c.ViewFor(injections, nil).Nodes()[0].Harm(t.Context(), h)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,7 +16,7 @@ const peakInterval = 5 * time.Second
 func (t *Testbed) SampleTraffic(start, end time.Duration) {
 	t.background.Go(func() {
 		interval := link.TrafficInterval(end-start, len(t.Plan.Hosts))
-		if t.Plan.Setting.InFlight > 0 && len(t.Plan.Strikes) == 0 {
+		if t.Plan.Setting.InFlight > 0 && len(t.Plan.Injections) == 0 {
 			interval = max(interval, min(peakInterval, (end-start)/2))
 		}
 		sockets, unsupported := t.newSocketSampler()

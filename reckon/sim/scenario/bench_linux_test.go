@@ -78,7 +78,7 @@ func benchScenario(seed uint64, rate float64) Scenario {
 		s.Lasts = time.Minute
 	}
 	d := draw{mrand.New(mrand.NewPCG(seed, 1)), s.members(), s.Lasts - 10*time.Second, s.Cluster.ElectionTimeout}
-	s.Timeline = d.strikes([]Kind{Kill, PowerCut, Isolate, Split}, int(s.Lasts/(8*time.Second)))
+	s.Timeline = d.injections([]Kind{Kill, PowerCut, Isolate, Split}, int(s.Lasts/(8*time.Second)))
 	return s
 }
 

@@ -20,13 +20,13 @@ type CoverageGroup string
 
 // The groups.
 const (
-	CoverageSent   CoverageGroup = "sent"   // messages between members' rafts, by kind
-	CoverageLost   CoverageGroup = "lost"   // on their way
-	CoverageTwice  CoverageGroup = "twice"  // arrivals of a message that had arrived before
-	CoverageStep   CoverageGroup = "step"   // from one of raft's states to another
-	CoverageStrike CoverageGroup = "strike" // by kind
-	CoveragePair   CoverageGroup = "pair"   // of kinds of strikes, one of which began while the other was in effect
-	CoverageCall   CoverageGroup = "call"   // of a test face, by its name
+	CoverageSent      CoverageGroup = "sent"   // messages between members' rafts, by kind
+	CoverageLost      CoverageGroup = "lost"   // on their way
+	CoverageTwice     CoverageGroup = "twice"  // arrivals of a message that had arrived before
+	CoverageStep      CoverageGroup = "step"   // from one of raft's states to another
+	CoverageInjection CoverageGroup = "strike" // by kind
+	CoveragePair      CoverageGroup = "pair"   // of kinds of strikes, one of which began while the other was in effect
+	CoverageCall      CoverageGroup = "call"   // of a test face, by its name
 )
 
 // An CoverageItem is one thing that a scenario may reach.
@@ -124,7 +124,7 @@ func coveragePlay(s Scenario) (*world.World, Coverage, error) {
 	w.Network.OnTrip(c.trip)
 	w.Loop.AfterEach(c.after)
 	err = s.Play(w)
-	c.strikes(w.History.Events)
+	c.countInjections(w.History.Events)
 	return w, c.Coverage, err
 }
 
@@ -168,15 +168,15 @@ func (c *counter) after(e loop.Event) {
 	m.last = now
 }
 
-// strikes counts what the record has of strikes.
-func (c *counter) strikes(events []history.Event) {
+// countInjections counts what the record has of strikes.
+func (c *counter) countInjections(events []history.Event) {
 	active := map[int]Kind{}
 	for _, e := range events {
-		n, _ := e.Strike()
+		n, _ := e.InjectionNumber()
 		switch e.Kind {
 		case history.Healed:
 			delete(active, n)
-		case history.Struck:
+		case history.Injected:
 			call, err := world.ParseCall(e.Subject)
 			if err != nil {
 				continue
@@ -186,7 +186,7 @@ func (c *counter) strikes(events []history.Event) {
 			if kind == "" {
 				continue
 			}
-			c.Coverage[CoverageItem{CoverageStrike, string(kind)}]++
+			c.Coverage[CoverageItem{CoverageInjection, string(kind)}]++
 			for _, other := range active {
 				c.Coverage[CoverageItem{CoveragePair, pair(kind, other)}]++
 			}

@@ -57,7 +57,7 @@ func (t *CoverageTally) all(g CoverageGroup) (names []string) {
 		return messages()
 	case CoverageStep:
 		return steps()
-	case CoverageStrike:
+	case CoverageInjection:
 		for _, k := range Kinds() {
 			names = append(names, string(k))
 		}
@@ -68,9 +68,9 @@ func (t *CoverageTally) all(g CoverageGroup) (names []string) {
 			}
 		}
 	case CoveragePair:
-		struck := slices.DeleteFunc(Kinds(), func(k Kind) bool { return t.Of(CoverageStrike, string(k)).Runs == 0 })
-		for i, a := range struck {
-			for _, b := range struck[i:] {
+		injected := slices.DeleteFunc(Kinds(), func(k Kind) bool { return t.Of(CoverageInjection, string(k)).Runs == 0 })
+		for i, a := range injected {
+			for _, b := range injected[i:] {
 				names = append(names, pair(a, b))
 			}
 		}
@@ -104,8 +104,8 @@ func (t *CoverageTally) Print(out io.Writer) {
 			row(kind, t.Of(CoverageSent, kind), t.Of(CoverageLost, kind), t.Of(CoverageTwice, kind))
 		}
 	}
-	for _, g := range []CoverageGroup{CoverageStep, CoverageStrike} {
-		fmt.Fprintf(w, "  %-40s\ttimes\tseeds\t\n", map[CoverageGroup]string{CoverageStep: "raft's steps", CoverageStrike: "strikes"}[g])
+	for _, g := range []CoverageGroup{CoverageStep, CoverageInjection} {
+		fmt.Fprintf(w, "  %-40s\ttimes\tseeds\t\n", map[CoverageGroup]string{CoverageStep: "raft's steps", CoverageInjection: "strikes"}[g])
 		for _, name := range t.all(g) {
 			if r := t.Of(g, name); r.Runs > 0 {
 				row(name, r)
@@ -142,7 +142,7 @@ func (t *CoverageTally) printNever(out io.Writer) {
 		title string
 	}{
 		{CoverageSent, "messages sent"}, {CoverageLost, "messages lost"}, {CoverageTwice, "messages that arrived again"}, {CoverageStep, "steps"},
-		{CoverageStrike, "faults"}, {CoveragePair, "pairs of faults"}, {CoverageCall, "fault hooks"},
+		{CoverageInjection, "faults"}, {CoveragePair, "pairs of faults"}, {CoverageCall, "fault hooks"},
 	} {
 		never := t.Never(g.CoverageGroup)
 		if g.CoverageGroup == CoverageLost || g.CoverageGroup == CoverageTwice { // what is never sent is named once

@@ -149,29 +149,29 @@ func logged(n *node.Node, c Coverage) func(string) {
 
 // overlaps counts strikes, and compares each with every other.
 func overlaps(t *testing.T, events []history.Event, c Coverage) {
-	type strike struct {
+	type injection struct {
 		kind     Kind
 		from, to int // by the order of events
 	}
-	var all []strike
+	var all []injection
 	for i, e := range events {
-		if e.Kind != history.Struck {
+		if e.Kind != history.Injected {
 			continue
 		}
 		call, err := world.ParseCall(e.Subject)
 		if err != nil {
 			t.Fatal(err)
 		}
-		number, _ := e.Strike()
+		number, _ := e.InjectionNumber()
 		healed := slices.IndexFunc(events, func(h history.Event) bool {
-			n, _ := h.Strike()
+			n, _ := h.InjectionNumber()
 			return h.Kind == history.Healed && n == number
 		})
 		if healed < 0 {
 			healed = len(events)
 		}
-		all = append(all, strike{KindOf(call), i, healed})
-		c[CoverageItem{CoverageStrike, string(KindOf(call))}]++
+		all = append(all, injection{KindOf(call), i, healed})
+		c[CoverageItem{CoverageInjection, string(KindOf(call))}]++
 		name := strings.Fields(e.Subject)[1]
 		if name == "disk" || name == "clock" {
 			name += " " + strings.Fields(e.Subject)[2]
@@ -194,7 +194,7 @@ func TestGapsAreNamed(t *testing.T) {
 	var tally CoverageTally
 	for seed := range uint64(8) {
 		kinds := slices.DeleteFunc(honest(), func(k Kind) bool { return k == Freeze })
-		s := Trial{Seed: seed, Kinds: kinds, Strikes: 60, Duration: 2 * time.Second}.Draw()
+		s := Trial{Seed: seed, Kinds: kinds, Injections: 60, Duration: 2 * time.Second}.Draw()
 		s.Cluster.PreVote = false
 		_, reached, err := coveragePlay(s)
 		if err != nil {
@@ -202,7 +202,7 @@ func TestGapsAreNamed(t *testing.T) {
 		}
 		tally.Add(reached)
 	}
-	if got, want := tally.Never(CoverageStrike), []string{"freeze", "twin", "swap-disks"}; !slices.Equal(got, want) {
+	if got, want := tally.Never(CoverageInjection), []string{"freeze", "twin", "swap-disks"}; !slices.Equal(got, want) {
 		t.Errorf("strikes never reached: %v, want %v", got, want)
 	}
 	for _, step := range []string{toPreCandidate, preElected, preRefused} {
@@ -239,11 +239,11 @@ func TestPairs(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := Coverage{
-		{CoveragePair, "freeze + slow-disk"}: 1, {CoveragePair, "replay + slow-disk"}: 1, {CoverageStrike, "freeze"}: 1, {CoverageStrike, "slow-disk"}: 1, {CoverageStrike, "replay"}: 1,
+		{CoveragePair, "freeze + slow-disk"}: 1, {CoveragePair, "replay + slow-disk"}: 1, {CoverageInjection, "freeze"}: 1, {CoverageInjection, "slow-disk"}: 1, {CoverageInjection, "replay"}: 1,
 		{CoverageCall, "freeze"}: 1, {CoverageCall, "disk slow"}: 1, {CoverageCall, "replay"}: 1, {CoverageCall, "hold"}: 1,
 	}
 	maps.DeleteFunc(got, func(i CoverageItem, _ int) bool {
-		return !slices.Contains([]CoverageGroup{CoveragePair, CoverageStrike, CoverageCall}, i.Group)
+		return !slices.Contains([]CoverageGroup{CoveragePair, CoverageInjection, CoverageCall}, i.Group)
 	})
 	if !maps.Equal(got, want) {
 		t.Error(difference(got, want))

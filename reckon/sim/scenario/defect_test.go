@@ -31,8 +31,8 @@ var defects = []struct {
 	{Trial{Defect: etcdmodel.AcceptDuplicates}, 1, []string{"durable"}},
 	{Trial{Defect: etcdmodel.NeverCompacts}, 5, []string{world.Leak}},
 	{Trial{Defect: etcdmodel.SkipDirSync}, 1, []string{invariant.EntryDurable, invariant.CommitDurable, invariant.VoteDurable}},
-	{Trial{Defect: etcdmodel.SkipOpenSync, Strikes: 40, Kinds: []Kind{Kill, SlowDisk}}, 132, []string{invariant.EntryDurable, invariant.CommitDurable}},
-	{Trial{Defect: etcdmodel.CountEarlierTerms, Nodes: 3, Strikes: 60, Kinds: churn}, 138, []string{
+	{Trial{Defect: etcdmodel.SkipOpenSync, Injections: 40, Kinds: []Kind{Kill, SlowDisk}}, 132, []string{invariant.EntryDurable, invariant.CommitDurable}},
+	{Trial{Defect: etcdmodel.CountEarlierTerms, Nodes: 3, Injections: 60, Kinds: churn}, 138, []string{
 		invariant.LeaderCompleteness,
 	}},
 	{Trial{Kinds: append(honest(), Twin, Twin, Twin)}, 14, []string{

@@ -11,7 +11,7 @@ import (
 
 // digest plays a trial and returns the digest of all its events.
 func digest(t *testing.T, seed uint64) uint64 {
-	w, err := Trial{Seed: seed, Duration: 600 * ms, Strikes: 10}.Run()
+	w, err := Trial{Seed: seed, Duration: 600 * ms, Injections: 10}.Run()
 	if err != nil {
 		t.Errorf("seed %d: %v", seed, err)
 	}

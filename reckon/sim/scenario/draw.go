@@ -57,9 +57,9 @@ type draw struct {
 	electionTimeout time.Duration
 }
 
-// strikes draws n strikes of the kinds, most of them short, so that several are healed and struck
+// injections draws n strikes of the kinds, most of them short, so that several are healed and struck
 // again. Times are whole milliseconds.
-func (d draw) strikes(kinds []Kind, n int) []Entry {
+func (d draw) injections(kinds []Kind, n int) []Entry {
 	all := make([]Entry, n)
 	for i := range all {
 		e := Entry{At: time.Duration(d.Float64() * float64(d.load)).Truncate(time.Millisecond)}

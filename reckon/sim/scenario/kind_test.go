@@ -13,7 +13,7 @@ import (
 func TestKindOf(t *testing.T) {
 	d := draw{rand.New(rand.NewPCG(1, 2)), []string{"n1", "n2", "n3", "n4", "n5"}, time.Second, 100 * ms}
 	for _, k := range Kinds() {
-		for _, e := range d.strikes([]Kind{k}, 50) {
+		for _, e := range d.injections([]Kind{k}, 50) {
 			call, err := world.ParseCall(e.Do)
 			if err != nil {
 				t.Fatal(err)

@@ -206,7 +206,7 @@ func (w *player) do(c *loop.Coroutine, number int, p parsed) {
 			w.Event(history.NewHeld(number, name, state))
 		}
 	}
-	w.Event(history.NewStruck(history.Injection{Strike: number, Fault: p.Do, Target: strings.Join(who, " ")}))
+	w.Event(history.NewInjected(history.Injection{Number: number, Fault: p.Do, Target: strings.Join(who, " ")}))
 	end := w.start + w.scenario.Lasts
 	if p.For > 0 {
 		end = min(end, max(w.Loop.Now(), w.start+p.At+p.For))

@@ -54,8 +54,8 @@ func (h *Shrinker) Reduce(s Scenario) (Scenario, int, error) {
 
 // passes are what is tried, again and again until nothing becomes simpler.
 var passes = []func(*Shrinker, Scenario) Scenario{
-	(*Shrinker).fewerKeys, (*Shrinker).fewerStrikes, (*Shrinker).fewerMembers, (*Shrinker).simplerLoad, (*Shrinker).simplerCluster, (*Shrinker).listed,
-	(*Shrinker).fewerOperations, (*Shrinker).fewerStrikes, (*Shrinker).simplerStrikes, (*Shrinker).earlier, (*Shrinker).rounder, (*Shrinker).plainer, (*Shrinker).anyMember,
+	(*Shrinker).fewerKeys, (*Shrinker).fewerInjections, (*Shrinker).fewerMembers, (*Shrinker).simplerLoad, (*Shrinker).simplerCluster, (*Shrinker).listed,
+	(*Shrinker).fewerOperations, (*Shrinker).fewerInjections, (*Shrinker).simplerInjections, (*Shrinker).earlier, (*Shrinker).rounder, (*Shrinker).plainer, (*Shrinker).anyMember,
 }
 
 func count(s Scenario) int {
@@ -181,7 +181,7 @@ func (h *Shrinker) fewer(s Scenario, n, most int, only func(s *Scenario, keep []
 	return s
 }
 
-func (h *Shrinker) fewerStrikes(s Scenario) Scenario {
+func (h *Shrinker) fewerInjections(s Scenario) Scenario {
 	return h.fewer(s, len(s.Timeline), math.MaxInt, func(c *Scenario, keep []int) { c.Timeline = simplify.Pick(s.Timeline, keep) })
 }
 

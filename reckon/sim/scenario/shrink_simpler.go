@@ -74,8 +74,8 @@ func (h *Shrinker) simplerCluster(s Scenario) Scenario {
 // parts are the words of a call that may be left out.
 var parts = regexp.MustCompile(` [a-z]+=\S+`)
 
-// simplerStrikes leaves out conditions, ends, and parts of the calls.
-func (h *Shrinker) simplerStrikes(s Scenario) Scenario {
+// simplerInjections leaves out conditions, ends, and parts of the calls.
+func (h *Shrinker) simplerInjections(s Scenario) Scenario {
 	for i := range s.Timeline {
 		s = h.try(s, func(s *Scenario) { s.Timeline[i].After, s.Timeline[i].Within = "", 0 })
 		s = h.try(s, func(s *Scenario) { s.Timeline[i].For = 0 })

@@ -69,7 +69,7 @@ func (t *Trace) finish(failure *world.Failure) {
 func markOf(e history.Event) (TraceMark, bool) {
 	m := TraceMark{At: e.At, Host: e.Subject}
 	switch e.Kind {
-	case history.Struck:
+	case history.Injected:
 		m.Host, m.What, m.Bad = e.Detail, e.Subject, true
 	case history.Healed:
 		m.Host, m.What = "", e.Subject+" is over"

@@ -12,13 +12,13 @@ import (
 // A Trial is a scenario drawn at random from a seed: the size of the cluster, the links, how etcd
 // is configured, and what is done to it. Zero fields are drawn or have a default.
 type Trial struct {
-	Seed     uint64
-	Nodes    int // 3 or 5 are drawn
-	Defect   etcdmodel.Defect
-	Kinds    []Kind        // of strikes; Honest where there are none
-	Strikes  int           // from 4 to 24 are drawn
-	Duration time.Duration // of the load; 6 s
-	Rate     float64       // operations a second; 100
+	Seed       uint64
+	Nodes      int // 3 or 5 are drawn
+	Defect     etcdmodel.Defect
+	Kinds      []Kind        // of strikes; Honest where there are none
+	Injections int           // from 4 to 24 are drawn
+	Duration   time.Duration // of the load; 6 s
+	Rate       float64       // operations a second; 100
 }
 
 // Draw draws the scenario. Numbers are round, for people who read it.
@@ -27,8 +27,8 @@ func (t Trial) Draw() Scenario {
 	if t.Nodes == 0 {
 		t.Nodes = 3 + 2*rng.IntN(2)
 	}
-	if t.Strikes == 0 {
-		t.Strikes = 4 + rng.IntN(21)
+	if t.Injections == 0 {
+		t.Injections = 4 + rng.IntN(21)
 	}
 	if t.Duration == 0 {
 		t.Duration = 6 * time.Second
@@ -52,7 +52,7 @@ func (t Trial) Draw() Scenario {
 		Load:  &Load{Rate: t.Rate, Writes: float64(30+rng.IntN(40)) / 100, Keys: 1 + rng.IntN(20)},
 	}
 	d := draw{seed.Stream(t.Seed, "strikes"), s.members(), t.Duration - t.Duration/6, c.ElectionTimeout}
-	s.Timeline = d.strikes(t.Kinds, t.Strikes)
+	s.Timeline = d.injections(t.Kinds, t.Injections)
 	return s
 }
 

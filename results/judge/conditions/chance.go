@@ -27,7 +27,7 @@ func (c Conditions) hitOf(flags plan.Flags, leaders results.Leaders) hit {
 		With   map[string]string
 	}
 	_ = json.Unmarshal([]byte(valueOf(flags, TimelineFlag)), &entries) // most runs have none
-	isRandom := func(k results.Strike) bool {
+	isRandom := func(k results.Injection) bool {
 		if k.Entry > 0 && k.Entry <= len(entries) {
 			entry := entries[k.Entry-1]
 			flag := func(name string) string { return entry.With[name] }
@@ -38,12 +38,12 @@ func (c Conditions) hitOf(flags plan.Flags, leaders results.Leaders) hit {
 		isDrawn := hasRandomTarget(k, flag("fault-target")) || hasRandomEnd(k.Fault, flag)
 		return k.TookEffect() && isNamed && isDrawn
 	}
-	first := slices.IndexFunc(c.Strikes, results.Strike.TookEffect)
+	first := slices.IndexFunc(c.Injections, results.Injection.TookEffect)
 	if first < 0 {
 		return hit{}
 	}
-	i := max(first, slices.IndexFunc(c.Strikes, isRandom))
-	k := c.Strikes[i]
+	i := max(first, slices.IndexFunc(c.Injections, isRandom))
+	k := c.Injections[i]
 	impaired := k.LinksOf
 	if k.Did != nil && k.Did.Did == results.Partitioned {
 		impaired = slices.Concat(impaired, k.Did.Hosts)
@@ -51,10 +51,10 @@ func (c Conditions) hitOf(flags plan.Flags, leaders results.Leaders) hit {
 			impaired = append(impaired, k.Did.From...)
 		}
 	}
-	stillLeads := !slices.ContainsFunc(c.Strikes[:i], func(k results.Strike) bool { return k.TookLeader })
+	stillLeads := !slices.ContainsFunc(c.Injections[:i], func(k results.Injection) bool { return k.TookLeader })
 	isLeader := k.TookLeader || k.HarmedLeader || (stillLeads && slices.Contains(impaired, c.FirstLeader))
 	if victims := k.Stops(); len(victims) > 0 { // TookLeader is also set if the leader only lost its majority
-		began := cmp.Or(k.Acted, k.Struck)
+		began := cmp.Or(k.Acted, k.InEffect)
 		isLeader = slices.Contains(victims, cmp.Or(leaders.At(*began), c.FirstLeader))
 	}
 	return hit{
@@ -92,7 +92,7 @@ const (
 // which one role does not describe.
 func (c Conditions) RandomHit() string {
 	faults := 0
-	for _, k := range c.Strikes {
+	for _, k := range c.Injections {
 		if k.TookEffect() && !k.Continues {
 			faults++
 		}
@@ -206,7 +206,7 @@ func Circumstances[R run](earlier, current []R) [2][]string {
 }
 
 // hasRandomTarget reports whether chance decides if the injection hits the leader. target is "" for its fault's own.
-func hasRandomTarget(k results.Strike, target string) bool {
+func hasRandomTarget(k results.Injection, target string) bool {
 	if target == "" {
 		return k.Has(reckon.RandomTarget)
 	}

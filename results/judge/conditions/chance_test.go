@@ -34,11 +34,11 @@ func TestHitLeader(t *testing.T) {
 	} {
 		var f results.PlanFile
 		f.Words.Fault = tc.fault
-		strikes := []results.Strike{{
-			Fault: tc.fault, Acted: new(tc.at), Struck: new(tc.at + 0.5), TookLeader: tc.tookLeader,
+		injections := []results.Injection{{
+			Fault: tc.fault, Acted: new(tc.at), InEffect: new(tc.at + 0.5), TookLeader: tc.tookLeader,
 			Did: &results.Deed{Did: tc.did, Hosts: tc.hosts},
 		}}
-		isHit, ok := OfRecord(f, &results.Setup{Nodes: 3, FirstLeader: "n1"}, strikes, leaders).HitLeader()
+		isHit, ok := OfRecord(f, &results.Setup{Nodes: 3, FirstLeader: "n1"}, injections, leaders).HitLeader()
 		if isHit != tc.wantHit || ok != tc.wantOK {
 			t.Errorf("%s: got %v and %v, want %v and %v", tc.name, isHit, ok, tc.wantHit, tc.wantOK)
 		}
@@ -50,11 +50,11 @@ func slowedRun(flags plan.Flags, setup results.Setup, node string) Conditions {
 	f := results.PlanFile{Flags: flags}
 	f.Words.Fault = "shape"
 	setup.Nodes = 3
-	strikes := []results.Strike{{Fault: "shape", Acted: new(1.0), Struck: new(1.0), LinksOf: []string{node}}}
+	injections := []results.Injection{{Fault: "shape", Acted: new(1.0), InEffect: new(1.0), LinksOf: []string{node}}}
 	if flags[TimelineFlag] != nil {
-		strikes[0].Entry = 1
+		injections[0].Entry = 1
 	}
-	return OfRecord(f, &setup, strikes, nil)
+	return OfRecord(f, &setup, injections, nil)
 }
 
 func TestShapeHasARandomTargetOrEnd(t *testing.T) {

@@ -21,7 +21,7 @@ import (
 // Conditions are those of one run. A field is zero if it does not apply, or if the record does not say.
 type Conditions struct {
 	results.Setup
-	Strikes           []results.Strike
+	Injections        []results.Injection
 	Simulator         int // its version
 	Fabric            string
 	CongestionControl string
@@ -61,9 +61,9 @@ func IsClosedLoop(flags plan.Flags) bool { return slices.Contains(flags["arrival
 
 // OfRecord returns the conditions of a recorded run. The plan's Backend is the fabric that the run took. The setup, the
 // injections and the leaders are those of its summary, and may be nil.
-func OfRecord(f results.PlanFile, setup *results.Setup, strikes []results.Strike, led []results.Leadership) Conditions {
+func OfRecord(f results.PlanFile, setup *results.Setup, injections []results.Injection, led []results.Leadership) Conditions {
 	c := Conditions{
-		Strikes: strikes, ClosedLoop: IsClosedLoop(f.Flags), PlansLeader: f.FirstLeader != "", fault: f.Words.Fault,
+		Injections: injections, ClosedLoop: IsClosedLoop(f.Flags), PlansLeader: f.FirstLeader != "", fault: f.Words.Fault,
 	}
 	if setup != nil {
 		c.Setup = *setup

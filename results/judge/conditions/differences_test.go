@@ -77,10 +77,10 @@ func rowOf(text string) (row []Conditions) {
 				edits[edit](&r)
 			}
 		}
-		strikes := []results.Strike{
-			{Prepares: true, Struck: new(1.0), Troubled: []string{"n4"}},
+		injections := []results.Injection{
+			{Prepares: true, InEffect: new(1.0), Troubled: []string{"n4"}},
 			{
-				Fault: r.Words.Fault, Entry: 2, Struck: new(2.0), TookLeader: r.tookLeader,
+				Fault: r.Words.Fault, Entry: 2, InEffect: new(2.0), TookLeader: r.tookLeader,
 				Did: &results.Deed{Hosts: strings.Fields(r.target)},
 			},
 		}
@@ -88,7 +88,7 @@ func rowOf(text string) (row []Conditions) {
 		if r.tookLeader {
 			leaders[0].Node = r.target
 		}
-		row = append(row, OfRecord(r.PlanFile, &r.Setup, strikes, leaders))
+		row = append(row, OfRecord(r.PlanFile, &r.Setup, injections, leaders))
 	}
 	return row
 }

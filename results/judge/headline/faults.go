@@ -10,7 +10,7 @@ import (
 )
 
 // faultName names a fault in a few words: "leader n2 killed", "slow-disk on follower n1", "lossy".
-func faultName(s *results.Summary, k results.Strike) string {
+func faultName(s *results.Summary, k results.Injection) string {
 	switch {
 	case k.Control:
 		return k.Fault + " of size 0: nothing injected"
@@ -35,7 +35,7 @@ func faultName(s *results.Summary, k results.Strike) string {
 }
 
 // FaultKind names an injection's fault without implying its target: "kill", "lossy".
-func FaultKind(k results.Strike) string {
+func FaultKind(k results.Injection) string {
 	if k.Marked {
 		return k.Fault
 	}
@@ -44,7 +44,7 @@ func FaultKind(k results.Strike) string {
 
 // FaultLabels returns the names of an injection that took effect, for figures. The most detailed is the first, and its
 // kind is the last.
-func FaultLabels(s *results.Summary, k results.Strike) []string {
+func FaultLabels(s *results.Summary, k results.Injection) []string {
 	if k.Marked {
 		return []string{k.Fault}
 	}
@@ -52,17 +52,17 @@ func FaultLabels(s *results.Summary, k results.Strike) []string {
 }
 
 // impairsOneHost reports whether the fault only impaired links, and those of a single host.
-func impairsOneHost(k results.Strike) bool {
+func impairsOneHost(k results.Injection) bool {
 	return k.Did == nil && len(k.Troubled) == 0 && !k.Control && !k.Marked && len(k.LinksOf) == 1
 }
 
 // hitsRegion reports whether the fault was aimed at a region whose name is known.
-func hitsRegion(k results.Strike) bool {
+func hitsRegion(k results.Injection) bool {
 	return k.Has(reckon.Regional) && k.Did != nil && k.Did.Region != ""
 }
 
 // FaultDetail names a fault, with what it did where the name does not say so.
-func FaultDetail(s *results.Summary, k results.Strike) string {
+func FaultDetail(s *results.Summary, k results.Injection) string {
 	name, did := nameAndAction(s, k)
 	if did == "" {
 		return name
@@ -71,7 +71,7 @@ func FaultDetail(s *results.Summary, k results.Strike) string {
 }
 
 // FaultAction is FaultDetail for a list that already names the fault's kind.
-func FaultAction(s *results.Summary, k results.Strike) string {
+func FaultAction(s *results.Summary, k results.Injection) string {
 	if name, did := nameAndAction(s, k); name == FaultKind(k) && did != "" {
 		return did
 	}
@@ -79,7 +79,7 @@ func FaultAction(s *results.Summary, k results.Strike) string {
 }
 
 // nameAndAction returns the fault's name, and what it did unless the name says so.
-func nameAndAction(s *results.Summary, k results.Strike) (name, did string) {
+func nameAndAction(s *results.Summary, k results.Injection) (name, did string) {
 	name = faultName(s, k)
 	if hitsRegion(k) {
 		return name, targets(s, k, k.Did.Hosts)
@@ -94,12 +94,12 @@ func nameAndAction(s *results.Summary, k results.Strike) (name, did string) {
 }
 
 // leaderAt returns the node that led when the fault acted, or "".
-func leaderAt(s *results.Summary, k results.Strike) string {
-	return s.Leaders.Leading(*cmp.Or(k.Acted, k.Struck))
+func leaderAt(s *results.Summary, k results.Injection) string {
+	return s.Leaders.Leading(*cmp.Or(k.Acted, k.InEffect))
 }
 
 // targets lists the hosts that a fault hit, with their roles at that time: "leader n2 and followers n1, n3". Nodes have
 // no roles while there is no leader.
-func targets(s *results.Summary, k results.Strike, hosts []string) string {
+func targets(s *results.Summary, k results.Injection, hosts []string) string {
 	return trait.DescribeHosts(hosts, leaderAt(s, k))
 }

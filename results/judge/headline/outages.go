@@ -94,21 +94,21 @@ func notableDowntime(s *results.Summary, longest float64) string {
 // hasOneCause reports whether one injection is a more likely cause of the outage than anything else.
 func hasOneCause(s *results.Summary, d results.Downtime) bool {
 	hasRival := d.Amid || d.Typed != nil || d.Tried != nil || d.Defragmenting != ""
-	if d.Strike == nil || hasRival {
+	if d.Injection == nil || hasRival {
 		return false
 	}
-	k := s.Strikes[*d.Strike]
-	return k.TookEffect() && !BeganBefore(s, d, *cmp.Or(k.Acted, k.Struck))
+	k := s.Injections[*d.Injection]
+	return k.TookEffect() && !BeganBefore(s, d, *cmp.Or(k.Acted, k.InEffect))
 }
 
 // causeName names the injection to which the outage is attributed.
 func causeName(s *results.Summary, d results.Downtime) string {
-	k := s.Strikes[*d.Strike]
+	k := s.Injections[*d.Injection]
 	name := faultName(s, k)
 	if d.Heal || d.Late > 0 {
 		name = "after " + name
 	}
-	isOtherFault := func(i int) bool { return s.Strikes[i].Fault != k.Fault || s.Strikes[i].Entry != k.Entry }
+	isOtherFault := func(i int) bool { return s.Injections[i].Fault != k.Fault || s.Injections[i].Entry != k.Entry }
 	if slices.ContainsFunc(d.Others, isOtherFault) {
 		name += ", amid other faults"
 	}

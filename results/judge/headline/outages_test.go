@@ -10,21 +10,21 @@ import (
 func TestTheHeadlineNamesOnlyALikelyCause(t *testing.T) {
 	s := results.Summary{Ops: results.Ops{Offered: 1}}
 	for _, fault := range []string{"lossy", "ring", "ring"} {
-		s.Strikes = append(s.Strikes, results.Strike{Fault: fault, Acted: new(1.0), Struck: new(1.0)})
+		s.Injections = append(s.Injections, results.Injection{Fault: fault, Acted: new(1.0), InEffect: new(1.0)})
 	}
 	for _, tc := range []struct {
 		outage results.Downtime
 		want   string
 	}{
-		{results.Downtime{Strike: new(1)}, "ring"},
-		{results.Downtime{Strike: new(1), Others: []int{2}}, "ring"},
-		{results.Downtime{Strike: new(1), Others: []int{0}}, "ring, amid other faults"},
-		{results.Downtime{Strike: new(0), Heal: true}, "after lossy"},
-		{results.Downtime{Strike: new(0), Late: 3000}, "after lossy"},
-		{results.Downtime{Strike: new(1), Amid: true}, "2 faults"},
-		{results.Downtime{Strike: new(1), Typed: new(0)}, "2 faults"},
-		{results.Downtime{Strike: new(1), Defragmenting: "n1"}, "2 faults"},
-		{results.Downtime{Strike: new(1), From: 0.2}, "2 faults"},
+		{results.Downtime{Injection: new(1)}, "ring"},
+		{results.Downtime{Injection: new(1), Others: []int{2}}, "ring"},
+		{results.Downtime{Injection: new(1), Others: []int{0}}, "ring, amid other faults"},
+		{results.Downtime{Injection: new(0), Heal: true}, "after lossy"},
+		{results.Downtime{Injection: new(0), Late: 3000}, "after lossy"},
+		{results.Downtime{Injection: new(1), Amid: true}, "2 faults"},
+		{results.Downtime{Injection: new(1), Typed: new(0)}, "2 faults"},
+		{results.Downtime{Injection: new(1), Defragmenting: "n1"}, "2 faults"},
+		{results.Downtime{Injection: new(1), From: 0.2}, "2 faults"},
 		{results.Downtime{}, "2 faults"},
 	} {
 		tc.outage.Scope = results.OfAll
@@ -49,7 +49,7 @@ func TestHeadlineDatesTheOutageAndAddsAMuchLongerDowntime(t *testing.T) {
 		"2.00 s (before any fault), downtime 3.50 s": {{1, 3}, {4, 5.5}},
 	} {
 		s := results.Summary{Ops: results.Ops{Offered: 1}, FaultFrom: new(4.0), LoadEnd: 12}
-		s.Strikes = []results.Strike{{Fault: "lossy", Acted: new(4.0), Struck: new(4.0)}}
+		s.Injections = []results.Injection{{Fault: "lossy", Acted: new(4.0), InEffect: new(4.0)}}
 		for _, at := range outages {
 			d := results.Downtime{Scope: results.OfAll, From: at[0], Length: 1e3 * (at[1] - at[0])}
 			s.Findings.Outages = append(s.Findings.Outages, d)

@@ -20,7 +20,7 @@ func FaultGroups(s *results.Summary) (groups []FaultGroup) {
 	}
 	places := map[source]int{}
 	for _, i := range s.Injected() {
-		k := s.Strikes[i]
+		k := s.Injections[i]
 		place, known := places[source{k.Fault, k.Entry}]
 		if !known || k.Marked {
 			place, groups = len(groups), append(groups, nil)
@@ -34,12 +34,12 @@ func FaultGroups(s *results.Summary) (groups []FaultGroup) {
 // Name names the group in a few words: "leader n2 killed", "leader, 3 kills of 5 s". A link that is cut again and again
 // is just "10 cuts of 1 s". The lengths are the planned ones.
 func (g FaultGroup) Name(s *results.Summary) string {
-	first := s.Strikes[g[0]]
+	first := s.Injections[g[0]]
 	if len(g) == 1 || first.Control {
 		return faultName(s, first)
 	}
 	name := human.Count(len(g)) + " " + g.noun(s)
-	hasOtherTarget := func(i int) bool { return s.Strikes[i].Detail != first.Detail }
+	hasOtherTarget := func(i int) bool { return s.Injections[i].Detail != first.Detail }
 	subject := first.Fault
 	if FaultKind(first) != first.Fault {
 		subject = g.commonRole(s)
@@ -49,7 +49,7 @@ func (g FaultGroup) Name(s *results.Summary) string {
 	}
 	var lengths []float64
 	for _, i := range g {
-		lengths = append(lengths, s.Strikes[i].Planned[1]-s.Strikes[i].Planned[0])
+		lengths = append(lengths, s.Injections[i].Planned[1]-s.Injections[i].Planned[0])
 	}
 	switch shortest, longest := human.Number(slices.Min(lengths)), human.Number(slices.Max(lengths)); {
 	case slices.Max(lengths) == 0:
@@ -64,7 +64,7 @@ func (g FaultGroup) Name(s *results.Summary) string {
 // commonRole returns the role of the one node that each injection hit, or "" if they have no such role in common.
 func (g FaultGroup) commonRole(s *results.Summary) string {
 	role := func(i int) string {
-		k := s.Strikes[i]
+		k := s.Injections[i]
 		if k.Did == nil || len(k.Did.Hosts) != 1 {
 			return ""
 		}
@@ -83,7 +83,7 @@ func (g FaultGroup) noun(s *results.Summary) string {
 		results.Partitioned: "cuts", results.Killed: "kills", results.Paused: "pauses",
 		results.Terminated: "terminations",
 	} {
-		differs := func(i int) bool { d := s.Strikes[i].Did; return d == nil || d.Did != did || d.More }
+		differs := func(i int) bool { d := s.Injections[i].Did; return d == nil || d.Did != did || d.More }
 		if !slices.ContainsFunc(g, differs) {
 			return noun
 		}

@@ -44,8 +44,8 @@ func TestAFailoverBeginsWithTheFaultThatEndedTheLeadersService(t *testing.T) {
 		if got, _ := m.Of(measure.From(s)); math.Abs(got-gap.Length) > 0.01 {
 			t.Errorf("%s: got a downtime of %v ms, want the failover's %v", faults, got, gap.Length)
 		}
-		for i := range s.Strikes { // as definitions 15 had it
-			s.Strikes[i].LeaderBack = nil
+		for i := range s.Injections { // as definitions 15 had it
+			s.Injections[i].LeaderBack = nil
 		}
 		for _, m := range measure.All() {
 			want := redefined && (m.Name == "downtime" || m.Name == "downtime during")

@@ -26,10 +26,10 @@ func redefinedIn17(m Measure, o Outcome) bool {
 func redefinedIn10(m Measure, o Outcome) bool {
 	switch m.Whole().Name {
 	case rejoin, "tcp backlog", "slowest disk", "fsync p99":
-		return len(o.Strikes) > 0
+		return len(o.Injections) > 0
 	case "busiest link":
 		isShort := func(p phase) bool { return 0 < p.seconds(o) && p.seconds(o) < minPhaseSeconds }
-		return len(o.Strikes) > 1 || slices.ContainsFunc(phases, isShort)
+		return len(o.Injections) > 1 || slices.ContainsFunc(phases, isShort)
 	}
 	if m.Quantity != "throughput" || m.selects == nil || o.FaultFrom == nil || o.FaultTo == nil {
 		return false
@@ -45,9 +45,9 @@ func redefinedIn10(m Measure, o Outcome) bool {
 func redefinedIn9(m Measure, o Outcome) bool {
 	switch m.Whole().Name {
 	case "throughput during", "goodput during", "tcp backlog", rejoin:
-		return len(o.Strikes) > 0
+		return len(o.Injections) > 0
 	case "busiest link":
-		return len(o.Strikes) > 1
+		return len(o.Injections) > 1
 	case "slowest disk": // the samples at the ends of a phase count less
 		return true
 	}
@@ -56,7 +56,7 @@ func redefinedIn9(m Measure, o Outcome) bool {
 
 func redefinedIn8(m Measure, o Outcome) bool {
 	switch {
-	case mayHaveSimulatedHandover(o) && (m.Quantity == LeaderChanges || len(o.Strikes) > 0):
+	case mayHaveSimulatedHandover(o) && (m.Quantity == LeaderChanges || len(o.Injections) > 0):
 		return true
 	case m.Name == "throughput":
 		return mayHaveHadBacklog(o)
@@ -72,7 +72,7 @@ func redefinedIn8(m Measure, o Outcome) bool {
 // first leader counted as a change, and the fault behind a handover began only when that was over.
 func mayHaveSimulatedHandover(o Outcome) bool {
 	forced := 0
-	for _, k := range o.Strikes {
+	for _, k := range o.Injections {
 		if k.TookLeader && (k.Did == nil || k.Did.Did != results.Terminated) {
 			forced++
 		}
@@ -102,14 +102,14 @@ func mayLackNodeOutage(o Outcome) bool {
 	wasUnable := func(node results.Part) bool {
 		return results.Overlap([2]float64{0, o.LoadEnd}, node.Unable...) > 0
 	}
-	return (unlisted && len(o.Strikes) > 0) || (short && slices.ContainsFunc(o.Outages.Members, wasUnable))
+	return (unlisted && len(o.Injections) > 0) || (short && slices.ContainsFunc(o.Outages.Members, wasUnable))
 }
 
 func redefinedIn7(m Measure, o Outcome) bool {
-	savedSnapshot := func(k results.Strike) bool { return k.Has(reckon.Restores) }
-	healedAfterLoad := func(k results.Strike) bool { return k.Healed != nil && *k.Healed >= o.LoadEnd }
+	savedSnapshot := func(k results.Injection) bool { return k.Has(reckon.Restores) }
+	healedAfterLoad := func(k results.Injection) bool { return k.Healed != nil && *k.Healed >= o.LoadEnd }
 	switch {
-	case slices.ContainsFunc(o.Strikes, savedSnapshot): // the phases begin later
+	case slices.ContainsFunc(o.Injections, savedSnapshot): // the phases begin later
 		return true
 	case m.Group == "outages":
 		return mayHaveWaitedForLinks(o)
@@ -119,7 +119,7 @@ func redefinedIn7(m Measure, o Outcome) bool {
 		return true
 	case (m.Control && o.FaultFrom != nil) || !endedDown(o):
 		return false
-	case !slices.ContainsFunc(o.Strikes, healedAfterLoad):
+	case !slices.ContainsFunc(o.Injections, healedAfterLoad):
 		return true
 	}
 	return mayHaveWaitedForLinks(o) || (m.OmitsUnanswered && mayHaveLatenciesOfUnanswered(o))
@@ -157,10 +157,10 @@ func mayHaveLatenciesOfUnanswered(o Outcome) bool {
 // mayHaveWaitedForLinks reports whether the run had an outage that five round trips of its links may explain. They
 // explain none in which a fault kept the nodes from serving.
 func mayHaveWaitedForLinks(o Outcome) bool {
-	mayAddDelay := func(k results.Strike) bool { return k.Struck != nil && k.Did == nil && k.Troubled == nil }
+	mayAddDelay := func(k results.Injection) bool { return k.InEffect != nil && k.Did == nil && k.Troubled == nil }
 	s := o.Setup
 	fastLinks := s != nil && s.LinkLatency != nil && 10*(s.LinkLatency[1]+s.LinkJitter) < 1e3*results.JustThen
-	if fastLinks && !slices.ContainsFunc(o.Strikes, mayAddDelay) {
+	if fastLinks && !slices.ContainsFunc(o.Injections, mayAddDelay) {
 		return false
 	}
 	hasOutageWhileAble := func(g *results.Gap, nodes ...results.Part) bool {
@@ -195,10 +195,10 @@ func redefinedIn6(m Measure, o Outcome) bool {
 // onlyKilledLeader reports whether the run's one fault killed the leader. No node serves during the election, so the
 // routing of requests explains nothing of that outage.
 func onlyKilledLeader(o Outcome) bool {
-	if len(o.Strikes) != 1 {
+	if len(o.Injections) != 1 {
 		return false
 	}
-	k := o.Strikes[0]
+	k := o.Injections[0]
 	return k.TookLeader && k.Did != nil && k.Did.Did == results.Killed
 }
 
@@ -221,9 +221,9 @@ func (m Measure) UnchangedSince(definitions int, o Outcome) bool {
 
 func redefinedIn14(m Measure, o Outcome) bool {
 	if m.Name == rejoin {
-		mayShapeLinks := func(k results.Strike) bool { return k.Did == nil && k.Troubled == nil }
-		hasLocalReads := o.Outages.LocalReads && len(o.Strikes) > 0
-		return hasLocalReads || (len(o.Strikes) > 1 && slices.ContainsFunc(o.Strikes, mayShapeLinks))
+		mayShapeLinks := func(k results.Injection) bool { return k.Did == nil && k.Troubled == nil }
+		hasLocalReads := o.Outages.LocalReads && len(o.Injections) > 0
+		return hasLocalReads || (len(o.Injections) > 1 && slices.ContainsFunc(o.Injections, mayShapeLinks))
 	}
 	return m.Name == Stall && o.Kibishii != nil && mayHideStall(o.Kibishii)
 }

@@ -39,10 +39,10 @@ func redefinedIn11(m Measure, o Outcome) bool {
 // Older summaries have one gap for each injection.
 func lacksFailoverGap(o Outcome, span [2]float64) bool {
 	var known []results.Outage
-	for _, f := range ShortFailover(o.Unavailability, o.Leaderships, o.Strikes) {
+	for _, f := range ShortFailover(o.Unavailability, o.Leaderships, o.Injections) {
 		known = append(known, results.Outage{At: f.Span()})
 	}
-	return slices.ContainsFunc(ObservedFailovers(o.Leaderships, o.Strikes), func(f Failover) bool {
+	return slices.ContainsFunc(ObservedFailovers(o.Leaderships, o.Injections), func(f Failover) bool {
 		isMeasured := results.Overlap(span, f.Span()) > 0
 		return isMeasured && !f.InOutage(o.Unavailability.Outages) && !f.InOutage(known)
 	})

@@ -16,7 +16,7 @@ func redefinedIn12(m Measure, o Outcome) bool {
 // mayCountUnfinishedFailover reports whether a short failover in the span may not have ended when the load did.
 func mayCountUnfinishedFailover(o Outcome, span [2]float64) bool {
 	u := o.Unavailability
-	return slices.ContainsFunc(ObservedFailovers(o.Leaderships, o.Strikes), func(f Failover) bool {
+	return slices.ContainsFunc(ObservedFailovers(o.Leaderships, o.Injections), func(f Failover) bool {
 		isCounted := results.Overlap(f.Span(), u.Failovers...) > 0 && results.Overlap(span, f.Span()) > 0
 		isInLastGap := u.Lasted && u.Gap[0] <= f.To
 		return isCounted && (f.To > o.LoadEnd-results.JustThen || isInLastGap)

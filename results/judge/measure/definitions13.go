@@ -13,7 +13,7 @@ func redefinedIn13(m Measure, o Outcome) bool {
 // nodeOutageOutlastsHeal reports whether a node had a certain or possible outage after a fault was healed.
 func nodeOutageOutlastsHeal(o Outcome) bool {
 	firstHeal := o.LoadEnd
-	for _, k := range o.Strikes {
+	for _, k := range o.Injections {
 		if k.TookEffect() && k.Healed != nil {
 			firstHeal = min(firstHeal, *k.Healed)
 		}

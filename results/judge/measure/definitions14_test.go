@@ -20,18 +20,18 @@ func TestRejoinChangedIn14OnlyWithLocalReadsOrShapedLinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kill, shape := results.Strike{Did: &results.Deed{Did: results.Killed}}, results.Strike{}
+	kill, shape := results.Injection{Did: &results.Deed{Did: results.Killed}}, results.Injection{}
 	for _, tc := range []struct {
 		name             string
-		strikes          []results.Strike
+		injections       []results.Injection
 		localReads, want bool
 	}{
-		{"two kills", []results.Strike{kill, kill}, false, false},
-		{"one shape", []results.Strike{shape}, false, false},
-		{"a kill and a shape", []results.Strike{kill, shape}, false, true},
-		{"local reads", []results.Strike{kill}, true, true},
+		{"two kills", []results.Injection{kill, kill}, false, false},
+		{"one shape", []results.Injection{shape}, false, false},
+		{"a kill and a shape", []results.Injection{kill, shape}, false, true},
+		{"local reads", []results.Injection{kill}, true, true},
 	} {
-		o := Outcome{Strikes: tc.strikes, Outages: results.Outages{LocalReads: tc.localReads}}
+		o := Outcome{Injections: tc.injections, Outages: results.Outages{LocalReads: tc.localReads}}
 		if got := !m.UnchangedSince(13, o); got != tc.want {
 			t.Errorf("%s: got changed=%v, want %v", tc.name, got, tc.want)
 		}

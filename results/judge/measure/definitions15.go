@@ -49,13 +49,13 @@ func newlyUnable(o Outcome) (spans [][2]float64) {
 			spans = append(spans, untilNextLeader(l.At))
 		}
 	}
-	for _, k := range o.Strikes {
+	for _, k := range o.Injections {
 		if k.TookLeader && k.Acted != nil {
 			spans = append(spans, untilNextLeader(*k.Acted))
 		}
 	}
 	for _, node := range o.Outages.Members {
-		for _, k := range o.Strikes {
+		for _, k := range o.Injections {
 			if k.Healed == nil || !slices.Contains(k.Stops(), node.Name) {
 				continue
 			}
@@ -77,7 +77,7 @@ func mayHaveCutOffClient(o Outcome) bool {
 	}
 	isNode := func(host string) bool { return strings.HasPrefix(host, "n") }
 	end := math.Inf(-1) // of the earlier injections on clients' links
-	for _, k := range o.Strikes {
+	for _, k := range o.Injections {
 		if !k.Clients || k.Acted == nil {
 			continue
 		}

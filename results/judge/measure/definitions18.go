@@ -23,8 +23,8 @@ func redefinedIn18(m Measure, o Outcome) bool {
 		}
 	case m.selector.Label == results.ByFault: // an injection counts until its outages end
 		changes = func(d results.Downtime) bool {
-			endedBefore := func(k results.Strike) bool { return k.Healed != nil && *k.Healed < d.To() }
-			return slices.ContainsFunc(o.Strikes, endedBefore)
+			endedBefore := func(k results.Injection) bool { return k.Healed != nil && *k.Healed < d.To() }
+			return slices.ContainsFunc(o.Injections, endedBefore)
 		}
 	default:
 		return false

@@ -20,7 +20,7 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 	ttr, _ := Find("ttr")
 	for did, want := range map[results.Did]bool{results.Killed: true, results.Partitioned: false} {
 		o := troubled
-		o.Strikes = []results.Strike{{TookLeader: true, Did: &results.Deed{Did: did}}}
+		o.Injections = []results.Injection{{TookLeader: true, Did: &results.Deed{Did: did}}}
 		if ttr.UnchangedSince(5, o) != want {
 			t.Errorf("the leader was %s: want unchanged=%v", did, want)
 		}
@@ -43,7 +43,7 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 func TestDefinitions7ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	killedLeader := func() (o Outcome) {
 		o.LoadEnd, o.FaultFrom, o.Setup = 30, new(10.0), &results.Setup{LinkLatency: &[2]float64{20, 20}}
-		o.Strikes = []results.Strike{{Struck: new(10.0), Healed: new(20.0), Did: &results.Deed{Did: results.Killed}}}
+		o.Injections = []results.Injection{{InEffect: new(10.0), Healed: new(20.0), Did: &results.Deed{Did: results.Killed}}}
 		o.Unavailability.Outages = []results.Outage{{At: [2]float64{10, 12}}}
 		o.Outages.Members = []results.Part{{Name: "n1", Unable: [][2]float64{{10, 12}}}}
 		o.Answers.All, o.Latency.All = &results.AnswerStats{Sent: 100, Unanswered: 10}, &results.Quantiles{N: 90}
@@ -51,10 +51,10 @@ func TestDefinitions7ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	}
 	staysDown := func(o *Outcome) { o.Unavailability.Outages[0].At[1] = 30 }
 	slowLinks := func(o *Outcome) { o.Setup.LinkLatency[1] = 150 }
-	healedLate := func(o *Outcome) { o.Strikes[0].Healed = new(30.1) }
+	healedLate := func(o *Outcome) { o.Injections[0].Healed = new(30.1) }
 	nodesAble := func(o *Outcome) { o.Outages.Members[0].Unable = nil }
 	countedWaiters := func(o *Outcome) { o.Latency.All.N = 95 }
-	restored := func(o *Outcome) { o.Strikes[0].Fault = "restore-snapshot" }
+	restored := func(o *Outcome) { o.Injections[0].Fault = "restore-snapshot" }
 	names := []string{"outage", "good", "p99", "p99 before", "errors", "throughput", "leader changes"}
 	for name, tc := range map[string]struct {
 		changes []func(*Outcome)
@@ -86,7 +86,7 @@ func TestDefinitions7ChangeOnlyWhatTheyCorrect(t *testing.T) {
 func TestDefinitions8ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	killedLeader := func() (o Outcome) {
 		o.LoadEnd, o.FaultFrom, o.Setup = 30, new(10.0), &results.Setup{Nodes: 1, Version: "etcd 3.7.5"}
-		o.Strikes, o.Leaders.Changes = []results.Strike{{TookLeader: true}}, 1
+		o.Injections, o.Leaders.Changes = []results.Injection{{TookLeader: true}}, 1
 		o.Outages.Members = []results.Part{{Name: "n1", Unable: [][2]float64{{10, 20}}}}
 		o.Outages.Members[0].Length, o.Outages.Members[0].Ops.Offered, o.Outages.Members[0].Usual = 40, 9, new(500.0)
 		o.Answers.After, o.Latency.After = &results.AnswerStats{Sent: 100}, &results.Quantiles{P50: 120, P99: 165}
@@ -104,9 +104,9 @@ func TestDefinitions8ChangeOnlyWhatTheyCorrect(t *testing.T) {
 		"timeouts":          {func(o *Outcome) { o.Answers.After.Unanswered = 1 }, []string{"throughput"}},
 		"an unused node":    {func(o *Outcome) { o.Setup.Nodes = 2 }, []string{"member outage"}},
 		"a very short kill": {func(o *Outcome) { o.Outages.Members[0].Unable[0][1] = 10.2 }, []string{"member outage"}},
-		"a placed leader":   {func(o *Outcome) { simulated(o); o.Strikes = nil }, []string{"leader changes"}},
+		"a placed leader":   {func(o *Outcome) { simulated(o); o.Injections = nil }, []string{"leader changes"}},
 		"a handover": {
-			func(o *Outcome) { simulated(o); o.Strikes[0].TookLeader = false },
+			func(o *Outcome) { simulated(o); o.Injections[0].TookLeader = false },
 			[]string{"outage", "p99", "errors", "throughput", "leader changes", "member outage"},
 		},
 	} {
@@ -129,7 +129,7 @@ func TestDefinitions9ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	} {
 		m, err := Find(name)
 		for n := range 3 {
-			got := !m.UnchangedSince(8, Outcome{Strikes: make([]results.Strike, n)})
+			got := !m.UnchangedSince(8, Outcome{Injections: make([]results.Injection, n)})
 			if want := n >= fromInjections; err != nil || got != want {
 				t.Errorf("%s, with %d injections: got changed=%v, want %v; %v", name, n, got, want, err)
 			}
@@ -140,7 +140,7 @@ func TestDefinitions9ChangeOnlyWhatTheyCorrect(t *testing.T) {
 func TestControlMeetsAThresholdOnRejoin(t *testing.T) {
 	m, _ := Find(rejoin)
 	for control, want := range map[bool]check.Verdict{true: check.Valid, false: check.Unknown} {
-		o := Outcome{FaultFrom: new(0.0), FaultTo: new(5.0), Strikes: []results.Strike{{Control: control}}}
+		o := Outcome{FaultFrom: new(0.0), FaultTo: new(5.0), Injections: []results.Injection{{Control: control}}}
 		if got, why := (Threshold{Measure: m, Below: true, Limit: 1000}).Hold(o, 0); got != want {
 			t.Errorf("control=%v: got %v (%s), want %v", control, got, why, want)
 		}

@@ -44,7 +44,7 @@ func downtimeIn(at [2]float64) results.Downtime {
 // certainDowntimes returns the listed outages of clients, and the failovers that were too short for one.
 func (o Outcome) certainDowntimes() []results.Downtime {
 	all := results.Findings{Outages: o.Downtimes}.ClientOutages()
-	for _, f := range ShortFailover(o.Unavailability, o.Leaderships, o.Strikes) {
+	for _, f := range ShortFailover(o.Unavailability, o.Leaderships, o.Injections) {
 		all = append(all, downtimeIn(f.Span()))
 	}
 	return all

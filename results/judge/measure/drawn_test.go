@@ -75,7 +75,7 @@ func percentAbove(latencies []float64, seconds float64) float64 {
 
 // worstFault returns the highest percentage of one injection's operations that missed the SLO.
 func (r drawnRun) worstFault() (percent float64) {
-	for _, k := range r.Strikes {
+	for _, k := range r.Injections {
 		overlaps := func(o history.Op) bool {
 			return o.Return > r.at(*k.Acted) && (k.Healed == nil || o.Due < r.at(*k.Healed))
 		}

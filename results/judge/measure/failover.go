@@ -24,11 +24,11 @@ func (f Failover) Span() [2]float64 { return [2]float64{f.From, f.To} }
 
 // ObservedFailovers returns the failovers as the nodes showed them: from the loss of a leader until the next one was seen. A
 // leader that hands over is not lost. They are in order of time.
-func ObservedFailovers(leaders []results.Leadership, strikes []results.Strike) (all []Failover) {
-	faults := slices.DeleteFunc(slices.Clone(strikes), func(k results.Strike) bool {
-		return !k.TookLeader || k.Struck == nil
+func ObservedFailovers(leaders []results.Leadership, injections []results.Injection) (all []Failover) {
+	faults := slices.DeleteFunc(slices.Clone(injections), func(k results.Injection) bool {
+		return !k.TookLeader || k.InEffect == nil
 	})
-	slices.SortFunc(faults, func(a, b results.Strike) int { return cmp.Compare(*a.Struck, *b.Struck) })
+	slices.SortFunc(faults, func(a, b results.Injection) int { return cmp.Compare(*a.InEffect, *b.InEffect) })
 	var last results.Leadership
 	for i, next := range leaders {
 		if next.Node == "" {
@@ -38,9 +38,9 @@ func ObservedFailovers(leaders []results.Leadership, strikes []results.Strike) (
 		if i > 0 && leaders[i-1].Node == "" {
 			lost = max(0, leaders[i-1].At)
 		}
-		for ; len(faults) > 0 && *faults[0].Struck < next.At; faults = faults[1:] {
+		for ; len(faults) > 0 && *faults[0].InEffect < next.At; faults = faults[1:] {
 			if k := faults[0]; !endedWellBefore(cmp.Or(k.LeaderBack, k.Healed), lost) {
-				lost = min(lost, *k.Struck)
+				lost = min(lost, *k.InEffect)
 			}
 		}
 		isNew := next.Node != last.Node || next.Term != last.Term || next.Anew
@@ -60,9 +60,9 @@ func endedWellBefore(end *float64, lost float64) bool {
 // ShortFailover returns the failovers outside the outages of all clients, in order of time. Each is the longest gap in which
 // its leader was replaced. At a low rate, the first operation waits only some time after the loss, so the gap is
 // extended back to when the leader was known to be lost.
-func ShortFailover(u results.Unavailability, leaders []results.Leadership, strikes []results.Strike) (all []Failover) {
+func ShortFailover(u results.Unavailability, leaders []results.Leadership, injections []results.Injection) (all []Failover) {
 	longest := map[int]Failover{} // by the index of the new leader
-	consider := func(gap [2]float64, i int, k results.Strike) {
+	consider := func(gap [2]float64, i int, k results.Injection) {
 		if i < 0 {
 			return
 		}
@@ -72,23 +72,23 @@ func ShortFailover(u results.Unavailability, leaders []results.Leadership, strik
 			f.From = min(f.From, max(0, leaders[previous].At))
 			previous--
 		}
-		if k.TookLeader && k.Struck != nil && (previous < 0 || leaders[previous].At <= *k.Struck) {
-			f.From = min(f.From, *k.Struck)
+		if k.TookLeader && k.InEffect != nil && (previous < 0 || leaders[previous].At <= *k.InEffect) {
+			f.From = min(f.From, *k.InEffect)
 		}
 		if f.To-f.From > longest[i].To-longest[i].From {
 			longest[i] = f
 		}
 	}
-	consider(u.Gap, successor(leaders, u.Gap, false), results.Strike{})
+	consider(u.Gap, successor(leaders, u.Gap, false), results.Injection{})
 	for i, r := range u.Recoveries {
-		if r.Gap != nil && r.Kind != results.NotRecovered && i < len(strikes) {
-			k := strikes[i]
+		if r.Gap != nil && r.Kind != results.NotRecovered && i < len(injections) {
+			k := injections[i]
 			k.TookLeader = k.TookLeader && !endedWellBefore(k.LeaderBack, r.Gap[0])
 			consider(*r.Gap, successor(leaders, *r.Gap, k.TookLeader), k)
 		}
 	}
 	for _, gap := range u.Failovers {
-		consider(gap, successor(leaders, [2]float64{gap[0], math.Inf(1)}, true), results.Strike{})
+		consider(gap, successor(leaders, [2]float64{gap[0], math.Inf(1)}, true), results.Injection{})
 	}
 	for _, i := range slices.Sorted(maps.Keys(longest)) {
 		if !longest[i].InOutage(u.Outages) {
@@ -122,7 +122,7 @@ func FailoverGap(s results.Summary) (longest *results.Downtime, leader string) {
 	if s.Findings.Away() != nil || s.Findings.Gap == nil {
 		return nil, ""
 	}
-	for _, f := range ShortFailover(s.Unavailability, s.Leaders.List, s.Strikes) {
+	for _, f := range ShortFailover(s.Unavailability, s.Leaders.List, s.Injections) {
 		if s.Unavailability.Lasted && f.To >= s.LoadEnd { // its length is not known
 			continue
 		}

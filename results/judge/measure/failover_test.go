@@ -13,15 +13,15 @@ var (
 	second = results.Leadership{At: 4, Node: "n2"}
 )
 
-func faultOnLeader(from, to float64) []results.Strike {
-	return []results.Strike{{TookLeader: true, Struck: &from, Healed: &to}}
+func faultOnLeader(from, to float64) []results.Injection {
+	return []results.Injection{{TookLeader: true, InEffect: &from, Healed: &to}}
 }
 
 func TestObservedFailoversNeedALostLeader(t *testing.T) {
 	for name, tc := range map[string]struct {
-		leaders []results.Leadership
-		strikes []results.Strike
-		want    []Failover
+		leaders    []results.Leadership
+		injections []results.Injection
+		want       []Failover
 	}{
 		"killed": {
 			[]results.Leadership{first, nobody, second}, faultOnLeader(3, 3.1), []Failover{{3, 4, "n2"}},
@@ -31,7 +31,7 @@ func TestObservedFailoversNeedALostLeader(t *testing.T) {
 		"a later handover": {[]results.Leadership{first, second}, faultOnLeader(1, 1.2), nil},
 		"a missed sample":  {[]results.Leadership{first, nobody, {At: 4, Node: "n1"}}, nil, nil},
 	} {
-		if got := ObservedFailovers(tc.leaders, tc.strikes); !slices.Equal(got, tc.want) {
+		if got := ObservedFailovers(tc.leaders, tc.injections); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: got %v, want %v", name, got, tc.want)
 		}
 	}
@@ -40,11 +40,11 @@ func TestObservedFailoversNeedALostLeader(t *testing.T) {
 func TestAGapIsAFailoverOnlyIfALostLeaderWasReplaced(t *testing.T) {
 	gap := [2]float64{3, 4}
 	u := results.Unavailability{Gap: gap, Recoveries: []results.Recovery{{Gap: &gap}}}
-	onLeader, elsewhere := faultOnLeader(3, 9), []results.Strike{{}}
+	onLeader, elsewhere := faultOnLeader(3, 9), []results.Injection{{}}
 	for name, tc := range map[string]struct {
-		leaders []results.Leadership
-		strikes []results.Strike
-		want    []Failover
+		leaders    []results.Leadership
+		injections []results.Injection
+		want       []Failover
 	}{
 		"killed":         {[]results.Leadership{first, nobody, second}, onLeader, []Failover{{3, 4, "n2"}}},
 		"never replaced": {[]results.Leadership{first, nobody}, onLeader, nil},
@@ -52,7 +52,7 @@ func TestAGapIsAFailoverOnlyIfALostLeaderWasReplaced(t *testing.T) {
 		"lost by itself": {[]results.Leadership{first, nobody, second}, elsewhere, []Failover{{3, 4, "n2"}}},
 		"a handover":     {[]results.Leadership{first, second}, elsewhere, nil},
 	} {
-		if got := ShortFailover(u, tc.leaders, tc.strikes); !slices.Equal(got, tc.want) {
+		if got := ShortFailover(u, tc.leaders, tc.injections); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: got %v, want %v", name, got, tc.want)
 		}
 	}
@@ -63,13 +63,13 @@ func TestALeaderOutlastsAFaultUnderWhichItRegainsItsMajority(t *testing.T) {
 	gap := [2]float64{3.5, 4}
 	u := results.Unavailability{Recoveries: []results.Recovery{{Gap: &gap}}}
 	for back, from := range map[float64]float64{1.1: 3.5, 3.2: 1} {
-		strikes := faultOnLeader(1, 9)
-		strikes[0].LeaderBack = &back
+		injections := faultOnLeader(1, 9)
+		injections[0].LeaderBack = &back
 		want := []Failover{{from, 4, "n2"}}
-		if got := ObservedFailovers(leaders, strikes); !slices.Equal(got, want) {
+		if got := ObservedFailovers(leaders, injections); !slices.Equal(got, want) {
 			t.Errorf("back at %v s: observed %v, want %v", back, got, want)
 		}
-		if got := ShortFailover(u, leaders, strikes); !slices.Equal(got, want) {
+		if got := ShortFailover(u, leaders, injections); !slices.Equal(got, want) {
 			t.Errorf("back at %v s: got %v, want %v", back, got, want)
 		}
 	}
@@ -90,15 +90,15 @@ func TestEachShortFailoverCountsOnce(t *testing.T) {
 
 // A failover begins when the leader is lost, even if no operation waits until later.
 func TestFailoverBeginsAtTheLoss(t *testing.T) {
-	struck := 3.25
-	fault := []results.Strike{{TookLeader: true, Struck: &struck}}
+	injectedAt := 3.25
+	fault := []results.Injection{{TookLeader: true, InEffect: &injectedAt}}
 	old, next := results.Leadership{Node: "n1"}, results.Leadership{At: 4.4, Node: "n2"}
 	none := results.Leadership{At: 3.5}
 	for name, c := range map[string]struct {
-		firstWait float64
-		strikes   []results.Strike
-		leaders   []results.Leadership
-		want      float64
+		firstWait  float64
+		injections []results.Injection
+		leaders    []results.Leadership
+		want       float64
 	}{
 		"an operation was in flight": {3, fault, []results.Leadership{old, none, next}, 1500},
 		"killed at a low rate":       {4, fault, []results.Leadership{old, none, next}, 1250},
@@ -108,7 +108,7 @@ func TestFailoverBeginsAtTheLoss(t *testing.T) {
 		},
 		"lost without a fault": {4, nil, []results.Leadership{old, none, next}, 1000},
 	} {
-		s := results.Summary{Strikes: c.strikes, Leaders: results.Leaders{List: c.leaders}}
+		s := results.Summary{Injections: c.injections, Leaders: results.Leaders{List: c.leaders}}
 		s.Findings.Gap = &results.LongestGap{}
 		s.Unavailability.Gap = [2]float64{c.firstWait, 4.5}
 		s.Unavailability.Recoveries = []results.Recovery{{Gap: &s.Unavailability.Gap}}

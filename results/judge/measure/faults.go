@@ -92,7 +92,7 @@ func (t Threshold) holdEachFault(o Outcome, election time.Duration) check.Result
 // hasSeveralInjections reports whether the scorecard has a row for each injection. The cuts of an intermittent fault
 // are one injection.
 func (o Outcome) hasSeveralInjections() bool {
-	return slices.ContainsFunc(o.Strikes, func(k results.Strike) bool { return k.Cost != nil })
+	return slices.ContainsFunc(o.Injections, func(k results.Injection) bool { return k.Cost != nil })
 }
 
 // isOfFault reports whether the outcome is narrowed to an injection.

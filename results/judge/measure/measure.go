@@ -244,7 +244,7 @@ type Outcome struct {
 	ClosedLoop  bool                 `json:"-"`
 	QueueDrops  *float64             `json:"-"` // of the links; nil if they carried nothing
 
-	Strikes    []results.Strike    `json:"strikes,omitempty"`
+	Injections []results.Injection `json:"strikes,omitempty"`
 	Warmup     float64             `json:"warmup_s,omitempty"`
 	Setup      *results.Setup      `json:"setup,omitempty"`
 	Kibishii   *results.Kibishii   `json:"kibishii,omitempty"`
@@ -275,7 +275,7 @@ func From(s results.Summary) Outcome {
 		Rejoin: s.Rejoin, LinksAlone: s.LinksAlone, Excess: s.Excess, Bottlenecks: s.Bottlenecks,
 		WorkloadValues: s.WorkloadValues,
 	}
-	o.Leaders.Changes, o.Leases, o.Strikes, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Strikes, s.Setup
+	o.Leaders.Changes, o.Leases, o.Injections, o.Setup = s.Leaders.Changes, s.Findings.Leases, s.Injections, s.Setup
 	o.Slices = slices.Concat(s.Slices, s.FaultSlices)
 	o.Downtimes = s.Findings.Outages
 	o.Gap = s.Findings.Gap

@@ -24,7 +24,7 @@ func downFrom10(ms, floor float64) results.Gap {
 func afterElection(edit func(c1 *results.Part)) results.Summary {
 	all := downFrom10(1200, 500)
 	s := results.Summary{LoadEnd: 30, Ops: results.Ops{Offered: 900}, FaultFrom: new(10.0), FaultTo: new(13.0)}
-	s.Strikes = []results.Strike{{Acted: new(10.0), Struck: new(10.0), Healed: new(13.0)}}
+	s.Injections = []results.Injection{{Acted: new(10.0), InEffect: new(10.0), Healed: new(13.0)}}
 	s.Unavailability = results.Unavailability{
 		LongestGap: all.Length, Gap: all.At, Usual: all.Usual, Outages: []results.Outage{{At: all.At}},
 	}

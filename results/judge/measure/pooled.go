@@ -57,10 +57,10 @@ func (m Measure) hiddenTime(o Outcome, d results.Downtime) (ms float64, isHidden
 		return 0, false
 	case m.kind != kindRecovery:
 		return d.Length, true
-	case d.Strike == nil || *d.Strike >= len(o.Strikes) || o.Strikes[*d.Strike].Healed == nil:
+	case d.Injection == nil || *d.Injection >= len(o.Injections) || o.Injections[*d.Injection].Healed == nil:
 		return 0, false
 	}
-	return max(0, 1e3*(d.To()-*o.Strikes[*d.Strike].Healed)), true
+	return max(0, 1e3*(d.To()-*o.Injections[*d.Injection].Healed)), true
 }
 
 // limitsOutage reports whether the threshold is an upper limit on a measure that counts this outage.

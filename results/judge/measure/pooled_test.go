@@ -12,7 +12,7 @@ import (
 
 func TestLimitsOnAllClientsAreMissedForSome(t *testing.T) {
 	const pooled = "ttr,reads outage,writes outage,after heal"
-	site := results.Downtime{Scope: results.OfRegion, Of: "b", From: 10, Length: 14400, Strike: new(0)} // healed at 20 s
+	site := results.Downtime{Scope: results.OfRegion, Of: "b", From: 10, Length: 14400, Injection: new(0)} // healed at 20 s
 	with := func(edit func(*results.Downtime)) results.Downtime {
 		d := site
 		edit(&d)
@@ -35,12 +35,12 @@ func TestLimitsOnAllClientsAreMissedForSome(t *testing.T) {
 		{"all writes", "< 2s", "ttr,after heal",
 			with(func(d *results.Downtime) { d.Scope, d.Kind = results.OfAll, "writes" })},
 		{"without a fault", "< 2s", "ttr,reads outage,writes outage",
-			with(func(d *results.Downtime) { d.Strike = nil })},
+			with(func(d *results.Downtime) { d.Injection = nil })},
 		{"all clients", "< 2s", "", with(func(d *results.Downtime) { d.Scope = results.OfAll })},
 		{"a node", "< 2s", "", with(func(d *results.Downtime) { d.Scope = results.OfMember })},
 	} {
 		o := Outcome{Downtimes: []results.Downtime{tc.outage}, FaultFrom: new(10.0)}
-		o.Strikes = []results.Strike{{Healed: new(20.0)}}
+		o.Injections = []results.Injection{{Healed: new(20.0)}}
 		var missed []string
 		for _, m := range All() {
 			threshold, err := ParseThreshold(m.Called() + tc.limit)

@@ -197,5 +197,5 @@ func (o Outcome) isOfNodes() bool {
 // hasUnevenLoad reports whether the rate of operations may differ between phases: in a spike, or if clients can leave
 // a node. An injection has its own count.
 func (o Outcome) hasUnevenLoad() bool {
-	return o.isOfNodes() || o.isOfFault() || slices.ContainsFunc(o.Strikes, results.Strike.IsSpike)
+	return o.isOfNodes() || o.isOfFault() || slices.ContainsFunc(o.Injections, results.Injection.IsSpike)
 }

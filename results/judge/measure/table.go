@@ -276,8 +276,8 @@ func afterHeal(o Outcome) (float64, int) {
 		if o.neverBack(r) {
 			return math.Inf(1), 0
 		}
-		if r.Kind == results.RecoveredInFault && r.Gap != nil && i < len(o.Strikes) {
-			if healed := o.Strikes[i].Healed; healed != nil && *healed < r.Gap[1] { // not by the heal, but after it
+		if r.Kind == results.RecoveredInFault && r.Gap != nil && i < len(o.Injections) {
+			if healed := o.Injections[i].Healed; healed != nil && *healed < r.Gap[1] { // not by the heal, but after it
 				r.AfterHeal = new(stats.Round(1e3*(r.Gap[1]-*healed), 3))
 			}
 		}

@@ -171,7 +171,7 @@ func (t Threshold) limitFor(election time.Duration) float64 {
 func (t Threshold) judgeMissing(o Outcome) check.Result {
 	recovered := slices.ContainsFunc(o.Unavailability.TTR, func(ms *float64) bool { return ms != nil })
 	isSliced := o.slice != nil || t.Measure.whole != nil
-	acts := func(k results.Strike) bool { return !k.Control }
+	acts := func(k results.Injection) bool { return !k.Control }
 	remark := o.workloadValue(t.Measure.Name).Remark
 	switch {
 	case remark != "":
@@ -189,7 +189,7 @@ func (t Threshold) judgeMissing(o Outcome) check.Result {
 			return result(check.Valid, "no fault was injected")
 		}
 		return result(check.Unknown, "no fault was injected")
-	case t.Measure.Name == rejoin && len(o.Strikes) > 0 && !slices.ContainsFunc(o.Strikes, acts):
+	case t.Measure.Name == rejoin && len(o.Injections) > 0 && !slices.ContainsFunc(o.Injections, acts):
 		return result(check.Valid, "nothing was injected")
 	case t.Measure.needs != "":
 		return result(check.Unknown, t.Measure.Title()+" was not measured", "it needs "+t.Measure.needs)

@@ -12,7 +12,7 @@ import (
 // on the slowest operation makes up for that.
 func CheckClosedLoop(all []Threshold, p *plan.Plan) error {
 	i := slices.IndexFunc(all, Threshold.allowsSlowOps)
-	if p.Setting.InFlight == 0 || len(p.Strikes) == 0 || i < 0 || slices.ContainsFunc(all, Threshold.limitsStalls) {
+	if p.Setting.InFlight == 0 || len(p.Injections) == 0 || i < 0 || slices.ContainsFunc(all, Threshold.limitsStalls) {
 		return nil
 	}
 	return fmt.Errorf("threshold %q cannot see the fault, as a closed loop sends nothing while it waits; "+

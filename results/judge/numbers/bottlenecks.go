@@ -16,7 +16,7 @@ import (
 
 // findBottlenecks returns what was closest to its limit. s must have the times of its faults.
 func findBottlenecks(
-	r *record, injected *injections, timeline *replay.Timeline, load *slicedLoad, s *results.Summary,
+	r *record, injected *injectionLog, timeline *replay.Timeline, load *slicedLoad, s *results.Summary,
 ) results.Bottlenecks {
 	if !r.Loaded {
 		return results.Bottlenecks{}
@@ -40,7 +40,7 @@ func findBottlenecks(
 		add("", [2]float64{0, s.LoadEnd})
 	} else {
 		add(PhaseNames[Before], [2]float64{0, *s.FaultFrom})
-		for _, spans := range spansByFault(r, injected.strikes) {
+		for _, spans := range spansByFault(r, injected.injections) {
 			// Later injections may be milder, for example once TCP's window has grown. They must not hide the first.
 			add(PhaseNames[During], spans[0])
 			add(PhaseNames[During], spans...)
@@ -58,13 +58,13 @@ func findBottlenecks(
 
 // spansByFault groups the FaultSpans by fault and target. A fault that moves from one node to the next would otherwise
 // leave each of them healthy for most of its time.
-func spansByFault(r *record, strikes []results.Strike) (all [][][2]float64) {
+func spansByFault(r *record, injections []results.Injection) (all [][][2]float64) {
 	type source struct {
 		fault, target string
 		entry         int
 	}
 	places := map[source]int{}
-	for _, k := range strikes {
+	for _, k := range injections {
 		if !k.TookEffect() {
 			continue
 		}

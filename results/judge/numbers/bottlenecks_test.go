@@ -38,7 +38,7 @@ func TestBottlenecksHaveAPhaseForEachFaultAndTarget(t *testing.T) {
 		for i, in := range tc.injections {
 			info.Planned = append(info.Planned, Planned{Fault: in.fault})
 			events = append(events, eventAt(in.to, history.NewHealed(i, in.fault)),
-				eventAt(in.from, history.NewStruck(history.Injection{Strike: i})),
+				eventAt(in.from, history.NewInjected(history.Injection{Number: i})),
 				eventAt(in.from, history.NewHeld(i, in.target, "slow")),
 				eventAt(in.to, history.NewReleased(i, in.target, "slow")))
 		}

@@ -30,15 +30,15 @@ func causeWindow(s results.Summary, d results.Downtime, floor float64) float64 {
 // attributeCause sets the cause of the outage. began is the time of its first failure, and floor is its minimum length.
 func attributeCause(s results.Summary, d *results.Downtime, began, floor float64) {
 	window := causeWindow(s, *d, floor)
-	cause, heal := causeOf(s.Strikes, began, window)
-	if heal && *s.Strikes[cause].Healed-began > inFlightMargin {
+	cause, heal := causeOf(s.Injections, began, window)
+	if heal && *s.Injections[cause].Healed-began > inFlightMargin {
 		heal = false
 	}
 	if i := faultOnMember(s, *d, window/2e3); i >= 0 {
 		cause, heal = i, false
 	}
 	if i := commandNear(s, d.From, floor); i >= 0 {
-		if cause < 0 || heal || math.Abs(*s.Strikes[cause].Acted-d.From) > math.Abs(s.Typed[i].At-d.From) {
+		if cause < 0 || heal || math.Abs(*s.Injections[cause].Acted-d.From) > math.Abs(s.Typed[i].At-d.From) {
 			d.Typed = &i
 			return
 		}
@@ -46,12 +46,12 @@ func attributeCause(s results.Summary, d *results.Downtime, began, floor float64
 	if cause < 0 {
 		return
 	}
-	d.Strike, d.Heal = &cause, heal
-	k := s.Strikes[cause]
-	causedAt := *k.Struck
+	d.Injection, d.Heal = &cause, heal
+	k := s.Injections[cause]
+	causedAt := *k.InEffect
 	if heal {
 		causedAt = *k.Healed
-	} else if d.From < *k.Struck {
+	} else if d.From < *k.InEffect {
 		d.Restarted = k.Restarted
 	}
 	if delay := 1e3 * (min(d.From, began) - causedAt); delay > floor {
@@ -64,25 +64,25 @@ func outageOnset(s results.Summary, d results.Downtime) float64 {
 	if d.Scope == results.OfMember || d.Unseen == 0 {
 		return d.From
 	}
-	faults, _ := Faults(s.Strikes)
+	faults, _ := Faults(s.Injections)
 	return outage.Began(duration(d.From), duration(d.Unseen/1e3), faults).Seconds()
 }
 
 // faultsUntil returns a copy of the faults in which those that acted after at are zeroed. at is when an operation
 // through the member became due that then failed. A node fault on the member is kept if it acted while that operation
 // was in flight, and before end.
-func faultsUntil(strikes []results.Strike, member string, at, end float64) []results.Strike {
-	strikes = slices.Clone(strikes)
-	for i, k := range strikes {
+func faultsUntil(injections []results.Injection, member string, at, end float64) []results.Injection {
+	injections = slices.Clone(injections)
+	for i, k := range injections {
 		if k.Acted == nil || *k.Acted <= at {
 			continue
 		}
 		hitInFlight := *k.Acted < min(at+inFlightMargin, end) && slices.Contains(k.Troubled, member)
 		if !hitInFlight {
-			strikes[i] = results.Strike{}
+			injections[i] = results.Injection{}
 		}
 	}
-	return strikes
+	return injections
 }
 
 // faultOnMember returns the index of the fault that hit the member itself, no more than within seconds from the start
@@ -96,8 +96,8 @@ func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
 	// Invariant: among the earlier injections, partition is the first partition near the outage's start, and nodeFault
 	// is the last node fault that lasted until its end.
 	partition, nodeFault := -1, -1
-	for i, k := range s.Strikes {
-		if k.Struck == nil {
+	for i, k := range s.Injections {
+		if k.InEffect == nil {
 			continue
 		}
 		isNear := math.Abs(*k.Acted-d.From) <= within
@@ -121,7 +121,7 @@ func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
 	if partition < 0 {
 		return nodeFault
 	}
-	if i := leaderLossBefore(s.Strikes, d.From, *s.Strikes[partition].Acted); i >= 0 {
+	if i := leaderLossBefore(s.Injections, d.From, *s.Injections[partition].Acted); i >= 0 {
 		return i // the partition only prolonged the outage
 	}
 	return partition
@@ -129,7 +129,7 @@ func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
 
 // lastedUntilEnd reports whether the injection was never healed, or was healed after the outage's start and less than
 // within seconds from its end.
-func lastedUntilEnd(k results.Strike, d results.Downtime, within float64) bool {
+func lastedUntilEnd(k results.Injection, d results.Downtime, within float64) bool {
 	if k.Healed == nil {
 		return true
 	}
@@ -138,9 +138,9 @@ func lastedUntilEnd(k results.Strike, d results.Downtime, within float64) bool {
 
 // leaderLossBefore returns the index of the first injection that took the leader as an outage began, and clearly before
 // a partition acted. It returns -1 if there is none.
-func leaderLossBefore(injections []results.Strike, began, partitioned float64) int {
-	return slices.IndexFunc(injections, func(k results.Strike) bool {
-		if !k.TookLeader || k.Struck == nil {
+func leaderLossBefore(injections []results.Injection, began, partitioned float64) int {
+	return slices.IndexFunc(injections, func(k results.Injection) bool {
+		if !k.TookLeader || k.InEffect == nil {
 			return false
 		}
 		isAtStart := math.Abs(*k.Acted-began) <= inFlightMargin
@@ -149,19 +149,19 @@ func leaderLossBefore(injections []results.Strike, began, partitioned float64) i
 }
 
 // exitedAtOnce reports whether the member exited while the fault was being injected, or just after.
-func exitedAtOnce(s results.Summary, k results.Strike, member string) bool {
+func exitedAtOnce(s results.Summary, k results.Injection, member string) bool {
 	return slices.ContainsFunc(s.Outages.Exits, func(e results.Exit) bool {
-		return e.Member == member && *k.Acted <= e.At && e.At < *k.Struck+inFlightMargin
+		return e.Member == member && *k.Acted <= e.At && e.At < *k.InEffect+inFlightMargin
 	})
 }
 
 // actedOnMember reports whether the fault stopped the member, partitioned it, or cut it off from the leader.
-func actedOnMember(s results.Summary, k results.Strike, member string) bool {
+func actedOnMember(s results.Summary, k results.Injection, member string) bool {
 	return k.Did != nil && (slices.Contains(k.Did.Hosts, member) || cutFromLeader(s, k, member))
 }
 
 // cutFromLeader reports whether the fault cut the leader off from only some members, including this one.
-func cutFromLeader(s results.Summary, k results.Strike, member string) bool {
+func cutFromLeader(s results.Summary, k results.Injection, member string) bool {
 	return k.Did.Rest == "" && slices.Contains(k.Did.From, member) &&
 		slices.Contains(k.Did.Hosts, lastLeader(s.Leaders, *k.Acted))
 }

@@ -7,11 +7,15 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-type strikeList = []results.Strike
+type faultList = []results.Injection
 
-func lastingFrom(acted float64) results.Strike { return strikeAt(acted, unhealed, results.Strike{}) }
+func lastingFrom(acted float64) results.Injection {
+	return faultAt(acted, unhealed, results.Injection{})
+}
 
-func activeIn(acted, healed float64) results.Strike { return strikeAt(acted, healed, results.Strike{}) }
+func activeIn(acted, healed float64) results.Injection {
+	return faultAt(acted, healed, results.Injection{})
+}
 
 func TestCauseWindow(t *testing.T) {
 	for _, tc := range []struct {
@@ -36,33 +40,33 @@ func TestCauseWindow(t *testing.T) {
 // The outage is from 10 to 12 s, and the floor is 1 s.
 func TestCauseOfADowntime(t *testing.T) {
 	type cause = results.Downtime
-	restart := func(done float64) strikeList { return strikeList{{Acted: new(9.75), Struck: &done, Restarted: "n1"}} }
-	kill := func(at float64) strikeList {
-		return strikeList{strikeAt(at, unhealed, results.Strike{Did: killOf("n1")}), lastingFrom(10)}
+	restart := func(done float64) faultList { return faultList{{Acted: new(9.75), InEffect: &done, Restarted: "n1"}} }
+	kill := func(at float64) faultList {
+		return faultList{faultAt(at, unhealed, results.Injection{Did: killOf("n1")}), lastingFrom(10)}
 	}
 	for _, tc := range []struct {
-		name, of string
-		strikes  strikeList
-		typed    float64 // when a command ran, or 0
-		want     cause
+		name, of   string
+		injections faultList
+		typed      float64 // when a command ran, or 0
+		want       cause
 	}{
 		{"no fault", "", nil, 0, cause{}},
-		{"a fault one floor before", "", strikeList{lastingFrom(9)}, 0, cause{Strike: new(0)}},
-		{"an earlier fault", "", strikeList{lastingFrom(8.5)}, 0, cause{Strike: new(0), Late: 1500}},
-		{"an earlier heal", "", strikeList{activeIn(5, 8)}, 0, cause{Strike: new(0), Heal: true, Late: 2000}},
-		{"a heal in flight", "", strikeList{activeIn(5, 10.25)}, 0, cause{Strike: new(0), Heal: true}},
-		{"a later heal", "", strikeList{activeIn(5, 10.5)}, 0, cause{Strike: new(0), Late: 5000}},
-		{"during a restart", "", restart(10.25), 0, cause{Strike: new(0), Restarted: "n1"}},
-		{"after a restart", "", restart(10), 0, cause{Strike: new(0)}},
+		{"a fault one floor before", "", faultList{lastingFrom(9)}, 0, cause{Injection: new(0)}},
+		{"an earlier fault", "", faultList{lastingFrom(8.5)}, 0, cause{Injection: new(0), Late: 1500}},
+		{"an earlier heal", "", faultList{activeIn(5, 8)}, 0, cause{Injection: new(0), Heal: true, Late: 2000}},
+		{"a heal in flight", "", faultList{activeIn(5, 10.25)}, 0, cause{Injection: new(0), Heal: true}},
+		{"a later heal", "", faultList{activeIn(5, 10.5)}, 0, cause{Injection: new(0), Late: 5000}},
+		{"during a restart", "", restart(10.25), 0, cause{Injection: new(0), Restarted: "n1"}},
+		{"after a restart", "", restart(10), 0, cause{Injection: new(0)}},
 		{"a command", "", nil, 10, cause{Typed: new(0)}},
-		{"a command nearer than the fault", "", strikeList{lastingFrom(9.5)}, 9.75, cause{Typed: new(0)}},
-		{"a command as near as the fault", "", strikeList{lastingFrom(9.5)}, 10.5, cause{Strike: new(0)}},
-		{"a fault nearer than the command", "", strikeList{lastingFrom(10.25)}, 9.5, cause{Strike: new(0)}},
-		{"a command and a heal", "", strikeList{activeIn(9.25, 9.75)}, 9, cause{Typed: new(0)}},
-		{"a near kill of the member", "n1", kill(9), 0, cause{Strike: new(0)}},
-		{"an earlier kill of the member", "n1", kill(8.75), 0, cause{Strike: new(1)}},
+		{"a command nearer than the fault", "", faultList{lastingFrom(9.5)}, 9.75, cause{Typed: new(0)}},
+		{"a command as near as the fault", "", faultList{lastingFrom(9.5)}, 10.5, cause{Injection: new(0)}},
+		{"a fault nearer than the command", "", faultList{lastingFrom(10.25)}, 9.5, cause{Injection: new(0)}},
+		{"a command and a heal", "", faultList{activeIn(9.25, 9.75)}, 9, cause{Typed: new(0)}},
+		{"a near kill of the member", "n1", kill(9), 0, cause{Injection: new(0)}},
+		{"an earlier kill of the member", "n1", kill(8.75), 0, cause{Injection: new(1)}},
 	} {
-		s, d := results.Summary{Strikes: tc.strikes}, downtime(tc.of, 10, 12)
+		s, d := results.Summary{Injections: tc.injections}, downtime(tc.of, 10, 12)
 		if tc.typed > 0 {
 			s.Typed = []results.Typed{{At: tc.typed}}
 		}
@@ -77,7 +81,7 @@ func TestOnsetOfAnOutageAfterAPause(t *testing.T) {
 		of           string
 		unseen, want float64
 	}{{"", 2000, 9}, {"", 500, 10}, {"", 0, 10}, {"n1", 2000, 10}} {
-		s := results.Summary{Strikes: strikeList{strikeAt(9, unhealed, results.Strike{TookLeader: true})}}
+		s := results.Summary{Injections: faultList{faultAt(9, unhealed, results.Injection{TookLeader: true})}}
 		d := downtime(tc.of, 10, 12)
 		d.Unseen = tc.unseen
 		expect(t, fmt.Sprintf("%+v", tc), outageOnset(s, d), tc.want)
@@ -94,45 +98,45 @@ func TestFaultsAfterTheFirstFailureAreNoCause(t *testing.T) {
 		{10, 12, "n2", true}, {10.125, 12, "n2", false}, {10.125, 12, "n1", true},
 		{10.25, 12, "n1", false}, {10.125, 10.125, "n1", false},
 	} {
-		strikes := strikeList{strikeAt(tc.acted, unhealed, results.Strike{Troubled: []string{tc.hit}}), {}}
-		expect(t, fmt.Sprintf("%+v", tc), faultsUntil(strikes, "n1", 10, tc.end)[0].Acted != nil, tc.kept)
+		injections := faultList{faultAt(tc.acted, unhealed, results.Injection{Troubled: []string{tc.hit}}), {}}
+		expect(t, fmt.Sprintf("%+v", tc), faultsUntil(injections, "n1", 10, tc.end)[0].Acted != nil, tc.kept)
 	}
 }
 
 // n1 is down from 10 to 15 s, and n2 leads. Faults within 1 s are near.
 func TestFaultOnTheMemberItself(t *testing.T) {
-	did := func(at float64, d *results.Deed) results.Strike {
-		return strikeAt(at, unhealed, results.Strike{Did: d})
+	did := func(at float64, d *results.Deed) results.Injection {
+		return faultAt(at, unhealed, results.Injection{Did: d})
 	}
-	disk := func(at, healed float64) results.Strike {
-		return strikeAt(at, healed, results.Strike{Troubled: []string{"n1"}})
+	disk := func(at, healed float64) results.Injection {
+		return faultAt(at, healed, results.Injection{Troubled: []string{"n1"}})
 	}
-	cut := func(host, from, rest string) strikeList {
+	cut := func(host, from, rest string) faultList {
 		d := &results.Deed{Did: results.Partitioned, Hosts: []string{host}, From: []string{from}, Rest: rest}
-		return strikeList{did(10, d)}
+		return faultList{did(10, d)}
 	}
-	election := func(at, isolated float64) strikeList {
-		return strikeList{did(isolated, isolationOf("n1")), strikeAt(at, unhealed, results.Strike{TookLeader: true})}
+	election := func(at, isolated float64) faultList {
+		return faultList{did(isolated, isolationOf("n1")), faultAt(at, unhealed, results.Injection{TookLeader: true})}
 	}
 	isolation := did(10, isolationOf("n1"))
 	for _, tc := range []struct {
-		name    string
-		strikes strikeList
-		exit    float64 // when n1 exited, or 0
-		want    int
+		name       string
+		injections faultList
+		exit       float64 // when n1 exited, or 0
+		want       int
 	}{
-		{"a kill of another member", strikeList{did(10, killOf("n2"))}, 0, -1},
-		{"a kill before a partition", strikeList{isolation, did(11, killOf("n1"))}, 0, 1},
-		{"a redundant kill", strikeList{strikeAt(10, 11, results.Strike{Did: killOf("n1"), Redundant: true})}, 0, -1},
-		{"the first partition", strikeList{isolation, isolation}, 0, 0},
-		{"a partition before a disk fault", strikeList{isolation, disk(10, unhealed)}, 0, 0},
-		{"an exit at the disk fault", strikeList{isolation, disk(10, unhealed)}, 10, 1},
-		{"an exit just after it", strikeList{isolation, disk(10, unhealed)}, 10.125, 1},
-		{"an exit before it", strikeList{isolation, disk(10, unhealed)}, 9.875, 0},
-		{"a later exit", strikeList{isolation, disk(10, unhealed)}, 10.25, 0},
-		{"a disk fault that lasts", strikeList{disk(2, unhealed)}, 0, 0},
-		{"a disk fault until its return", strikeList{disk(2, 14.5)}, 0, 0},
-		{"a disk fault that ended sooner", strikeList{disk(2, 14)}, 0, -1},
+		{"a kill of another member", faultList{did(10, killOf("n2"))}, 0, -1},
+		{"a kill before a partition", faultList{isolation, did(11, killOf("n1"))}, 0, 1},
+		{"a redundant kill", faultList{faultAt(10, 11, results.Injection{Did: killOf("n1"), Redundant: true})}, 0, -1},
+		{"the first partition", faultList{isolation, isolation}, 0, 0},
+		{"a partition before a disk fault", faultList{isolation, disk(10, unhealed)}, 0, 0},
+		{"an exit at the disk fault", faultList{isolation, disk(10, unhealed)}, 10, 1},
+		{"an exit just after it", faultList{isolation, disk(10, unhealed)}, 10.125, 1},
+		{"an exit before it", faultList{isolation, disk(10, unhealed)}, 9.875, 0},
+		{"a later exit", faultList{isolation, disk(10, unhealed)}, 10.25, 0},
+		{"a disk fault that lasts", faultList{disk(2, unhealed)}, 0, 0},
+		{"a disk fault until its return", faultList{disk(2, 14.5)}, 0, 0},
+		{"a disk fault that ended sooner", faultList{disk(2, 14)}, 0, -1},
 		{"a cut from the leader", cut("n2", "n1", ""), 0, 0},
 		{"a cut from a follower", cut("n3", "n1", ""), 0, -1},
 		{"a cut between others", cut("n2", "n3", ""), 0, -1},
@@ -141,11 +145,11 @@ func TestFaultOnTheMemberItself(t *testing.T) {
 		{"an election just before it", election(10.25, 10.5), 0, 0},
 		{"an earlier election", election(9.5, 10.5), 0, 0},
 	} {
-		s := results.Summary{Strikes: tc.strikes, Leaders: results.Leaders{List: []results.Leadership{{Node: "n2"}}}}
+		s := results.Summary{Injections: tc.injections, Leaders: results.Leaders{List: []results.Leadership{{Node: "n2"}}}}
 		s.Outages.Exits = []results.Exit{{Member: "n1", At: tc.exit}, {Member: "n3", At: 10}}
 		expect(t, tc.name, faultOnMember(s, downtime("n1", 10, 15), 1), tc.want)
 	}
-	s := results.Summary{Strikes: strikeList{disk(2, 10)}}
+	s := results.Summary{Injections: faultList{disk(2, 10)}}
 	expect(t, "a disk fault that ended as it began", faultOnMember(s, downtime("n1", 10, 10.5), 1), -1)
 }
 
@@ -174,30 +178,30 @@ func TestCommandNearAnOutage(t *testing.T) {
 // The outage is from 10 to 12 s. Fault 0 is long over, so the index leaves it out.
 func TestExplanationNamesFaultsByTheirNumbers(t *testing.T) {
 	for tried, want := range map[float64]*int{8.75: nil, 9: new(4), 10.25: new(4), 10.5: nil} {
-		s := results.Summary{Strikes: strikeList{
+		s := results.Summary{Injections: faultList{
 			activeIn(0, 1), activeIn(1, 2), activeIn(10, 11), activeIn(11.5, 19), {Tried: &tried},
 		}}
 		d := downtime("", 10, 12)
-		newStrikeIndex(s.Strikes).explain(s, &d, 10, 500)
-		expect(t, fmt.Sprint("tried at ", tried), []any{d.Strike, d.Others, d.Tried}, []any{2, []int{3}, want})
+		newInjectionIndex(s.Injections).explain(s, &d, 10, 500)
+		expect(t, fmt.Sprint("tried at ", tried), []any{d.Injection, d.Others, d.Tried}, []any{2, []int{3}, want})
 	}
 }
 
 // n2 is defragmented throughout the outage from 10 to 12 s.
 func TestDefragmentationIsTheCauseOfLastResort(t *testing.T) {
 	for _, tc := range []struct {
-		name, of string
-		strikes  strikeList
-		typed    []results.Typed
-		want     string
+		name, of   string
+		injections faultList
+		typed      []results.Typed
+		want       string
 	}{
 		{"no fault", "", nil, nil, "n2"},
-		{"an old fault", "", strikeList{lastingFrom(2)}, nil, "n2"},
-		{"a near fault", "", strikeList{lastingFrom(10)}, nil, ""},
+		{"an old fault", "", faultList{lastingFrom(2)}, nil, "n2"},
+		{"a near fault", "", faultList{lastingFrom(10)}, nil, ""},
 		{"a command", "", nil, []results.Typed{{At: 10}}, ""},
 		{"another member", "n1", nil, nil, ""},
 	} {
-		s, d := results.Summary{Strikes: tc.strikes, Typed: tc.typed}, downtime(tc.of, 10, 12)
+		s, d := results.Summary{Injections: tc.injections, Typed: tc.typed}, downtime(tc.of, 10, 12)
 		s.Defragmentations = []results.Defragmentation{{Member: "n2", At: 10, Took: 2000}}
 		explain(s, &d, 10, 500)
 		expect(t, tc.name, d.Defragmenting, tc.want)
@@ -206,16 +210,16 @@ func TestDefragmentationIsTheCauseOfLastResort(t *testing.T) {
 
 // The outage begins at 30 s, after a pause of 10 s in which a fault took the leader.
 func TestExplanationLooksBackOverAPause(t *testing.T) {
-	s := results.Summary{Strikes: strikeList{
-		strikeAt(19, 21, results.Strike{TookLeader: true}), activeIn(22, 23), lastingFrom(30),
+	s := results.Summary{Injections: faultList{
+		faultAt(19, 21, results.Injection{TookLeader: true}), activeIn(22, 23), lastingFrom(30),
 	}}
 	d := downtime("", 30, 32)
 	d.Unseen = 10000
-	newStrikeIndex(s.Strikes).explain(s, &d, 30, 500)
-	expect(t, "faults", []any{d.Strike, d.Others}, []any{2, []int{0}})
+	newInjectionIndex(s.Injections).explain(s, &d, 30, 500)
+	expect(t, "faults", []any{d.Injection, d.Others}, []any{2, []int{0}})
 }
 
 func TestIndexKeepsUnfinishedFaults(t *testing.T) {
-	x := newStrikeIndex(strikeList{activeIn(1, 2), lastingFrom(1), {}, {Tried: new(1.0)}})
+	x := newInjectionIndex(faultList{activeIn(1, 2), lastingFrom(1), {}, {Tried: new(1.0)}})
 	expect(t, "unfinished", x.unfinished, []int{1, 3})
 }

@@ -19,9 +19,9 @@ type clusterState struct {
 }
 
 // replayCluster replays the events of the record.
-func replayCluster(r *record, strikes []results.Strike) *clusterState {
+func replayCluster(r *record, injections []results.Injection) *clusterState {
 	timeline := replay.New(r.H.Events, r.Info.Links, r.Info.Leaderless)
-	c := &clusterState{rec: r, timeline: timeline, state: replayFaults(r, strikes, timeline)}
+	c := &clusterState{rec: r, timeline: timeline, state: replayFaults(r, injections, timeline)}
 	c.unable = unableSpans(r, c.state, c.leaderlessSpans())
 	return c
 }
@@ -108,11 +108,11 @@ func (c *clusterState) keptOutSpans(isHindered func(s *replay.State, node string
 }
 
 // Impairs reports whether the fault with that number impaired a path from the member to another member.
-func (c *clusterState) Impairs(strike int, member string) bool {
+func (c *clusterState) Impairs(injection int, member string) bool {
 	toPeer := func(l history.Layer) bool { return l.From == member && slices.Contains(c.state.members, l.To) }
 	return slices.ContainsFunc(c.rec.H.Events, func(e history.Event) bool {
-		i, ok := e.Strike()
-		ofFault := ok && i == strike
+		i, ok := e.InjectionNumber()
+		ofFault := ok && i == injection
 		return ofFault && e.Kind == history.Degraded && slices.ContainsFunc(e.Overlay, toPeer)
 	})
 }

@@ -14,7 +14,7 @@ import (
 func faultActions(r *record) map[int]*results.Deed {
 	records := map[int]*actionRecord{}
 	for _, e := range r.H.Events {
-		if i, ok := e.Strike(); ok {
+		if i, ok := e.InjectionNumber(); ok {
 			if records[i] == nil {
 				records[i] = &actionRecord{cut: map[link.Path]bool{}}
 			}
@@ -52,7 +52,7 @@ func (a *actionRecord) add(e history.Event) {
 		case !slices.Contains(a.stop.Hosts, e.Subject):
 			a.stop.Hosts = append(a.stop.Hosts, e.Subject)
 		}
-	case e.Kind == history.Verified && e.End == history.EndStruck:
+	case e.Kind == history.Verified && e.End == history.EndInjected:
 		a.observations++
 	case e.Kind == history.Degraded:
 		for _, l := range e.Overlay {
@@ -90,7 +90,7 @@ func singlesOut(d *results.Deed, host string) bool {
 func impairedHosts(r *record) map[int][]string {
 	hosts := map[int][]string{}
 	for _, e := range r.H.Events {
-		if i, ok := e.Strike(); ok && e.Kind == history.Degraded {
+		if i, ok := e.InjectionNumber(); ok && e.Kind == history.Degraded {
 			for _, l := range e.Overlay {
 				if _, known := hosts[i]; !known {
 					hosts[i] = slices.SortedFunc(slices.Values([]string{l.From, l.To}), link.CompareHosts)

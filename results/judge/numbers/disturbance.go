@@ -29,7 +29,7 @@ const (
 // DisturbanceFind returns the disturbances of the whole run, in the order of time. They do not overlap. Their times
 // count from loadStart, as those of the injections do.
 func DisturbanceFind(
-	events []history.Event, loadStart time.Duration, injections []results.Strike,
+	events []history.Event, loadStart time.Duration, injections []results.Injection,
 ) (all []results.Disturbance) {
 	samples := samplesOf(events, loadStart).withNicedWork()
 	owners := make([]*results.Disturbance, len(samples))

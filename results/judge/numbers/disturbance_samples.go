@@ -93,7 +93,7 @@ func (s series) withNicedWork() series {
 }
 
 // suggests reports whether the sample may be a part of a disturbance with that cause.
-func (s sample) suggests(cause results.DisturbanceCause, injections []results.Strike) bool {
+func (s sample) suggests(cause results.DisturbanceCause, injections []results.Injection) bool {
 	other, measured := s.values[otherCPU]
 	if !measured {
 		return false
@@ -110,7 +110,7 @@ func (s sample) suggests(cause results.DisturbanceCause, injections []results.St
 			s.values[throttled] >= MinDisturbanceThrottledPercent
 		return s.Length() >= minLength && !mayBeStore
 	}
-	isNodeFault := func(k results.Strike) bool { return len(k.Troubled) > 0 && (k.InForce(s.From) || k.InForce(s.To)) }
+	isNodeFault := func(k results.Injection) bool { return len(k.Troubled) > 0 && (k.InForce(s.From) || k.InForce(s.To)) }
 	return waitedForDisk && series{s}.hasFewOwnWrites() && !slices.ContainsFunc(injections, isNodeFault)
 }
 

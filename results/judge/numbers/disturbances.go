@@ -13,7 +13,7 @@ import (
 // fsyncs, because the disk's pressure includes that work's own waits.
 func (r *Reading) AllDisturbances() []results.Disturbance {
 	loadStart, _ := r.H.PhaseStart("load")
-	all := DisturbanceFind(r.H.Events, loadStart, r.strikes)
+	all := DisturbanceFind(r.H.Events, loadStart, r.injections)
 	isOtherWrites := func(d results.Disturbance) bool { return d.Cause == results.DisturbedByDisk && d.Excuses }
 	if !r.Loaded || !slices.ContainsFunc(all, isOtherWrites) {
 		return all

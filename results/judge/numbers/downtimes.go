@@ -93,7 +93,7 @@ func ownOutages(s results.Summary, p part, wider []results.Downtime) (all []resu
 		return nil
 	}
 	unlisted, unlistedFor := 0, 0.0
-	strikes := sync.OnceValue(func() *strikeIndex { return newStrikeIndex(s.Strikes) })
+	injections := sync.OnceValue(func() *injectionIndex { return newInjectionIndex(s.Injections) })
 	total, widerByTime := s.Unavailability.Total(), newDowntimeIndex(wider)
 	pauses := map[float64]results.Pause{} // by the start of their outage
 	for _, pause := range p.Pauses {
@@ -118,7 +118,7 @@ func ownOutages(s results.Summary, p part, wider []results.Downtime) (all []resu
 		}
 		switch {
 		case !withinShortGap(s, total, p, d) && !coveredByWider(p, d, widerByTime):
-			strikes().explain(s, &d, failed, *p.Usual)
+			injections().explain(s, &d, failed, *p.Usual)
 			all = append(all, d)
 		case !d.Possibly:
 			unlisted, unlistedFor = unlisted+1, unlistedFor+d.Length
@@ -161,17 +161,17 @@ func explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	known, began := s, outageOnset(s, *d)
 	hasAbsences := slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { return m.Absences != nil })
 	if d.Scope == results.OfMember && hasAbsences { // older summaries do not say when a member first failed
-		known.Strikes, began = faultsUntil(s.Strikes, d.Of, failed, d.To()), failed
+		known.Injections, began = faultsUntil(s.Injections, d.Of, failed, d.To()), failed
 	}
 	attributeCause(known, d, began, floor)
-	if d.Typed == nil && (d.Strike == nil || d.Late > 0) {
+	if d.Typed == nil && (d.Injection == nil || d.Late > 0) {
 		only := ""
 		if d.Scope == results.OfMember {
 			only = d.Of
 		}
 		d.Defragmenting = defragmentingMember(s.Defragmentations, only, d.From, d.To())
 	}
-	for i, k := range s.Strikes {
+	for i, k := range s.Injections {
 		if k.Tried != nil && d.From-1 <= *k.Tried && *k.Tried <= d.From+inFlightMargin {
 			d.Tried = &i
 		}

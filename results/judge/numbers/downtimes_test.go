@@ -27,8 +27,8 @@ func TestDowntimes(t *testing.T) {
 	part := func(name string, g results.Gap) results.Part {
 		return results.Part{Name: name, Gap: g, Reads: &g, Writes: &g}
 	}
-	killed := results.Strike{Acted: new(10.0), Struck: new(10.0), Healed: new(15.0), TookLeader: true}
-	s := results.Summary{LoadEnd: 30, Strikes: []results.Strike{killed}}
+	killed := results.Injection{Acted: new(10.0), InEffect: new(10.0), Healed: new(15.0), TookLeader: true}
+	s := results.Summary{LoadEnd: 30, Injections: []results.Injection{killed}}
 	s.Unavailability = results.Unavailability{Usual: new(500.0), Outages: []results.Outage{{At: [2]float64{10, 12}}}}
 	s.Outages = results.Outages{
 		Reads:   &results.Gap{Usual: new(500.0), Possible: [][2]float64{{10.5, 11.5}, {20, 21}}},                 // the second is a matter of its own
@@ -38,10 +38,10 @@ func TestDowntimes(t *testing.T) {
 		Regions: []results.Part{part("paris", gap([2]float64{10, 12})), part("lima", gap([2]float64{10, 16.5}))}, // each has one client
 	}
 	want := []results.Downtime{
-		{Scope: results.OfClient, Of: "c2", From: 10, Length: 6500, Strike: new(0)},
-		{Scope: results.OfAll, From: 10, Length: 2000, Strike: new(0)},
-		{Scope: results.OfAll, Kind: "reads", From: 20, Length: 1000, Possibly: true, Strike: new(0), Heal: true, Late: 5000},
-		{Scope: results.OfMember, Of: "n2", From: 28, Length: 2000, Lasted: true, Strike: new(0), Heal: true, Late: 13000},
+		{Scope: results.OfClient, Of: "c2", From: 10, Length: 6500, Injection: new(0)},
+		{Scope: results.OfAll, From: 10, Length: 2000, Injection: new(0)},
+		{Scope: results.OfAll, Kind: "reads", From: 20, Length: 1000, Possibly: true, Injection: new(0), Heal: true, Late: 5000},
+		{Scope: results.OfMember, Of: "n2", From: 28, Length: 2000, Lasted: true, Injection: new(0), Heal: true, Late: 13000},
 	}
 	if got := Downtimes(s); !reflect.DeepEqual(got, want) {
 		t.Errorf("\n got %+v\nwant %+v", got, want)
@@ -79,15 +79,15 @@ func TestOutageOfReadsAndOfWrites(t *testing.T) {
 	gap := func(from, to float64) *results.Gap {
 		return &results.Gap{Usual: new(500.0), Outages: [][2]float64{{from, to}}}
 	}
-	s := results.Summary{LoadEnd: 30, Strikes: []results.Strike{{Acted: new(10.0), Struck: new(10.0)}}}
+	s := results.Summary{LoadEnd: 30, Injections: []results.Injection{{Acted: new(10.0), InEffect: new(10.0)}}}
 	s.Outages = results.Outages{
 		Writes: gap(10, 12), Reads: gap(10, 11.75), Clients: []results.Part{{Name: "c1", Gap: *gap(10, 11.9)}},
 		Members: []results.Part{{Name: "n1", Gap: *gap(9.5, 16)}, {Name: "n2", Gap: *gap(10, 12)}},
 	}
 	want := []results.Downtime{
-		{Scope: results.OfAll, Kind: "writes", From: 10, Length: 2000, Strike: new(0)},
-		{Scope: results.OfAll, Kind: "reads", From: 10, Length: 1750, Strike: new(0)},
-		{Scope: results.OfMember, Of: "n1", From: 9.5, Length: 6500, Strike: new(0)}, // from its last answer
+		{Scope: results.OfAll, Kind: "writes", From: 10, Length: 2000, Injection: new(0)},
+		{Scope: results.OfAll, Kind: "reads", From: 10, Length: 1750, Injection: new(0)},
+		{Scope: results.OfMember, Of: "n1", From: 9.5, Length: 6500, Injection: new(0)}, // from its last answer
 	}
 	if got := Downtimes(s); !reflect.DeepEqual(got, want) {
 		t.Errorf("\n got %+v\nwant %+v", got, want)
@@ -96,74 +96,74 @@ func TestOutageOfReadsAndOfWrites(t *testing.T) {
 
 // TestNamedCause: no outage is said to follow what came later, or what was done to another member.
 func TestNamedCause(t *testing.T) {
-	s := results.Summary{Strikes: []results.Strike{
-		{Acted: new(3.0), Struck: new(6.0), Healed: new(10.0)},
-		{Acted: new(20.0), Struck: new(20.0), Healed: new(25.0)},
-		{Acted: new(20.3), Struck: new(20.3), Healed: new(25.0), Did: &results.Deed{Hosts: []string{"n1"}}},
+	s := results.Summary{Injections: []results.Injection{
+		{Acted: new(3.0), InEffect: new(6.0), Healed: new(10.0)},
+		{Acted: new(20.0), InEffect: new(20.0), Healed: new(25.0)},
+		{Acted: new(20.3), InEffect: new(20.3), Healed: new(25.0), Did: &results.Deed{Hosts: []string{"n1"}}},
 	}}
 	for _, want := range []results.Downtime{
-		{From: 5.9, Strike: new(0)}, // as it came into effect
-		{From: 9.2, Strike: new(0), Late: 3200},
-		{From: 9.9, Strike: new(0), Heal: true},
-		{From: 19.8, Scope: results.OfMember, Of: "n1", Strike: new(2)},
+		{From: 5.9, Injection: new(0)}, // as it came into effect
+		{From: 9.2, Injection: new(0), Late: 3200},
+		{From: 9.9, Injection: new(0), Heal: true},
+		{From: 19.8, Scope: results.OfMember, Of: "n1", Injection: new(2)},
 	} {
 		got := results.Downtime{From: want.From, Scope: want.Scope, Of: want.Of}
 		attributeCause(s, &got, got.From, 2000)
 		if got.Late = math.Round(got.Late); !reflect.DeepEqual(got, want) {
-			t.Errorf("fault %d, %+v; want %d, %+v", *got.Strike, got, *want.Strike, want)
+			t.Errorf("fault %d, %+v; want %d, %+v", *got.Injection, got, *want.Injection, want)
 		}
 	}
 }
 
 // TestFaultOfAMember: of faults that act at almost the same time, a member's outage belongs to the one that stopped it.
 func TestFaultOfAMember(t *testing.T) {
-	did := func(at float64, did results.Did, hosts ...string) results.Strike {
-		return results.Strike{Acted: &at, Struck: &at, Did: &results.Deed{Did: did, Hosts: hosts}}
+	did := func(at float64, did results.Did, hosts ...string) results.Injection {
+		return results.Injection{Acted: &at, InEffect: &at, Did: &results.Deed{Did: did, Hosts: hosts}}
 	}
-	s := results.Summary{Strikes: []results.Strike{
+	s := results.Summary{Injections: []results.Injection{
 		did(3.3, results.Partitioned, "n1", "n2"), did(3.4, results.PoweredOff, "n2"), did(3.5, results.Killed, "n3"),
 	}}
-	s.Strikes[2].TookLeader = true
+	s.Injections[2].TookLeader = true
 	for member, want := range map[string]int{"n1": 0, "n2": 1, "n3": 2, "n4": 2} {
 		d := results.Downtime{Scope: results.OfMember, Of: member, From: 2.8}
-		if attributeCause(s, &d, d.From, 500); *d.Strike != want {
-			t.Errorf("%s: fault %d, want %d", member, *d.Strike, want)
+		if attributeCause(s, &d, d.From, 500); *d.Injection != want {
+			t.Errorf("%s: fault %d, want %d", member, *d.Injection, want)
 		}
 	}
 
-	s.Leaders.List, s.Strikes[0].Did.From = []results.Leadership{{Node: "n1"}}, []string{"n4"}
+	s.Leaders.List, s.Injections[0].Did.From = []results.Leadership{{Node: "n1"}}, []string{"n4"}
 	d := results.Downtime{Scope: results.OfMember, Of: "n4", From: 2.8}
-	if attributeCause(s, &d, d.From, 500); *d.Strike != 0 {
-		t.Errorf("n4: fault %d, want the one that cut it from the leader", *d.Strike)
+	if attributeCause(s, &d, d.From, 500); *d.Injection != 0 {
+		t.Errorf("n4: fault %d, want the one that cut it from the leader", *d.Injection)
 	}
 
-	s.Strikes = []results.Strike{did(4.86, results.Partitioned, "n2"), did(5.31, results.Partitioned, "n1", "n2")}
-	s.Strikes[0].TookLeader = true
+	s.Injections = []results.Injection{did(4.86, results.Partitioned, "n2"), did(5.31, results.Partitioned, "n1", "n2")}
+	s.Injections[0].TookLeader = true
 	d = results.Downtime{Scope: results.OfMember, Of: "n1", From: 4.87}
-	if attributeCause(s, &d, 5.38, 500); *d.Strike != 0 {
-		t.Errorf("n1: fault %d, want the one that took the leader as the outage began, and not the later cut", *d.Strike)
+	if attributeCause(s, &d, 5.38, 500); *d.Injection != 0 {
+		t.Errorf("n1: fault %d, want the one that took the leader as the outage began, and not the later cut", *d.Injection)
 	}
 }
 
 // Of two faults at almost the same time, the outage belongs to the one that harmed the leader, unless the other took it.
 func TestHarmedLeader(t *testing.T) {
-	at := func(t float64) results.Strike { return results.Strike{Acted: &t, Struck: &t} }
-	strikes := []results.Strike{at(7.051), at(7.055)}
-	strikes[0].HarmedLeader = true
-	harmed, _ := causeOf(strikes, 7.06, 500)
-	strikes[1].TookLeader = true
-	if took, _ := causeOf(strikes, 7.06, 500); harmed != 0 || took != 1 {
+	at := func(t float64) results.Injection { return results.Injection{Acted: &t, InEffect: &t} }
+	injections := []results.Injection{at(7.051), at(7.055)}
+	injections[0].HarmedLeader = true
+	harmed, _ := causeOf(injections, 7.06, 500)
+	injections[1].TookLeader = true
+	if took, _ := causeOf(injections, 7.06, 500); harmed != 0 || took != 1 {
 		t.Errorf("faults %d and %d, want 0 and 1", harmed, took)
 	}
-	strikes = []results.Strike{at(1.21), at(1.51)}
-	strikes[0].HarmedLeader, strikes[1].HarmedLeader = true, true
-	if got, _ := causeOf(strikes, 1.3, 500); got != 0 {
+	injections = []results.Injection{at(1.21), at(1.51)}
+	injections[0].HarmedLeader, injections[1].HarmedLeader = true, true
+	if got, _ := causeOf(injections, 1.3, 500); got != 0 {
 		t.Errorf("fault %d, want the one that had acted when the outage began", got)
 	}
-	strikes = []results.Strike{at(2), at(7.055)}
-	strikes[1].Clock = true
-	beside, _ := causeOf(strikes, 7.06, 500)
-	if alone, _ := causeOf(strikes[1:], 7.06, 500); beside != 0 || alone != 0 {
+	injections = []results.Injection{at(2), at(7.055)}
+	injections[1].Clock = true
+	beside, _ := causeOf(injections, 7.06, 500)
+	if alone, _ := causeOf(injections[1:], 7.06, 500); beside != 0 || alone != 0 {
 		t.Errorf("faults %d and %d, want a clock to be the cause only where it is alone", beside, alone)
 	}
 }
@@ -179,12 +179,12 @@ func TestCutsThatCauseNothing(t *testing.T) {
 			h.Events = append(h.Events, e.When(at))
 		}
 	}
-	struck := func(i int) history.Event { return history.NewStruck(history.Injection{Strike: i}) }
-	add(5*s, history.NewHeld(0, "n2", "full disk"), struck(0), history.NewHeld(1, "n3", "full disk"), struck(1))
+	injected := func(i int) history.Event { return history.NewInjected(history.Injection{Number: i}) }
+	add(5*s, history.NewHeld(0, "n2", "full disk"), injected(0), history.NewHeld(1, "n3", "full disk"), injected(1))
 	add(6*s, history.NewExited("n2", errors.New("no space left")))
 	add(10*s, history.NewExited("n3", errors.New("no space left")))
-	add(10*s+90*ms, history.NewDegraded(2, cut, ""), struck(2))
-	add(12*s, history.NewDegraded(3, cut, ""), struck(3))
+	add(10*s+90*ms, history.NewDegraded(2, cut, ""), injected(2))
+	add(12*s, history.NewDegraded(3, cut, ""), injected(3))
 	add(16*s, history.NewUp("n2"), history.NewUp("n3"))
 	add(end, history.NewPhase("drain"))
 	for due := time.Duration(0); due < end; due += 10 * ms {
@@ -195,7 +195,7 @@ func TestCutsThatCauseNothing(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	got := Downtimes(NewReading(h, Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers())
-	if len(got) != 2 || *got[0].Strike != 1 || *got[1].Strike != 2 {
+	if len(got) != 2 || *got[0].Injection != 1 || *got[1].Injection != 2 {
 		t.Errorf("%+v, want an outage of the second full disk, and one of the first cut", got)
 	}
 }
@@ -204,25 +204,25 @@ func TestCutsThatCauseNothing(t *testing.T) {
 func TestAmidFaults(t *testing.T) {
 	killed := &results.Deed{Did: results.Killed, Hosts: []string{"n1"}}
 	for name, c := range map[string]struct {
-		own   results.Strike
+		own   results.Injection
 		other float64 // when it acted
 		amid  bool
 	}{
-		"it took the leader":                           {results.Strike{TookLeader: true}, 5, false},
-		"it took the majority":                         {results.Strike{TookMajority: true}, 5, false},
-		"a member exited under it":                     {results.Strike{TookMajority: true, Felled: new(7.1)}, 5, false},
-		"that was much later":                          {results.Strike{TookMajority: true, Felled: new(9.0)}, 5, true},
-		"it slowed the leader's disk":                  {results.Strike{HarmedLeader: true}, 5, false},
-		"it harmed a follower, and another came later": {results.Strike{}, 9, true},
-		"it harmed a follower":                         {results.Strike{}, 5, true},
-		"another came a moment after it":               {results.Strike{HarmedLeader: true}, 7.3, true},
-		"it took the leader just after another":        {results.Strike{TookLeader: true, Did: killed}, 6.9, true},
-		"it took the leader just before another":       {results.Strike{TookLeader: true, Did: killed}, 7.1, false},
-		"another came long after it":                   {results.Strike{HarmedLeader: true}, 9, false},
+		"it took the leader":                           {results.Injection{TookLeader: true}, 5, false},
+		"it took the majority":                         {results.Injection{TookMajority: true}, 5, false},
+		"a member exited under it":                     {results.Injection{TookMajority: true, Felled: new(7.1)}, 5, false},
+		"that was much later":                          {results.Injection{TookMajority: true, Felled: new(9.0)}, 5, true},
+		"it slowed the leader's disk":                  {results.Injection{HarmedLeader: true}, 5, false},
+		"it harmed a follower, and another came later": {results.Injection{}, 9, true},
+		"it harmed a follower":                         {results.Injection{}, 5, true},
+		"another came a moment after it":               {results.Injection{HarmedLeader: true}, 7.3, true},
+		"it took the leader just after another":        {results.Injection{TookLeader: true, Did: killed}, 6.9, true},
+		"it took the leader just before another":       {results.Injection{TookLeader: true, Did: killed}, 7.1, false},
+		"another came long after it":                   {results.Injection{HarmedLeader: true}, 9, false},
 	} {
-		c.own.Acted, c.own.Struck = new(7.0), new(7.0)
-		s := results.Summary{Strikes: []results.Strike{c.own, {Acted: &c.other, Struck: &c.other}}}
-		d := results.Downtime{Scope: results.OfAll, From: 7.01, Length: 16_000, Strike: new(0)}
+		c.own.Acted, c.own.InEffect = new(7.0), new(7.0)
+		s := results.Summary{Injections: []results.Injection{c.own, {Acted: &c.other, InEffect: &c.other}}}
+		d := results.Downtime{Scope: results.OfAll, From: 7.01, Length: 16_000, Injection: new(0)}
 		if addConcurrentFaults(s, &d); hasAmbiguousCause(s, d) != c.amid {
 			t.Errorf("%s: amid is not %v", name, c.amid)
 		}
@@ -264,7 +264,7 @@ func TestOutageOfARestart(t *testing.T) {
 		history.NewLeads("n1", 2), history.NewPhase("load"),
 		history.NewDown("n1", fmt.Errorf("killed")).When(began + 1), history.NewLeads("", 0).When(began + 1),
 		history.NewHeld(0, "n1", "starved: 40MiB of memory").When(effect),
-		history.NewStruck(history.Injection{Fault: "starve", Took: effect - began}).When(effect),
+		history.NewInjected(history.Injection{Fault: "starve", Took: effect - began}).When(effect),
 		history.NewPhase("drain").When(end),
 	}}
 	for due := time.Duration(0); due < end; due += 10 * time.Millisecond {
@@ -275,10 +275,10 @@ func TestOutageOfARestart(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	s := NewReading(h, Info{Duration: end, ElectionTimeout: time.Second, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers()
-	if k := s.Strikes[0]; k.Restarted != "n1" || !k.TookLeader {
+	if k := s.Injections[0]; k.Restarted != "n1" || !k.TookLeader {
 		t.Errorf("it ended the leader's process: %+v", k)
 	}
-	want := results.Downtime{Scope: results.OfAll, From: 10, Length: 1500, Strike: new(0), Restarted: "n1"}
+	want := results.Downtime{Scope: results.OfAll, From: 10, Length: 1500, Injection: new(0), Restarted: "n1"}
 	if got := Downtimes(s); len(got) != 1 || !reflect.DeepEqual(got[0], want) {
 		t.Errorf("%+v, want %+v", got, want)
 	}
@@ -288,7 +288,7 @@ func TestOutageOfARestart(t *testing.T) {
 func TestBadBeginning(t *testing.T) {
 	const end = 20 * time.Second
 	h := &history.History{Events: []history.Event{
-		history.NewPhase("load"), history.NewStruck(history.Injection{Fault: "leader"}).When(6 * time.Second), history.NewPhase("drain").When(end),
+		history.NewPhase("load"), history.NewInjected(history.Injection{Fault: "leader"}).When(6 * time.Second), history.NewPhase("drain").When(end),
 	}}
 	for due := time.Duration(0); due < end; due += 10 * time.Millisecond {
 		o := history.Op{Client: "c1", Outcome: history.OK, Due: due, Call: due, Return: due + 3*time.Millisecond}
@@ -351,9 +351,9 @@ func served(spoil func(o *history.Op), events ...history.Event) results.Summary 
 func TestMemberAroundItsFault(t *testing.T) {
 	const killed, restarted = 10 * time.Second, 20 * time.Second
 	for name, c := range map[string]struct {
-		from, to time.Duration // when it fails
-		strike   *int
-		after    float64
+		from, to  time.Duration // when it fails
+		injection *int
+		after     float64
 	}{
 		"it is slow to return":   {killed, restarted + 6*time.Second, new(0), 6000},
 		"it had failed already":  {killed - 800*time.Millisecond, restarted, nil, 0},
@@ -364,10 +364,10 @@ func TestMemberAroundItsFault(t *testing.T) {
 				o.Outcome, o.Return = history.Failed, o.Due+time.Second
 			}
 		},
-			history.NewHeld(0, "n3", history.Dead).When(killed), history.NewStruck(history.Injection{Fault: "kill-n"}).When(killed),
+			history.NewHeld(0, "n3", history.Dead).When(killed), history.NewInjected(history.Injection{Fault: "kill-n"}).When(killed),
 			history.NewReleased(0, "n3", history.Dead).When(restarted), history.NewHealed(0, "kill-n").When(restarted),
 		))
-		if len(got) != 1 || !got[0].Kept || !reflect.DeepEqual(got[0].Strike, c.strike) || math.Abs(got[0].After-c.after) > 50 {
+		if len(got) != 1 || !got[0].Kept || !reflect.DeepEqual(got[0].Injection, c.injection) || math.Abs(got[0].After-c.after) > 50 {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -381,11 +381,11 @@ func TestTroubledMember(t *testing.T) {
 			o.Outcome = history.Failed
 		}
 	},
-		history.NewHeld(0, "n3", "full disk").When(10*s), history.NewStruck(history.Injection{Fault: "full-disk"}).When(10*s),
-		history.NewHeld(1, "n1", "slow disk").When(12*s), history.NewStruck(history.Injection{Strike: 1, Fault: "slow-disk"}).When(12*s),
+		history.NewHeld(0, "n3", "full disk").When(10*s), history.NewInjected(history.Injection{Fault: "full-disk"}).When(10*s),
+		history.NewHeld(1, "n1", "slow disk").When(12*s), history.NewInjected(history.Injection{Number: 1, Fault: "slow-disk"}).When(12*s),
 		history.NewHealed(0, "full-disk").When(20*s),
 	))
-	if len(got) != 1 || got[0].Strike == nil || *got[0].Strike != 0 {
+	if len(got) != 1 || got[0].Injection == nil || *got[0].Injection != 0 {
 		t.Errorf("%+v, want one outage, of the full disk", got)
 	}
 }
@@ -410,8 +410,8 @@ func TestOutageWithoutAMajority(t *testing.T) {
 	const s, end = time.Second, 30 * time.Second
 	h := &history.History{Events: []history.Event{
 		history.NewPhase("load"),
-		history.NewHeld(0, "n1", history.Dead).When(5 * s), history.NewStruck(history.Injection{}).When(5 * s),
-		history.NewHeld(1, "n2", history.Dead).When(10 * s), history.NewStruck(history.Injection{Strike: 1}).When(10 * s),
+		history.NewHeld(0, "n1", history.Dead).When(5 * s), history.NewInjected(history.Injection{}).When(5 * s),
+		history.NewHeld(1, "n2", history.Dead).When(10 * s), history.NewInjected(history.Injection{Number: 1}).When(10 * s),
 		history.NewReleased(0, "n1", history.Dead).When(15 * s), history.NewHealed(0, "").When(15 * s),
 		history.NewPhase("drain").When(end),
 	}}
@@ -429,7 +429,7 @@ func TestOutageWithoutAMajority(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	got := Downtimes(NewReading(h, Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers())
-	if len(got) != 1 || *got[0].Strike != 1 || len(got[0].Others) != 1 || got[0].NoMajority != 5000 || got[0].To() > 16.1 {
+	if len(got) != 1 || *got[0].Injection != 1 || len(got[0].Others) != 1 || got[0].NoMajority != 5000 || got[0].To() > 16.1 {
 		t.Errorf("%+v, want one outage until 16 s, with 5 s without a majority", got)
 	}
 }
@@ -437,8 +437,8 @@ func TestOutageWithoutAMajority(t *testing.T) {
 // TestWhatElseHappenedInAnOutage: service is down from a harmless fault at 10 s until 16 s, and n1 leads.
 func TestWhatElseHappenedInAnOutage(t *testing.T) {
 	const s, end = time.Second, 30 * time.Second
-	strike := func(i int, member string, state history.State, at time.Duration) []history.Event {
-		return []history.Event{history.NewHeld(i, member, state).When(at), history.NewStruck(history.Injection{Strike: i}).When(at)}
+	injection := func(i int, member string, state history.State, at time.Duration) []history.Event {
+		return []history.Event{history.NewHeld(i, member, state).When(at), history.NewInjected(history.Injection{Number: i}).When(at)}
 	}
 	exit := history.NewExited("n3", errors.New("no space left")).When(12 * s)
 	back := []history.Event{history.NewUp("n3").When(15 * s)}
@@ -447,20 +447,20 @@ func TestWhatElseHappenedInAnOutage(t *testing.T) {
 		want   results.Downtime
 	}{
 		"the leader is paused": {
-			append(strike(1, "n1", history.Paused, 11*s), history.NewLeaderless().When(12*s), history.NewLeads("n2", 3).When(15*s)),
+			append(injection(1, "n1", history.Paused, 11*s), history.NewLeaderless().When(12*s), history.NewLeads("n2", 3).When(15*s)),
 			results.Downtime{NoLeader: 3000},
 		},
 		"one is dead, and one exits": {
-			slices.Concat(strike(1, "n2", history.Dead, 11*s), []history.Event{exit}, back),
+			slices.Concat(injection(1, "n2", history.Dead, 11*s), []history.Event{exit}, back),
 			results.Downtime{NoMajority: 3000},
 		},
 		"one exits, and one is killed": {
-			slices.Concat([]history.Event{exit}, strike(1, "n2", history.Dead, 13*s), back),
+			slices.Concat([]history.Event{exit}, injection(1, "n2", history.Dead, 13*s), back),
 			results.Downtime{NoMajority: 2000},
 		},
 	} {
 		h := &history.History{Events: slices.Concat(
-			[]history.Event{history.NewPhase("load"), history.NewLeads("n1", 2)}, strike(0, "n3", "full disk", 10*s),
+			[]history.Event{history.NewPhase("load"), history.NewLeads("n1", 2)}, injection(0, "n3", "full disk", 10*s),
 			c.events, []history.Event{history.NewPhase("drain").When(end)},
 		)}
 		for due := time.Duration(0); due < end; due += 10 * time.Millisecond {
@@ -487,11 +487,11 @@ func TestMemberThatExits(t *testing.T) {
 			o.Outcome = history.Failed
 		}
 	},
-		history.NewHeld(0, "n1", "slow disk").When(11*s+900*time.Millisecond), history.NewStruck(history.Injection{}).When(11*s+900*time.Millisecond),
-		history.NewHeld(1, "n3", "bit rot").When(at), history.NewStruck(history.Injection{Strike: 1}).When(at),
+		history.NewHeld(0, "n1", "slow disk").When(11*s+900*time.Millisecond), history.NewInjected(history.Injection{}).When(11*s+900*time.Millisecond),
+		history.NewHeld(1, "n3", "bit rot").When(at), history.NewInjected(history.Injection{Number: 1}).When(at),
 		history.NewExited("n3", errors.New("checksum mismatch")).When(at), history.NewHealed(1, "bit-rot").When(15*s),
 	))
-	if len(got) != 1 || got[0].Strike == nil || *got[0].Strike != 1 {
+	if len(got) != 1 || got[0].Injection == nil || *got[0].Injection != 1 {
 		t.Errorf("%+v, want one outage, of the damaged disk", got)
 	}
 }
@@ -505,8 +505,8 @@ func TestReturnCountsFromTheLastFault(t *testing.T) {
 				o.Outcome = history.Failed
 			}
 		},
-			history.NewHeld(0, "n3", history.Dead).When(10*s), history.NewStruck(history.Injection{}).When(10*s),
-			history.NewHeld(1, disk, "stalled disk").When(15*s), history.NewStruck(history.Injection{Strike: 1}).When(15*s),
+			history.NewHeld(0, "n3", history.Dead).When(10*s), history.NewInjected(history.Injection{}).When(10*s),
+			history.NewHeld(1, disk, "stalled disk").When(15*s), history.NewInjected(history.Injection{Number: 1}).When(15*s),
 			history.NewReleased(0, "n3", history.Dead).When(20*s), history.NewHealed(0, "").When(20*s),
 			history.NewReleased(1, disk, "stalled disk").When(25*s), history.NewHealed(1, "").When(25*s),
 		))
@@ -522,13 +522,13 @@ func TestLinkOfAStoppedMember(t *testing.T) {
 	lossy := []history.Layer{{From: "n1", To: "n3", Shape: "loss 30%"}}
 	for restarted, want := range map[time.Duration]bool{20 * s: true, 13 * s: false} {
 		events := []history.Event{
-			history.NewHeld(0, "n3", history.Dead).When(10 * s), history.NewStruck(history.Injection{}).When(10 * s),
-			history.NewDegraded(1, lossy, "").When(12 * s), history.NewStruck(history.Injection{Strike: 1}).When(12 * s),
+			history.NewHeld(0, "n3", history.Dead).When(10 * s), history.NewInjected(history.Injection{}).When(10 * s),
+			history.NewDegraded(1, lossy, "").When(12 * s), history.NewInjected(history.Injection{Number: 1}).When(12 * s),
 			history.NewRestored(1, lossy, "").When(15 * s), history.NewHealed(1, "").When(15 * s),
 			history.NewReleased(0, "n3", history.Dead).When(restarted), history.NewHealed(0, "").When(restarted),
 		}
 		slices.SortStableFunc(events, func(a, b history.Event) int { return int(a.At - b.At) })
-		if got := served(func(*history.Op) {}, events...).Strikes[1].Redundant; got != want {
+		if got := served(func(*history.Op) {}, events...).Injections[1].Redundant; got != want {
 			t.Errorf("restarted at %v: redundant is %v", restarted, got)
 		}
 	}

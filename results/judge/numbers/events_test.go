@@ -18,20 +18,20 @@ func TestInjectionsFromTheirEvents(t *testing.T) {
 	up := func(at float64, node string) history.Event { return eventAt(at, history.NewUp(node)) }
 	in := history.Injection{Fault: "kill", PlannedFrom: seconds(4), PlannedTo: seconds(9), Took: seconds(0.5)}
 	r := readingOf(Info{}, nil,
-		eventAt(5, history.NewStruck(in)), seen(0, 6, history.EndStruck), up(9, "n3"),
+		eventAt(5, history.NewInjected(in)), seen(0, 6, history.EndInjected), up(9, "n3"),
 		eventAt(10, history.NewHealed(0, "kill").ButDown(threeNodes...)), seen(0, 11, history.EndHealed),
 		up(10, "n1"), up(15, "n2"), up(15.5, "n3"),
 		eventAt(11, history.NewServed(0, "n1", seconds(1))), eventAt(12, history.NewServed(0, "n2", seconds(2))),
 		eventAt(12, history.NewDown("n3", errSilent)),
 		eventAt(13, history.NewServed(0, "n1", seconds(3))),
-		seen(1, 14, history.EndStruck), seen(2, 14, history.EndHealed),
+		seen(1, 14, history.EndInjected), seen(2, 14, history.EndHealed),
 		eventAt(17, history.NewMissed(3, "pause", "").Attempted(seconds(1))),
 		eventAt(17, history.NewMissed(4, "pause", "no")),
 		eventAt(23, history.NewSettled("n1")), eventAt(3, history.NewTyped("n1", "ls", seconds(1), 2)),
 	)
-	expect(t, "injections", r.strikes, strikeList{
+	expect(t, "injections", r.injections, faultList{
 		{
-			Fault: "kill", Planned: [2]float64{4, 9}, Acted: new(4.5), Struck: new(5.0), Healed: new(10.0),
+			Fault: "kill", Planned: [2]float64{4, 9}, Acted: new(4.5), InEffect: new(5.0), Healed: new(10.0),
 			Verified:  true,
 			StillDown: []string{"n3"}, Seen: []string{"6.000 s: struck: seen", "11.000 s: healed: seen"},
 			Served: []results.ServedAgain{{Member: "n2", At: 12, After: 2}, {Member: "n1", At: 13, After: 3}},
@@ -66,13 +66,13 @@ func TestSpikeIsVerifiedByItsOperations(t *testing.T) {
 		healed, want bool
 	}{{15, true, true}, {14, true, false}, {15, false, false}} {
 		in := history.Injection{PlannedFrom: seconds(5), PlannedTo: seconds(7), Rate: 32}
-		events := []history.Event{eventAt(5, history.NewStruck(in))}
+		events := []history.Event{eventAt(5, history.NewInjected(in))}
 		if tc.healed {
 			events = append(events, eventAt(7, history.NewHealed(0, "")))
 		}
 		ops := slices.Concat(okRead(4, 6), steady(okRead, 5, 5+tc.sent/10, 0.1, 0), okRead(7, 8),
 			inStage(history.Probing, okRead(6, 7)))
-		expect(t, fmt.Sprintf("%+v", tc), readingOf(Info{}, ops, events...).strikes[0].Verified, tc.want)
+		expect(t, fmt.Sprintf("%+v", tc), readingOf(Info{}, ops, events...).injections[0].Verified, tc.want)
 	}
 }
 
@@ -214,7 +214,7 @@ func TestTotalsOfPasses(t *testing.T) {
 		pass("verify", 2, 5, history.OK, whole), pass("verify", 11, 15, history.Failed, damaged),
 		pass("verify", 15, 16, history.Unknown, damaged),
 	}
-	k := passNumbers(r.record, r.faultWindow, r.strikes)
+	k := passNumbers(r.record, r.faultWindow, r.injections)
 	expect(t, "passes", []results.PassCount{k.Generate, k.Verify},
 		[]results.PassCount{{OK: 1}, {OK: 2, Failed: 1, Unknown: 1}})
 	expect(t, "outcomes", k.Outcomes, results.PassOutcomes{Passed: 3, Damaged: 2})

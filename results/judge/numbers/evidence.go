@@ -54,7 +54,7 @@ func (r *record) Probed(d results.Downtime) *results.Answering {
 // Unwritten returns the span around the outage in which writes were due and none was acknowledged. It returns nil
 // unless that span began half a second before the outage or ended a second after it. The two can differ because a
 // leader answers keep-alives until it notices that it has lost its majority or its disk.
-func (inj *injections) Unwritten(d results.Downtime) *[2]float64 {
+func (inj *injectionLog) Unwritten(d results.Downtime) *[2]float64 {
 	writes, lastAck, nextAck := writesAround(inj.rec, d.From+d.Length/2e3)
 	firstDue := forever
 	sooner, later := map[string]bool{}, map[string]bool{} // members that left writes unanswered outside the outage

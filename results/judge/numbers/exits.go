@@ -10,12 +10,12 @@ import (
 )
 
 // findExits returns the processes that exited under faults.
-func findExits(r *record, strikes []results.Strike) (all []results.Exit) {
+func findExits(r *record, injections []results.Injection) (all []results.Exit) {
 	starting := map[string]bool{} // by member: it has not answered since its process ended
 	for _, e := range r.H.Events {
-		switch i, ofFault := e.Strike(); {
-		case e.Kind == history.Held && ofFault && i < len(strikes):
-			if e.State == history.Dead || strikes[i].Restarted == e.Subject {
+		switch i, ofFault := e.InjectionNumber(); {
+		case e.Kind == history.Held && ofFault && i < len(injections):
+			if e.State == history.Dead || injections[i].Restarted == e.Subject {
 				starting[e.Subject] = true
 			}
 		case e.Kind == history.Up:
@@ -24,9 +24,9 @@ func findExits(r *record, strikes []results.Strike) (all []results.Exit) {
 			at := r.Since(e.At)
 			all = append(all, results.Exit{
 				Member: e.Subject, At: at, Why: e.Detail, AtStart: starting[e.Subject],
-				Strike: faultBehindExit(strikes, e.Subject, at),
+				Injection: faultBehindExit(injections, e.Subject, at),
 			})
-			blameDisk(strikes, &all[len(all)-1])
+			blameDisk(injections, &all[len(all)-1])
 			starting[e.Subject] = true
 		}
 	}
@@ -34,16 +34,16 @@ func findExits(r *record, strikes []results.Strike) (all []results.Exit) {
 }
 
 // blameDisk adds the active faults of the member's disk as further possible causes of its exit.
-func blameDisk(strikes []results.Strike, e *results.Exit) {
+func blameDisk(injections []results.Injection, e *results.Exit) {
 	for _, fault := range trait.FaultsWith(reckon.DiskErrors) {
-		i := slices.IndexFunc(strikes, func(k results.Strike) bool {
+		i := slices.IndexFunc(injections, func(k results.Injection) bool {
 			return k.Fault == fault && k.InForce(e.At) && slices.Contains(k.Troubled, e.Member)
 		})
 		switch {
 		case i < 0:
-		case e.Strike == nil:
-			e.Strike = &i
-		case strikes[*e.Strike].Fault != fault:
+		case e.Injection == nil:
+			e.Injection = &i
+		case injections[*e.Injection].Fault != fault:
 			e.Others = append(e.Others, i)
 		}
 	}
@@ -52,9 +52,9 @@ func blameDisk(strikes []results.Strike, e *results.Exit) {
 // faultBehindExit returns the index of the node fault that best explains the member's exit at the given time. It
 // prefers a fault that had just restarted the member, then one that had just begun, then any active one. It returns nil
 // if none of these groups has exactly one fault.
-func faultBehindExit(strikes []results.Strike, member string, at float64) *int {
+func faultBehindExit(injections []results.Injection, member string, at float64) *int {
 	var active, recent []int
-	for i, k := range strikes {
+	for i, k := range injections {
 		if !k.InForce(at) || k.Clock || !slices.Contains(k.Troubled, member) {
 			continue
 		}
@@ -63,7 +63,7 @@ func faultBehindExit(strikes []results.Strike, member string, at float64) *int {
 			recent = append(recent, i)
 		}
 	}
-	restarted := slices.DeleteFunc(slices.Clone(recent), func(i int) bool { return strikes[i].Restarted != member })
+	restarted := slices.DeleteFunc(slices.Clone(recent), func(i int) bool { return injections[i].Restarted != member })
 	for _, candidates := range [][]int{restarted, recent, active} {
 		if len(candidates) == 1 {
 			return &candidates[0]

@@ -10,15 +10,15 @@ import (
 // A returnFinder finds the times in which the nodes of an injection still did not serve after its heal.
 type returnFinder struct {
 	rec        *record
-	strikes    []results.Strike
-	injections []time.Duration            // when each acted; sorted
+	injections []results.Injection
+	actedAt    []time.Duration            // when each acted; sorted
 	nodeDown   map[string][][2]float64    // the outages of each node; sorted and disjoint
 	caused     map[int][]results.Downtime // the outages of nodes, by the injection to which they are attributed
 }
 
-func newReturnFinder(r *record, injected *injections, outages []results.Downtime) returnFinder {
+func newReturnFinder(r *record, injected *injectionLog, outages []results.Downtime) returnFinder {
 	f := returnFinder{
-		rec: r, strikes: injected.strikes, injections: injected.injectionTimes(nil),
+		rec: r, injections: injected.injections, actedAt: injected.injectionTimes(nil),
 		nodeDown: map[string][][2]float64{}, caused: map[int][]results.Downtime{},
 	}
 	for _, d := range outages {
@@ -26,8 +26,8 @@ func newReturnFinder(r *record, injected *injections, outages []results.Downtime
 			continue
 		}
 		f.nodeDown[d.Of] = append(f.nodeDown[d.Of], d.Span())
-		if d.Strike != nil {
-			f.caused[*d.Strike] = append(f.caused[*d.Strike], d)
+		if d.Injection != nil {
+			f.caused[*d.Injection] = append(f.caused[*d.Injection], d)
 		}
 	}
 	for node, spans := range f.nodeDown {
@@ -38,12 +38,12 @@ func newReturnFinder(r *record, injected *injections, outages []results.Downtime
 
 // after returns the outages of the injections' nodes between the heal and the next injection. A flooded node may
 // answer for a moment before it falls silent, so an outage need not begin before the heal.
-func (f returnFinder) after(strikes []int, healed time.Duration) (all []Span) {
+func (f returnFinder) after(injections []int, healed time.Duration) (all []Span) {
 	end := f.rec.LoadEnd
-	if i, _ := slices.BinarySearch(f.injections, healed); i < len(f.injections) {
-		end = min(end, f.injections[i]-1)
+	if i, _ := slices.BinarySearch(f.actedAt, healed); i < len(f.actedAt) {
+		end = min(end, f.actedAt[i]-1)
 	}
-	for _, node := range f.affectedNodes(strikes, healed) {
+	for _, node := range f.affectedNodes(injections, healed) {
 		for _, at := range spansTouching(f.nodeDown[node], [2]float64{f.rec.Since(healed), f.rec.Since(end)}) {
 			down := Span{From: max(healed, f.rec.instantAt(at[0])), To: min(end, f.rec.instantAt(at[1]))}
 			if down.From < down.To {
@@ -56,9 +56,9 @@ func (f returnFinder) after(strikes []int, healed time.Duration) (all []Span) {
 
 // affectedNodes returns the nodes that the injections acted on, and those that they took out of service before the
 // heal.
-func (f returnFinder) affectedNodes(strikes []int, healed time.Duration) (nodes []string) {
-	for _, i := range strikes {
-		k := f.strikes[i]
+func (f returnFinder) affectedNodes(injections []int, healed time.Duration) (nodes []string) {
+	for _, i := range injections {
+		k := f.injections[i]
 		nodes = append(nodes, k.Troubled...)
 		nodes = append(nodes, k.LinksOf...)
 		if k.Did != nil {

@@ -14,8 +14,8 @@ import (
 
 // An episode is one injection, or the cuts of an intermittent fault together with their pauses.
 type episode struct {
-	strikes []int  // indexes of the injections
-	times   []Span // the fault itself and the outages that it caused; sorted and disjoint, with both ends
+	injections []int  // indexes of the injections
+	times      []Span // the fault itself and the outages that it caused; sorted and disjoint, with both ends
 	// dueFrom is when its earliest operations were due. Those before already hung when it began.
 	dueFrom    time.Duration
 	overlapped bool
@@ -49,7 +49,7 @@ func (r *Reading) AddFaultSlices(s *results.Summary) {
 		return
 	}
 	rates := newRateWindows(r.record, r.faultWindow, r.clusterState, r.linkDelays, r.opOutcomes)
-	all := findEpisodes(r.record, r.faultWindow, r.injections, rates, s.Findings.Outages)
+	all := findEpisodes(r.record, r.faultWindow, r.injectionLog, rates, s.Findings.Outages)
 	markOverlapped(all)
 	var counted []*episode
 	for _, e := range all {
@@ -60,11 +60,11 @@ func (r *Reading) AddFaultSlices(s *results.Summary) {
 	}
 	tallyEpisodes(r.record, r.opOutcomes, counted)
 	for _, e := range counted {
-		s.FaultSlices = append(s.FaultSlices, faultSlice(r.record, r.strikes, rates, e))
+		s.FaultSlices = append(s.FaultSlices, faultSlice(r.record, r.injections, rates, e))
 	}
 	if len(all) > 1 {
 		for _, e := range all {
-			s.Strikes[e.strikes[0]].Cost = e.cost()
+			s.Injections[e.injections[0]].Cost = e.cost()
 		}
 	}
 }
@@ -93,31 +93,31 @@ func (e *episode) missedShare() float64 {
 
 // findEpisodes returns the episodes of the injections that took effect, in the order of time.
 func findEpisodes(
-	r *record, window faultWindow, injected *injections, rates *rateWindows, outages []results.Downtime,
+	r *record, window faultWindow, injected *injectionLog, rates *rateWindows, outages []results.Downtime,
 ) (all []*episode) {
 	caused := map[int][]Span{}
 	for _, d := range outages {
-		if d.Strike != nil && d.Scope != results.OfMember {
-			caused[*d.Strike] = append(caused[*d.Strike], Span{From: r.instantAt(d.From), To: r.instantAt(d.To())})
+		if d.Injection != nil && d.Scope != results.OfMember {
+			caused[*d.Injection] = append(caused[*d.Injection], Span{From: r.instantAt(d.From), To: r.instantAt(d.To())})
 		}
 	}
 	returns := newReturnFinder(r, injected, outages)
-	for _, strikes := range groupInjections(r, injected.strikes) {
-		fault := Span{From: r.instantAt(*injected.strikes[strikes[0]].Acted), To: r.LoadEnd}
-		if healed := injected.strikes[strikes[len(strikes)-1]].Healed; healed != nil {
+	for _, injections := range groupInjections(r, injected.injections) {
+		fault := Span{From: r.instantAt(*injected.injections[injections[0]].Acted), To: r.LoadEnd}
+		if healed := injected.injections[injections[len(injections)-1]].Healed; healed != nil {
 			fault.To = r.instantAt(*healed)
 		}
 		var own []Span
-		for _, i := range strikes {
+		for _, i := range injections {
 			own = append(own, caused[i]...)
 		}
-		e := &episode{strikes: strikes, times: extendBy(fault, own)}
+		e := &episode{injections: injections, times: extendBy(fault, own)}
 		if fault.From > window.FaultFrom {
 			e.dueFrom = fault.From - rates.limit
 		}
-		longer := extendBy(fault, append(own, returns.after(strikes, fault.To)...))
+		longer := extendBy(fault, append(own, returns.after(injections, fault.To)...))
 		if !slices.Equal(longer, e.times) {
-			e.withReturn = &episode{strikes: strikes, times: longer, dueFrom: e.dueFrom, hasReturn: true}
+			e.withReturn = &episode{injections: injections, times: longer, dueFrom: e.dueFrom, hasReturn: true}
 		}
 		all = append(all, e)
 	}
@@ -127,9 +127,9 @@ func findEpisodes(
 
 // groupInjections returns the indexes of the injections that took effect. Each is alone in its group, unless it
 // continues another.
-func groupInjections(r *record, strikes []results.Strike) (groups [][]int) {
+func groupInjections(r *record, injections []results.Injection) (groups [][]int) {
 	latest := map[string]int{} // by queue
-	for i, k := range strikes {
+	for i, k := range injections {
 		var p Planned
 		if i < len(r.Info.Planned) {
 			p = r.Info.Planned[i]
@@ -201,10 +201,10 @@ func tallyEpisodes(r *record, outcomes *opOutcomes, all []*episode) {
 }
 
 // faultSlice returns the numbers of a tallied episode. Like a phase, a very short one has no rates.
-func faultSlice(r *record, strikes []results.Strike, rates *rateWindows, e *episode) results.Slice {
+func faultSlice(r *record, injections []results.Injection, rates *rateWindows, e *episode) results.Slice {
 	t := &e.tally
 	t.sort()
-	s := results.Slice{Label: results.ByFault, Name: strikes[e.strikes[0]].Fault, WithReturn: e.hasReturn}
+	s := results.Slice{Label: results.ByFault, Name: injections[e.injections[0]].Fault, WithReturn: e.hasReturn}
 	s.Answers.All = t.answerStats()
 	s.Latency.All = quantiles(t.latencies, human.Millis)
 	s.Good.All = sharesByPhase([3]results.Share{During: t.share()}).All

@@ -27,7 +27,7 @@ func TestEachInjectionHasItsOperations(t *testing.T) {
 	type costs = []*results.FaultCost
 	ofFirst := func(whose string, from, to float64) []results.Downtime {
 		d := downtime(whose, from, to)
-		d.Strike = new(0)
+		d.Injection = new(0)
 		return []results.Downtime{d}
 	}
 	apart := spanList{{2, 4}, {10, 13}}
@@ -65,7 +65,7 @@ func TestEachInjectionHasItsOperations(t *testing.T) {
 		"a preparation": {faults: apart, planned: []Planned{{Prepares: true}}, want: costs{nil, nil}},
 	} {
 		var got costs
-		for _, k := range summaryByFault(Info{Planned: tc.planned}, tc.faults, tc.ops, tc.outages...).Strikes {
+		for _, k := range summaryByFault(Info{Planned: tc.planned}, tc.faults, tc.ops, tc.outages...).Injections {
 			got = append(got, k.Cost)
 		}
 		expect(t, name, got, tc.want)
@@ -87,7 +87,7 @@ func TestAReturnCountsForItsFault(t *testing.T) {
 	alone := results.FaultCost{Sent: 20}
 	lost := steady(lostWrite, 5, 6, 0.1, 0.01)
 	caused := func(d results.Downtime) results.Downtime {
-		d.Strike = new(0)
+		d.Injection = new(0)
 		return d
 	}
 	for name, tc := range map[string]struct {
@@ -127,7 +127,7 @@ func TestAReturnCountsForItsFault(t *testing.T) {
 		s := r.Numbers()
 		s.Findings.Outages = []results.Downtime{tc.outage}
 		r.AddFaultSlices(&s)
-		expect(t, name, *s.Strikes[0].Cost, tc.want)
+		expect(t, name, *s.Injections[0].Cost, tc.want)
 		expect(t, name+": the injection alone", s.FaultSlices[0].Spans, spanList{{2, 4}})
 		var spans spanList
 		if second := s.FaultSlices[1]; second.WithReturn {

@@ -113,7 +113,7 @@ func faultEvents(n int, acted, healed float64, effects ...history.Event) (all []
 		e.Data["strike"] = float64(n)
 		all = append(all, eventAt(acted, e))
 	}
-	all = append(all, eventAt(acted, history.NewStruck(history.Injection{Strike: n})))
+	all = append(all, eventAt(acted, history.NewInjected(history.Injection{Number: n})))
 	if healed == unhealed {
 		return all
 	}
@@ -155,9 +155,9 @@ func leading(s float64, node string, term uint64) []history.Event {
 	return []history.Event{eventAt(s, history.NewLeads(node, term))}
 }
 
-// strikeAt returns k with its times.
-func strikeAt(acted, healed float64, k results.Strike) results.Strike {
-	k.Acted, k.Struck = &acted, &acted
+// faultAt returns k with its times.
+func faultAt(acted, healed float64, k results.Injection) results.Injection {
+	k.Acted, k.InEffect = &acted, &acted
 	if healed != unhealed {
 		k.Healed = &healed
 	}

@@ -86,7 +86,7 @@ type faultEffect struct {
 }
 
 // replayFaults derives the effect of each fault, and who had a majority, from the run's timeline.
-func replayFaults(r *record, strikes []results.Strike, timeline *replay.Timeline) *faultState {
+func replayFaults(r *record, injections []results.Injection, timeline *replay.Timeline) *faultState {
 	f := &faultState{
 		members: r.Info.NodesIn(r.H), clients: r.Info.ClientsIn(r.H), localReads: r.Info.LocalReads,
 		now: timeline.Initial(), lastDown: map[string]time.Duration{},
@@ -100,8 +100,8 @@ func replayFaults(r *record, strikes []results.Strike, timeline *replay.Timeline
 		}
 		if e.Kind == history.Down {
 			f.lastDown[e.Subject] = e.At
-		} else if i, ofFault := e.Strike(); ofFault {
-			replayFaultEvent(r, strikes, f, i, next)
+		} else if i, ofFault := e.InjectionNumber(); ofFault {
+			replayFaultEvent(r, injections, f, i, next)
 		}
 		f.now = next
 	}
@@ -109,7 +109,7 @@ func replayFaults(r *record, strikes []results.Strike, timeline *replay.Timeline
 }
 
 // replayFaultEvent applies an event of fault i, and notes whether it took the leader or the majority.
-func replayFaultEvent(r *record, strikes []results.Strike, f *faultState, i int, next *replay.State) {
+func replayFaultEvent(r *record, injections []results.Injection, f *faultState, i int, next *replay.State) {
 	if f.effects[i] == nil {
 		f.effects[i] = &faultEffect{}
 	}
@@ -121,7 +121,7 @@ func replayFaultEvent(r *record, strikes []results.Strike, f *faultState, i int,
 	}
 	// A member that went down while a node fault was being injected was restarted for that fault.
 	nodeFault := e.Kind == history.Held && !stopsMember(e.State)
-	if at, wentDown := f.lastDown[e.Subject]; nodeFault && wentDown && faultBegun(r, strikes, i, at) {
+	if at, wentDown := f.lastDown[e.Subject]; nodeFault && wentDown && faultBegun(r, injections, i, at) {
 		effect.restarted, effect.tookLeader = e.Subject, leader == e.Subject
 	}
 	if slices.ContainsFunc(e.Overlay, f.isClientPath) {
@@ -198,8 +198,8 @@ func (f *faultState) attributeExit(exit history.Event) {
 }
 
 // faultBegun reports whether the fault had begun to act at the given time.
-func faultBegun(r *record, strikes []results.Strike, strike int, at time.Duration) bool {
-	return strike < len(strikes) && strikes[strike].Acted != nil && at >= r.instantAt(*strikes[strike].Acted)
+func faultBegun(r *record, injections []results.Injection, injection int, at time.Duration) bool {
+	return injection < len(injections) && injections[injection].Acted != nil && at >= r.instantAt(*injections[injection].Acted)
 }
 
 // noteEffect adds one event of a fault to its effect. The state is that before the event.
@@ -332,15 +332,15 @@ func (f *faultState) timeSinceRejoin(member string, from, to time.Duration) (sin
 
 // Faults converts the injections that took effect to the form in which package outage searches for a cause. indexes
 // holds the index of each in strikes. Times are since the start of the load.
-func Faults(strikes []results.Strike) (faults []outage.Fault, indexes []int) {
-	for i, k := range strikes {
+func Faults(injections []results.Injection) (faults []outage.Fault, indexes []int) {
+	for i, k := range injections {
 		if k.TookEffect() {
 			indexes = append(indexes, i)
 		}
 	}
-	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(*strikes[a].Acted, *strikes[b].Acted) })
+	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(*injections[a].Acted, *injections[b].Acted) })
 	for _, i := range indexes {
-		k := strikes[i]
+		k := injections[i]
 		f := outage.Fault{
 			Acted: duration(*k.Acted), Healed: outage.Never,
 			Leader: k.TookLeader, Majority: k.TookMajority, Harmed: k.HarmedLeader,
@@ -362,8 +362,8 @@ func duration(seconds float64) time.Duration { return time.Duration(seconds * 1e
 // causeOf returns the index of the fault that caused an outage, or -1, and whether the cause was that fault's heal.
 // begin is the start of the outage, in seconds since the start of the load. floor is the minimum outage length in
 // milliseconds.
-func causeOf(strikes []results.Strike, begin, floor float64) (strike int, heal bool) {
-	faults, indexes := Faults(strikes)
+func causeOf(injections []results.Injection, begin, floor float64) (injection int, heal bool) {
+	faults, indexes := Faults(injections)
 	c := outage.CauseOf(duration(begin), faults, duration(floor/1e3))
 	if c.Fault < 0 {
 		return -1, false

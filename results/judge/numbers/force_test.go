@@ -20,7 +20,7 @@ func TestActionOfAFault(t *testing.T) {
 	partition := func(hosts, from, rest string) *action {
 		return &action{Did: results.Partitioned, Hosts: names(hosts), From: names(from), Rest: rest}
 	}
-	seen, seenHealed := history.NewVerified(0, history.EndStruck, "n1", ""), history.NewVerified(0, history.EndHealed,
+	seen, seenHealed := history.NewVerified(0, history.EndInjected, "n1", ""), history.NewVerified(0, history.EndHealed,
 		"", "")
 	for _, tc := range []struct {
 		name    string
@@ -52,14 +52,14 @@ func TestActionOfAFault(t *testing.T) {
 		{"a triangle", list{cutting("n1-n2 n2-n3 n1-n3")}, nil},
 	} {
 		info := Info{Clients: names("c1 c2"), Regions: map[string]string{"n1": "eu", "n2": "eu", "n3": "us"}}
-		expect(t, tc.name, readingOf(info, nil, faultEvents(0, 5, unhealed, tc.effects...)...).strikes[0].Did, tc.want)
+		expect(t, tc.name, readingOf(info, nil, faultEvents(0, 5, unhealed, tc.effects...)...).injections[0].Did, tc.want)
 	}
 }
 
 // n1 leads. The table has the effects of the last fault.
 func TestEffectsOfAFault(t *testing.T) {
 	type (
-		effects = results.Strike
+		effects = results.Injection
 		list    = []history.Event
 	)
 	names := strings.Fields
@@ -107,8 +107,8 @@ func TestEffectsOfAFault(t *testing.T) {
 			effects{HarmedLeader: true, Troubled: names("n1")}},
 	} {
 		r := readingOf(Info{Clients: names("c1")}, nil, append(leading(0, "n1", 2), tc.events...)...)
-		got := r.strikes[len(r.strikes)-1]
-		got.Acted, got.Struck, got.Healed, got.Did = nil, nil, nil, nil
+		got := r.injections[len(r.injections)-1]
+		got.Acted, got.InEffect, got.Healed, got.Did = nil, nil, nil, nil
 		expect(t, tc.name, got, tc.want)
 	}
 }
@@ -172,7 +172,7 @@ func TestTargetsOfFaultsOnRegionsAndFronts(t *testing.T) {
 		faultEvents(3, 7, 8, cutting("n1-n2"))[:1], // it acted, but was not recorded as injected
 	)...)
 	var got []string
-	for _, k := range r.strikes {
+	for _, k := range r.injections {
 		got = append(got, k.Did.Region+"/"+k.Detail)
 	}
 	expect(t, "regions and details", got, []string{"eu/", "/" + string(results.Killed) + " api1", "/"})
@@ -180,31 +180,31 @@ func TestTargetsOfFaultsOnRegionsAndFronts(t *testing.T) {
 
 // n1 exits at 10 s.
 func TestFaultBehindAnExit(t *testing.T) {
-	hit := func(acted float64, k results.Strike) results.Strike {
+	hit := func(acted float64, k results.Injection) results.Injection {
 		k.Troubled = []string{"n1"}
-		return strikeAt(acted, unhealed, k)
+		return faultAt(acted, unhealed, k)
 	}
-	plain, full := results.Strike{}, results.Strike{Fault: "full-disk"}
+	plain, full := results.Injection{}, results.Injection{Fault: "full-disk"}
 	for _, tc := range []struct {
-		name    string
-		strikes strikeList
-		want    results.Exit
+		name       string
+		injections faultList
+		want       results.Exit
 	}{
-		{"the only one", strikeList{lastingFrom(2), hit(2, results.Strike{Clock: true}), hit(11, plain), hit(2, plain)},
-			results.Exit{Strike: new(3)}},
-		{"two old ones", strikeList{hit(2, plain), hit(9.5, plain)}, results.Exit{}},
-		{"a recent one", strikeList{hit(2, plain), hit(9.75, plain)}, results.Exit{Strike: new(1)}},
-		{"a restart", strikeList{hit(9.75, results.Strike{Restarted: "n1"}), hit(9.75, plain)},
-			results.Exit{Strike: new(0)}},
-		{"a full disk among old ones", strikeList{hit(2, full), hit(2, plain)}, results.Exit{Strike: new(0)}},
-		{"a full disk alone", strikeList{hit(2, full)}, results.Exit{Strike: new(0)}},
-		{"another full disk", strikeList{strikeAt(2, unhealed, full), hit(11, full)}, results.Exit{}},
-		{"a full disk too", strikeList{hit(2, full), hit(10, plain)}, results.Exit{Strike: new(1), Others: []int{0}}},
+		{"the only one", faultList{lastingFrom(2), hit(2, results.Injection{Clock: true}), hit(11, plain), hit(2, plain)},
+			results.Exit{Injection: new(3)}},
+		{"two old ones", faultList{hit(2, plain), hit(9.5, plain)}, results.Exit{}},
+		{"a recent one", faultList{hit(2, plain), hit(9.75, plain)}, results.Exit{Injection: new(1)}},
+		{"a restart", faultList{hit(9.75, results.Injection{Restarted: "n1"}), hit(9.75, plain)},
+			results.Exit{Injection: new(0)}},
+		{"a full disk among old ones", faultList{hit(2, full), hit(2, plain)}, results.Exit{Injection: new(0)}},
+		{"a full disk alone", faultList{hit(2, full)}, results.Exit{Injection: new(0)}},
+		{"another full disk", faultList{faultAt(2, unhealed, full), hit(11, full)}, results.Exit{}},
+		{"a full disk too", faultList{hit(2, full), hit(10, plain)}, results.Exit{Injection: new(1), Others: []int{0}}},
 	} {
 		r := readingOf(Info{}, nil, eventAt(10, history.NewExited("n1", errSilent)))
-		r.strikes = tc.strikes
+		r.injections = tc.injections
 		tc.want.Member, tc.want.At, tc.want.Why = "n1", 10, errSilent.Error()
-		expect(t, tc.name, findExits(r.record, r.strikes), []results.Exit{tc.want})
+		expect(t, tc.name, findExits(r.record, r.injections), []results.Exit{tc.want})
 	}
 	exit := func(at float64) history.Event { return eventAt(at, history.NewExited("n1", errSilent)) }
 	var atStart []bool
@@ -212,7 +212,7 @@ func TestFaultBehindAnExit(t *testing.T) {
 		faultEvents(0, 1, 2, killing("n1")), faultEvents(1, 5, 6, pausing("n1")),
 		[]history.Event{exit(3), eventAt(4, history.NewUp("n1")), exit(7), exit(8)},
 	)...)
-	for _, e := range findExits(reading.record, reading.strikes) {
+	for _, e := range findExits(reading.record, reading.injections) {
 		atStart = append(atStart, e.AtStart)
 	}
 	expect(t, "exits at start", atStart, []bool{true, false, true})
@@ -226,7 +226,7 @@ func TestHostsThatAPartitionSinglesOut(t *testing.T) {
 
 func TestLastingFaultImpairsItsPaths(t *testing.T) {
 	r := readingOf(Info{}, nil, faultEvents(0, 5, unhealed, cutting("n1>n2 n1>n3"))...)
-	expect(t, "impaired", []any{r.Impairs(0, "n1"), r.strikes[0].LinksOf}, []any{true, []string{"n1"}})
+	expect(t, "impaired", []any{r.Impairs(0, "n1"), r.injections[0].LinksOf}, []any{true, []string{"n1"}})
 }
 
 // n1 is killed at 5 s, exits when it is started again, and does not answer until 12 s.
@@ -237,5 +237,5 @@ func TestKilledMemberIsUnableUntilItAnswers(t *testing.T) {
 	r = readingOf(Info{}, nil,
 		append(faultEvents(0, 5, unhealed, killing("n1")), eventAt(6, history.NewExited("n1", errSilent)))...)
 	expect(t, "a dead member that exits", r.state.withExits().hasMajority("n1"), false)
-	expect(t, "an exit at its start", findExits(r.record, r.strikes)[0].AtStart, true)
+	expect(t, "an exit at its start", findExits(r.record, r.injections)[0].AtStart, true)
 }

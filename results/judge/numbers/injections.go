@@ -15,24 +15,24 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/outage"
 )
 
-// injections are the fault injections of a run, as planned and as recorded.
-type injections struct {
+// injectionLog are the fault injections of a run, as planned and as recorded.
+type injectionLog struct {
 	rec           *record
-	strikes       []results.Strike      // by fault number
+	injections    []results.Injection   // by fault number
 	verifications map[int]*verification // by fault number
 }
 
 // verification records whether a fault's injection and its heal were observed.
 type verification struct {
-	struck, healed bool
-	tooShort       bool // it ended before the observation could tell
+	injected, healed bool
+	tooShort         bool // it ended before the observation could tell
 }
 
 // readInjections combines the recorded injections with the planned ones. A fault's number is its index in the plan.
-func readInjections(r *record) *injections {
-	strikes := make([]results.Strike, len(r.Info.Planned))
+func readInjections(r *record) *injectionLog {
+	injections := make([]results.Injection, len(r.Info.Planned))
 	for i, p := range r.Info.Planned {
-		strikes[i] = results.Strike{
+		injections[i] = results.Injection{
 			Fault: p.Fault, Name: p.Name, Planned: [2]float64{Seconds(p.From), Seconds(p.To)},
 			Entry: p.Entry, Prepares: p.Prepares, Continues: p.Continues, AllNodes: p.AllNodes,
 		}
@@ -40,43 +40,43 @@ func readInjections(r *record) *injections {
 	verifications := map[int]*verification{}
 	for _, e := range r.H.Events {
 		switch e.Kind {
-		case history.Struck, history.Triggered, history.Healed, history.Verified, history.Missed, history.Served,
+		case history.Injected, history.Triggered, history.Healed, history.Verified, history.Missed, history.Served,
 			plan.RepeatSkippedKind:
 		default:
 			continue
 		}
-		if i, ok := e.Strike(); ok {
-			for len(strikes) <= i {
-				strikes = append(strikes, results.Strike{})
+		if i, ok := e.InjectionNumber(); ok {
+			for len(injections) <= i {
+				injections = append(injections, results.Injection{})
 			}
 			if verifications[i] == nil {
 				verifications[i] = &verification{}
 			}
-			addFaultEvent(r, e, &strikes[i], verifications[i])
+			addFaultEvent(r, e, &injections[i], verifications[i])
 		}
 	}
-	for i := range strikes {
-		strikes[i].Traits = trait.ToRecord(strikes[i].Fault)
+	for i := range injections {
+		injections[i].Traits = trait.ToRecord(injections[i].Fault)
 	}
 	for i, v := range verifications {
-		if strikes[i].Control { // it has no effect to observe
-			*v = verification{struck: true, healed: strikes[i].Healed != nil}
+		if injections[i].Control { // it has no effect to observe
+			*v = verification{injected: true, healed: injections[i].Healed != nil}
 		}
-		strikes[i].Verified = v.struck && v.healed && !v.tooShort && strikes[i].Missed == ""
+		injections[i].Verified = v.injected && v.healed && !v.tooShort && injections[i].Missed == ""
 	}
-	injected := &injections{rec: r, strikes: strikes, verifications: verifications}
+	injected := &injectionLog{rec: r, injections: injections, verifications: verifications}
 	verifySpikes(r, injected)
 	return injected
 }
 
 // addFaultEvent copies what one event says about an injection into s and v.
-func addFaultEvent(r *record, e history.Event, s *results.Strike, v *verification) {
+func addFaultEvent(r *record, e history.Event, s *results.Injection, v *verification) {
 	switch e.Kind {
-	case history.Struck:
+	case history.Injected:
 		in := e.Injection()
 		s.Fault = cmp.Or(s.Fault, in.Fault)
 		s.Detail = in.Target
-		s.Struck = new(r.Since(e.At))
+		s.InEffect = new(r.Since(e.At))
 		s.Acted = new(r.Since(e.At - in.Took))
 		s.Marked = e.Marked()
 		s.Ineffective = in.Ineffective
@@ -107,7 +107,7 @@ func addFaultEvent(r *record, e history.Event, s *results.Strike, v *verificatio
 	case history.Verified:
 		s.Seen = append(s.Seen, fmt.Sprintf("%.3f s: %s", r.Since(e.At), e.Detail))
 		s.Reclaimed = cmp.Or(e.Reclaimed(), s.Reclaimed)
-		v.struck = v.struck || e.End == history.EndStruck
+		v.injected = v.injected || e.End == history.EndInjected
 		v.tooShort = v.tooShort || e.TooShort()
 		v.healed = v.healed || e.End == history.EndHealed
 	}
@@ -131,35 +131,35 @@ func stillDown(h *history.History, end history.Event) (nodes []string) {
 }
 
 // addFaultTargets sets what each injection did, and to which hosts.
-func addFaultTargets(r *record, strikes []results.Strike, state *faultState) {
+func addFaultTargets(r *record, injections []results.Injection, state *faultState) {
 	for i, action := range faultActions(r) {
-		if i >= len(strikes) {
+		if i >= len(injections) {
 			continue
 		}
-		strikes[i].Did = action
-		if strikes[i].Has(reckon.Regional) && action.Did != results.Partitioned {
+		injections[i].Did = action
+		if injections[i].Has(reckon.Regional) && action.Did != results.Partitioned {
 			// The region may have a single node.
 			action.Region = r.Info.Regions[action.Hosts[0]]
 		}
 		if r.Info.Fronted && !slices.Contains(state.members, action.Hosts[0]) && action.Did != results.Partitioned {
 			// It hit the front servers, not the members that it chose.
-			strikes[i].Detail = string(action.Did) + " " + strings.Join(action.Hosts, ", ")
+			injections[i].Detail = string(action.Did) + " " + strings.Join(action.Hosts, ", ")
 		}
 	}
 	for i, hosts := range impairedHosts(r) {
-		if i < len(strikes) && len(hosts) > 0 {
-			strikes[i].LinksOf = hosts
+		if i < len(injections) && len(hosts) > 0 {
+			injections[i].LinksOf = hosts
 		}
 	}
 }
 
 // addFaultEffects copies the results of replayFaults to the injections.
-func addFaultEffects(r *record, strikes []results.Strike, state *faultState) {
+func addFaultEffects(r *record, injections []results.Injection, state *faultState) {
 	for i, effect := range state.effects {
-		if i >= len(strikes) {
+		if i >= len(injections) {
 			continue // it acted, but was never recorded as injected
 		}
-		s := &strikes[i]
+		s := &injections[i]
 		s.Troubled, s.Restarted = effect.faultedMembers, effect.restarted
 		s.TookLeader, s.TookMajority, s.HarmedLeader = effect.tookLeader, effect.tookMajority, effect.hitLeader
 		s.Redundant, s.Clock, s.Clients = effect.redundant, effect.clockOnly, effect.hitClients
@@ -174,16 +174,16 @@ func addFaultEffects(r *record, strikes []results.Strike, state *faultState) {
 }
 
 // Observed reports whether the fault with that number was observed in effect, and whether its heal was observed.
-func (inj *injections) Observed(strike int) (struck, healed bool) {
-	if v := inj.verifications[strike]; v != nil {
-		return v.struck, v.healed
+func (inj *injectionLog) Observed(injection int) (injected, healed bool) {
+	if v := inj.verifications[injection]; v != nil {
+		return v.injected, v.healed
 	}
 	return false, false
 }
 
 // FaultSpans returns when each injection began and ended, in seconds since the load started.
-func (inj *injections) FaultSpans() (all [][2]float64) {
-	for _, s := range inj.strikes {
+func (inj *injectionLog) FaultSpans() (all [][2]float64) {
+	for _, s := range inj.injections {
 		if s.TookEffect() {
 			all = append(all, [2]float64{*s.Acted, *cmp.Or(s.Healed, new(inj.rec.Since(inj.rec.LoadEnd)))})
 		}
@@ -192,8 +192,8 @@ func (inj *injections) FaultSpans() (all [][2]float64) {
 }
 
 // FaultNames returns the fault of each of FaultSpans.
-func (inj *injections) FaultNames() (all []string) {
-	for _, s := range inj.strikes {
+func (inj *injectionLog) FaultNames() (all []string) {
+	for _, s := range inj.injections {
 		if s.TookEffect() {
 			all = append(all, s.Fault)
 		}
@@ -202,8 +202,8 @@ func (inj *injections) FaultNames() (all []string) {
 }
 
 // injectionTimes returns when the injections that took effect first acted, in order. It skips those in omitted.
-func (inj *injections) injectionTimes(omitted map[int]bool) (all []time.Duration) {
-	for i, k := range inj.strikes {
+func (inj *injectionLog) injectionTimes(omitted map[int]bool) (all []time.Duration) {
+	for i, k := range inj.injections {
 		if k.TookEffect() && !omitted[i] {
 			all = append(all, inj.rec.instantAt(*k.Acted))
 		}
@@ -213,8 +213,8 @@ func (inj *injections) injectionTimes(omitted map[int]bool) (all []time.Duration
 }
 
 // faults is like Faults, with times since the run's epoch. A heal after the load causes no outage, so it is omitted.
-func (inj *injections) faults() (faults []outage.Fault, indexes []int) {
-	faults, indexes = Faults(inj.strikes)
+func (inj *injectionLog) faults() (faults []outage.Fault, indexes []int) {
+	faults, indexes = Faults(inj.injections)
 	for i := range faults {
 		faults[i].Acted += inj.rec.loadStart
 		if faults[i].Felled > 0 {
@@ -230,6 +230,6 @@ func (inj *injections) faults() (faults []outage.Fault, indexes []int) {
 }
 
 // wasCutOff reports whether a fault had isolated the host at that time.
-func (inj *injections) wasCutOff(host string, at float64) bool {
-	return slices.ContainsFunc(inj.strikes, func(k results.Strike) bool { return k.CutOff(host) && k.InForce(at) })
+func (inj *injectionLog) wasCutOff(host string, at float64) bool {
+	return slices.ContainsFunc(inj.injections, func(k results.Injection) bool { return k.CutOff(host) && k.InForce(at) })
 }

@@ -13,21 +13,21 @@ import (
 // it began. It includes faults whose effect lingers, and faults that took the leader or the majority in a pause of the
 // load just before.
 func addConcurrentFaults(s results.Summary, d *results.Downtime) {
-	if d.Strike == nil {
+	if d.Injection == nil {
 		return
 	}
 	from, pause := d.From+inFlightMargin, 0.0
 	if d.Scope != results.OfMember {
 		pause = d.Unseen / 1e3
 		if !d.Heal {
-			from = min(from, max(d.From, *s.Strikes[*d.Strike].Acted))
+			from = min(from, max(d.From, *s.Injections[*d.Injection].Acted))
 		}
 	}
-	healedInPause := func(k results.Strike) bool {
+	healedInPause := func(k results.Injection) bool {
 		return pause > 0 && *k.Healed > d.From-pause && (k.TookLeader || k.TookMajority)
 	}
-	for i, k := range s.Strikes {
-		if i == *d.Strike || !k.TookEffect() || *k.Acted >= d.To() {
+	for i, k := range s.Injections {
+		if i == *d.Injection || !k.TookEffect() || *k.Acted >= d.To() {
 			continue
 		}
 		active := k.Healed == nil || *k.Healed > from
@@ -64,7 +64,7 @@ const maxLinger = 2
 
 // effectLingers reports whether the fault ended shortly before an outage of the load, and a member that it hit was not
 // back yet. Of several faults that hit only the member's links, only the last counts.
-func effectLingers(s results.Summary, k results.Strike, d results.Downtime) bool {
+func effectLingers(s results.Summary, k results.Injection, d results.Downtime) bool {
 	if d.Scope == results.OfMember || *k.Healed < d.From-maxLinger {
 		return false
 	}
@@ -72,18 +72,18 @@ func effectLingers(s results.Summary, k results.Strike, d results.Downtime) bool
 		return *k.Acted-1 <= at[0] && at[0] < *k.Healed && at[1] > d.From+inFlightMargin
 	}
 	return slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
-		hitLater := func(other results.Strike) bool {
+		hitLater := func(other results.Injection) bool {
 			healedLater := other.Healed != nil && *other.Healed > *k.Healed+results.JustThen
 			return healedLater && *other.Healed <= d.From && affects(other, m.Name)
 		}
-		counts := k.Hit() != nil || !slices.ContainsFunc(s.Strikes, hitLater) // a restart may take long by itself
+		counts := k.Hit() != nil || !slices.ContainsFunc(s.Injections, hitLater) // a restart may take long by itself
 		return counts && affects(k, m.Name) &&
 			slices.ContainsFunc(spansTouching(m.Outages, [2]float64{*k.Acted - 1, *k.Healed}), stillDown)
 	})
 }
 
 // affects reports whether the fault acted on the member or its links. A wrong clock does not count.
-func affects(k results.Strike, member string) bool {
+func affects(k results.Injection, member string) bool {
 	if k.Did != nil {
 		return singlesOut(k.Did, member)
 	}
@@ -96,13 +96,13 @@ const simultaneous = 0.01
 // hasAmbiguousCause reports whether several faults were active when the outage began, and none stands out as its cause.
 func hasAmbiguousCause(s results.Summary, d results.Downtime) bool {
 	hasOtherCause := d.Heal || d.Typed != nil || d.Defragmenting != ""
-	hasSeveralFaults := d.Strike != nil && len(d.Others) > 0
+	hasSeveralFaults := d.Injection != nil && len(d.Others) > 0
 	if hasOtherCause || !hasSeveralFaults {
 		return false
 	}
-	k := suspect{injection: s.Strikes[*d.Strike], onset: outageOnset(s, d)}
-	anyOther := func(matches func(results.Strike) bool) bool {
-		return slices.ContainsFunc(d.Others, func(i int) bool { return matches(s.Strikes[i]) })
+	k := suspect{injection: s.Injections[*d.Injection], onset: outageOnset(s, d)}
+	anyOther := func(matches func(results.Injection) bool) bool {
+		return slices.ContainsFunc(d.Others, func(i int) bool { return matches(s.Injections[i]) })
 	}
 	isOfClients := d.Scope != results.OfMember
 	switch {
@@ -122,7 +122,7 @@ func hasAmbiguousCause(s results.Summary, d results.Downtime) bool {
 
 // A suspect is the injection to which an outage is attributed.
 type suspect struct {
-	injection results.Strike
+	injection results.Injection
 	onset     float64 // when the outage began, in seconds
 }
 
@@ -151,12 +151,12 @@ func (k suspect) isSevere() bool {
 }
 
 // isRival reports whether the other injection acted as the outage began, and could have caused it.
-func (k suspect) isRival(other results.Strike) bool {
+func (k suspect) isRival(other results.Injection) bool {
 	canCauseOutage := !other.Clock && !other.Redundant
 	return canCauseOutage && k.isNearOnset(*other.Acted)
 }
 
-func (k suspect) isEarlierRival(other results.Strike) bool {
+func (k suspect) isEarlierRival(other results.Injection) bool {
 	return k.isRival(other) && *other.Acted < *k.injection.Acted-simultaneous
 }
 
@@ -207,12 +207,12 @@ const minAnsweredShare = 0.1
 // alreadyDown returns the members that failed before the fault behind an outage of clients, and were still down when
 // the outage began. If no fault stands out, it returns all members that were down by then.
 func alreadyDown(s results.Summary, d results.Downtime) (members []string) {
-	if d.Scope == results.OfMember || d.Strike == nil {
+	if d.Scope == results.OfMember || d.Injection == nil {
 		return nil
 	}
 	since := d.From
 	if !d.Heal && !d.Amid {
-		since = min(since, *s.Strikes[*d.Strike].Acted)
+		since = min(since, *s.Injections[*d.Injection].Acted)
 	}
 	// covering returns the index of the span that began well before since and outlasted the outage's start, or -1.
 	covering := func(spans [][2]float64) int {
@@ -250,21 +250,21 @@ func unaskedAt(a results.Absence, at float64) bool {
 // have kept the member from serving. That includes faults that leave it a majority, such as a disk fault or a cut from
 // the leader only.
 func afterFaults(s results.Summary, d results.Downtime) float64 {
-	if d.Strike == nil {
+	if d.Injection == nil {
 		return d.After
 	}
 	if !d.Kept && len(d.Others) > 0 {
 		d.After = d.Length
 	}
-	for _, i := range append([]int{*d.Strike}, d.Others...) {
-		k := s.Strikes[i]
+	for _, i := range append([]int{*d.Injection}, d.Others...) {
+		k := s.Injections[i]
 		hit := k.Hit()
 		tookQuorum := k.TookLeader || k.TookMajority
 		if k.Did != nil && k.Did.Rest != "" && !tookQuorum { // it cut off a minority
 			hit = k.Did.Hosts
 		}
 		switch elsewhere := d.Scope == results.OfMember && len(hit) > 0 && !slices.Contains(hit, d.Of); {
-		case elsewhere && i != *d.Strike:
+		case elsewhere && i != *d.Injection:
 		case k.Healed != nil:
 			d.After = min(d.After, 1e3*(d.To()-*k.Healed))
 		default:

@@ -13,29 +13,29 @@ func memberDownIn(name string, outages ...[2]float64) results.Part {
 
 // Fault 0 causes an outage from 10 to 12 s. The load had paused for 2 s.
 func TestConcurrentFaults(t *testing.T) {
-	tookLeader, tookMajority := results.Strike{TookLeader: true}, results.Strike{TookMajority: true}
+	tookLeader, tookMajority := results.Injection{TookLeader: true}, results.Injection{TookMajority: true}
 	for _, tc := range []struct {
 		name, of string
 		heal     bool
-		other    results.Strike
+		other    results.Injection
 		want     bool
 	}{
 		{"it acts in the outage", "", false, lastingFrom(11), true},
 		{"it acts at its end", "", false, lastingFrom(12), false},
-		{"it has no effect", "", false, strikeAt(11, unhealed, results.Strike{Nothing: true}), false},
+		{"it has no effect", "", false, faultAt(11, unhealed, results.Injection{Nothing: true}), false},
 		{"it outlasts the cause's injection", "", false, activeIn(5, 10.125), true},
 		{"it ends with the cause's injection", "", false, activeIn(5, 10), false},
 		{"it ends just after a heal", "", true, activeIn(5, 10.25), false},
 		{"it ends just after a member fails", "n1", false, activeIn(5, 10.25), false},
 		{"it ends later", "n1", false, activeIn(5, 10.5), true},
-		{"it took the leader until the pause", "", false, strikeAt(5, 8, tookLeader), false},
-		{"it took the leader in the pause", "", false, strikeAt(5, 8.25, tookLeader), true},
-		{"it took the majority in the pause", "", false, strikeAt(5, 8.25, tookMajority), true},
-		{"a member has no pause", "n1", false, strikeAt(5, 10.125, tookLeader), false},
+		{"it took the leader until the pause", "", false, faultAt(5, 8, tookLeader), false},
+		{"it took the leader in the pause", "", false, faultAt(5, 8.25, tookLeader), true},
+		{"it took the majority in the pause", "", false, faultAt(5, 8.25, tookMajority), true},
+		{"a member has no pause", "n1", false, faultAt(5, 10.125, tookLeader), false},
 	} {
 		d := downtime(tc.of, 10, 12)
-		d.Strike, d.Heal, d.Unseen = new(0), tc.heal, 2000
-		addConcurrentFaults(results.Summary{Strikes: strikeList{lastingFrom(10), tc.other}}, &d)
+		d.Injection, d.Heal, d.Unseen = new(0), tc.heal, 2000
+		addConcurrentFaults(results.Summary{Injections: faultList{lastingFrom(10), tc.other}}, &d)
 		expect(t, tc.name, len(d.Others) == 1, tc.want)
 	}
 }
@@ -43,33 +43,33 @@ func TestConcurrentFaults(t *testing.T) {
 // A fault on n1 acts at 5 s, and an outage of all clients begins at 10 s.
 func TestEffectLingersUntilTheMemberIsBack(t *testing.T) {
 	n1 := []string{"n1"}
-	kill, links := results.Strike{Did: killOf("n1")}, results.Strike{LinksOf: n1}
+	kill, links := results.Injection{Did: killOf("n1")}, results.Injection{LinksOf: n1}
 	for _, tc := range []struct {
-		name    string
-		strikes strikeList
-		down    [2]float64
-		want    bool
+		name       string
+		injections faultList
+		down       [2]float64
+		want       bool
 	}{
-		{"healed two seconds before", strikeList{strikeAt(5, 8, kill)}, [2]float64{4, 11}, true},
-		{"healed earlier", strikeList{strikeAt(5, 7.75, kill)}, [2]float64{5, 11}, false},
-		{"down long before the fault", strikeList{strikeAt(5, 8, kill)}, [2]float64{3.75, 11}, false},
-		{"down only from the heal", strikeList{strikeAt(5, 8, kill)}, [2]float64{8, 11}, false},
-		{"back as the outage begins", strikeList{strikeAt(5, 8, kill)}, [2]float64{5, 10.25}, false},
-		{"another member", strikeList{strikeAt(5, 8, results.Strike{Did: killOf("n2")})}, [2]float64{5, 11}, false},
-		{"a clock", strikeList{strikeAt(5, 8, results.Strike{Troubled: n1, Clock: true})}, [2]float64{5, 11}, false},
-		{"a disk", strikeList{strikeAt(5, 8, results.Strike{Troubled: n1})}, [2]float64{5, 5.5}, false},
-		{"a disk, briefly", strikeList{strikeAt(7.5, 8, results.Strike{Troubled: n1})}, [2]float64{7, 11}, true},
-		{"links, and again", strikeList{strikeAt(5, 8, links), strikeAt(9, 10, links)}, [2]float64{5, 11}, false},
-		{"links, twice at once", strikeList{strikeAt(5, 8, links), strikeAt(5, 8.5, links)}, [2]float64{5, 11}, true},
-		{"links, and in the outage", strikeList{strikeAt(5, 8, links), strikeAt(9, 11, links)}, [2]float64{5, 11},
+		{"healed two seconds before", faultList{faultAt(5, 8, kill)}, [2]float64{4, 11}, true},
+		{"healed earlier", faultList{faultAt(5, 7.75, kill)}, [2]float64{5, 11}, false},
+		{"down long before the fault", faultList{faultAt(5, 8, kill)}, [2]float64{3.75, 11}, false},
+		{"down only from the heal", faultList{faultAt(5, 8, kill)}, [2]float64{8, 11}, false},
+		{"back as the outage begins", faultList{faultAt(5, 8, kill)}, [2]float64{5, 10.25}, false},
+		{"another member", faultList{faultAt(5, 8, results.Injection{Did: killOf("n2")})}, [2]float64{5, 11}, false},
+		{"a clock", faultList{faultAt(5, 8, results.Injection{Troubled: n1, Clock: true})}, [2]float64{5, 11}, false},
+		{"a disk", faultList{faultAt(5, 8, results.Injection{Troubled: n1})}, [2]float64{5, 5.5}, false},
+		{"a disk, briefly", faultList{faultAt(7.5, 8, results.Injection{Troubled: n1})}, [2]float64{7, 11}, true},
+		{"links, and again", faultList{faultAt(5, 8, links), faultAt(9, 10, links)}, [2]float64{5, 11}, false},
+		{"links, twice at once", faultList{faultAt(5, 8, links), faultAt(5, 8.5, links)}, [2]float64{5, 11}, true},
+		{"links, and in the outage", faultList{faultAt(5, 8, links), faultAt(9, 11, links)}, [2]float64{5, 11},
 			true},
-		{"links, and elsewhere", strikeList{strikeAt(5, 8, links), activeIn(9, 10)}, [2]float64{5, 11}, true},
-		{"a kill, and links", strikeList{strikeAt(5, 8, kill), strikeAt(9, 10, links)}, [2]float64{5, 11}, true},
+		{"links, and elsewhere", faultList{faultAt(5, 8, links), activeIn(9, 10)}, [2]float64{5, 11}, true},
+		{"a kill, and links", faultList{faultAt(5, 8, kill), faultAt(9, 10, links)}, [2]float64{5, 11}, true},
 	} {
-		s := results.Summary{Strikes: tc.strikes}
+		s := results.Summary{Injections: tc.injections}
 		s.Outages.Members = []results.Part{memberDownIn("n1", tc.down)}
-		expect(t, tc.name, effectLingers(s, tc.strikes[0], downtime("", 10, 12)), tc.want)
-		expect(t, tc.name+", for a member", effectLingers(s, tc.strikes[0], downtime("n2", 10, 12)), false)
+		expect(t, tc.name, effectLingers(s, tc.injections[0], downtime("", 10, 12)), tc.want)
+		expect(t, tc.name+", for a member", effectLingers(s, tc.injections[0], downtime("n2", 10, 12)), false)
 	}
 }
 
@@ -92,11 +92,11 @@ func TestSparedMembers(t *testing.T) {
 // The outage begins at 10 s. Fault 0 is its cause, and fault 1 is active too.
 func TestAmbiguousCause(t *testing.T) {
 	type (
-		kind   = results.Strike
+		kind   = results.Injection
 		change = func(*results.Summary, *results.Downtime)
 	)
 	leader, killsLeader := kind{TookLeader: true}, kind{TookLeader: true, Did: killOf("n1")}
-	at := func(acted float64, k kind) kind { return strikeAt(acted, unhealed, k) }
+	at := func(acted float64, k kind) kind { return faultAt(acted, unhealed, k) }
 	old, rival := lastingFrom(2), lastingFrom(9.5)
 	after := func(end float64) change {
 		return func(s *results.Summary, _ *results.Downtime) {
@@ -137,9 +137,9 @@ func TestAmbiguousCause(t *testing.T) {
 		{"a hit leader after an outage", at(10, kind{HarmedLeader: true}), old, after(10), true},
 		{"a hit leader during an outage", at(10, kind{HarmedLeader: true}), old, after(11), false},
 	} {
-		s, d := results.Summary{Strikes: strikeList{tc.cause, tc.other}}, downtime("", 10, 12)
+		s, d := results.Summary{Injections: faultList{tc.cause, tc.other}}, downtime("", 10, 12)
 		s.Outages.Members = make([]results.Part, 4)
-		d.Strike, d.Others = new(0), []int{1}
+		d.Injection, d.Others = new(0), []int{1}
 		if tc.change != nil {
 			tc.change(&s, &d)
 		}
@@ -215,33 +215,33 @@ func TestMembersThatWereAlreadyDown(t *testing.T) {
 		}, true},
 	} {
 		m, d := memberDownIn("n1", [2]float64{5, 15}), downtime("", 10, 12)
-		m.Absences, d.Strike = []results.Absence{{Failed: 5}}, new(0)
+		m.Absences, d.Injection = []results.Absence{{Failed: 5}}, new(0)
 		tc.change(&m, &d)
-		s := results.Summary{Strikes: strikeList{lastingFrom(9)}, Outages: results.Outages{Members: []results.Part{m}}}
+		s := results.Summary{Injections: faultList{lastingFrom(9)}, Outages: results.Outages{Members: []results.Part{m}}}
 		expect(t, tc.name, len(alreadyDown(s, d)) == 1, tc.want)
 	}
 }
 
 // Fault 0 causes an outage from 10 to 15 s, and is healed at 12 s.
 func TestReturnAfterTheLastRelevantFault(t *testing.T) {
-	until14 := func(k results.Strike) results.Strike { return strikeAt(11, 14, k) }
+	until14 := func(k results.Injection) results.Injection { return faultAt(11, 14, k) }
 	for _, tc := range []struct {
 		name, of string
-		other    results.Strike
+		other    results.Injection
 		want     float64
 	}{
 		{"an earlier heal", "n1", activeIn(10, 11), 3000},
 		{"a later heal", "n1", activeIn(11, 14), 1000},
 		{"no heal", "n1", lastingFrom(11), 0},
-		{"its own kill", "n1", until14(results.Strike{Did: killOf("n1")}), 1000},
-		{"a kill elsewhere", "n1", until14(results.Strike{Did: killOf("n2")}), 3000},
-		{"a kill, for clients", "", until14(results.Strike{Did: killOf("n2")}), 1000},
-		{"an isolated follower", "n1", until14(results.Strike{Did: isolationOf("n2")}), 3000},
-		{"an isolated leader", "n1", until14(results.Strike{Did: isolationOf("n2"), TookLeader: true}), 1000},
+		{"its own kill", "n1", until14(results.Injection{Did: killOf("n1")}), 1000},
+		{"a kill elsewhere", "n1", until14(results.Injection{Did: killOf("n2")}), 3000},
+		{"a kill, for clients", "", until14(results.Injection{Did: killOf("n2")}), 1000},
+		{"an isolated follower", "n1", until14(results.Injection{Did: isolationOf("n2")}), 3000},
+		{"an isolated leader", "n1", until14(results.Injection{Did: isolationOf("n2"), TookLeader: true}), 1000},
 	} {
 		d := downtime(tc.of, 10, 15)
-		d.Strike, d.Others = new(0), []int{1}
-		s := results.Summary{Strikes: strikeList{strikeAt(10, 12, results.Strike{Did: killOf("n3")}), tc.other}}
+		d.Injection, d.Others = new(0), []int{1}
+		s := results.Summary{Injections: faultList{faultAt(10, 12, results.Injection{Did: killOf("n3")}), tc.other}}
 		expect(t, tc.name, afterFaults(s, d), tc.want)
 		d.Others = nil
 		expect(t, "a single fault", afterFaults(s, d), 0)

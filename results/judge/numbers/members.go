@@ -130,7 +130,7 @@ func kindOutages(s results.Summary, m *results.Part, kind string, g, ofAll *resu
 	if ofAll != nil {
 		known = unionSpans(s.LoadEnd, known, ofAll.Outages)
 	}
-	strikes := sync.OnceValue(func() *strikeIndex { return newStrikeIndex(s.Strikes) })
+	injections := sync.OnceValue(func() *injectionIndex { return newInjectionIndex(s.Injections) })
 	totalOutside := 0.0
 	unlisted := results.Overlap([2]float64{0, s.LoadEnd}, unionSpans(s.LoadEnd, g.Outages, surelyDown(s, *m))...)
 	for _, at := range g.Outages {
@@ -143,7 +143,7 @@ func kindOutages(s results.Summary, m *results.Part, kind string, g, ofAll *resu
 		outside := d.Length - overlapSorted(at, known)
 		totalOutside += outside
 		if 2*outside >= d.Length || outside >= history.MinOutageMillis {
-			strikes().explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)
+			injections().explain(s, &d, d.From+*g.Usual/1e3, *g.Usual)
 			all = append(all, d)
 			unlisted -= d.Length
 		}

@@ -132,18 +132,18 @@ func pick[T any](all []T, indexes []int) []T {
 	return picked
 }
 
-// A strikeIndex is a faultIndex for the strikes of a summary.
-type strikeIndex struct {
+// A injectionIndex is a faultIndex for the strikes of a summary.
+type injectionIndex struct {
 	faults     *faultIndex
 	indexes    []int // of each fault among the strikes
 	unfinished []int // the strikes that were only tried, or never healed
 }
 
-func newStrikeIndex(strikes []results.Strike) *strikeIndex {
-	faults, indexes := Faults(strikes)
-	x := &strikeIndex{faults: newFaultIndex(faults), indexes: indexes}
-	for i, k := range strikes {
-		if k.Tried != nil || (k.Struck != nil && k.Healed == nil) {
+func newInjectionIndex(injections []results.Injection) *injectionIndex {
+	faults, indexes := Faults(injections)
+	x := &injectionIndex{faults: newFaultIndex(faults), indexes: indexes}
+	for i, k := range injections {
+		if k.Tried != nil || (k.InEffect != nil && k.Healed == nil) {
 			x.unfinished = append(x.unfinished, i)
 		}
 	}
@@ -155,16 +155,16 @@ const explainMargin = 3
 
 // explain calls the package-level explain with only the faults near the outage. It then converts the fault indexes in d
 // back to indexes into s.Strikes.
-func (x *strikeIndex) explain(s results.Summary, d *results.Downtime, failed, floor float64) {
+func (x *injectionIndex) explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	margin := explainMargin + floor/1e3
 	from, to := min(d.From-d.Unseen/1e3, failed)-margin, max(d.To(), failed)+margin
 	indexes := append(pick(x.indexes, x.faults.near(duration(from), duration(to))), x.unfinished...)
 	slices.Sort(indexes)
 	indexes = slices.Compact(indexes)
-	s.Strikes = pick(s.Strikes, indexes)
+	s.Injections = pick(s.Injections, indexes)
 	explain(s, d, failed, floor)
-	if d.Strike != nil {
-		d.Strike = new(indexes[*d.Strike])
+	if d.Injection != nil {
+		d.Injection = new(indexes[*d.Injection])
 	}
 	if d.Tried != nil {
 		d.Tried = new(indexes[*d.Tried])

@@ -26,7 +26,7 @@ import "github.com/reckon-bench/reckon/results"
 // Numbers returns a summary with all numbers set. It lacks what is concluded from numbers and checks: the verdict, the
 // notes and the text of Summary.Answer.
 func (r *Reading) Numbers() results.Summary {
-	rec, injected, cluster, window := r.record, r.injections, r.clusterState, r.faultWindow
+	rec, injected, cluster, window := r.record, r.injectionLog, r.clusterState, r.faultWindow
 	avail, outcomes := r.availability, r.opOutcomes
 	limit, basis := outcomes.sloLimit()
 	service := avail.service()
@@ -50,17 +50,17 @@ func (r *Reading) Numbers() results.Summary {
 		Stages: countStages(rec.H),
 		Errors: errorCounts(rec.H),
 
-		Strikes:           nonNil(injected.strikes),
+		Injections:        nonNil(injected.injections),
 		Typed:             typedCommands(rec),
 		Defragmentations:  readDefragmentations(rec),
 		FailedMaintenance: failedMaintenance(rec),
 		Leaders:           cluster.Leaders(),
 		Unavailability:    overallUnavailability(rec, injected, cluster, service),
-		Outages:           outagesByPart(rec, injected.strikes, cluster, avail, counts, service),
+		Outages:           outagesByPart(rec, injected.injections, cluster, avail, counts, service),
 		Degradation:       measureDegradation(rec, window, avail, outcomes, limit, basis),
 
 		Watch:      watchDelays(rec, window),
-		Kibishii:   passNumbers(rec, window, injected.strikes),
+		Kibishii:   passNumbers(rec, window, injected.injections),
 		Kubernetes: controlPlaneNumbers(rec, window, avail),
 		App:        appNumbers(rec, window),
 

@@ -63,7 +63,7 @@ func countLoad(r *record, window faultWindow, outcomes *opOutcomes, limit time.D
 
 // outagesByPart returns the service of every part.
 func outagesByPart(
-	r *record, strikes []results.Strike, cluster *clusterState, avail *availability, counts *loadCounts,
+	r *record, injections []results.Injection, cluster *clusterState, avail *availability, counts *loadCounts,
 	service outage.Parts,
 ) results.Outages {
 	out := results.Outages{
@@ -89,7 +89,7 @@ func outagesByPart(
 	out.Regions = summarizeParts(r, counts.regions, service.Regions)
 	addMemberAbsences(r, cluster, out.Members, avail.serviceOfNodes())
 	out.NoMajority = r.spanSeconds(cluster.state.noMajority[wholeCluster])
-	out.Exits = findExits(r, strikes)
+	out.Exits = findExits(r, injections)
 	out.LockWait, out.KeepAlives = human.Millis(counts.maxLockWait), counts.hasKeepAlives && !counts.hasReads
 	return out
 }

@@ -18,7 +18,7 @@ const (
 )
 
 // passNumbers summarises the passes that generate and verify files. It returns nil if there were none.
-func passNumbers(r *record, window faultWindow, strikes []results.Strike) *results.Kibishii {
+func passNumbers(r *record, window faultWindow, injections []results.Injection) *results.Kibishii {
 	if len(r.H.Passes) == 0 {
 		return nil
 	}
@@ -43,7 +43,7 @@ func passNumbers(r *record, window faultWindow, strikes []results.Strike) *resul
 			countOutcome(&k.Generate, p.Outcome)
 		}
 	}
-	k.Targeted = isWorkerTargeted(r, strikes)
+	k.Targeted = isWorkerTargeted(r, injections)
 	countDistinctFiles(k, passes)
 	addPassTimes(r, window, k, passes)
 	return k
@@ -67,11 +67,11 @@ func countPass(c *results.PassOutcomes, o check.PassOutcome) {
 }
 
 // isWorkerTargeted reports whether a fault acted on a worker, or cut off its host alone.
-func isWorkerTargeted(r *record, strikes []results.Strike) bool {
+func isWorkerTargeted(r *record, injections []results.Injection) bool {
 	faults := check.HostFaultsOf(r.H)
 	return slices.ContainsFunc(r.Info.ClientsIn(r.H), func(host string) bool {
-		isolates := func(k results.Strike) bool { return k.CutOff(host) && len(k.Did.Hosts) == 1 }
-		return len(faults[host]) > 0 || slices.ContainsFunc(strikes, isolates)
+		isolates := func(k results.Injection) bool { return k.CutOff(host) && len(k.Did.Hosts) == 1 }
+		return len(faults[host]) > 0 || slices.ContainsFunc(injections, isolates)
 	})
 }
 

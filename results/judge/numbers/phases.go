@@ -25,9 +25,9 @@ type faultWindow struct {
 	FaultFrom, faultTo time.Duration // since the epoch; -1 if no fault was injected
 }
 
-func newFaultWindow(r *record, strikes []results.Strike) faultWindow {
+func newFaultWindow(r *record, injections []results.Injection) faultWindow {
 	w := faultWindow{FaultFrom: -1, faultTo: -1}
-	for _, s := range strikes {
+	for _, s := range injections {
 		if !s.TookEffect() {
 			continue
 		}

@@ -14,7 +14,7 @@ import (
 // It is not safe for concurrent use, because some inputs fill a cache.
 type Reading struct {
 	*record
-	*injections
+	*injectionLog
 	*clusterState
 	faultWindow
 	*linkDelays
@@ -28,10 +28,10 @@ type Reading struct {
 func NewReading(h *history.History, info Info) *Reading {
 	rec := newRecord(h, info)
 	injected := readInjections(rec)
-	cluster := replayCluster(rec, injected.strikes)
-	addFaultTargets(rec, injected.strikes, cluster.state)
-	addFaultEffects(rec, injected.strikes, cluster.state)
-	window := newFaultWindow(rec, injected.strikes)
+	cluster := replayCluster(rec, injected.injections)
+	addFaultTargets(rec, injected.injections, cluster.state)
+	addFaultEffects(rec, injected.injections, cluster.state)
+	window := newFaultWindow(rec, injected.injections)
 	delays := &linkDelays{rec: rec, cluster: cluster, trips: roundTrips(rec, cluster.timeline)}
 	requests := &requestIndex{
 		rec: rec, cutClients: cluster.state.cutClients, roundTrip: delays.trips[0].length,

@@ -96,7 +96,7 @@ func causedImpacts(stretches []outage.Stretch, index *faultIndex, floor time.Dur
 // recoveryFrom returns how service came back after a fault, and the time to recover. censored is true if it never did.
 func recoveryFrom(
 	r *record, timeline *replay.Timeline,
-	f faultImpact, k results.Strike, effect *faultEffect, floor time.Duration,
+	f faultImpact, k results.Injection, effect *faultEffect, floor time.Duration,
 ) (rec results.Recovery, ttr *float64, censored bool) {
 	healed := outage.Never
 	if k.Healed != nil {
@@ -131,7 +131,7 @@ const leaderDetectionLag = 250 * time.Millisecond
 // recoveredWithoutHeal reports whether the service that came back at the given time came from members that kept a
 // majority under the fault. For a fault that acted on neither members nor links, it reports whether the leader changed.
 func recoveredWithoutHeal(
-	r *record, timeline *replay.Timeline, k results.Strike, at time.Duration, effect *faultEffect,
+	r *record, timeline *replay.Timeline, k results.Injection, at time.Duration, effect *faultEffect,
 ) bool {
 	leader := timeline.At(at + leaderDetectionLag).LastLeader
 	switch {

@@ -69,7 +69,7 @@ func TestRecoveryFromEachFault(t *testing.T) {
 			[]recovery{took(results.RecoveredNoOutage, 7, 7.2, 200), took(results.RecoveredNoOutage, 7, 7.2, 200)}},
 	} {
 		r := readingOf(Info{}, withOutages(tc.outages...), append(leading(0, "n1", 2), tc.events...)...)
-		got := overallUnavailability(r.record, r.injections, r.clusterState, r.service())
+		got := overallUnavailability(r.record, r.injectionLog, r.clusterState, r.service())
 		expect(t, tc.name, got.Recoveries, tc.want)
 	}
 }
@@ -105,8 +105,8 @@ func TestOutagesInTheSummary(t *testing.T) {
 	ops := withEdit(func(o *history.Op) { o.Via = "n2" }, withOutages([2]float64{5, 7}, [2]float64{10, 11}))
 	r := readingOf(Info{}, ops, faultEvents(0, 5, 10)...)
 	expect(t, "outages", r.Numbers().Unavailability.Outages, []results.Outage{
-		{At: [2]float64{5, 7}, Strike: new(0), Through: "n2"},
-		{At: [2]float64{10, 11}, Strike: new(0), Heal: true, Through: "n2"},
+		{At: [2]float64{5, 7}, Injection: new(0), Through: "n2"},
+		{At: [2]float64{10, 11}, Injection: new(0), Heal: true, Through: "n2"},
 	})
 
 	waits := withEdit(func(o *history.Op) { o.Lock, o.Waited = "l", o.Return-o.Due-time.Millisecond }, ops)
@@ -174,7 +174,7 @@ func TestKindThatIsTooRare(t *testing.T) {
 
 func TestFaultsSinceTheEpoch(t *testing.T) {
 	r := readingOf(Info{}, nil)
-	r.strikes = strikeList{strikeAt(7, 20, results.Strike{Felled: new(8.0)}), {}, activeIn(5, 19)}
+	r.injections = faultList{faultAt(7, 20, results.Injection{Felled: new(8.0)}), {}, activeIn(5, 19)}
 	faults, indexes := r.faults()
 	expect(t, "indexes", indexes, []int{2, 0})
 	expect(t, "faults", faults, []outage.Fault{

@@ -16,7 +16,7 @@ import (
 // slowestRejoin returns the slowest return of a node after a heal, or nil if the record shows none. A node that never
 // returned is the slowest. If only clients had to return, it names no node.
 func slowestRejoin(
-	r *record, window faultWindow, injected *injections, cluster *clusterState, delays *linkDelays,
+	r *record, window faultWindow, injected *injectionLog, cluster *clusterState, delays *linkDelays,
 	requests *requestIndex,
 ) (slowest *results.Rejoin) {
 	timer := newRejoinTimer(r, window, injected, cluster, delays, requests)
@@ -56,7 +56,7 @@ func slowestRejoin(
 // A rejoinTimer measures how long nodes took to return after their heals.
 type rejoinTimer struct {
 	record   *record
-	injected *injections
+	injected *injectionLog
 	cluster  *clusterState
 	requests *requestIndex
 
@@ -68,7 +68,7 @@ type rejoinTimer struct {
 }
 
 func newRejoinTimer(
-	r *record, window faultWindow, injected *injections, cluster *clusterState, delays *linkDelays,
+	r *record, window faultWindow, injected *injectionLog, cluster *clusterState, delays *linkDelays,
 	requests *requestIndex,
 ) *rejoinTimer {
 	t := &rejoinTimer{record: r, injected: injected, cluster: cluster, requests: requests}
@@ -95,7 +95,7 @@ func (t *rejoinTimer) wasOut(node string, h nodeHeal, censored bool) bool {
 		return true
 	}
 	mayHaveFailed := h.mayEndOutage || censored || t.record.Info.LocalReads // local reads go on while writes fail
-	return mayHaveFailed && leftUnanswered(t.record, t.injected.strikes, t.requests, node, h)
+	return mayHaveFailed && leftUnanswered(t.record, t.injected.injections, t.requests, node, h)
 }
 
 // observedRejoin returns the node's return after the heal, or nil if the record does not show when that was.
@@ -128,9 +128,9 @@ func isSlower(a, b *results.Rejoin) bool {
 
 // A nodeHeal is the end of one fault for one node.
 type nodeHeal struct {
-	strike int
-	at     time.Duration
-	from   time.Duration // when it took effect, which may be a moment before it was recorded
+	injection int
+	at        time.Duration
+	from      time.Duration // when it took effect, which may be a moment before it was recorded
 	// mayEndOutage is false if the run saw the node answer all along.
 	mayEndOutage bool
 }
@@ -141,25 +141,25 @@ func healsOf(r *record, node string) []nodeHeal {
 	heals := map[int]nodeHeal{}
 	absent := false
 	for _, e := range r.H.Events {
-		strike, ofFault := e.Strike()
-		switch h, healed := heals[strike]; {
+		injection, ofFault := e.InjectionNumber()
+		switch h, healed := heals[injection]; {
 		case e.Subject == node && (e.Kind == history.Up || e.Kind == history.Down):
 			absent = e.FromBefore()
 		case !ofFault:
 		case history.HealsNode(e, node), e.Marked() && healed:
-			heals[strike] = nodeHeal{strike, e.At, e.At, h.mayEndOutage}
-		case e.Marked() && e.Kind == history.Struck && !absent:
-			heals[strike] = nodeHeal{strike, r.LoadEnd, r.LoadEnd, true}
+			heals[injection] = nodeHeal{injection, e.At, e.At, h.mayEndOutage}
+		case e.Marked() && e.Kind == history.Injected && !absent:
+			heals[injection] = nodeHeal{injection, r.LoadEnd, r.LoadEnd, true}
 		}
 	}
 	for _, e := range r.H.Events {
-		strike, _ := e.Strike()
-		if h, healed := heals[strike]; healed && e.Kind == history.Served && e.Subject == node {
-			heals[strike] = nodeHeal{strike, h.at, min(h.at, e.At), true}
+		injection, _ := e.InjectionNumber()
+		if h, healed := heals[injection]; healed && e.Kind == history.Served && e.Subject == node {
+			heals[injection] = nodeHeal{injection, h.at, min(h.at, e.At), true}
 		}
 	}
 	return slices.SortedFunc(maps.Values(heals), func(a, b nodeHeal) int {
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.strike, b.strike))
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.injection, b.injection))
 	})
 }
 
@@ -258,11 +258,11 @@ func gaveUpOn(r *record, requests *requestIndex, node string, healed time.Durati
 
 // leftUnanswered reports whether the node left a request unanswered under the fault. A pause between its answers does
 // not show that it was out of service, as it may not have been asked.
-func leftUnanswered(r *record, strikes []results.Strike, requests *requestIndex, node string, h nodeHeal) bool {
-	if h.strike >= len(strikes) || strikes[h.strike].Acted == nil {
+func leftUnanswered(r *record, injections []results.Injection, requests *requestIndex, node string, h nodeHeal) bool {
+	if h.injection >= len(injections) || injections[h.injection].Acted == nil {
 		return false
 	}
-	asked := requests.sentTo(node, *strikes[h.strike].Acted, r.Since(h.at)-history.MinOutageMillis/1e3)
+	asked := requests.sentTo(node, *injections[h.injection].Acted, r.Since(h.at)-history.MinOutageMillis/1e3)
 	return slices.ContainsFunc(asked, func(o *history.Row) bool { return !o.Answered() || o.Return > h.at })
 }
 

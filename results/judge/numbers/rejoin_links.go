@@ -83,14 +83,14 @@ func (l linkLimits) mildInjections(events []history.Event) map[int]bool {
 	}
 	mild := map[int]bool{}
 	for _, e := range events {
-		strike, ofFault := e.Strike()
-		wasMild, seen := mild[strike]
+		injection, ofFault := e.InjectionNumber()
+		wasMild, seen := mild[injection]
 		switch {
 		case !ofFault || (seen && !wasMild):
 		case e.Kind == history.Held:
-			mild[strike] = false
+			mild[injection] = false
 		case e.Kind == history.Degraded:
-			mild[strike] = !slices.ContainsFunc(e.Overlay, mayStall)
+			mild[injection] = !slices.ContainsFunc(e.Overlay, mayStall)
 		}
 	}
 	return mild

@@ -11,35 +11,35 @@ import (
 )
 
 func rejoinOf(r *Reading) *results.Rejoin {
-	return slowestRejoin(r.record, r.faultWindow, r.injections, r.clusterState, r.linkDelays, r.requestIndex)
+	return slowestRejoin(r.record, r.faultWindow, r.injectionLog, r.clusterState, r.linkDelays, r.requestIndex)
 }
 
 func TestRejoin(t *testing.T) {
 	type events = []history.Event
-	fault := func(strike int, from, to float64, begin, end history.Event) events {
+	fault := func(injection int, from, to float64, begin, end history.Event) events {
 		return events{
-			eventAt(from, begin), eventAt(from, history.NewStruck(history.Injection{Strike: strike})),
-			eventAt(to, end), eventAt(to, history.NewHealed(strike, "")),
+			eventAt(from, begin), eventAt(from, history.NewInjected(history.Injection{Number: injection})),
+			eventAt(to, end), eventAt(to, history.NewHealed(injection, "")),
 		}
 	}
-	stop := func(strike int, node string, state history.State, from, to float64) events {
-		return fault(strike, from, to, history.NewHeld(strike, node, state), history.NewReleased(strike, node, state))
+	stop := func(injection int, node string, state history.State, from, to float64) events {
+		return fault(injection, from, to, history.NewHeld(injection, node, state), history.NewReleased(injection, node, state))
 	}
-	impair := func(strike int, cut bool, from, to float64) events {
+	impair := func(injection int, cut bool, from, to float64) events {
 		path := []history.Layer{{From: "n2", To: "n1", Cut: cut}}
-		return fault(strike, from, to, history.NewDegraded(strike, path, ""), history.NewRestored(strike, path, ""))
+		return fault(injection, from, to, history.NewDegraded(injection, path, ""), history.NewRestored(injection, path, ""))
 	}
-	shape := func(strike int, l history.Layer, from, to float64) events {
+	shape := func(injection int, l history.Layer, from, to float64) events {
 		if l.From == "" {
 			l.From, l.To = "n2", "n1"
 		}
 		path := []history.Layer{l}
-		return fault(strike, from, to, history.NewDegraded(strike, path, ""), history.NewRestored(strike, path, ""))
+		return fault(injection, from, to, history.NewDegraded(injection, path, ""), history.NewRestored(injection, path, ""))
 	}
 	loss := func(share float64) history.Layer { return history.Layer{Lossy: true, Loss: share} }
 	carried := events{{At: instant(4), Kind: link.TrafficKind, Data: map[string]float64{"span_s": 1, "n2>n1": 10e3}}}
-	served := func(strike int, node string, healed, at float64) events {
-		return events{eventAt(at, history.NewServed(strike, node, seconds(at-healed)))}
+	served := func(injection int, node string, healed, at float64) events {
+		return events{eventAt(at, history.NewServed(injection, node, seconds(at-healed)))}
 	}
 	gaveUp := func(nodes ...string) events {
 		return events{eventAt(28, history.NewUnsettled(seconds(8), "").Without(nodes...))}
@@ -183,14 +183,14 @@ func TestRejoinWithLocalReads(t *testing.T) {
 		{name: "under a later fault", cut: true, writes: slices.Concat(lostWrite(13, 14), okWrite(17, 17.1)),
 			later: []history.Event{
 				eventAt(12.5, history.NewHeld(1, "n3", history.Paused)),
-				eventAt(12.5, history.NewStruck(history.Injection{Strike: 1})),
+				eventAt(12.5, history.NewInjected(history.Injection{Number: 1})),
 			}, want: results.Rejoin{Took: 100}},
 		{name: "writes never return", cut: true, writes: lostWrite(13, 14),
 			want: results.Rejoin{Took: 20000, Censored: true}},
 	} {
 		path := []history.Layer{{From: "n2", To: "n1", Cut: tc.cut}}
 		events := append(tc.later, eventAt(-1, history.NewLeads("n2", 1)),
-			eventAt(5, history.NewDegraded(0, path, "")), eventAt(5, history.NewStruck(history.Injection{})),
+			eventAt(5, history.NewDegraded(0, path, "")), eventAt(5, history.NewInjected(history.Injection{})),
 			eventAt(10, history.NewRestored(0, path, "")), eventAt(10, history.NewHealed(0, "")))
 		info := Info{Clients: []string{"c1"}, LocalReads: true}
 		r := readingOf(info, slices.Concat(reads, probes, tc.writes), events...)

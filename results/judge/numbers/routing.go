@@ -42,8 +42,8 @@ func explainedByFault(s results.Summary, d results.Downtime) bool {
 	if len(d.Others) > 0 || d.Late != 0 {
 		return false
 	}
-	if s.Load.InFlight > 0 && d.Strike != nil {
-		k := s.Strikes[*d.Strike]
+	if s.Load.InFlight > 0 && d.Injection != nil {
+		k := s.Injections[*d.Injection]
 		return k.TookLeader || k.HarmedLeader || k.TookMajority
 	}
 	return true
@@ -144,11 +144,11 @@ func sharesByMember(r *record, all []results.Downtime) []map[string]float64 {
 // explainingMember returns the member whose outage may explain the outage d of a client or region, or "". The
 // explanation holds only if many of their operations were sent to that member.
 func explainingMember(s results.Summary, d results.Downtime, all *downtimeIndex) (member string) {
-	if d.Scope == results.OfAll || d.Scope == results.OfMember || d.Strike == nil {
+	if d.Scope == results.OfAll || d.Scope == results.OfMember || d.Injection == nil {
 		return ""
 	}
-	uneven := func(i int) bool { return !treatsClientsAlike(s, s.Strikes[i]) }
-	if uneven(*d.Strike) || slices.ContainsFunc(d.Others, uneven) {
+	uneven := func(i int) bool { return !treatsClientsAlike(s, s.Injections[i]) }
+	if uneven(*d.Injection) || slices.ContainsFunc(d.Others, uneven) {
 		return ""
 	}
 	var ofAll [][2]float64
@@ -194,7 +194,7 @@ func totalDowntimes(all []results.Downtime) map[string]float64 {
 }
 
 // treatsClientsAlike reports whether the fault is known to have treated all clients alike.
-func treatsClientsAlike(s results.Summary, k results.Strike) bool {
+func treatsClientsAlike(s results.Summary, k results.Injection) bool {
 	if k.Did == nil {
 		return !k.Clients && !k.Marked
 	}

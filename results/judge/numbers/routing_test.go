@@ -55,19 +55,19 @@ func TestOutageExplainedByItsFault(t *testing.T) {
 	for _, tc := range []struct {
 		name     string
 		inFlight int
-		fault    results.Strike
+		fault    results.Injection
 		d        results.Downtime
 		want     bool
 	}{
-		{"an open loop", 0, results.Strike{}, results.Downtime{}, true},
-		{"a late outage", 0, results.Strike{}, results.Downtime{Late: 1}, false},
-		{"several faults", 0, results.Strike{}, results.Downtime{Others: []int{1}}, false},
-		{"a closed loop", 1, results.Strike{}, results.Downtime{}, false},
-		{"a lost leader", 1, results.Strike{TookLeader: true}, results.Downtime{}, true},
-		{"a lost majority", 1, results.Strike{TookMajority: true}, results.Downtime{}, true},
+		{"an open loop", 0, results.Injection{}, results.Downtime{}, true},
+		{"a late outage", 0, results.Injection{}, results.Downtime{Late: 1}, false},
+		{"several faults", 0, results.Injection{}, results.Downtime{Others: []int{1}}, false},
+		{"a closed loop", 1, results.Injection{}, results.Downtime{}, false},
+		{"a lost leader", 1, results.Injection{TookLeader: true}, results.Downtime{}, true},
+		{"a lost majority", 1, results.Injection{TookMajority: true}, results.Downtime{}, true},
 	} {
-		tc.d.Strike = new(0)
-		s := results.Summary{Strikes: strikeList{tc.fault}, Load: results.Load{InFlight: tc.inFlight}}
+		tc.d.Injection = new(0)
+		s := results.Summary{Injections: faultList{tc.fault}, Load: results.Load{InFlight: tc.inFlight}}
 		expect(t, tc.name, explainedByFault(s, tc.d), tc.want)
 	}
 }
@@ -78,27 +78,27 @@ func TestMemberThatExplainsAClientsOutage(t *testing.T) {
 	n1 := downtime("n1", 5, 14)
 	for _, tc := range []struct {
 		name            string
-		fault           results.Strike
+		fault           results.Injection
 		others          list
 		answered, ofAll float64 // ofAll is how many seconds all clients were down
 		want            string
 	}{
-		{"it was down before", results.Strike{}, list{n1, downtime("n2", 14, 15), downtime("c2", 5, 14)}, 0, 1, "n1"},
-		{"it failed at about that time", results.Strike{}, list{downtime("n1", 9.5, 14)}, 0, 0, ""},
-		{"the client got some answers", results.Strike{}, list{downtime("n1", 10, 12), downtime("n1", 12, 14)}, 0.2, 0,
+		{"it was down before", results.Injection{}, list{n1, downtime("n2", 14, 15), downtime("c2", 5, 14)}, 0, 1, "n1"},
+		{"it failed at about that time", results.Injection{}, list{downtime("n1", 9.5, 14)}, 0, 0, ""},
+		{"the client got some answers", results.Injection{}, list{downtime("n1", 10, 12), downtime("n1", 12, 14)}, 0.2, 0,
 			"n1"},
-		{"it was back sooner", results.Strike{}, list{downtime("n1", 5, 13.5)}, 0, 0, ""},
-		{"two members", results.Strike{}, list{n1, downtime("n2", 5, 14)}, 0, 0, ""},
-		{"no member", results.Strike{}, nil, 0, 0, ""},
-		{"all clients", results.Strike{}, list{n1}, 0, 2, ""},
-		{"a fault on clients' links", results.Strike{Clients: true}, list{n1}, 0, 0, ""},
-		{"an isolated client", results.Strike{Did: isolationOf("c1")}, list{n1}, 0, 0, ""},
-		{"a killed member", results.Strike{Did: killOf("n1")}, list{n1}, 0, 0, "n1"},
+		{"it was back sooner", results.Injection{}, list{downtime("n1", 5, 13.5)}, 0, 0, ""},
+		{"two members", results.Injection{}, list{n1, downtime("n2", 5, 14)}, 0, 0, ""},
+		{"no member", results.Injection{}, nil, 0, 0, ""},
+		{"all clients", results.Injection{}, list{n1}, 0, 2, ""},
+		{"a fault on clients' links", results.Injection{Clients: true}, list{n1}, 0, 0, ""},
+		{"an isolated client", results.Injection{Did: isolationOf("c1")}, list{n1}, 0, 0, ""},
+		{"a killed member", results.Injection{Did: killOf("n1")}, list{n1}, 0, 0, "n1"},
 	} {
-		s, d := results.Summary{Strikes: strikeList{tc.fault}}, downtime("c1", 10, 14)
+		s, d := results.Summary{Injections: faultList{tc.fault}}, downtime("c1", 10, 14)
 		s.Outages.Clients = []results.Part{{Name: "c1"}}
 		s.Unavailability.Outages = []results.Outage{{At: [2]float64{10, 10 + tc.ofAll}}}
-		d.Strike, d.Answered = new(0), tc.answered
+		d.Injection, d.Answered = new(0), tc.answered
 		expect(t, tc.name, explainingMember(s, d, newDowntimeIndex(tc.others)), tc.want)
 		d.Scope = results.OfAll
 		expect(t, tc.name+", for all clients", explainingMember(s, d, newDowntimeIndex(tc.others)), "")
@@ -122,12 +122,12 @@ func TestMisdirectedOutages(t *testing.T) {
 		for _, n := range tc.via {
 			ops = append(ops, sentVia("n"+string(n), lostWrite(11, 14))...)
 		}
-		s := results.Summary{LoadEnd: 20, Strikes: strikeList{lastingFrom(2)}}
+		s := results.Summary{LoadEnd: 20, Injections: faultList{lastingFrom(2)}}
 		s.Outages.Members = []results.Part{
 			memberDownIn("n1", [2]float64{tc.from, 14}), {Name: "n2", Unable: spanList{{10, 14}}}, {Name: "n3"},
 		}
 		all := []results.Downtime{downtime("c1", 10, 14), downtime("n1", tc.from, 14)}
-		all[0].Strike, all[0].Late = new(0), 8000
+		all[0].Injection, all[0].Late = new(0), 8000
 		readingOf(Info{}, ops).Misdirected(s, all)
 		d := all[0]
 		expect(t, fmt.Sprintf("%+v", tc), []any{d.Chance, d.Through, d.ThroughToo},

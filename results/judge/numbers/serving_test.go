@@ -113,9 +113,9 @@ func TestWritesThatWereDownLonger(t *testing.T) {
 		{"later at one member", slices.Concat(both(10), lostWrite(12.5, 19)), 13, nil},
 	} {
 		r := readingOf(Info{}, slices.Concat(okWrite(4, 5), tc.lost, okWrite(tc.next-0.1, tc.next)))
-		r.strikes = strikeList{
-			strikeAt(1, unhealed, results.Strike{Did: isolationOf("c2")}),
-			strikeAt(1, 2, results.Strike{Did: isolationOf("c1")}),
+		r.injections = faultList{
+			faultAt(1, unhealed, results.Injection{Did: isolationOf("c2")}),
+			faultAt(1, 2, results.Injection{Did: isolationOf("c1")}),
 		}
 		expect(t, tc.name, r.Unwritten(downtime("", 10, 12)), tc.want)
 	}

@@ -17,7 +17,7 @@ func addShortGaps(r *record, cluster *clusterState, avail *availability, s *resu
 	if !r.Loaded || service.All.Asked == 0 {
 		return
 	}
-	observed := measure.ObservedFailovers(s.Leaders.List, s.Strikes)
+	observed := measure.ObservedFailovers(s.Leaders.List, s.Injections)
 	s.Unavailability.Failovers = failoverGaps(r, s, observed, service.All)
 	unclear := unionSpans(s.LoadEnd, unclearGaps(r, avail, s, service), unservedWithoutLeader(r, cluster, s, observed))
 	s.Outages.Unclear = nonNil(spansFrom(s.Warmup, unclear))

@@ -15,10 +15,10 @@ import (
 // drivers keep its planned times, however late its events are recorded.
 //
 // Package validity verifies its end: it compares every later operation with the plan.
-func verifySpikes(r *record, injected *injections) {
+func verifySpikes(r *record, injected *injectionLog) {
 	var spikes []history.Injection
 	for _, e := range r.H.Events {
-		if _, numbered := e.Strike(); numbered && e.Kind == history.Struck && e.Injection().Rate > 0 {
+		if _, numbered := e.InjectionNumber(); numbered && e.Kind == history.Injected && e.Injection().Rate > 0 {
 			spikes = append(spikes, e.Injection())
 		}
 	}
@@ -38,10 +38,10 @@ func verifySpikes(r *record, injected *injections) {
 		length := in.PlannedTo - in.PlannedFrom
 		planned := in.Rate * length.Seconds()
 		raised := float64(sent[i]) >= planned-6*math.Sqrt(planned)-1 // allows for Poisson arrivals
-		s := &injected.strikes[in.Strike]
+		s := &injected.injections[in.Number]
 		s.Verified = raised && s.Healed != nil && s.Missed == ""
 		s.Seen = append(s.Seen, fmt.Sprintf("%.3f s: %s operations were sent in %s",
 			in.PlannedTo.Seconds(), human.Count(sent[i]), human.Length(human.Millis(length))))
-		injected.verifications[in.Strike] = &verification{struck: raised, healed: raised}
+		injected.verifications[in.Number] = &verification{injected: raised, healed: raised}
 	}
 }

@@ -12,7 +12,7 @@ func init() {
 }
 
 func TestUsersFaultKeepsItsTraitsForAReaderThatLacksIt(t *testing.T) {
-	k := readingOf(Info{}, nil, eventAt(5, history.NewStruck(history.Injection{Fault: "stampede"}))).strikes[0]
+	k := readingOf(Info{}, nil, eventAt(5, history.NewInjected(history.Injection{Fault: "stampede"}))).injections[0]
 	expect(t, "traits", k.Traits, []string{"instant", "raises-load"})
 	k.Fault = "unregistered"
 	expect(t, "is a spike", k.IsSpike(), true)

@@ -83,9 +83,9 @@ const minSlowOps = 20
 
 // overallUnavailability returns the outages of all clients together, and the recovery from each fault.
 func overallUnavailability(
-	r *record, injected *injections, cluster *clusterState, parts outage.Parts,
+	r *record, injected *injectionLog, cluster *clusterState, parts outage.Parts,
 ) results.Unavailability {
-	n, all := len(injected.strikes), parts.All
+	n, all := len(injected.injections), parts.All
 	u := results.Unavailability{
 		Outages: []results.Outage{},
 		TTR:     make([]*float64, n), Censored: make([]bool, n), Recoveries: make([]results.Recovery, n),
@@ -101,21 +101,21 @@ func overallUnavailability(
 	} else {
 		u.Slow = slowGaps(r, "", all.Service)
 	}
-	faults, strikeOf := injected.faults()
+	faults, injectionOf := injected.faults()
 	index := newFaultIndex(faults)
 	for _, o := range all.Outages {
 		out := results.Outage{At: r.span(o), Lasted: o.Open, Answered: shareOfDue(o.Acked, o)}
 		if c := index.causeOf(o, all.Floor); c.Fault >= 0 {
-			out.Strike, out.Heal = new(strikeOf[c.Fault]), c.Heal
+			out.Injection, out.Heal = new(injectionOf[c.Fault]), c.Heal
 		}
 		u.Outages = append(u.Outages, out)
 	}
 	addDominantMembers(r, u.Outages)
 	u.Answered = answeredShare(r.H, all.Outages)
 	for i, impact := range faultImpacts(parts, index) {
-		if k := strikeOf[i]; impact.found {
+		if k := injectionOf[i]; impact.found {
 			u.Recoveries[k], u.TTR[k], u.Censored[k] = recoveryFrom(
-				r, cluster.timeline, impact, injected.strikes[k], cluster.state.effects[k], all.Floor)
+				r, cluster.timeline, impact, injected.injections[k], cluster.state.effects[k], all.Floor)
 		}
 	}
 	return u

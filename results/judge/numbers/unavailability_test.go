@@ -37,7 +37,7 @@ func summarised(t *testing.T, length time.Duration, ops []history.Op, acted ...t
 	info := summary.Info{Duration: length, ElectionTimeout: 5 * time.Second, Clients: []string{"c1"}, Nodes: []string{"n1", "n2"}, Used: []string{"n1", "n2"}}
 	for i, at := range acted {
 		h.Events = append(h.Events,
-			history.NewStruck(history.Injection{Strike: i, Fault: "f", Target: "n2"}).When(at), history.NewHealed(i, "f").When(at+5*time.Second))
+			history.NewInjected(history.Injection{Number: i, Fault: "f", Target: "n2"}).When(at), history.NewHealed(i, "f").When(at+5*time.Second))
 		info.Planned = append(info.Planned, summary.Planned{Fault: "f", From: at, To: at + 5*time.Second})
 	}
 	slices.SortStableFunc(h.Events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
@@ -209,13 +209,13 @@ func TestKilledLeader(t *testing.T) {
 			events = append(events, at(history.NewLeaderless()))
 		}
 		events = append(events, at(history.NewHeld(0, killed, history.Dead)),
-			at(history.NewStruck(history.Injection{Fault: "f", Target: killed})), history.NewPhase("drain").When(20*time.Second))
+			at(history.NewInjected(history.Injection{Fault: "f", Target: killed})), history.NewPhase("drain").When(20*time.Second))
 		info := summary.Info{
 			Duration: 20 * time.Second, ElectionTimeout: time.Second, Clients: []string{"c1"}, Nodes: []string{"n1", "n2", "n3"},
 			Planned: []summary.Planned{{Fault: "f", From: 10 * time.Second, To: 20 * time.Second}},
 		}
 		s := summary.Of(&history.History{Ops: load("c1", "n3", 0, 20*time.Second, true), Events: events}, info, nil)
-		if got := s.Strikes[0].TookLeader; got != want {
+		if got := s.Injections[0].TookLeader; got != want {
 			t.Errorf("%s was killed, and n1 led: took_leader is %v", killed, got)
 		}
 	}

@@ -176,7 +176,7 @@ func recorded(t *testing.T, run string, duration time.Duration) map[string]Servi
 		switch {
 		case e.Kind == history.Phase && e.Subject == "load":
 			w.Begin, w.End = e.At, e.At+duration
-		case e.Kind == history.Held || e.Kind == history.Struck:
+		case e.Kind == history.Held || e.Kind == history.Injected:
 			w.Fault = min(w.Fault, e.At)
 		case e.Kind == history.Down:
 			down[e.Subject] = e.At

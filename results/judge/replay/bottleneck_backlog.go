@@ -30,7 +30,7 @@ func (r Bottlenecks) Unsent(path link.Path) (bytes []float64, counts []bool) {
 		return s.Shape(path).Cut || s.Shape(path.Back()).Cut || isDown(path.From) || isDown(path.To)
 	})
 	for _, e := range r.events { // the record does not say on which paths connections were silenced
-		if e.Kind == history.Struck && trait.Has(e.Injection().Fault, reckon.Silent) {
+		if e.Kind == history.Injected && trait.Has(e.Injection().Fault, reckon.Silent) {
 			interruptions = append(interruptions, history.Span{From: e.At - e.Injection().Took, To: e.At})
 		}
 	}

@@ -247,7 +247,7 @@ func TestSlowestDisk(t *testing.T) {
 func TestSilencedConnectionsAreNoBacklog(t *testing.T) {
 	for fault, want := range map[string]float64{"drop-connections": 0, "lossy": 300} {
 		r := record{
-			events:    []history.Event{history.NewStruck(history.Injection{Fault: fault}).When(second(10.5))},
+			events:    []history.Event{history.NewInjected(history.Injection{Fault: fault}).When(second(10.5))},
 			phases:    []Phase{phase("during", history.SpanSeconds{From: 10, To: 12})},
 			delivered: func(int) map[link.Path]float64 { return map[link.Path]float64{n1n2: 100} },
 			sockets:   between(10, 12, map[link.Path]link.Sockets{n1n2: {Unsent: 300}}, nil),

@@ -31,7 +31,7 @@ func New(events []history.Event, planned link.Matrix, leaderless bool) *Timeline
 	t := &Timeline{states: []*State{now}}
 	for _, e := range events {
 		switch e.Kind {
-		case history.Leads, history.Salvaged, history.Up, history.Down, history.Struck, history.Healed,
+		case history.Leads, history.Salvaged, history.Up, history.Down, history.Injected, history.Healed,
 			history.Held, history.Released, history.Degraded, history.Restored:
 			now = now.after(e, leaderless)
 			t.states = append(t.states, now)

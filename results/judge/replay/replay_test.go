@@ -81,8 +81,8 @@ func TestShapeIsThatOfTheLinks(t *testing.T) {
 		}
 		active := map[int]bool{}
 		for _, s := range replay.New(inOrder(events...), planned, false).Changes() {
-			strike, _ := s.Event.Strike()
-			active[strike] = s.Event.Kind == history.Degraded
+			injection, _ := s.Event.InjectionNumber()
+			active[injection] = s.Event.Kind == history.Degraded
 			want := planned
 			for i, o := range overlays {
 				if active[i] {

@@ -28,7 +28,7 @@ func BenchmarkMillion(b *testing.B) {
 	h.Events = []history.Event{
 		history.NewPhase("load"), history.NewLeads("n1", 1),
 		history.NewHeld(0, "n1", history.Dead).When(acted),
-		history.NewStruck(history.Injection{Fault: "leader", Target: "killed n1", PlannedFrom: acted, PlannedTo: 20 * time.Second}).When(acted),
+		history.NewInjected(history.Injection{Fault: "leader", Target: "killed n1", PlannedFrom: acted, PlannedTo: 20 * time.Second}).When(acted),
 		history.NewHealed(0, "leader").When(20 * time.Second), history.NewPhase("drain").When(30 * time.Second),
 	}
 	info := Info{

@@ -40,7 +40,7 @@ func collectFindings(s *results.Summary, r reading) results.Findings {
 	if len(s.Leaders.List) > 0 {
 		f.Changes = new(s.Leaders.Changes)
 	}
-	for i, k := range s.Strikes {
+	for i, k := range s.Injections {
 		if k.Stopped {
 			f.Stopped = append(f.Stopped, i)
 		}

@@ -110,7 +110,7 @@ func addFaultsOfLoss(s *results.Summary, r reading, l *results.LostWrites, lastL
 		}
 	}
 	for _, i := range s.Injected() {
-		k := s.Strikes[i]
+		k := s.Injections[i]
 		followsLoss := func(member string) bool {
 			until := max(lastLost[member]+faultAfterLoss, cmp.Or(nextAck[member], s.LoadEnd))
 			return lastLost[member] > 0 && lastLost[member]-faultBeforeLoss <= *k.Acted && *k.Acted < until

@@ -27,14 +27,14 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 	g, at := &results.LongestGap{Length: total.Length}, total.At
 	if acted := s.Injected(); len(acted) == 1 {
 		if gap := s.Unavailability.Recoveries[acted[0]].Gap; gap != nil { // nil: nothing was asked after it
-			g.Length, g.Strike, at = stats.Round(1e3*(gap[1]-gap[0]), 3), &acted[0], *gap
+			g.Length, g.Injection, at = stats.Round(1e3*(gap[1]-gap[0]), 3), &acted[0], *gap
 		}
 	}
 	g.Unclear = unclearReason(s, r, g.Length, at)
 	leaderless := results.Overlap(total.At, numbers.Unfelt(*s)...)
 	mostlyLeaderless := leaderless > 0 && 2*leaderless >= total.Length
 	if mostlyLeaderless && (g.Unclear == "" || g.Unclear == results.UnclearUsual) {
-		g.Length, g.Unclear, g.Strike = total.Length, results.UnclearLeader, faultThatTookLeader(s, total.At)
+		g.Length, g.Unclear, g.Injection = total.Length, results.UnclearLeader, faultThatTookLeader(s, total.At)
 	}
 	if g.Unclear == "" && s.Outages.WorstOff().Gap == nil && hasUnclearPart(s, g) {
 		g.Unclear = results.UnclearPart
@@ -46,7 +46,7 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 // If g is measured from a fault, earlier gaps do not count.
 func hasUnclearPart(s *results.Summary, g *results.LongestGap) bool {
 	return slices.ContainsFunc(s.Outages.Unclear, func(at [2]float64) bool {
-		if g.Strike != nil && at[1] <= *s.Strikes[*g.Strike].Acted {
+		if g.Injection != nil && at[1] <= *s.Injections[*g.Injection].Acted {
 			return false
 		}
 		return 1e3*(at[1]-at[0]) >= history.MinOutageMillis
@@ -79,7 +79,7 @@ func unclearReason(s *results.Summary, r reading, length float64, at [2]float64)
 // second before it. It returns nil if there is none.
 func faultThatTookLeader(s *results.Summary, gap [2]float64) *int {
 	for _, i := range s.Injected() {
-		k := s.Strikes[i]
+		k := s.Injections[i]
 		if !k.TookLeader && !k.TookMajority {
 			continue
 		}

@@ -33,7 +33,7 @@ func addLostWrites(f *results.Findings, s *results.Summary, r reading) {
 // addSnapshots sets when the restored snapshots were saved, and counts the newer writes that their restores lost.
 func addSnapshots(l *results.LostWrites, s *results.Summary, r reading) {
 	var saved float64
-	for _, k := range s.Strikes {
+	for _, k := range s.Injections {
 		if !k.Has(reckon.Restores) || k.Acted == nil {
 			continue
 		}

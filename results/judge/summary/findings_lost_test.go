@@ -24,11 +24,11 @@ func TestWritesNewerThanTheirSnapshot(t *testing.T) {
 		read.Kind = history.Read
 		h.Ops = append(h.Ops, write, read)
 	}
-	injection := func(at float64, prepares bool) results.Strike {
-		return results.Strike{Fault: "restore-snapshot", Acted: &at, Prepares: prepares}
+	injection := func(at float64, prepares bool) results.Injection {
+		return results.Injection{Fault: "restore-snapshot", Acted: &at, Prepares: prepares}
 	}
 	var l results.LostWrites
-	addSnapshots(&l, &results.Summary{Strikes: []results.Strike{
+	addSnapshots(&l, &results.Summary{Injections: []results.Injection{
 		injection(2.5, true), injection(5.2, false), {Fault: "leader", Acted: new(9.0)},
 		injection(12.5, true), injection(15.2, false), injection(17, true), injection(19, false),
 	}}, reading{numbers.NewReading(h, Info{})})

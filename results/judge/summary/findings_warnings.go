@@ -39,9 +39,9 @@ func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt
 		add(d, overload[d] != "")
 	}
 	all = append(all, simulatorWarnings(s, r)...)
-	isIneffective := func(k results.Strike) bool { return k.Ineffective }
+	isIneffective := func(k results.Injection) bool { return k.Ineffective }
 	isFaultCmdRunning := func(e history.Event) bool { return e.Kind == history.FaultCmdRunningKind }
-	add(results.DoubtNoEffect, slices.ContainsFunc(s.Strikes, isIneffective))
+	add(results.DoubtNoEffect, slices.ContainsFunc(s.Injections, isIneffective))
 	add(results.DoubtFaultCmd, slices.ContainsFunc(r.H.Events, isFaultCmdRunning))
 	add(results.DoubtRare, f.Gap != nil && f.Gap.Unclear == results.UnclearRare)
 	hasFaultUnderLoad := s.FaultFrom != nil && s.Ops.Offered > 0
@@ -68,7 +68,7 @@ func loadEndedEarly(s *results.Summary) bool {
 func hasOutageBefore(outages []results.Downtime, at float64) bool {
 	return slices.ContainsFunc(outages, func(d results.Downtime) bool {
 		isOfClients := d.Scope != results.OfMember
-		isUnexplained := d.Strike == nil
+		isUnexplained := d.Injection == nil
 		return isOfClients && isUnexplained && d.From < at
 	})
 }
@@ -81,5 +81,5 @@ func lacksBaseline(s *results.Summary) bool {
 
 // plansNoBaseline reports whether the run is meant to have no healthy phase: a fault is planned to begin with the load.
 func plansNoBaseline(s *results.Summary) bool {
-	return slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return k.Planned[0] <= s.Warmup && !k.Marked })
+	return slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return k.Planned[0] <= s.Warmup && !k.Marked })
 }

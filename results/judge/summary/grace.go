@@ -14,7 +14,7 @@ import (
 func shortGraceNotes(planned []Planned, events []history.Event) (notes []string) {
 	killed := map[time.Duration][]string{} // by grace period
 	for _, e := range events {
-		n, ok := e.Strike()
+		n, ok := e.InjectionNumber()
 		if !ok || !e.Killed() || n >= len(planned) {
 			continue
 		}

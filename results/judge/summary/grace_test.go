@@ -10,8 +10,8 @@ import (
 
 func TestOnlyKillsAfterAShortenedGraceAreNoted(t *testing.T) {
 	short := Planned{ShortGrace: 500 * time.Millisecond}
-	gone := func(strike int, node string) history.Event {
-		return history.NewVerified(strike, history.EndStruck, node, "it is gone")
+	gone := func(injection int, node string) history.Event {
+		return history.NewVerified(injection, history.EndInjected, node, "it is gone")
 	}
 	notes := shortGraceNotes([]Planned{short, short, {}, short}, []history.Event{
 		gone(0, "n1").AsKilled(), gone(1, "n2"), gone(2, "n3").AsKilled(), gone(3, "n1").AsKilled(),

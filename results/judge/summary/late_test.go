@@ -11,26 +11,26 @@ func TestALateEndIsNamedOnlyIfItMadeFaultsOverlap(t *testing.T) {
 	const warning = "fault 1 ended 2.00 s later than planned, so it overlapped fault 2"
 	for _, tc := range []struct {
 		name string
-		edit func(late, next *results.Strike)
+		edit func(late, next *results.Injection)
 		want string
 	}{
-		{"overlap", func(_, _ *results.Strike) {}, warning},
-		{"back to back", func(_, next *results.Strike) { next.Planned[0] = 10 }, warning},
-		{"a late exit, which decides the verdict", func(late, _ *results.Strike) {
+		{"overlap", func(_, _ *results.Injection) {}, warning},
+		{"back to back", func(_, next *results.Injection) { next.Planned[0] = 10 }, warning},
+		{"a late exit, which decides the verdict", func(late, _ *results.Injection) {
 			late.Acted, late.Did = new(3.), &results.Deed{Did: results.Terminated}
 		}, ""},
-		{"on time", func(late, _ *results.Strike) { late.Healed = new(10.01) }, ""},
-		{"never healed", func(late, _ *results.Strike) { late.Healed = nil }, ""},
-		{"triggered", func(late, _ *results.Strike) { late.Triggered = new(7.) }, ""},
-		{"marked", func(late, _ *results.Strike) { late.Marked = true }, ""},
-		{"planned overlap", func(_, next *results.Strike) { next.Planned[0] = 9 }, ""},
-		{"the next one waited", func(_, next *results.Strike) { next.Struck = new(11.99) }, ""},
-		{"not injected", func(_, next *results.Strike) { next.Struck = nil }, ""},
-		{"a preparation", func(_, next *results.Strike) { next.Prepares = true }, ""},
+		{"on time", func(late, _ *results.Injection) { late.Healed = new(10.01) }, ""},
+		{"never healed", func(late, _ *results.Injection) { late.Healed = nil }, ""},
+		{"triggered", func(late, _ *results.Injection) { late.Triggered = new(7.) }, ""},
+		{"marked", func(late, _ *results.Injection) { late.Marked = true }, ""},
+		{"planned overlap", func(_, next *results.Injection) { next.Planned[0] = 9 }, ""},
+		{"the next one waited", func(_, next *results.Injection) { next.InEffect = new(11.99) }, ""},
+		{"not injected", func(_, next *results.Injection) { next.InEffect = nil }, ""},
+		{"a preparation", func(_, next *results.Injection) { next.Prepares = true }, ""},
 	} {
-		all := []results.Strike{
-			{Planned: [2]float64{5, 10}, Struck: new(5.), Healed: new(12.)},
-			{Planned: [2]float64{10.5, 20}, Struck: new(10.5), Healed: new(20.)},
+		all := []results.Injection{
+			{Planned: [2]float64{5, 10}, InEffect: new(5.), Healed: new(12.)},
+			{Planned: [2]float64{10.5, 20}, InEffect: new(10.5), Healed: new(20.)},
 		}
 		tc.edit(&all[0], &all[1])
 		if got := strings.Join(lateEndWarnings(all), "\n"); got != tc.want {

@@ -19,8 +19,8 @@ func TestStillDownAfterAMarkedEnd(t *testing.T) {
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 	}
 	s := scenario{length: at(30), every: 10 * ms, answered: except([2]float64{10, 12}), record: marked}.run()
-	if len(s.Strikes) != 1 || !slices.Equal(s.Strikes[0].StillDown, []string{"n2", "n3"}) {
-		t.Errorf("want n2 and n3 still down: %+v", s.Strikes)
+	if len(s.Injections) != 1 || !slices.Equal(s.Injections[0].StillDown, []string{"n2", "n3"}) {
+		t.Errorf("want n2 and n3 still down: %+v", s.Injections)
 	}
 }
 

@@ -74,10 +74,10 @@ func randomRun(rng *rand.Rand) (*history.History, summary.Info) {
 	for i := range rng.IntN(4) {
 		from := some(length)
 		to := from + some(length/2)
-		strike := map[string]float64{"strike": float64(i), "planned_from": from.Seconds(), "planned_to": to.Seconds()}
-		h.Events = append(h.Events, history.Event{At: 77*ms + from, Kind: history.Struck, Subject: "f", Data: strike})
+		injection := map[string]float64{"strike": float64(i), "planned_from": from.Seconds(), "planned_to": to.Seconds()}
+		h.Events = append(h.Events, history.Event{At: 77*ms + from, Kind: history.Injected, Subject: "f", Data: injection})
 		if rng.IntN(5) > 0 {
-			h.Events = append(h.Events, history.Event{At: 77*ms + to, Kind: history.Healed, Subject: "f", Data: strike})
+			h.Events = append(h.Events, history.Event{At: 77*ms + to, Kind: history.Healed, Subject: "f", Data: injection})
 		}
 		info.Planned = append(info.Planned, summary.Planned{Fault: "f", From: from, To: to})
 	}
@@ -166,16 +166,16 @@ func (c scenario) run() results.Summary {
 		Clients: []string{"c1", "c2", "c3"}, Nodes: []string{"n1", "n2", "n3"}, Used: []string{"n1", "n2", "n3"},
 		Planned: []summary.Planned{{Fault: "f", Name: "strike", From: c.from, To: c.to}},
 	}
-	strike := map[string]float64{"strike": 0}
+	injection := map[string]float64{"strike": 0}
 	h := &history.History{Events: []history.Event{
 		{Kind: history.Phase, Subject: "load"},
-		{At: c.from, Kind: history.Struck, Subject: "f", Detail: "struck n2", Data: strike},
-		{At: c.to, Kind: history.Healed, Subject: "f", Data: strike},
+		{At: c.from, Kind: history.Injected, Subject: "f", Detail: "struck n2", Data: injection},
+		{At: c.to, Kind: history.Healed, Subject: "f", Data: injection},
 	}}
 	if c.again[1] > 0 {
 		info.Planned = append(info.Planned, summary.Planned{Fault: "f", Name: "strike", From: c.again[0], To: c.again[1]})
-		struck := history.NewStruck(history.Injection{Strike: 1, Fault: "f", Target: "struck n2"})
-		h.Events = append(h.Events, struck.When(c.again[0]), history.NewHealed(1, "f").When(c.again[1]))
+		injected := history.NewInjected(history.Injection{Number: 1, Fault: "f", Target: "struck n2"})
+		h.Events = append(h.Events, injected.When(c.again[0]), history.NewHealed(1, "f").When(c.again[1]))
 	}
 	// interrupted, so that nobody misses what was seen of the faults
 	h.Events = append(h.Events, history.NewInterrupted("").When(c.length), history.NewPhase("drain").When(c.length))

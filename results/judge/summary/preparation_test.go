@@ -17,7 +17,7 @@ func TestAPreparationBeginsNoPhase(t *testing.T) {
 		save := summary.Planned{Fault: "leader", From: 5 * time.Second, To: 6 * time.Second, Prepares: prepares}
 		info.Planned = append(info.Planned, save)
 		h.Events = append(h.Events,
-			history.NewStruck(history.Injection{Strike: 1, Fault: save.Fault}).When(resultstest.LoadAt+save.From),
+			history.NewInjected(history.Injection{Number: 1, Fault: save.Fault}).When(resultstest.LoadAt+save.From),
 			history.NewHealed(1, save.Fault).When(resultstest.LoadAt+save.To))
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
 		s := summary.Of(h, info, resultstest.Checks)

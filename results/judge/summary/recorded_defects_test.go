@@ -41,7 +41,7 @@ func TestStoredDefectsDoNotDependOnText(t *testing.T) {
 		nil,
 		{{Premise: validity.Final, Why: "key 3 was not read"}},
 		{{Premise: validity.Answers, Why: "too early: by 1 s", Finding: "n1: an impossible answer"}},
-		{{Premise: validity.Clients, Why: "c2 sent nothing"}, {Premise: validity.Strikes, Why: "late"}},
+		{{Premise: validity.Clients, Why: "c2 sent nothing"}, {Premise: validity.Injections, Why: "late"}},
 	} {
 		s := results.Summary{Defects: encodeDefects(want), Harness: []string{"probes: text for people"}}
 		if diff := cmp.Diff(want, keptDefects(t, s)); diff != "" {
@@ -76,7 +76,7 @@ func TestOlderSummariesKeepTheirDefects(t *testing.T) {
 		{
 			"beside a violation",
 			results.Summary{Verdict: results.StatusInvalid, Checks: violated, Harness: []string{late}},
-			[]validity.Defect{{Premise: validity.Strikes, Why: "fault 1 was late: by 6 s"}},
+			[]validity.Defect{{Premise: validity.Injections, Why: "fault 1 was late: by 6 s"}},
 		},
 		{
 			"one that overrode a violation",

@@ -10,12 +10,12 @@ import (
 // StillHeld returns the index of another fault that kept all members stopped by fault i down after that fault was
 // healed. held is false if there is none.
 func StillHeld(s results.Summary, i int) (by int, held bool) {
-	k := s.Strikes[i]
+	k := s.Injections[i]
 	if k.Stops() == nil || k.Healed == nil {
 		return 0, false
 	}
 	for _, j := range s.Injected() {
-		other := s.Strikes[j]
+		other := s.Injections[j]
 		if j == i || *other.Acted > *k.Healed {
 			continue
 		}
@@ -35,7 +35,7 @@ const strayAnswerMargin = 0.05
 // ServedAgain returns when members were seen to serve after the heal of fault i. It omits members that the load shows
 // to have served before the heal. A stray answer, after which the member is down again at once, does not count.
 func ServedAgain(s results.Summary, i int) (all []results.ServedAgain) {
-	k := s.Strikes[i]
+	k := s.Injections[i]
 	if _, held := StillHeld(s, i); held {
 		return nil
 	}
@@ -50,7 +50,7 @@ func ServedAgain(s results.Summary, i int) (all []results.ServedAgain) {
 		down := slices.Contains(k.Stops(), m.Member) ||
 			slices.ContainsFunc(slices.Concat(p.Outages, p.Possible), spansHeal)
 		hitAgain := slices.ContainsFunc(s.Injected(), func(j int) bool { // hit again, so the answer was not a stray one
-			return *k.Healed < *s.Strikes[j].Acted && math.Abs(*s.Strikes[j].Acted-m.At) < results.JustThen
+			return *k.Healed < *s.Injections[j].Acted && math.Abs(*s.Injections[j].Acted-m.At) < results.JustThen
 		})
 		m.After = min(m.After, max(0, m.At-*k.Healed)) // a heal of several steps counts from its last
 		for _, o := range p.Outages {

@@ -11,7 +11,7 @@ import (
 // told returns a run of which nothing is said but how long its longest gap was.
 func told() results.Summary {
 	s := results.Summary{Ops: results.Ops{Offered: 1000, OK: 990}, LoadEnd: 30, FaultFrom: new(10.0)}
-	s.Strikes = []results.Strike{{Fault: "leader", Detail: "killed n1", Acted: new(10.0), Struck: new(10.0), Healed: new(20.0),
+	s.Injections = []results.Injection{{Fault: "leader", Detail: "killed n1", Acted: new(10.0), InEffect: new(10.0), Healed: new(20.0),
 		Did: &results.Deed{Did: results.Killed, Hosts: []string{"n1"}}}}
 	s.Leaders.List = []results.Leadership{{At: -1, Node: "n1", Term: 2}}
 	s.Outages.Clients = []results.Part{{Name: "c1"}, {Name: "c2", Region: "london"}}
@@ -21,12 +21,12 @@ func told() results.Summary {
 // An answer after a restart is no stray one if another fault takes the member right then.
 func TestServedAgainBeforeTheNextFault(t *testing.T) {
 	s := told()
-	s.Strikes[0].Served = []results.ServedAgain{{Member: "n1", At: 21, After: 1}}
+	s.Injections[0].Served = []results.ServedAgain{{Member: "n1", At: 21, After: 1}}
 	s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Outages: [][2]float64{{10, 21}, {21, 28}}}}}
 	if got := summary.ServedAgain(s, 0); len(got) != 1 || got[0].After != 8 {
 		t.Errorf("after a stray answer: %+v", got)
 	}
-	s.Strikes = append(s.Strikes, results.Strike{Acted: new(21.05), Struck: new(21.05)})
+	s.Injections = append(s.Injections, results.Injection{Acted: new(21.05), InEffect: new(21.05)})
 	if got := summary.ServedAgain(s, 0); len(got) != 1 || got[0].After != 1 {
 		t.Errorf("before another fault: %+v", got)
 	}
@@ -35,7 +35,7 @@ func TestServedAgainBeforeTheNextFault(t *testing.T) {
 // Only a member that had not served is said to serve again.
 func TestServedAgain(t *testing.T) {
 	s := told()
-	s.Strikes[0].Served = []results.ServedAgain{{Member: "n1", At: 20.4}, {Member: "n2", At: 20.2}, {Member: "n3", At: 21.5}}
+	s.Injections[0].Served = []results.ServedAgain{{Member: "n1", At: 20.4}, {Member: "n2", At: 20.2}, {Member: "n3", At: 21.5}}
 	s.Outages.Members = []results.Part{
 		{Name: "n1"}, {Name: "n2", Gap: results.Gap{Outages: [][2]float64{{10, 11.8}}}}, {Name: "n3", Gap: results.Gap{Outages: [][2]float64{{10, 21.5}}}},
 	}
@@ -47,7 +47,7 @@ func TestServedAgain(t *testing.T) {
 // A paused leader answers one old request as it resumes, and then waits for an election like the others.
 func TestStrayAnswerIsNoService(t *testing.T) {
 	s := overlapping()
-	s.Strikes[3].Served = []results.ServedAgain{{Member: "n3", At: 17.1, After: 0.1}}
+	s.Injections[3].Served = []results.ServedAgain{{Member: "n3", At: 17.1, After: 0.1}}
 	s.Outages.Members = []results.Part{{Name: "n3", Gap: results.Gap{Outages: [][2]float64{{12, 17.1}, {17.1, 19.25}}}}}
 	if got := summary.ServedAgain(s, 3); len(got) != 1 || got[0].At != 19.25 || math.Abs(got[0].After-2.25) > 1e-9 {
 		t.Errorf("%+v, want n3 at 19.25 s, 2.25 s after the heal", got)
@@ -57,8 +57,8 @@ func TestStrayAnswerIsNoService(t *testing.T) {
 // The end of a fault restarts no member that another fault holds dead.
 func TestStillHeld(t *testing.T) {
 	s := overlapping()
-	s.Strikes[3].Did, s.Strikes[3].Healed = s.Strikes[2].Did, new(13.0)
-	s.Strikes[3].Served = []results.ServedAgain{{Member: "n1", At: 20.5, After: 7.5}}
+	s.Injections[3].Did, s.Injections[3].Healed = s.Injections[2].Did, new(13.0)
+	s.Injections[3].Served = []results.ServedAgain{{Member: "n1", At: 20.5, After: 7.5}}
 	if by, held := summary.StillHeld(s, 3); !held || by != 2 || summary.ServedAgain(s, 3) != nil {
 		t.Errorf("held: %v, by strike %d; served again: %v", held, by, summary.ServedAgain(s, 3))
 	}
@@ -70,17 +70,17 @@ func TestStillHeld(t *testing.T) {
 // overlapping returns a run with seven faults, of which the third kills the leader at 10 s.
 func overlapping(outages ...results.Downtime) results.Summary {
 	s := told()
-	strike := func(fault string, at float64, did *results.Deed, troubled ...string) results.Strike {
-		return results.Strike{Fault: fault, Acted: &at, Struck: &at, Healed: new(at + 5), Did: did, Troubled: troubled}
+	injection := func(fault string, at float64, did *results.Deed, troubled ...string) results.Injection {
+		return results.Injection{Fault: fault, Acted: &at, InEffect: &at, Healed: new(at + 5), Did: did, Troubled: troubled}
 	}
-	s.Strikes = []results.Strike{
-		strike("lossy", 7, nil), strike("full-disk", 8, nil, "n2"), s.Strikes[0],
-		strike("pause", 12, &results.Deed{Did: results.Paused, Hosts: []string{"n3"}}),
-		strike("chained", 13, &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
-		strike("one-way", 14, nil), strike("slow-link", 15, nil),
+	s.Injections = []results.Injection{
+		injection("lossy", 7, nil), injection("full-disk", 8, nil, "n2"), s.Injections[0],
+		injection("pause", 12, &results.Deed{Did: results.Paused, Hosts: []string{"n3"}}),
+		injection("chained", 13, &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
+		injection("one-way", 14, nil), injection("slow-link", 15, nil),
 	}
-	s.Strikes[5].TookLeader, s.Strikes[5].Healed = true, new(15.7)
-	s.Strikes[5].Detail = "lost the packets of n3"
+	s.Injections[5].TookLeader, s.Injections[5].Healed = true, new(15.7)
+	s.Injections[5].Detail = "lost the packets of n3"
 	s.Leaders.List = append(s.Leaders.List, results.Leadership{At: 11.5, Node: "n3", Term: 3})
 	s.Findings.Outages = outages
 	return s

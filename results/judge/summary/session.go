@@ -55,7 +55,7 @@ func Session(h *history.History, in Info) (*history.History, Info) {
 		case history.Held, history.Degraded:
 			fault, target := describeAction(e)
 			rewritten.Events = append(rewritten.Events,
-				history.NewStruck(history.Injection{Strike: n, Fault: fault, Target: target}).When(e.At))
+				history.NewInjected(history.Injection{Number: n, Fault: fault, Target: target}).When(e.At))
 		case history.Released, history.Restored:
 			in.Planned[n].To = min(e.At-load, in.Duration)
 			rewritten.Events = append(rewritten.Events, history.NewHealed(n, in.Planned[n].Fault).When(e.At))
@@ -69,10 +69,10 @@ func withMarkedFaults(h *history.History, in Info) Info {
 	load, _ := h.PhaseStart("load")
 	in.Planned = nil
 	for _, e := range h.Events {
-		number, ok := e.Strike()
+		number, ok := e.InjectionNumber()
 		switch {
 		case !ok || !e.Marked():
-		case e.Kind == history.Struck && number == len(in.Planned):
+		case e.Kind == history.Injected && number == len(in.Planned):
 			in.Planned = append(in.Planned, Planned{
 				Fault: e.Subject, Name: "marked", From: e.At - load, To: in.Duration,
 			})

@@ -24,7 +24,7 @@ func session() (*history.History, summary.Info) {
 	cut := []history.Layer{{From: "n2", To: "n3", Cut: true}}
 	h := &history.History{Events: []history.Event{
 		history.NewLeads("n1", 2).When(at(-1)), history.NewPhase("load").When(load),
-		history.NewHeld(-1, "n1", history.Dead).When(at(3)), history.NewVerified(-1, history.EndStruck, "n1", "it is gone").When(at(3.01)),
+		history.NewHeld(-1, "n1", history.Dead).When(at(3)), history.NewVerified(-1, history.EndInjected, "n1", "it is gone").When(at(3.01)),
 		history.NewLeads("n2", 3).When(at(4.2)),
 		history.NewReleased(-1, "n1", history.Dead).When(at(6)), history.NewVerified(-1, history.EndHealed, "n1", "it answers").When(at(6.2)),
 		history.NewDegraded(-1, cut, "cut: n2>n3").When(at(7)), history.NewRestored(-1, cut, "cut: n2>n3").When(at(8)),
@@ -61,8 +61,8 @@ func TestSession(t *testing.T) {
 		Command  string
 	}
 	var did []fault
-	for _, k := range s.Strikes {
-		did = append(did, fault{k.Detail, *k.Struck, *k.Healed, k.Verified, k.Fault})
+	for _, k := range s.Injections {
+		did = append(did, fault{k.Detail, *k.InEffect, *k.Healed, k.Verified, k.Fault})
 	}
 	if d := cmp.Diff([]fault{{"killed n1", 3, 6, true, "kill"}, {"cut n2>n3", 7, 8, false, "cut"}}, did); d != "" {
 		t.Errorf("faults (-want +got):\n%s", d)

@@ -44,7 +44,7 @@ func simulatorWarnings(s *results.Summary, r reading) (all []results.Doubt) {
 	if l := s.Latency.All; l != nil && l.P50 < minSimulatedLatency {
 		all = append(all, results.DoubtSimulatedLatency)
 	}
-	if s.Leaders.Changes > 0 && slices.ContainsFunc(s.Strikes, pausedLeader) {
+	if s.Leaders.Changes > 0 && slices.ContainsFunc(s.Injections, pausedLeader) {
 		all = append(all, results.DoubtSimulatedPause)
 	}
 	if slices.ContainsFunc(r.H.Events, delaysFlushes) {
@@ -59,7 +59,7 @@ func delaysFlushes(e history.Event) bool {
 	return e.Kind == history.Held && strings.HasPrefix(string(e.State), string(reckon.DiskSlow)) && e.State != measured
 }
 
-func pausedLeader(k results.Strike) bool {
+func pausedLeader(k results.Injection) bool {
 	return k.TookLeader && k.Did != nil && k.Did.Did == results.Paused
 }
 

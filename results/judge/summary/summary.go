@@ -30,7 +30,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	s.Notes = append(s.Notes, r.silenceNotes(faultQualifier(&s), s.Outages.LockWait > 0)...)
 	s.Notes = append(s.Notes, shortGraceNotes(info.Planned, h.Events)...)
 	s.Notes = append(s.Notes, r.limitNotes()...)
-	s.Warnings = slices.Concat(info.Warnings, lateEndWarnings(s.Strikes))
+	s.Warnings = slices.Concat(info.Warnings, lateEndWarnings(s.Injections))
 	if l := lostWrites(&s); l != nil {
 		s.Writes = &results.Writes{Followed: l.Of, Lost: l.N}
 	}

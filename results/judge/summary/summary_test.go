@@ -119,8 +119,8 @@ func parseHistory(t *testing.T, input string) (*history.History, []check.Result)
 			}
 			if e.Kind == history.Verified {
 				end, seen, _ := strings.Cut(detail, ": ")
-				strike, _ := e.Strike()
-				e = history.NewVerified(strike, history.End(end), e.Subject, seen).When(e.At)
+				injection, _ := e.InjectionNumber()
+				e = history.NewVerified(injection, history.End(end), e.Subject, seen).When(e.At)
 			}
 			h.Events = append(h.Events, e)
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 // The headline names a fault by the record's facts, or else by its own name.
-func TestWhatWasStruck(t *testing.T) {
+func TestWhatWasInjected(t *testing.T) {
 	cuts := func(paths ...string) history.Event {
 		var all []history.Layer
 		for _, p := range paths {
@@ -52,7 +52,7 @@ func TestWhatWasStruck(t *testing.T) {
 		for _, e := range c.did {
 			h.Events = append(h.Events, e.When(time.Second))
 		}
-		h.Events = append(h.Events, history.NewStruck(history.Injection{Fault: "f"}).When(time.Second),
+		h.Events = append(h.Events, history.NewInjected(history.Injection{Fault: "f"}).When(time.Second),
 			history.NewHealed(0, "f").When(2*time.Second), history.NewPhase("drain").When(3*time.Second))
 		for due := time.Duration(0); due < 3*time.Second; due += 10 * ms {
 			h.Ops = append(h.Ops, history.Op{Client: "c1", Key: "k", Due: due, Call: due, Return: due + ms, Outcome: history.OK})
@@ -131,15 +131,15 @@ func TestAllowedLosses(t *testing.T) {
 }
 
 // A strike that found nothing to act on was not injected, and there is nothing to recover from.
-func TestStrikesThatDidNothing(t *testing.T) {
+func TestInjectionsThatDidNothing(t *testing.T) {
 	for idle, want := range map[int]string{0: "every planned fault was injected", 1: "1 of 7 planned faults was skipped", 7: "all planned faults were skipped"} {
 		h, info := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1}.ManyFaults()
 		info.Clients = []string{"c1"} // which offers all operations
 		for i, e := range h.Events {
-			if n, ok := e.Strike(); !ok || n >= idle {
+			if n, ok := e.InjectionNumber(); !ok || n >= idle {
 				continue
 			}
-			switch n, _ := e.Strike(); e.Kind {
+			switch n, _ := e.InjectionNumber(); e.Kind {
 			case history.Held, history.Degraded:
 				h.Events[i] = history.NewDegraded(n, nil, "").When(e.At)
 			case history.Released, history.Restored:

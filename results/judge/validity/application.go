@@ -14,7 +14,7 @@ var (
 
 // AppNode returns the node that the application was last seen to use before the current fault took effect.
 func (m *model) AppNode() (string, error) {
-	for _, e := range slices.Backward(eventsUntil(m.r.history.Events, m.r.faults[m.current].struck[0].At)) {
+	for _, e := range slices.Backward(eventsUntil(m.r.history.Events, m.r.faults[m.current].injected[0].At)) {
 		if e.Kind == apprecord.Kind && e.Step == apprecord.UsedNode {
 			return e.Subject, nil
 		}
@@ -26,7 +26,7 @@ func (m *model) AppNode() (string, error) {
 // current fault found to hold the lock.
 func (m *model) InstanceHosts(service string) (hosts []string) {
 	for _, e := range m.r.history.Events {
-		isBefore := e.At <= m.r.faults[m.current].struck[0].At
+		isBefore := e.At <= m.r.faults[m.current].injected[0].At
 		if e.Kind == apprecord.Kind && e.Step == apprecord.HeldLock && service == apprecord.LockHolder && isBefore {
 			hosts = apprecord.LockHolders(e)
 		}

@@ -83,7 +83,7 @@ func TestMaintenanceFollowsThePlan(t *testing.T) {
 		return adding(at, history.NewCompacted(member, revision, nil))
 	}
 	fault := func(from, to float64) func(*testRun) {
-		return together(adding(from, history.NewStruck(history.Injection{})), adding(to, history.NewHealed(0, "")))
+		return together(adding(from, history.NewInjected(history.Injection{})), adding(to, history.NewHealed(0, "")))
 	}
 	failing := defragment("n2", 20, 21, errors.New("busy"))
 	valid := func() *testRun {

@@ -22,7 +22,7 @@ func (r *validator) checkHostRate() {
 		}
 	}
 	// The probes of each injection and heal bypass the hosts' queues.
-	probeBits := float64(2 * len(r.plan.Strikes) * len(r.plan.Hosts) * link.ProbeLossyPackets * link.ProbeBytes * 8)
+	probeBits := float64(2 * len(r.plan.Injections) * len(r.plan.Hosts) * link.ProbeLossyPackets * link.ProbeBytes * 8)
 	for _, h := range hostNames(r.plan) {
 		if bits[h] > hostRateTolerance*rate*seconds+probeBits {
 			r.harnessDefect(Traffic, "%s sent %.3g Mbit/s during the load; --host-rate allows %.3g Mbit/s",

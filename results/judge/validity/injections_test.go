@@ -11,14 +11,14 @@ import (
 
 // addKill plans a fault that kills the node from and to these instants, and records that it did.
 func (x *testRun) addKill(node string, from, to float64) {
-	n := len(x.Strikes)
-	s := plan.Strike{Fault: "kill", Index: n}
+	n := len(x.Injections)
+	s := plan.Injection{Fault: "kill", Index: n}
 	s.From, s.To = sec(from-10), sec(to-10)
-	x.Strikes = append(x.Strikes, s)
+	x.Injections = append(x.Injections, s)
 	x.add(from, history.NewHeld(n, node, history.Dead))
 	x.add(from,
-		history.NewStruck(history.Injection{Strike: n, Fault: "kill", PlannedFrom: s.From, PlannedTo: s.To, Tries: 1}))
-	x.add(from, history.NewVerified(n, history.EndStruck, node, ""))
+		history.NewInjected(history.Injection{Number: n, Fault: "kill", PlannedFrom: s.From, PlannedTo: s.To, Tries: 1}))
+	x.add(from, history.NewVerified(n, history.EndInjected, node, ""))
 	x.add(to, history.NewReleased(n, node, history.Dead))
 	x.add(to, history.NewHealed(n, "kill"))
 	x.add(to, history.NewVerified(n, history.EndHealed, node, ""))
@@ -32,15 +32,15 @@ func killedRun() *testRun {
 }
 
 func injection(field string, v float64) func(*testRun) {
-	return setting(history.Struck, "kill", field, v)
+	return setting(history.Injected, "kill", field, v)
 }
-func injectedAt(at float64) func(*testRun) { return moving(history.Struck, "kill", at) }
+func injectedAt(at float64) func(*testRun) { return moving(history.Injected, "kill", at) }
 func healedAt(at float64) func(*testRun)   { return moving(history.Healed, "kill", at) }
 
 func terminate(x *testRun) { x.event(history.Held, "n2").Data["terminated"] = 1 }
 
 func TestInjectionIsRecordedAsPlanned(t *testing.T) {
-	check := func(r *validator) { r.checkFaultEvents(r.plan.Strikes[0]) }
+	check := func(r *validator) { r.checkFaultEvents(r.plan.Injections[0]) }
 	expectEdits(t, check, killedRun, []editCase{
 		{"no heal", removing(history.Healed), "fault 1 (kill) was injected 1 times and healed 0"},
 		{"another fault", func(x *testRun) { x.event(history.Healed, "kill").Subject = "odd" },
@@ -61,18 +61,18 @@ func TestInjectionIsRecordedAsPlanned(t *testing.T) {
 }
 
 func TestInjectionsAndHealsAreOnTime(t *testing.T) {
-	check := func(r *validator) { r.checkFaultQueue(r.plan.Strikes) }
+	check := func(r *validator) { r.checkFaultQueue(r.plan.Injections) }
 	// The first fault is injected 1 s late. The second is recorded as planned, from 20 to 22 s.
 	delayed := func(x *testRun) { together(injectedAt(13), healedAt(15))(x); x.addKill("n3", 20, 22) }
-	punctual := func(x *testRun) { x.Strikes[1].Punctual = true }
+	punctual := func(x *testRun) { x.Injections[1].Punctual = true }
 	triggered := func(at float64) func(*testRun) {
 		return func(x *testRun) {
-			x.Strikes[0].Once, x.Strikes[0].Within = reckon.Trigger{Kind: reckon.TriggerOps}, sec(1)
+			x.Injections[0].Once, x.Injections[0].Within = reckon.Trigger{Kind: reckon.TriggerOps}, sec(1)
 			together(adding(at, history.NewTriggered(0, "kill", "")), injectedAt(max(at, 12)),
 				healedAt(max(at, 12)+2))(x)
 		}
 	}
-	untilEnd := func(x *testRun) { x.Strikes[0].To = sec(25); moving(history.Phase, "drain", 31)(x) }
+	untilEnd := func(x *testRun) { x.Injections[0].To = sec(25); moving(history.Phase, "drain", 31)(x) }
 	expectEdits(t, check, killedRun, []editCase{
 		{"a slightly early action", injection("took_s", 0.001), ""},
 		{"an early action", injection("took_s", 0.5), "fault 1 (kill) first acted at 1.500 s"},
@@ -80,7 +80,7 @@ func TestInjectionsAndHealsAreOnTime(t *testing.T) {
 		{"a late heal", healedAt(19), ""},
 		{"a later heal", healedAt(19.1), "at the latest at 9.000 s"},
 		{"a patient heal",
-			together(healedAt(19+plan.WorkBound.Seconds()), func(x *testRun) { x.Strikes[0].Patient = true }), ""},
+			together(healedAt(19+plan.WorkBound.Seconds()), func(x *testRun) { x.Injections[0].Patient = true }), ""},
 		{"a heal after a late drain", together(untilEnd, healedAt(36)), ""},
 		{"a later one", together(untilEnd, healedAt(36.1)), "was healed at"},
 		{"a late injection", together(injectedAt(35), healedAt(35)), ""},
@@ -93,7 +93,7 @@ func TestInjectionsAndHealsAreOnTime(t *testing.T) {
 		{"the earliest trigger", triggered(12), ""},
 		{"an earlier one", triggered(11), "fault 1 is recorded as kill triggered at 1.000 s"},
 		{"a trigger without its cause",
-			func(x *testRun) { triggered(13)(x); x.Strikes[0].Once.Kind = reckon.TriggerLeaderChange },
+			func(x *testRun) { triggered(13)(x); x.Injections[0].Once.Kind = reckon.TriggerLeaderChange },
 			"fault 1 (kill) was triggered by"},
 		{"the latest trigger", triggered(18), ""},
 		{"a later one", triggered(18.5), "triggered at 8.500 s"},
@@ -109,7 +109,7 @@ func TestDeadlineOfAnInjection(t *testing.T) {
 		x := newRun()
 		x.Options.FailureTimeout = sec(0.5)
 		x.addKill(target, 12, 14)
-		if got := x.validator().injectionDeadline(x.Strikes[0], sec(12)); got != sec(want) {
+		if got := x.validator().injectionDeadline(x.Injections[0], sec(12)); got != sec(want) {
 			t.Errorf("a fault on %s: got %v, want %v", target, got, sec(want))
 		}
 	}
@@ -158,7 +158,7 @@ func TestEffectsLieWithinTheirFault(t *testing.T) {
 		{"a slightly early release", released(13.999), ""},
 		{"an early release", released(13.9), "fault 1 (kill) was in effect from 2.000 s to 4.000 s, and let go"},
 		{"the same in an old record", together(released(12), func(x *testRun) {
-			delete(x.event(history.Struck, "kill").Data, "took_s")
+			delete(x.event(history.Injected, "kill").Data, "took_s")
 		}), ""},
 		{"a late release", released(14.1), "let go"},
 		{"a slow heal", healedAt(19), ""},
@@ -173,7 +173,7 @@ func TestEffectsAreObserved(t *testing.T) {
 		{"before the effect", healSeenAt(13.9), `fault 1 (kill): "n2" was observed`},
 		{"as the final reads begin", healSeenAt(40), ""},
 		{"later", healSeenAt(41), "the final reads began at 30.000 s"},
-		{"elsewhere", adding(13, history.NewVerified(0, history.EndStruck, "n3", "")),
+		{"elsewhere", adding(13, history.NewVerified(0, history.EndInjected, "n3", "")),
 			`fault 1 (kill): "n3" was observed`},
 	})
 	for _, tc := range []struct {

@@ -12,14 +12,14 @@ func cutsRun(delays ...float64) *testRun {
 	for i, delay := range delays {
 		at := 12 + 2*float64(i)
 		x.addKill("n2", at+delay, at+1+delay)
-		s := &x.Strikes[i]
+		s := &x.Injections[i]
 		s.From, s.To, s.Continues = sec(at-10), sec(at-9), i > 0
 	}
 	return x
 }
 
 func TestDelaysOfCuts(t *testing.T) {
-	check := func(r *validator) { r.checkFaultQueue(r.plan.Strikes) }
+	check := func(r *validator) { r.checkFaultQueue(r.plan.Injections) }
 	cutsRun(0.1, 0.5, 0.2).expectCheck(t, "they do not add up", check, "")
 	cutsRun(0.1, 0.5, 0.9).expectCheck(t, "they added up in earlier releases", check, "")
 	cutsRun(0.5, 0.5, 0.2).expectCheck(t, "one ignores the first's delay", check,
@@ -29,17 +29,17 @@ func TestDelaysOfCuts(t *testing.T) {
 func TestOnlyALastCutAtTheEndMayBeSkipped(t *testing.T) {
 	skipping := func(at float64, continues bool) func(*testRun) {
 		return func(x *testRun) {
-			s := plan.Strike{Fault: "kill", Index: len(x.Strikes)}
+			s := plan.Injection{Fault: "kill", Index: len(x.Injections)}
 			s.From, s.To, s.Continues = sec(at-10), sec(at-10+0.002), continues
-			x.Strikes = append(x.Strikes, s)
+			x.Injections = append(x.Injections, s)
 			x.add(14, plan.NewRepeatSkipped(s.Index, s.Fault))
 		}
 	}
 	check := func(r *validator) {
-		for _, s := range r.plan.Strikes {
+		for _, s := range r.plan.Injections {
 			r.checkFaultEvents(s)
 		}
-		r.checkFaultQueue(r.plan.Strikes)
+		r.checkFaultQueue(r.plan.Injections)
 	}
 	expectEdits(t, check, killedRun, []editCase{
 		{"at the end", skipping(29.998, true), ""},

@@ -16,7 +16,7 @@ func (r *validator) checkObservations() {
 	if r.settled {
 		deadline = r.probingEnd()
 	}
-	for _, s := range r.plan.Strikes {
+	for _, s := range r.plan.Injections {
 		f := r.faults[s.Index]
 		if !f.ranOnce() {
 			continue
@@ -29,10 +29,10 @@ func (r *validator) checkObservations() {
 		if f.activeCut && !predatesResets {
 			injected[""] = f.actedAt()
 			if f.linkDown { // reset connections need no heal
-				healed[""] = f.struck[0].At
+				healed[""] = f.injected[0].At
 			}
 		}
-		r.checkObservedEnd(s, history.EndStruck, injected, deadline)
+		r.checkObservedEnd(s, history.EndInjected, injected, deadline)
 		r.checkObservedEnd(s, history.EndHealed, healed, deadline)
 	}
 }
@@ -53,7 +53,7 @@ func effectTimes(ofNodes, ofLinks []history.Event) map[string]time.Duration {
 // checkObservedEnd compares the observations of a fault's injection or heal with the expected ones. earliest has the
 // expected subjects, each with the earliest time for its observation.
 func (r *validator) checkObservedEnd(
-	s plan.Strike, end history.End, earliest map[string]time.Duration, deadline time.Duration,
+	s plan.Injection, end history.End, earliest map[string]time.Duration, deadline time.Duration,
 ) {
 	observed := map[string]bool{}
 	for _, e := range r.faults[s.Index].verified {

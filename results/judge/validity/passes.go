@@ -250,7 +250,7 @@ func (r *validator) countWorkerReports(byID map[string]*history.Pass) workerRepo
 	}
 	current := map[string]workerPart{} // by worker: the part it reported last
 	for _, e := range r.history.Events {
-		isInjection := e.Kind == history.Verified && e.End == history.EndStruck
+		isInjection := e.Kind == history.Verified && e.End == history.EndInjected
 		switch {
 		case isInjection:
 			reports.killed[current[e.Subject]] = true

@@ -117,7 +117,7 @@ func TestPassesFollowEachOther(t *testing.T) {
 		{"a second start", adding(20, history.NewWorked("c1", history.Started, "p1")), "2 times that it began"},
 		{"an end without a start", adding(20, history.NewWorked("c2", history.Lost, "p1")), "had not begun"},
 		{"no end", unreported, "0 times that it ended"},
-		{"a kill before the end", together(unreported, adding(17, history.NewVerified(0, history.EndStruck, "c1", ""))),
+		{"a kill before the end", together(unreported, adding(17, history.NewVerified(0, history.EndInjected, "c1", ""))),
 			""},
 		{"a heal before the end", together(unreported, adding(17, history.NewVerified(0, history.EndHealed, "c1", ""))),
 			"0 times that it ended"},

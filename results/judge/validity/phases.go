@@ -80,7 +80,7 @@ func (r *validator) checkPhases() {
 // a float64 holds exactly.
 var countFields = map[history.EventKind][]string{
 	history.Phase:     {"ops", "changes", "passes", "notices"},
-	history.Struck:    {"strike", "tries"},
+	history.Injected:  {"strike", "tries"},
 	history.Healed:    {"strike"},
 	history.Triggered: {"strike"},
 	history.Verified:  {"strike"},
@@ -163,7 +163,7 @@ func (r *validator) checkPercentages(e history.Event) {
 
 // checkPlaces checks that events are of known kinds and name hosts, faults, paths and passes of the plan.
 func (r *validator) checkPlaces() {
-	strikes := len(r.plan.Strikes)
+	injections := len(r.plan.Injections)
 	for _, e := range r.history.Events {
 		if what := strayField(e); what != "" {
 			r.harnessDefect(Places, "event %q of %q has %s, which events of its kind do not", e.Kind, e.Subject, what)
@@ -186,9 +186,9 @@ func (r *validator) checkPlaces() {
 			r.harnessDefect(Places, "event %q names %q, which the plan does not have", e.Kind, e.Subject)
 		}
 		_, given := e.Data["strike"]
-		if n, ok := e.Strike(); given && (!ok || n >= strikes) {
+		if n, ok := e.InjectionNumber(); given && (!ok || n >= injections) {
 			r.harnessDefect(Places, "event %q of %q belongs to fault %v of %d",
-				e.Kind, e.Subject, e.Data["strike"], strikes)
+				e.Kind, e.Subject, e.Data["strike"], injections)
 		}
 	}
 }
@@ -222,7 +222,7 @@ func (r *validator) isFaultTarget(name string) bool {
 	if s := r.plan.Setting; (s.HasApp || s.HasTrees) && r.isClient(name) {
 		return true
 	}
-	standsIn := func(member string) bool { return r.plan.Struck(member) == name }
+	standsIn := func(member string) bool { return r.plan.ActualTarget(member) == name }
 	return r.isMember(name) || slices.ContainsFunc(r.plan.Setting.Nodes, standsIn)
 }
 
@@ -266,7 +266,7 @@ var subjectRules = map[history.EventKind]func(*validator, history.Event) bool{
 
 	// Other checks compare these subjects with the plan.
 	history.Phase:          namesAnything,
-	history.Struck:         namesAnything,
+	history.Injected:       namesAnything,
 	history.Triggered:      namesAnything,
 	history.Healed:         namesAnything,
 	history.Path:           namesAnything,
@@ -313,7 +313,7 @@ func namesSettledLeader(r *validator, e history.Event) bool {
 
 // namesVerifiedTarget also requires that the event says which end of the injection was verified.
 func namesVerifiedTarget(r *validator, e history.Event) bool {
-	isKnownEnd := e.End == history.EndStruck || e.End == history.EndHealed
+	isKnownEnd := e.End == history.EndInjected || e.End == history.EndHealed
 	if !isKnownEnd {
 		return false
 	}

@@ -124,10 +124,10 @@ func TestEventsBelongToThePlan(t *testing.T) {
 		{20, history.NewSettled(""), func(x *testRun) { x.Setting.Leaderless = true }, ""},
 		{20, history.NewLeaderless(), nil, ""},
 		{20, history.NewLeads("c1", 2), nil, unknown},
-		{20, seen(history.EndStruck, ""), nil, ""},
+		{20, seen(history.EndInjected, ""), nil, ""},
 		{20, seen(history.EndHealed, "links"), nil, ""},
-		{20, seen(history.EndStruck, "c1"), nil, ""},
-		{20, seen(history.EndStruck, "c9"), nil, unknown},
+		{20, seen(history.EndInjected, "c1"), nil, ""},
+		{20, seen(history.EndInjected, "c9"), nil, unknown},
 		{20, seen("odd", "n1"), nil, unknown},
 		{20, history.NewCaptured("c1", "", history.Capture{}), nil, ""},
 		{20, history.NewCaptured("c9", "", history.Capture{}), nil, unknown},
@@ -138,14 +138,14 @@ func TestEventsBelongToThePlan(t *testing.T) {
 		{20, history.NewCompacted("n1", 2, nil), func(x *testRun) { x.Options.CompactEvery = 1 }, ""},
 		{20, history.NewWorked("c1", history.Started, "p"), nil, ""},
 		{20, history.NewDegraded(0, make([]history.Layer, 1), ""), nil, ""},
-		{20, stray(history.Event{End: history.EndStruck}), nil, "an end"},
+		{20, stray(history.Event{End: history.EndInjected}), nil, "an end"},
 		{20, stray(history.Event{State: history.Dead}), nil, "a state"},
 		{20, stray(history.Event{Pass: "p"}), nil, "a part in a pass"},
 		{20, stray(history.Event{Step: history.Started}), nil, "a part in a pass"},
 		{20, stray(history.Event{Overlay: make([]history.Layer, 1)}), nil, "an overlay"},
 	} {
 		x := newRun(eventAt(tc.at, tc.event))
-		x.Strikes = make([]plan.Strike, 1)
+		x.Injections = make([]plan.Injection, 1)
 		if tc.edit != nil {
 			tc.edit(x)
 		}
@@ -169,13 +169,13 @@ func TestOnlyCompleteRecordsAreChecked(t *testing.T) {
 		{"an invariant of a real run", adding(20, history.NewViolated("", 1, "")), 1},
 	} {
 		x := newRun(eventAt(20, history.NewCollected("n1", -1, 0)))
-		x.Plan.Observed, x.Strikes = true, make([]plan.Strike, 1)
+		x.Plan.Observed, x.Injections = true, make([]plan.Injection, 1)
 		tc.edit(x)
 		if got := ViolatedWithoutOps(x.Plan, &x.History); len(got) != tc.want {
 			t.Errorf("%s: got %v, want %d defects", tc.name, got, tc.want)
 		}
 		if got := Violated(x.Plan, &x.History); slices.ContainsFunc(got,
-			func(d Defect) bool { return d.Premise == Strikes }) {
+			func(d Defect) bool { return d.Premise == Injections }) {
 			t.Errorf("%s: got %v, want no check of the faults", tc.name, got)
 		}
 	}

@@ -78,11 +78,11 @@ func TestKilledBeforeItsReport(t *testing.T) {
 		return slices.ContainsFunc(validity.Violated(p, h), func(d validity.Defect) bool { return d.Premise == validity.Passes })
 	}
 	report := h.Events[ended]
-	h.Events[ended] = history.NewVerified(0, history.EndStruck, "c99", "another worker is gone").When(report.At)
+	h.Events[ended] = history.NewVerified(0, history.EndInjected, "c99", "another worker is gone").When(report.At)
 	if !violated() {
 		t.Error("a report is missing, and nothing says why: no premise is violated")
 	}
-	h.Events[ended] = history.NewVerified(0, history.EndStruck, report.Subject, "its process is gone").When(report.At)
+	h.Events[ended] = history.NewVerified(0, history.EndInjected, report.Subject, "its process is gone").When(report.At)
 	if violated() {
 		t.Error("the worker was killed before it could report: a premise is violated")
 	}

@@ -19,7 +19,7 @@ import (
 // n1 leads, n3 from 11.5 s, and n2 from 13 s. Fault 0 kills n2 from 12 to 14 s, and fault 1 pauses it from 11.75 s.
 func modelRun() *validator {
 	x := killedRun()
-	x.Strikes = append(x.Strikes, plan.Strike{Index: 1})
+	x.Injections = append(x.Injections, plan.Injection{Index: 1})
 	x.add(5, history.NewLeads("n1", 2))
 	x.add(11.5, history.NewLeads("n3", 3))
 	x.add(13, history.NewLeads("n2", 4))
@@ -31,11 +31,11 @@ func modelRun() *validator {
 func TestViewsThatAnInjectionMayHaveHad(t *testing.T) {
 	r := modelRun()
 	want := []clusterView{{"n3", sec(12), false}, {"n3", sec(11.5), false}, {"n3", sec(11.75), false}}
-	if got := r.candidateViews(r.plan.Strikes[0]); !slices.Equal(got, want) {
+	if got := r.candidateViews(r.plan.Injections[0]); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	r.faults[0].triggered = eventList{eventAt(11.5, history.NewTriggered(0, "", ""))}
-	if got, want := r.candidateViews(r.plan.Strikes[0]), (clusterView{"n1", sec(11), false}); !slices.Contains(got,
+	if got, want := r.candidateViews(r.plan.Injections[0]), (clusterView{"n1", sec(11), false}); !slices.Contains(got,
 		want) {
 		t.Errorf("after a trigger: got %v, want them to include %v", got, want)
 	}
@@ -290,13 +290,13 @@ func TestReplayFindsTheViewOfAnInjection(t *testing.T) {
 			act = move
 			x.remove(history.Held)
 		}
-		x.Strikes[0].Inject = func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+		x.Injections[0].Inject = func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 			leader, err := c.Leader(ctx)
 			act(ctx, c, leader)
 			return reckon.Injection{}, err
 		}
 		x.Faults = slices.Grow(x.Faults, 1)[:1]
-		x.Setting.Duration, x.Faults[0].Value = x.Options.Duration, oneInjection(x.Strikes[0].Strike)
+		x.Setting.Duration, x.Faults[0].Value = x.Options.Duration, oneInjection(x.Injections[0].Strike)
 		r := x.validator()
 		r.replay()
 		expectDefects(t, tc.name, r, tc.want)

@@ -110,20 +110,22 @@ func (r *validator) inChangeLog(o *history.Op) bool {
 // checkRecoveries checks that every member that a fault held and released is recorded once as serving again.
 func (r *validator) checkRecoveries(answered map[time.Duration][]string, probed bool) {
 	type heal struct {
-		strike int
-		member string
+		injection int
+		member    string
 	}
 	got := map[heal]int{}
 	for _, e := range r.eventsOf(history.Served) {
 		r.checkRecovery(e, answered)
-		n, _ := e.Strike()
+		n, _ := e.InjectionNumber()
 		got[heal{n, e.Subject}]++
 	}
-	byFault := func(a, b heal) int { return cmp.Or(cmp.Compare(a.strike, b.strike), cmp.Compare(a.member, b.member)) }
+	byFault := func(a, b heal) int {
+		return cmp.Or(cmp.Compare(a.injection, b.injection), cmp.Compare(a.member, b.member))
+	}
 	for _, h := range slices.SortedFunc(maps.Keys(got), byFault) {
 		if got[h] > 1 {
 			r.harnessDefect(Serving, "%s is recorded %d times as serving again after fault %d",
-				h.member, got[h], h.strike+1)
+				h.member, got[h], h.injection+1)
 		}
 	}
 	if !probed || !r.settled {
@@ -144,7 +146,7 @@ const healTimeSlack = 10 * time.Millisecond
 
 // checkRecovery compares a member's Served event with the responses through that member and with the fault's heal.
 func (r *validator) checkRecovery(e history.Event, answered map[time.Duration][]string) {
-	n, _ := e.Strike()
+	n, _ := e.InjectionNumber()
 	if !slices.Contains(answered[e.At], e.Subject) {
 		r.harnessDefect(Serving, "%s is recorded as serving again at %s, when no client was answered through it",
 			e.Subject, r.loadTime(e.At))

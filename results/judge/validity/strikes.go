@@ -19,8 +19,8 @@ const retryTimeouts = 20
 // and planned times. Faults in one queue wait for each other, and a late one delays the rest. The check therefore walks
 // the queues as the nemesis does.
 func (r *validator) checkInjections() {
-	queues := map[string][]plan.Strike{}
-	for _, s := range r.plan.Strikes {
+	queues := map[string][]plan.Injection{}
+	for _, s := range r.plan.Injections {
 		queues[s.Queue] = append(queues[s.Queue], s)
 		r.checkFaultEvents(s)
 		if f := r.faults[s.Index]; f.ranOnce() {
@@ -34,62 +34,62 @@ func (r *validator) checkInjections() {
 }
 
 // checkFaultEvents checks a fault's Struck and Healed events, except for when they happened.
-func (r *validator) checkFaultEvents(s plan.Strike) {
+func (r *validator) checkFaultEvents(s plan.Injection) {
 	f := r.faults[s.Index]
 	if f.wasSkipped() { // checkFaultQueue checks that it could be
 		return
 	}
 	if f != nil && f.skipped {
-		r.harnessDefect(Strikes, "fault %d (%s) acted, and is recorded as skipped", s.Index+1, s.Fault)
+		r.harnessDefect(Injections, "fault %d (%s) acted, and is recorded as skipped", s.Index+1, s.Fault)
 	}
 	if !f.ranOnce() {
 		injections, heals := 0, 0
 		if f != nil {
-			injections, heals = len(f.struck), len(f.healed)
+			injections, heals = len(f.injected), len(f.healed)
 		}
-		r.harnessDefect(Strikes, "fault %d (%s) was injected %d times and healed %d times",
+		r.harnessDefect(Injections, "fault %d (%s) was injected %d times and healed %d times",
 			s.Index+1, s.Fault, injections, heals)
 		return
 	}
-	injection := f.struck[0].Injection()
-	for _, e := range []history.Event{f.struck[0], f.healed[0]} {
+	injection := f.injected[0].Injection()
+	for _, e := range []history.Event{f.injected[0], f.healed[0]} {
 		if e.Subject != s.Fault {
-			r.harnessDefect(Strikes, "fault %d is recorded as one of %s; the plan has %s",
+			r.harnessDefect(Injections, "fault %d is recorded as one of %s; the plan has %s",
 				s.Index+1, e.Subject, s.Fault)
 		}
 	}
 	if injection.PlannedFrom != s.From || injection.PlannedTo != s.To {
-		r.harnessDefect(Strikes, "fault %d (%s) is recorded as planned from %v to %v; the plan has %v to %v",
+		r.harnessDefect(Injections, "fault %d (%s) is recorded as planned from %v to %v; the plan has %v to %v",
 			s.Index+1, s.Fault, injection.PlannedFrom, injection.PlannedTo, s.From, s.To)
 	}
-	took, tries := f.struck[0].Data["took_s"], injection.Tries
+	took, tries := f.injected[0].Data["took_s"], injection.Tries
 	longest := r.maxLateness()
 	if slices.ContainsFunc(f.held, history.Event.Terminated) || len(f.held)+len(f.degraded) == 0 {
 		longest += reckon.Grace // a process may take its time to end, and a leader to hand over
 	}
 	badDuration := took < 0 || injection.Took > longest
 	if badDuration || tries < 1 || tries > r.maxTries(s) {
-		r.harnessDefect(Strikes, "fault %d (%s) took %.2f s to inject, at try %d; at most %v and %d tries are allowed",
+		r.harnessDefect(Injections, "fault %d (%s) took %.2f s to inject, at try %d; at most %v and %d tries are allowed",
 			s.Index+1, s.Fault, took, tries, longest.Round(time.Millisecond), r.maxTries(s))
 	}
 }
 
 // maxTries returns how often an injection can have been tried: every quarter of an election timeout, until the fault
 // would have been healed.
-func (r *validator) maxTries(s plan.Strike) int {
+func (r *validator) maxTries(s plan.Injection) int {
 	election := r.plan.Options.FailureTimeout
 	return 2 + int(min(retryTimeouts*election, s.To-s.From)/(election/4))
 }
 
 // checkFaultQueue compares the injection and heal times of one queue of faults with the plan. It sets when each heal
 // was due.
-func (r *validator) checkFaultQueue(queue []plan.Strike) {
+func (r *validator) checkFaultQueue(queue []plan.Injection) {
 	var shift time.Duration    // how much triggers and late injections have delayed the queue
 	var waited time.Duration   // how much triggers alone have
 	var cutDelay time.Duration // of the latest injection, if it continued an intermittent fault
 	idleAt := r.loadStart      // when the nemesis had finished the previous steps
 	for _, step := range plan.Ends(queue) {
-		s, f := step.Strike, r.faults[step.Strike.Index]
+		s, f := step.Injection, r.faults[step.Injection.Index]
 		if !step.Heal && s.Punctual {
 			shift = waited
 		}
@@ -108,9 +108,9 @@ func (r *validator) checkFaultQueue(queue []plan.Strike) {
 			idleAt = max(idleAt, f.healed[0].At)
 			continue
 		}
-		triggered, at := r.checkTrigger(s, due), f.struck[0].At
+		triggered, at := r.checkTrigger(s, due), f.injected[0].At
 		if f.actedAt() < triggered-time.Millisecond {
-			r.harnessDefect(Strikes, "fault %d (%s) first acted at %s, and was due at %s",
+			r.harnessDefect(Injections, "fault %d (%s) first acted at %s, and was due at %s",
 				s.Index+1, s.Fault, r.loadTime(f.actedAt()), r.loadTime(triggered))
 		}
 		r.checkOnTime(s, "injected", at, history.Span{From: triggered, To: r.injectionDeadline(s, max(triggered, idleAt))})
@@ -127,26 +127,26 @@ func (r *validator) checkFaultQueue(queue []plan.Strike) {
 
 // checkSkipped checks that a skipped injection is the last cut of an intermittent fault, and that the nemesis could
 // begin it only as the load ended.
-func (r *validator) checkSkipped(s plan.Strike, isLast bool, earliest time.Duration) {
+func (r *validator) checkSkipped(s plan.Injection, isLast bool, earliest time.Duration) {
 	switch {
 	case !s.Continues || !isLast:
-		r.harnessDefect(Strikes, "fault %d (%s) was skipped, and is not the last cut of a series", s.Index+1, s.Fault)
+		r.harnessDefect(Injections, "fault %d (%s) was skipped, and is not the last cut of a series", s.Index+1, s.Fault)
 	case earliest+r.maxLateness() < r.loadEnd:
-		r.harnessDefect(Strikes, "fault %d (%s) was skipped, and was due at %s",
+		r.harnessDefect(Injections, "fault %d (%s) was skipped, and was due at %s",
 			s.Index+1, s.Fault, r.loadTime(earliest))
 	}
 }
 
 // checkOnTime checks that the fault was injected or healed, as verb says, within the allowed span.
-func (r *validator) checkOnTime(s plan.Strike, verb string, at time.Duration, allowed history.Span) {
+func (r *validator) checkOnTime(s plan.Injection, verb string, at time.Duration, allowed history.Span) {
 	if at < allowed.From || at > allowed.To {
-		r.harnessDefect(Strikes, "fault %d (%s) was %s at %s, due at %s and at the latest at %s",
+		r.harnessDefect(Injections, "fault %d (%s) was %s at %s, due at %s and at the latest at %s",
 			s.Index+1, s.Fault, verb, r.loadTime(at), r.loadTime(allowed.From), r.loadTime(allowed.To))
 	}
 }
 
 // maxHealTime returns how long healing the fault may take.
-func (r *validator) maxHealTime(s plan.Strike) time.Duration {
+func (r *validator) maxHealTime(s plan.Injection) time.Duration {
 	if s.Patient {
 		return plan.WorkBound + r.maxLateness()
 	}
@@ -155,12 +155,12 @@ func (r *validator) maxHealTime(s plan.Strike) time.Duration {
 
 // waitForOtherFaults returns how long faults of other queues may have delayed the heal. An administrative step needs a
 // cluster that has recovered from them.
-func (r *validator) waitForOtherFaults(s plan.Strike) (wait time.Duration) {
+func (r *validator) waitForOtherFaults(s plan.Injection) (wait time.Duration) {
 	f := r.faults[s.Index]
 	if !f.administered {
 		return 0
 	}
-	for _, other := range r.plan.Strikes {
+	for _, other := range r.plan.Injections {
 		if o := r.faults[other.Index]; other.Queue != s.Queue && o.ranOnce() && o.actedAt() < f.healed[0].At {
 			wait = max(wait, o.healed[0].At+r.plan.Bounds.Settle-f.due)
 		}
@@ -180,7 +180,7 @@ func (r *validator) drainTimeFor(due time.Duration) time.Duration {
 // injectionDeadline returns the latest time for an injection that the nemesis starts at begun. The injection is retried
 // while the fault would be active, and one try may wait for a leader. A worker fault waits for the right moment of a
 // pass, at most until the load ends.
-func (r *validator) injectionDeadline(s plan.Strike, begun time.Duration) time.Duration {
+func (r *validator) injectionDeadline(s plan.Injection, begun time.Duration) time.Duration {
 	for _, e := range r.faults[s.Index].verified {
 		if r.isClient(e.Subject) {
 			return r.loadEnd + r.maxLateness()
@@ -200,7 +200,7 @@ func (r *validator) injectionDeadline(s plan.Strike, begun time.Duration) time.D
 // checkEffects checks that the effects of each injection fall between its start and its end, and that the heal undid
 // them.
 func (r *validator) checkEffects() {
-	for _, s := range r.plan.Strikes {
+	for _, s := range r.plan.Injections {
 		if f := r.faults[s.Index]; f.ranOnce() {
 			r.checkUndone(s, f)
 			r.checkEffectTimes(s, f)
@@ -210,7 +210,7 @@ func (r *validator) checkEffects() {
 
 // hasDuration reports whether the record says how long the injection took. Old records do not.
 func (f *faultRecord) hasDuration() bool {
-	_, ok := f.struck[0].Data["took_s"]
+	_, ok := f.injected[0].Data["took_s"]
 	return ok
 }
 
@@ -225,7 +225,7 @@ func (f *faultRecord) dropFailedTries() {
 }
 
 // checkUndone checks that the heal undid what the injection did.
-func (r *validator) checkUndone(s plan.Strike, f *faultRecord) {
+func (r *validator) checkUndone(s plan.Injection, f *faultRecord) {
 	// A release does not say how the process was stopped.
 	did := slices.DeleteFunc(effectsOf(f.held, f.degraded), func(e string) bool {
 		return strings.HasSuffix(e, " "+reckon.Terminated.String()) ||
@@ -238,8 +238,8 @@ func (r *validator) checkUndone(s plan.Strike, f *faultRecord) {
 
 // checkEffectTimes checks that the fault acted shortly before its Struck event, and was undone shortly before its
 // Healed event.
-func (r *validator) checkEffectTimes(s plan.Strike, f *faultRecord) {
-	injected, healed := f.struck[0].At, f.healed[0].At
+func (r *validator) checkEffectTimes(s plan.Injection, f *faultRecord) {
+	injected, healed := f.injected[0].At, f.healed[0].At
 	last := time.Duration(0)
 	for _, e := range slices.Concat(f.held, f.degraded) {
 		last = max(last, e.At)

@@ -14,8 +14,8 @@ func TestHealWaitsForOtherQueues(t *testing.T) {
 	const s = time.Second
 	record := func(from, to time.Duration) *faultRecord {
 		return &faultRecord{
-			struck: []history.Event{history.NewStruck(history.Injection{}).When(from)},
-			healed: []history.Event{history.NewHealed(0, "").When(to)},
+			injected: []history.Event{history.NewInjected(history.Injection{}).When(from)},
+			healed:   []history.Event{history.NewHealed(0, "").When(to)},
 		}
 	}
 	for _, tc := range []struct {
@@ -30,10 +30,10 @@ func TestHealWaitsForOtherQueues(t *testing.T) {
 	} {
 		r := asked(nil)
 		r.plan.Bounds.Settle = 3 * s
-		r.plan.Strikes = []plan.Strike{{Queue: "a"}, {Queue: tc.queue, Index: 1}}
+		r.plan.Injections = []plan.Injection{{Queue: "a"}, {Queue: tc.queue, Index: 1}}
 		r.faults[0], r.faults[1] = record(5*s, 30*s), tc.other
 		r.faults[0].due, r.faults[0].administered = 10*s, true
-		if got := r.waitForOtherFaults(r.plan.Strikes[0]); got != tc.want {
+		if got := r.waitForOtherFaults(r.plan.Injections[0]); got != tc.want {
 			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
 		}
 	}

@@ -82,7 +82,7 @@ func TestTrafficAddsUp(t *testing.T) {
 		}
 	}
 	const probeBytes = 2 * 2 * 2 * link.ProbeLossyPackets * link.ProbeBytes // both ends of two faults, to two hosts
-	twoFaults := func(x *testRun) { x.Strikes = make([]plan.Strike, 2) }
+	twoFaults := func(x *testRun) { x.Injections = make([]plan.Injection, 2) }
 	expectEdits(t, (*validator).checkTraffic, probedRun, []editCase{
 		{"no totals", removing(history.Links), "0 fabrics"},
 		{"other packets", total("packets"), "carried 1 packets"},

@@ -11,13 +11,13 @@ import (
 
 // checkTrigger returns the earliest time at which the fault could be injected: its due time, or the time when its
 // trigger fired. It checks that the trigger fired in time and that the record agrees with the condition.
-func (r *validator) checkTrigger(s plan.Strike, due time.Duration) time.Duration {
+func (r *validator) checkTrigger(s plan.Injection, due time.Duration) time.Duration {
 	events, want := r.faults[s.Index].triggered, 1
 	if s.Once.None() {
 		want = 0
 	}
 	if len(events) != want {
-		r.harnessDefect(Strikes, "fault %d (%s) is recorded as triggered %d times; the plan has %d",
+		r.harnessDefect(Injections, "fault %d (%s) is recorded as triggered %d times; the plan has %d",
 			s.Index+1, s.Fault, len(events), want)
 		return due
 	}
@@ -26,11 +26,11 @@ func (r *validator) checkTrigger(s plan.Strike, due time.Duration) time.Duration
 	}
 	at := events[0].At
 	if events[0].Subject != s.Fault || at < due || at > due+s.Within+r.maxLateness() {
-		r.harnessDefect(Strikes, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v",
+		r.harnessDefect(Injections, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v",
 			s.Index+1, events[0].Subject, r.loadTime(at), s.Fault, r.loadTime(due), s.Within)
 	}
 	if why := r.triggerMismatch(s.Once, due, at); why != "" {
-		r.harnessDefect(Strikes, "fault %d (%s) was triggered by %q at %s, and %s",
+		r.harnessDefect(Injections, "fault %d (%s) was triggered by %q at %s, and %s",
 			s.Index+1, s.Fault, s.Once, r.loadTime(at), why)
 	}
 	return max(at, due)

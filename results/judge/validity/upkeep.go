@@ -58,7 +58,7 @@ func (r *validator) checkDefragmentations() {
 // faultActiveBetween reports whether a fault was active between from and to, or ended just before.
 func (r *validator) faultActiveBetween(from, to time.Duration) bool {
 	for _, f := range r.faults {
-		if len(f.struck) == 0 || f.actedAt() > to {
+		if len(f.injected) == 0 || f.actedAt() > to {
 			continue
 		}
 		if len(f.healed) == 0 || f.healed[0].At+r.maxLateness() >= from {

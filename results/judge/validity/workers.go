@@ -39,9 +39,9 @@ func (r *validator) checkWriteErrors(faults check.HostFaults) {
 // checkPlantedDamage checks that no verify passed a tree that a fault had damaged.
 func (r *validator) checkPlantedDamage(faults check.HostFaults) {
 	for _, e := range r.eventsOf(history.Verified) {
-		i, ok := e.Strike()
-		if !ok || i >= len(r.plan.Strikes) || e.End != history.EndStruck ||
-			!trait.Has(r.plan.Strikes[i].Fault, reckon.DamagesTree) {
+		i, ok := e.InjectionNumber()
+		if !ok || i >= len(r.plan.Injections) || e.End != history.EndInjected ||
+			!trait.Has(r.plan.Injections[i].Fault, reckon.DamagesTree) {
 			continue
 		}
 		pass := r.verifyThatMissed(e)
@@ -49,10 +49,10 @@ func (r *validator) checkPlantedDamage(faults check.HostFaults) {
 			continue
 		}
 		// A power cut, for example, can undo damage that was not synced.
-		isOther := func(f check.HostFault) bool { return f.Strike != i }
+		isOther := func(f check.HostFault) bool { return f.Injection != i }
 		if !slices.ContainsFunc(faults.During(e.Subject, e.At, pass.Return), isOther) {
 			r.harnessDefect(Passes, "worker %s passed verify %d, although %s had damaged its tree",
-				e.Subject, pass.Number, r.plan.Strikes[i].Fault)
+				e.Subject, pass.Number, r.plan.Injections[i].Fault)
 		}
 	}
 }

@@ -24,10 +24,10 @@ func newWorkerRun() workerRun {
 
 // inject adds a fault whose effect on the subject is recorded a little after its planned start.
 func (x workerRun) inject(fault, subject string, from, to float64) {
-	n := len(x.Strikes)
-	x.Strikes = append(x.Strikes, plan.Strike{Fault: fault})
-	x.add(from+0.01, history.NewVerified(n, history.EndStruck, subject, ""))
-	x.add(from+0.01, history.NewStruck(history.Injection{Strike: n, PlannedFrom: sec(from - 10)}))
+	n := len(x.Injections)
+	x.Injections = append(x.Injections, plan.Injection{Fault: fault})
+	x.add(from+0.01, history.NewVerified(n, history.EndInjected, subject, ""))
+	x.add(from+0.01, history.NewInjected(history.Injection{Number: n, PlannedFrom: sec(from - 10)}))
 	x.add(to+0.01, history.NewVerified(n, history.EndHealed, subject, ""))
 }
 

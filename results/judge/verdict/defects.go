@@ -160,18 +160,18 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 	var d []defect
 	endedEarly := s.Interrupted || r.processExited()
 	terminations := r.terminations()
-	for i, k := range s.Strikes {
+	for i, k := range s.Injections {
 		name := fmt.Sprintf("fault %d (%s)", i+1, k.Fault)
-		struck, healed := r.Observed(i)
+		injected, healed := r.Observed(i)
 		switch {
 		case k.Stopped, k.Skipped:
 		case k.Missed != "":
-			d = append(d, defect{why: name + " failed: " + k.Missed, unhealed: k.Struck != nil})
+			d = append(d, defect{why: name + " failed: " + k.Missed, unhealed: k.InEffect != nil})
 		case k.Marked: // only the user can observe a marked fault
 		case endedEarly: // which explains the cases below
-		case k.Struck == nil:
+		case k.InEffect == nil:
 			d = append(d, defect{why: name + " was never injected, and the record does not say why"})
-		case !struck:
+		case !injected:
 			d = append(d, defect{why: name + " was not verified: its effect was not observed"})
 		case k.Healed == nil:
 			d = append(d, defect{why: name + " was never healed"})
@@ -199,7 +199,7 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 // wasHealedLate reports whether the i-th injection is a network fault that lasted over twice its plan, plus the
 // lateness that the links may have. Other heals may wait for the store. So may a later injection of the same queue,
 // which then delays the heal of one that it overlaps.
-func (r reading) wasHealedLate(i int, k results.Strike) bool {
+func (r reading) wasHealedLate(i int, k results.Injection) bool {
 	isNetworkFault := trait.GroupOf(k.Fault).Name == string(reckon.NetworkFaults)
 	if !isNetworkFault || r.Info.LateBound == 0 || i >= len(r.Info.Planned) {
 		return false
@@ -217,7 +217,7 @@ func (r reading) wasHealedLate(i int, k results.Strike) bool {
 func (r reading) terminations() map[int]bool {
 	all := map[int]bool{}
 	for _, e := range r.H.Events {
-		if n, ok := e.Strike(); ok && e.Terminated() {
+		if n, ok := e.InjectionNumber(); ok && e.Terminated() {
 			all[n] = true
 		}
 	}
@@ -226,10 +226,10 @@ func (r reading) terminations() map[int]bool {
 
 // faultLength returns how many seconds a healed fault lasted. A process that gets SIGTERM stops serving long before it
 // exits, so the part of its shutdown that lies within the load counts too.
-func faultLength(k results.Strike, terminated bool, loadEnd float64) float64 {
-	length := *k.Healed - *k.Struck
+func faultLength(k results.Injection, terminated bool, loadEnd float64) float64 {
+	length := *k.Healed - *k.InEffect
 	if terminated {
-		length += max(0, min(*k.Struck, loadEnd)-*k.Acted)
+		length += max(0, min(*k.InEffect, loadEnd)-*k.Acted)
 	}
 	return length
 }

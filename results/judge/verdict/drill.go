@@ -22,7 +22,7 @@ func (r reading) isDrilled() bool {
 // tolerateSilentDrop makes the probes only warn in a drill's scenario that drops connections, if its rules do. Most
 // clients send no pings, and so never notice.
 func (r reading) tolerateSilentDrop(s *results.Summary) {
-	dropped := slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return k.Has(reckon.Silent) })
+	dropped := slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return k.Has(reckon.Silent) })
 	isRules := func(c check.Result) bool { return check.KindOf(c) == apprecord.RulesCheckName }
 	if !dropped || !r.isDrilled() || slices.ContainsFunc(s.Checks, isRules) {
 		return
@@ -49,7 +49,7 @@ func (r reading) drillDefects(s *results.Summary, defects []defect) []defect {
 	if why, failed := excuseStoreFailure(s.Checks); failed {
 		defects = slices.Insert(defects, 0, defect{why: "etcd itself did not recover: " + why})
 	}
-	for i, k := range s.Strikes {
+	for i, k := range s.Injections {
 		if k.Stopped || k.Nothing {
 			defects = append(defects, defect{why: fmt.Sprintf("fault %d (%s) did not happen", i+1, k.Fault)})
 		}

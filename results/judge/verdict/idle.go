@@ -71,13 +71,13 @@ func (r reading) idleDefects(s *results.Summary) []defect {
 		return nil
 	case !r.Loaded:
 		return []defect{{why: "the load never started"}}
-	case s.Ops.Offered == 0 && len(r.H.Passes) > 0 && hasFaultAtStart(s.Strikes):
+	case s.Ops.Offered == 0 && len(r.H.Passes) > 0 && hasFaultAtStart(s.Injections):
 		return nil
 	case s.Ops.Offered == 0 && len(r.H.Passes) > 0:
 		return r.idleWorkerDefects()
 	case s.Ops.Offered == 0:
 		return []defect{{why: "no operation was sent"}}
-	case hasFaultAtStart(s.Strikes):
+	case hasFaultAtStart(s.Injections):
 		return nil // there is no time before the fault, and nothing need ever work
 	}
 	// If a fault comes before any answer could, a later answer shows that the store works.
@@ -98,8 +98,8 @@ func (r reading) idleDefects(s *results.Summary) []defect {
 }
 
 // hasFaultAtStart reports whether something was injected as the load began.
-func hasFaultAtStart(strikes []results.Strike) bool {
-	return slices.ContainsFunc(strikes, func(s results.Strike) bool {
-		return s.Struck != nil && !s.Nothing && s.Planned[0] <= 0
+func hasFaultAtStart(injections []results.Injection) bool {
+	return slices.ContainsFunc(injections, func(s results.Injection) bool {
+		return s.InEffect != nil && !s.Nothing && s.Planned[0] <= 0
 	})
 }

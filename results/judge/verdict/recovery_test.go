@@ -19,8 +19,8 @@ func decide(s *results.Summary, events ...history.Event) {
 func TestFailedRecoveryNeedsASoundRun(t *testing.T) {
 	var sound, lagging results.Summary
 	lagging.Load.Lag = &results.Lateness{P99: 200e3}
-	unhealed := results.Summary{Strikes: []results.Strike{{Struck: new(1.0), Missed: "heal: stuck"}}}
-	uninjected := results.Summary{Strikes: []results.Strike{{Missed: "no leader found"}}}
+	unhealed := results.Summary{Injections: []results.Injection{{InEffect: new(1.0), Missed: "heal: stuck"}}}
+	uninjected := results.Summary{Injections: []results.Injection{{Missed: "no leader found"}}}
 	crash := []history.Event{history.NewEnded("n1", "panic")}
 	const invalid, inconclusive = results.StatusInvalid, results.StatusHarness
 	for name, c := range map[string]struct {

@@ -26,8 +26,8 @@ const minBurningCores = 0.75
 // StarvesItself reports whether the nodes would wait for a CPU without the other work too. The machine's CPU pressure
 // includes the waits of a throttled node, and those of nodes that compete with each other.
 func StarvesItself(s *results.Summary) bool {
-	throttles := func(k results.Strike) bool { return k.Has(reckon.Throttles) && k.TookEffect() && !k.Marked }
-	if slices.ContainsFunc(s.Strikes, throttles) {
+	throttles := func(k results.Injection) bool { return k.Has(reckon.Throttles) && k.TookEffect() && !k.Marked }
+	if slices.ContainsFunc(s.Injections, throttles) {
 		return true
 	}
 	return s.Resources != nil && s.Resources.CPUTime != nil && *s.Resources.CPUTime >= 1e3*minBurningCores*s.LoadEnd

@@ -190,16 +190,16 @@ func (r reading) validReason(s *results.Summary) string {
 	switch {
 	case r.Info.Session:
 		return passed + ". Load and faults were those of a session at the prompt."
-	case r.Info.Elsewhere && len(s.Strikes) == 0:
+	case r.Info.Elsewhere && len(s.Injections) == 0:
 		return passed + "; nobody marked a fault."
 	case r.Info.Elsewhere:
 		return passed + ". Faults were made by others."
-	case len(s.Strikes) == 0:
+	case len(s.Injections) == 0:
 		return passed + "; no fault was planned."
-	case !slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return !k.Control }):
+	case !slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return !k.Control }):
 		return passed + "; nothing was injected, as the fault's size is 0."
 	}
-	return passed + injectionClause(s.Strikes)
+	return passed + injectionClause(s.Injections)
 }
 
 // hasAllowedAnomaly reports whether the check found an anomaly that the store's guarantees allow.
@@ -212,10 +212,10 @@ func hasAllowedAnomaly(c check.Result) bool {
 
 // injectionClause returns the end of a valid run's reason, after "all checks passed". It says which planned faults were
 // injected.
-func injectionClause(strikes []results.Strike) string {
+func injectionClause(injections []results.Injection) string {
 	withoutTarget := 0
 	stopped := 0
-	for _, k := range strikes {
+	for _, k := range injections {
 		if k.Nothing {
 			withoutTarget++
 		}
@@ -225,7 +225,7 @@ func injectionClause(strikes []results.Strike) string {
 	}
 	if stopped > 0 {
 		return fmt.Sprintf("; %d of %d planned faults stopped, as a member did not serve, and none failed otherwise.",
-			stopped, len(strikes))
+			stopped, len(injections))
 	}
 	verb := "were"
 	if withoutTarget == 1 {
@@ -234,11 +234,11 @@ func injectionClause(strikes []results.Strike) string {
 	switch withoutTarget {
 	case 0:
 		return ", and every planned fault was injected, observed and healed."
-	case len(strikes):
+	case len(injections):
 		return "; all planned faults were skipped."
 	}
 	return fmt.Sprintf("; %d of %d planned faults %s skipped, and all others were injected, observed and healed.",
-		withoutTarget, len(strikes), verb)
+		withoutTarget, len(injections), verb)
 }
 
 // interruptionCause returns the recorded cause of the interruption in parentheses, or "" if there is none.

@@ -35,7 +35,7 @@ func TestTooBusyOnlyIfTimingIsTheOnlyDefect(t *testing.T) {
 }
 
 func TestShutdownWithinTheLoadCountsAsFault(t *testing.T) {
-	k := results.Strike{Acted: new(9.0), Struck: new(17.0), Healed: new(17.5)}
+	k := results.Injection{Acted: new(9.0), InEffect: new(17.0), Healed: new(17.5)}
 	if terminated, other := faultLength(k, true, 15), faultLength(k, false, 15); terminated != 6.5 || other != 0.5 {
 		t.Errorf("a termination lasted %v s, and another fault %v s", terminated, other)
 	}
@@ -43,7 +43,7 @@ func TestShutdownWithinTheLoadCountsAsFault(t *testing.T) {
 
 func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
 	store := validity.Defect{Premise: validity.Leaders, Finding: "n1 and n2 both led term 3"}
-	harness := validity.Defect{Premise: validity.Strikes, Why: "a late heal"}
+	harness := validity.Defect{Premise: validity.Injections, Why: "a late heal"}
 	record := validity.Defect{Premise: validity.Clients, Why: "an operation is missing", Record: true}
 	for _, tc := range []struct {
 		defects  []validity.Defect

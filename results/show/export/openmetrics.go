@@ -109,9 +109,9 @@ func (m metricSet) addFaults(seconds []time.Duration) {
 	changes := map[string]map[time.Duration]float64{}
 	injected := map[int]string{}
 	for _, e := range m.run.Events {
-		number, _ := e.Strike()
+		number, _ := e.InjectionNumber()
 		switch {
-		case e.Kind == history.Struck:
+		case e.Kind == history.Injected:
 			if changes[e.Subject] == nil {
 				changes[e.Subject] = map[time.Duration]float64{}
 			}

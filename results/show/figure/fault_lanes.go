@@ -91,7 +91,7 @@ func (v *view) faultPanel() *canvas.Panel {
 func (v *view) faultIntervals() (bars []interval) {
 	const maxLabel = 80 // characters
 	for _, i := range v.s.Injected() {
-		k := v.s.Strikes[i]
+		k := v.s.Injections[i]
 		b := interval{from: *k.Acted, to: v.end}
 		if k.Healed != nil {
 			b.to = *k.Healed

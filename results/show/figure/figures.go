@@ -90,7 +90,7 @@ func (v *view) labelFaults() {
 	labels := map[string]*canvas.Label{}
 	count := map[string]int{}
 	var order []string
-	for _, k := range v.s.Strikes {
+	for _, k := range v.s.Injections {
 		if !k.TookEffect() {
 			continue
 		}

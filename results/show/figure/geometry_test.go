@@ -137,7 +137,7 @@ func TestPassesAreCountedAsInTheSummary(t *testing.T) {
 func TestOverviewPanelsAlign(t *testing.T) {
 	v := withFinalVerify("success", "success")
 	f := v.overview()
-	svg, outage, fault := string(f.SVG(canvas.Page)), v.s.Unavailability.Outages[0].At, v.s.Strikes[0]
+	svg, outage, fault := string(f.SVG(canvas.Page)), v.s.Unavailability.Outages[0].At, v.s.Injections[0]
 	shades := slices.DeleteFunc(boxesOf(t, svg, canvas.Pale(canvas.Vermilion)), func(b drawnBox) bool {
 		return !b.covers(outage[0], outage[1])
 	})

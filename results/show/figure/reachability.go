@@ -40,11 +40,11 @@ func reachabilities(r *numbers.Reading) (all []reachability) {
 		for last := now.from; i < len(changes) && changes[i].Event.At-last < sameInjectionWindow; i++ {
 			e := changes[i].Event
 			last, acted = e.At, acted || isAction(changes[i])
-			switch strike, _ := e.Strike(); e.Kind {
-			case history.Struck:
-				injections[strike] = e.Injection()
+			switch injection, _ := e.InjectionNumber(); e.Kind {
+			case history.Injected:
+				injections[injection] = e.Injection()
 			case history.Healed:
-				delete(injections, strike)
+				delete(injections, injection)
 			}
 		}
 		if !acted {
@@ -53,9 +53,9 @@ func reachabilities(r *numbers.Reading) (all []reachability) {
 		if next := slices.IndexFunc(changes[i:], isAction); next >= 0 {
 			now.to = min(now.to, changes[i+next].Event.At)
 		}
-		for _, strike := range slices.Sorted(maps.Keys(injections)) {
-			now.details = append(now.details, injections[strike].Target)
-			now.faults = slices.Compact(append(now.faults, trait.KindName(injections[strike].Fault)))
+		for _, injection := range slices.Sorted(maps.Keys(injections)) {
+			now.details = append(now.details, injections[injection].Target)
+			now.faults = slices.Compact(append(now.faults, trait.KindName(injections[injection].Fault)))
 		}
 		// The loss of a leader may be recorded just before the next fault, which causes it.
 		now.leader = cmp.Or(timeline.At(now.to).Leader, timeline.At(now.to-sameInjectionWindow).Leader)

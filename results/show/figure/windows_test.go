@@ -30,7 +30,7 @@ func TestThePercentileRisesWithASecondFault(t *testing.T) {
 		from, to := resultstest.LoadAt+at*time.Millisecond, resultstest.LoadAt+26*time.Second
 		h, info := killedLeader.Run()
 		info.Planned = append(info.Planned, summary.Planned{Fault: "pause"})
-		h.Events = append(h.Events, history.NewStruck(history.Injection{Strike: 1, Fault: "pause"}).When(from),
+		h.Events = append(h.Events, history.NewInjected(history.Injection{Number: 1, Fault: "pause"}).When(from),
 			history.NewHealed(1, "pause").When(to))
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
 		for i, o := range h.Ops {

@@ -150,13 +150,13 @@ const maxFaultLines = 12
 func (r *run) faultLines() (lines []AppProblemLine) {
 	descriptions, holders := map[int]string{}, apprecord.LockHolder
 	for _, e := range r.events {
-		switch number, _ := e.Strike(); {
+		switch number, _ := e.InjectionNumber(); {
 		case e.Kind == apprecord.Kind && e.Step == apprecord.FaultsSkipped:
 			return lines
 		case e.Step == apprecord.HeldLock:
 			holders = e.Detail
 		case trait.Has(e.Subject, reckon.Harmless): // a problem has its own line for a change that matters
-		case e.Kind == history.Struck:
+		case e.Kind == history.Injected:
 			descriptions[number] = strings.ReplaceAll(cmp.Or(e.Detail, e.Subject), apprecord.LockHolder, holders)
 			lines = append(lines, AppProblemLine{At: e.At - e.Attempt() - r.loadStart, Text: "fault: " + descriptions[number]})
 		case e.Kind == history.Healed && !trait.Has(e.Subject, reckon.Instant|reckon.Restores):

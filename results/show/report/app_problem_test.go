@@ -19,7 +19,7 @@ const c1, c2 = "app on c1", "app on c2"
 func listAfterFault(log []string, events ...history.Event) []AppProblem {
 	return AppProblems(append([]history.Event{
 		apprecord.New(apprecord.Started, c1, ""), apprecord.New(apprecord.Started, c2, ""),
-		history.NewStruck(history.Injection{Fault: "cut", Target: "cut c1"}).When(2 * time.Second),
+		history.NewInjected(history.Injection{Fault: "cut", Target: "cut c1"}).When(2 * time.Second),
 	}, events...), func(source string) iter.Seq[results.LogLine] {
 		var lines []results.LogLine
 		for i, text := range log {

@@ -78,7 +78,7 @@ func TestFirstScreenAndTables(t *testing.T) {
 	h.Passes = resultstest.Worked()
 	long := strings.Repeat("a_long_name_", 12)
 	for i := range h.Events {
-		if h.Events[i].Kind == history.Struck {
+		if h.Events[i].Kind == history.Injected {
 			h.Events[i].Detail += long
 		}
 	}

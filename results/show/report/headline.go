@@ -42,7 +42,7 @@ func loadText(s results.Summary) string {
 		return "no load"
 	case s.Load.InFlight > 0:
 		return fmt.Sprintf("%s in flight for %s s", human.Count(s.Load.InFlight), seconds)
-	case s.Ops.Offered > 0 && slices.ContainsFunc(s.Strikes, results.Strike.IsSpike):
+	case s.Ops.Offered > 0 && slices.ContainsFunc(s.Injections, results.Injection.IsSpike):
 		return fmt.Sprintf("on average %s operations/s for %s s", human.Number(s.Throughput.Offered), seconds)
 	case s.Ops.Offered > 0:
 		return fmt.Sprintf("%s operations/s for %s s", human.Number(s.Throughput.Offered), seconds)

@@ -98,7 +98,7 @@ func (e *logExcerpt) keepNearest() {
 func logAnchors(events []history.Event, loadStart time.Duration, s results.Summary) (anchors []time.Duration) {
 	for _, e := range events {
 		switch e.Kind {
-		case history.Struck, history.Healed, history.Ended, history.Leads:
+		case history.Injected, history.Healed, history.Ended, history.Leads:
 			anchors = append(anchors, e.At-loadStart)
 		}
 	}

@@ -64,8 +64,8 @@ func newPage(d *results.Dir, h *history.History, s results.Summary, info summary
 	if k := s.Kibishii; k != nil {
 		p.PassTimes = passTimeRows(k, s.FaultFrom != nil)
 	}
-	p.Strikes = faultRows(s)
-	p.Observed = slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return len(k.Seen) > 0 })
+	p.Injections = faultRows(s)
+	p.Observed = slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return len(k.Seen) > 0 })
 	loadStart, _ := h.PhaseStart("load")
 	p.logs = results.OpenLogs(d, h.Events, info.UserData)
 	p.Problems = AppProblems(h.Events, p.logs.LinesOf)
@@ -145,7 +145,7 @@ type pageData struct {
 	Network        *picture
 	WrongBytes     *picture
 	PassTimes      []passTimeRow
-	Strikes        []faultRow
+	Injections     []faultRow
 	Observed       bool // the effect of some fault was observed
 	Logs           *logExcerpt
 	Problems       []AppProblem
@@ -223,14 +223,14 @@ func (p *pageData) placeFigures(drawn []*drawing) {
 }
 
 type faultRow struct {
-	results.Strike
-	StruckAt, HealedAt, TTR, MissedSLO string
+	results.Injection
+	InEffectAt, HealedAt, TTR, MissedSLO string
 }
 
 func faultRows(s results.Summary) []faultRow {
 	var rows []faultRow
-	for i, k := range s.Strikes {
-		r := faultRow{Strike: k, StruckAt: orNever(k.Struck), HealedAt: orNever(k.Healed), TTR: "-"}
+	for i, k := range s.Injections {
+		r := faultRow{Injection: k, InEffectAt: orNever(k.InEffect), HealedAt: orNever(k.Healed), TTR: "-"}
 		r.Detail, r.Served = cmp.Or(k.Detail, k.Name), summary.ServedAgain(s, i)
 		r.MissedSLO = scorecard.CostText(&s, i)
 		r.TTR = cmp.Or(scorecard.RecoveryText(s, i), r.TTR)

@@ -240,18 +240,18 @@ func BenchmarkSummariseAndRender(b *testing.B) {
 func TestSlowestRecovery(t *testing.T) {
 	ms := func(v float64) *float64 { return &v }
 	for _, c := range []struct {
-		name   string
-		u      results.Unavailability
-		strike int
-		ms     float64
+		name      string
+		u         results.Unavailability
+		injection int
+		ms        float64
 	}{
 		{"nothing struck", results.Unavailability{}, -1, 0},
 		{"nothing was asked afterwards", results.Unavailability{TTR: []*float64{nil}, Censored: []bool{false}}, -1, 0},
 		{"the second of three, of which one was not asked after", results.Unavailability{TTR: []*float64{ms(30), ms(550), nil}, Censored: make([]bool, 3)}, 1, 550},
 		{"censored", results.Unavailability{TTR: []*float64{ms(30), nil, ms(9)}, Censored: []bool{false, true, false}}, 1, math.Inf(1)},
 	} {
-		if strike, ms := c.u.Slowest(); strike != c.strike || ms != c.ms {
-			t.Errorf("%s: strike %d, %v ms; want strike %d, %v ms", c.name, strike, ms, c.strike, c.ms)
+		if injection, ms := c.u.Slowest(); injection != c.injection || ms != c.ms {
+			t.Errorf("%s: strike %d, %v ms; want strike %d, %v ms", c.name, injection, ms, c.injection, c.ms)
 		}
 	}
 }

@@ -60,7 +60,7 @@ func hasStaleReads(r run) bool {
 // during the load.
 func leaderChangesAreExpected(r run) bool {
 	taken := 0
-	for _, k := range r.Strikes {
+	for _, k := range r.Injections {
 		if k.TookLeader {
 			taken++
 		}

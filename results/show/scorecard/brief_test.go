@@ -67,21 +67,21 @@ func TestOnlyANodeThatStandsOutIsNamed(t *testing.T) {
 	}
 	for name, tc := range map[string]struct {
 		down       []results.MemberDown
-		fault      results.Strike
+		fault      results.Injection
 		unanswered int // through n2
 		want       bool
 	}{
-		"it was down alone":      {down(0, 5000), results.Strike{}, 3, true},
-		"it was down far longer": {down(1200, 5000), results.Strike{TookLeader: true}, 40, true},
-		"all were down":          {down(4900, 5000), results.Strike{}, 40, false},
-		"a survivor":             {down(5000, 1200), results.Strike{TookLeader: true}, 40, false},
-		"it refused many":        {nil, results.Strike{}, 40, true},
-		"it refused a few":       {nil, results.Strike{}, 3, false},
-		"a quick failover":       {nil, results.Strike{TookLeader: true}, 40, false},
-		"its own links":          {nil, results.Strike{Clients: true, LinksOf: []string{"n2"}}, 40, true},
-		"its client's links":     {nil, results.Strike{Clients: true, LinksOf: []string{"c2"}}, 40, false},
+		"it was down alone":      {down(0, 5000), results.Injection{}, 3, true},
+		"it was down far longer": {down(1200, 5000), results.Injection{TookLeader: true}, 40, true},
+		"all were down":          {down(4900, 5000), results.Injection{}, 40, false},
+		"a survivor":             {down(5000, 1200), results.Injection{TookLeader: true}, 40, false},
+		"it refused many":        {nil, results.Injection{}, 40, true},
+		"it refused a few":       {nil, results.Injection{}, 3, false},
+		"a quick failover":       {nil, results.Injection{TookLeader: true}, 40, false},
+		"its own links":          {nil, results.Injection{Clients: true, LinksOf: []string{"n2"}}, 40, true},
+		"its client's links":     {nil, results.Injection{Clients: true, LinksOf: []string{"c2"}}, 40, false},
 	} {
-		s := results.Summary{Strikes: []results.Strike{tc.fault}, Findings: results.Findings{Members: tc.down}}
+		s := results.Summary{Injections: []results.Injection{tc.fault}, Findings: results.Findings{Members: tc.down}}
 		s.Answers.WorstNode = &results.NodeUnanswered{Node: "n2", Unanswered: tc.unanswered}
 		if got := suspectNode(run{Summary: &s}) != nil; got != tc.want {
 			t.Errorf("%s: n2 is named: got %t, want %t", name, got, tc.want)

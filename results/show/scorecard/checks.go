@@ -130,13 +130,13 @@ func warningRows(r run) (rows []Row) {
 			warn("only passes outside the load met " + t.Name)
 		}
 	}
-	for _, k := range r.Strikes {
+	for _, k := range r.Injections {
 		if len(k.StillDown) > 0 {
 			warn(fmt.Sprintf("%s still did not answer when %q was marked as over",
 				strings.Join(k.StillDown, ", "), k.Fault))
 		}
 	}
-	all := injections(r.Strikes)
+	all := injections(r.Injections)
 	nodes := []string{}
 	for _, m := range r.Outages.Members {
 		nodes = append(nodes, m.Name)
@@ -146,16 +146,16 @@ func warningRows(r run) (rows []Row) {
 		warn(text)
 	}
 	for _, i := range r.Findings.Stopped {
-		k := r.Strikes[i]
+		k := r.Injections[i]
 		warn(fmt.Sprintf("fault %d (%s) was abandoned: %s", i+1, k.Fault, k.Missed))
 	}
 	return rows
 }
 
 // injections returns what was done by the faults that were injected at their planned times.
-func injections(strikes []results.Strike) (all []preview.Injection) {
-	for _, k := range strikes {
-		if k.Struck == nil || k.Triggered != nil || k.Marked {
+func injections(injections []results.Injection) (all []preview.Injection) {
+	for _, k := range injections {
+		if k.InEffect == nil || k.Triggered != nil || k.Marked {
 			continue
 		}
 		in := preview.Injection{Fault: k.Fault, From: plannedTime(k.Planned[0]), To: plannedTime(k.Planned[1])}

@@ -22,9 +22,9 @@ func groupMissedShare(r run, g headline.FaultGroup) float64 {
 	return missedShare(worstInjection(r, g).Cost)
 }
 
-func worstInjection(r run, g headline.FaultGroup) results.Strike {
-	return r.Strikes[slices.MaxFunc(g, func(a, b int) int {
-		return cmp.Compare(missedShare(r.Strikes[a].Cost), missedShare(r.Strikes[b].Cost))
+func worstInjection(r run, g headline.FaultGroup) results.Injection {
+	return r.Injections[slices.MaxFunc(g, func(a, b int) int {
+		return cmp.Compare(missedShare(r.Injections[a].Cost), missedShare(r.Injections[b].Cost))
 	})]
 }
 
@@ -38,7 +38,7 @@ func worstGroups(r run, groups []headline.FaultGroup) []headline.FaultGroup {
 	shown := sorted[:r.shownCount(len(sorted))]
 	longest := r.Findings.Away()
 	for _, g := range sorted[len(shown):] {
-		if longest != nil && longest.Strike != nil && slices.Contains(g, *longest.Strike) {
+		if longest != nil && longest.Injection != nil && slices.Contains(g, *longest.Injection) {
 			shown[len(shown)-1] = g
 		}
 	}
@@ -61,7 +61,7 @@ func costRows(r run, g headline.FaultGroup) []Row {
 	if c.WithReturn {
 		row.Detail += ", including the node's return"
 	}
-	lacksCost := func(i int) bool { return r.Strikes[i].Cost == nil }
+	lacksCost := func(i int) bool { return r.Injections[i].Cost == nil }
 	if n := len(slices.DeleteFunc(slices.Clone(g), lacksCost)); n > 1 && c.Sent > 0 {
 		row.Detail += "; the worst of " + human.Count(n) + ", at " + instant(*worst.Acted)
 	}

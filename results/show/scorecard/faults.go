@@ -14,7 +14,7 @@ import (
 // faultRows shows the worst faults in the order of time. A verbose card also has those that were not injected.
 func faultRows(r run) (rows []Row) {
 	if r.verbose {
-		for i := range r.Strikes {
+		for i := range r.Injections {
 			rows = append(rows, verboseFaultRow(r, i))
 			rows = append(rows, costRows(r, headline.FaultGroup{i})...)
 		}
@@ -28,7 +28,7 @@ func faultRows(r run) (rows []Row) {
 	slices.SortFunc(worst, byFirstInjection)
 	// Messages number the injections. Rows do so too, if each row is one injection and none is a preparation.
 	numbered := len(groups) == len(r.Injected()) &&
-		!slices.ContainsFunc(r.Strikes, func(k results.Strike) bool { return k.Prepares })
+		!slices.ContainsFunc(r.Injections, func(k results.Injection) bool { return k.Prepares })
 	for _, g := range worst {
 		row := groupRow(r, g)
 		if numbered {
@@ -41,7 +41,7 @@ func faultRows(r run) (rows []Row) {
 }
 
 // severity ranks a fault by what it took from the cluster.
-func severity(k results.Strike) int {
+func severity(k results.Injection) int {
 	switch {
 	case k.TookMajority:
 		return 2
@@ -52,12 +52,12 @@ func severity(k results.Strike) int {
 }
 
 func verboseFaultRow(r run, i int) Row {
-	k := r.Strikes[i]
+	k := r.Injections[i]
 	row := Row{Label: numberedLabel(r, "fault", i)}
 	switch {
 	case k.Skipped:
 		row.Value, row.Detail = "skipped", joinDetails(headline.FaultKind(k), "the load ended before this last cut")
-	case k.Struck == nil:
+	case k.InEffect == nil:
 		row.Value, row.Detail = "not injected", joinDetails(headline.FaultKind(k), k.Missed)
 	case k.Nothing:
 		row.Value, row.Detail = "skipped", joinDetails(headline.FaultKind(k), k.Detail)
@@ -74,15 +74,15 @@ func verboseFaultRow(r run, i int) Row {
 // numberedLabel adds the fault's number to a label if the run has several faults. Messages use the same
 // numbers.
 func numberedLabel(r run, label string, i int) string {
-	if len(r.Strikes) == 1 {
+	if len(r.Injections) == 1 {
 		return label
 	}
 	return fmt.Sprintf("%s %d", label, i+1)
 }
 
 // faultSpan formats the time from the fault's first action to its heal. The fault must have been injected.
-func faultSpan(k results.Strike) string {
-	from := *cmp.Or(k.Acted, k.Struck)
+func faultSpan(k results.Injection) string {
+	from := *cmp.Or(k.Acted, k.InEffect)
 	if k.Healed == nil {
 		return "from " + instant(from)
 	}
@@ -90,7 +90,7 @@ func faultSpan(k results.Strike) string {
 }
 
 func recoveryRows(r run) (rows []Row) {
-	for i := range r.Strikes {
+	for i := range r.Injections {
 		rows = append(rows, recoveryRow(r, i)...)
 	}
 	return rows
@@ -125,11 +125,11 @@ func recoveryRow(r run, i int) []Row {
 
 // faultsOf names the faults that overlap an outage or precede it: "faults 3, 5". It returns "" if the run has only one.
 func faultsOf(s results.Summary, d results.Downtime) string {
-	if d.Strike == nil || len(s.Strikes) == 1 {
+	if d.Injection == nil || len(s.Injections) == 1 {
 		return ""
 	}
 	var numbers []string
-	for _, i := range slices.Sorted(slices.Values(append([]int{*d.Strike}, d.Others...))) {
+	for _, i := range slices.Sorted(slices.Values(append([]int{*d.Injection}, d.Others...))) {
 		numbers = append(numbers, fmt.Sprint(i+1))
 	}
 	if len(numbers) == 1 {

@@ -53,10 +53,10 @@ func suspectNode(r run) *results.NodeUnanswered {
 		}
 		return worst
 	}
-	hitsOthers := func(k results.Strike) bool {
+	hitsOthers := func(k results.Injection) bool {
 		return k.TookLeader || (k.Clients && !slices.Contains(k.LinksOf, worst.Node))
 	}
-	if worst.Unanswered < minSuspectOps || slices.ContainsFunc(r.Strikes, hitsOthers) {
+	if worst.Unanswered < minSuspectOps || slices.ContainsFunc(r.Injections, hitsOthers) {
 		return nil
 	}
 	return worst

@@ -38,7 +38,7 @@ func isUnclearForPart(r run) bool {
 // downtimeRows shows the union of several outages and failovers. It also shows a downtime that unclear gaps leave open.
 func downtimeRows(r run) []Row {
 	outages := len(r.Findings.ClientOutages())
-	failovers := len(measure.ShortFailover(r.Unavailability, r.Leaders.List, r.Strikes))
+	failovers := len(measure.ShortFailover(r.Unavailability, r.Leaders.List, r.Injections))
 	o := measure.From(*r.Summary)
 	m, _ := measure.Find(measure.Downtime)
 	uncertainty := m.Uncertainty(o)
@@ -101,8 +101,8 @@ func longestGap(s results.Summary) float64 {
 // in flight begins with that fault.
 func when(s results.Summary, d results.Downtime) string {
 	from := d.From
-	if d.Strike != nil && *d.Strike < len(s.Strikes) && s.Strikes[*d.Strike].Acted != nil {
-		acted := *s.Strikes[*d.Strike].Acted
+	if d.Injection != nil && *d.Injection < len(s.Injections) && s.Injections[*d.Injection].Acted != nil {
+		acted := *s.Injections[*d.Injection].Acted
 		usual := s.Latency.Before
 		wasInFlight := usual == nil || 1e3*(acted-d.From) <= usual.Max
 		if wasInFlight && !headline.BeganBefore(&s, d, acted) {
@@ -139,7 +139,7 @@ func notAnsweringRows(r run) []Row {
 		return nil
 	}
 	row := Row{Label: "not answering", Value: human.JoinFirst(nodes, r.shownCount(len(nodes)))}
-	if slices.ContainsFunc(r.Strikes, func(k results.Strike) bool { return cutsAllClients(r, k) }) {
+	if slices.ContainsFunc(r.Injections, func(k results.Injection) bool { return cutsAllClients(r, k) }) {
 		row.Detail = "includes the time in which all clients were cut off"
 	}
 	return []Row{row}
@@ -176,8 +176,8 @@ func clientCuts(r run, d results.Downtime) (cuts [][2]float64) {
 			cuts = slices.Clone(c.CutOff)
 		}
 	}
-	if d.Strike != nil {
-		if k := r.Strikes[*d.Strike]; k.CutOff(d.Of) && k.Healed != nil {
+	if d.Injection != nil {
+		if k := r.Injections[*d.Injection]; k.CutOff(d.Of) && k.Healed != nil {
 			cuts = append(cuts, [2]float64{*k.Acted, *k.Healed})
 		}
 	}
@@ -185,7 +185,7 @@ func clientCuts(r run, d results.Downtime) (cuts [][2]float64) {
 }
 
 // cutsAllClients reports whether the injection separated exactly the clients from all nodes.
-func cutsAllClients(r run, k results.Strike) bool {
+func cutsAllClients(r run, k results.Injection) bool {
 	var clients []string
 	for _, c := range r.Outages.Clients {
 		clients = append(clients, c.Name)

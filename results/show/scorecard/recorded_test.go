@@ -143,7 +143,7 @@ func (r *recordedRun) checkNodes(t *testing.T, row scorecard.Row) {
 	switch row.Label {
 	case "unanswered", "failover":
 		for _, node := range nodeName.FindAllString(row.Detail, -1) {
-			if !slices.Contains(r.Strikes[0].Did.Hosts, node) {
+			if !slices.Contains(r.Injections[0].Did.Hosts, node) {
 				t.Errorf("%+v names %s, which the fault did not hit", row, node)
 			}
 		}
@@ -158,10 +158,10 @@ func (r *recordedRun) checkNodes(t *testing.T, row scorecard.Row) {
 
 // failedToServe reports whether the node kept a request waiting under a fault, and that was no cut of its client alone.
 func (r *recordedRun) failedToServe(node string) bool {
-	if len(r.Strikes) == 0 {
+	if len(r.Injections) == 0 {
 		return false
 	}
-	k := r.Strikes[0]
+	k := r.Injections[0]
 	return slices.ContainsFunc(r.history.Ops, func(o history.Op) bool {
 		failed := o.Outcome != history.OK || o.Return-o.Due > time.Second/2
 		excused := k.CutOff(o.Client) && len(r.Outages.Clients) > 1
@@ -302,7 +302,7 @@ func TestNodeThatHangsAroundACutOfItsClientIsBlamed(t *testing.T) {
 // Only c2 asks n2. It is cut off from 2 to 10 s, and n2 is paused from 4 to 7 s.
 func TestRejoinLeavesOutTheCutOfANodesOnlyClient(t *testing.T) {
 	r := openRecordedRun(t, "client-cut-and-pause")
-	cut, pause := r.Strikes[0], r.Strikes[1]
+	cut, pause := r.Injections[0], r.Injections[1]
 	want := 1e3 * (pause.Served[0].At - *cut.Healed)
 	if got := r.Rejoin; got == nil || got.Node != "n2" || math.Abs(got.Took-want) > 10 {
 		t.Errorf("got %+v, want the %.0f ms from the client's heal to n2's first answer", got, want)

@@ -12,14 +12,14 @@ func byFirstInjection(a, b headline.FaultGroup) int { return cmp.Compare(a[0], b
 // groupSeverity is that of the group's worst injection.
 func groupSeverity(r run, g headline.FaultGroup) (worst int) {
 	for _, i := range g {
-		worst = max(worst, severity(r.Strikes[i]))
+		worst = max(worst, severity(r.Injections[i]))
 	}
 	return worst
 }
 
 // groupRow shows the time from the group's first injection to its last heal, and what the injections did.
 func groupRow(r run, g headline.FaultGroup) Row {
-	whole := r.Strikes[g[0]]
+	whole := r.Injections[g[0]]
 	if len(g) == 1 {
 		detail := joinDetails(headline.FaultDetail(r.Summary, whole), describeReclaimed(r, g))
 		return Row{Label: "fault", Value: faultSpan(whole), Detail: detail}
@@ -27,9 +27,9 @@ func groupRow(r run, g headline.FaultGroup) Row {
 	var details []string
 	seen := map[string]bool{}
 	for _, i := range g {
-		k := r.Strikes[i]
+		k := r.Injections[i]
 		detail := headline.FaultAction(r.Summary, k)
-		leader := r.Leaders.Leading(*cmp.Or(k.Acted, k.Struck))
+		leader := r.Leaders.Leading(*cmp.Or(k.Acted, k.InEffect))
 		repeatsWithoutRoles := i != g[0] && leader == "" && k.Detail == whole.Detail
 		if !seen[detail] && !repeatsWithoutRoles {
 			seen[detail], details = true, append(details, detail)
@@ -54,7 +54,7 @@ func describeReclaimed(r run, g headline.FaultGroup) string {
 	var revisions, bytes int64
 	var revisionsText, bytesText string
 	for _, i := range g {
-		switch k := r.Strikes[i].Reclaimed; {
+		switch k := r.Injections[i].Reclaimed; {
 		case k == nil:
 		case k.Revisions != nil:
 			revisions += *k.Revisions

@@ -25,7 +25,7 @@ func setupRows(r run) []Row {
 		load = human.Count(r.Load.InFlight) + " in flight"
 	} else if r.Throughput.Offered > 0 {
 		load = human.Number(r.Throughput.Offered) + " ops/s"
-		if slices.ContainsFunc(r.Strikes, results.Strike.IsSpike) {
+		if slices.ContainsFunc(r.Injections, results.Injection.IsSpike) {
 			load += " on average"
 		}
 	}

@@ -15,7 +15,7 @@ func (r *Record) Conditions() conditions.Conditions {
 	c := conditions.OfRecord(results.PlanFile{
 		Words: p.Words, Flags: p.Flags, Given: p.Given, Versions: p.Versions, Machine: p.Machine,
 		FirstLeader: p.FirstLeader, Block: p.Block, Backend: r.Summary.Links.Backend, LoadVersion: p.LoadVersion,
-	}, r.Summary.Setup, r.Summary.Strikes, r.Summary.Leaderships)
+	}, r.Summary.Setup, r.Summary.Injections, r.Summary.Leaderships)
 	streams, _ := strconv.Atoi(strings.Join(p.Flags["watchers"], "")) // 0 for other workloads
 	layout := plan.WatchLayout{Streams: streams, Clients: len(r.Summary.Outages.Clients), LoadVersion: p.LoadVersion}
 	c.WatchesPerClient = layout.PerClient()

@@ -23,8 +23,8 @@ func TestTrendsHaveHitsOnTheLeaderApart(t *testing.T) {
 			Fault: "kill-n", Gap: hits[i].gap, Started: day0.Add(time.Duration(i) * time.Hour),
 			Edit: func(s *results.Summary) {
 				s.Setup = &results.Setup{Nodes: 3, FirstLeader: "n1"}
-				s.Strikes = []results.Strike{{
-					Fault: "kill-n", Struck: new(1.0), Did: &results.Deed{Did: results.Killed, Hosts: []string{hits[i].node}},
+				s.Injections = []results.Injection{{
+					Fault: "kill-n", InEffect: new(1.0), Did: &results.Deed{Did: results.Killed, Hosts: []string{hits[i].node}},
 				}}
 			},
 		}

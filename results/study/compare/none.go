@@ -45,7 +45,7 @@ func (r *Result) noneText() string {
 // have them all. One that the user named stays, and so do those that alone make the cell a regression.
 func (c *Comparison) hideOutages(primary []measure.Measure) {
 	hadFaultOrOutage := func(r Run) bool {
-		return r.Axes["fault"] != "none" || r.outcome == nil || len(r.outcome.Strikes)+len(r.Findings.Outages) > 0
+		return r.Axes["fault"] != "none" || r.outcome == nil || len(r.outcome.Injections)+len(r.Findings.Outages) > 0
 	}
 	isOnOutages := func(r *Result) bool { return r.of.IsOutage() && !isNamed(r.of, primary) }
 	fails := func(r *Result) bool { return r.Regression && r.Family != Secondary }

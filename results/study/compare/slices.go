@@ -49,7 +49,7 @@ func (r Run) Targets() (hosts []string) {
 	if r.outcome == nil {
 		return nil
 	}
-	for _, s := range r.outcome.Strikes {
+	for _, s := range r.outcome.Injections {
 		hosts = slices.Concat(hosts, s.Troubled, s.LinksOf)
 		if s.Did != nil {
 			hosts = append(hosts, s.Did.Hosts...)
@@ -65,7 +65,7 @@ func (r Run) PoolsFaults() bool {
 		return false
 	}
 	var planned [][2]float64
-	for _, k := range r.outcome.Strikes {
+	for _, k := range r.outcome.Injections {
 		if k.Cost != nil {
 			planned = append(planned, k.Planned)
 		}

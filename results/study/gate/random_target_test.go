@@ -20,7 +20,7 @@ func setKill(r *archive.Record, leader, victim int) {
 	r.Summary.Setup.Nodes = 5
 	r.Summary.Setup.FirstLeader = fmt.Sprint("n", leader+1)
 	killed := &results.Deed{Did: results.Killed, Hosts: []string{fmt.Sprint("n", victim+1)}}
-	r.Summary.Strikes = []results.Strike{{Fault: "kill-n", Struck: new(10.0), Did: killed}}
+	r.Summary.Injections = []results.Injection{{Fault: "kill-n", InEffect: new(10.0), Did: killed}}
 }
 
 func setOutage(r *archive.Record, ms float64) {
@@ -137,7 +137,7 @@ func TestKillsOfThePinnedNodeHideNoLongerFailover(t *testing.T) {
 				s.run = func(repeat int, r *archive.Record) {
 					setKill(r, repeat%3, repeat%3)
 					r.Plan.Words.Fault = "leader"
-					r.Summary.Strikes[0].Fault = "leader"
+					r.Summary.Injections[0].Fault = "leader"
 					r.Summary.Setup.NodesDiffer = true
 					r.Summary.Setup.Balance = "pinned"
 					r.Summary.Setup.PinnedNodes = &[]string{"n1"}

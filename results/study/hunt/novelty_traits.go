@@ -66,7 +66,7 @@ func traitsOf(h *history.History) []string {
 // run has at times of its own, such as measurements.
 func ordered(e history.Event) string {
 	switch e.Kind {
-	case history.Struck, history.Healed:
+	case history.Injected, history.Healed:
 		return e.Subject + " " + string(e.Kind)
 	case history.Leads:
 		if e.Subject == "" {

@@ -120,7 +120,7 @@ func (s *State) clocked(began time.Time, took time.Duration) {
 // see returns the traits that no run had. Which planned fault followed which is the search's own doing, and none.
 func (s *State) see(traits []string) (fresh []string) {
 	for _, trait := range traits {
-		planned := strings.Count(trait, " "+string(history.Struck)) + strings.Count(trait, " "+string(history.Healed))
+		planned := strings.Count(trait, " "+string(history.Injected)) + strings.Count(trait, " "+string(history.Healed))
 		if sum := crc32.ChecksumIEEE([]byte(trait)); !s.seen[sum] && (planned < 2 || !strings.HasPrefix(trait, "order: ")) {
 			s.seen[sum] = true
 			fresh = append(fresh, trait)

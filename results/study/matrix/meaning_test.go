@@ -30,7 +30,7 @@ func plannedNames(f *File, cells []*Cell) string {
 		return err.Error()
 	}
 	var names []string
-	for _, s := range cells[0].Plan().Strikes {
+	for _, s := range cells[0].Plan().Injections {
 		names = append(names, s.Name)
 	}
 	return fmt.Sprint(names)

@@ -139,7 +139,7 @@ func TestCellsOfRandomFilesHaveThePlansOfTheirCommandLines(t *testing.T) {
 				t.Fatalf("%s: %s: %v", keys, c.Name, err)
 			}
 			nodes := len(p.Setting.Nodes)
-			if got := len(c.Plan().Setting.Nodes); got != nodes || len(c.Plan().Strikes) != len(p.Strikes) {
+			if got := len(c.Plan().Setting.Nodes); got != nodes || len(c.Plan().Injections) != len(p.Injections) {
 				t.Errorf("%s: %s: got a plan with %d nodes, want that of its command line", keys, c.Name, got)
 			}
 			want := map[string]int{"minority": (nodes - 1) / 2, "majority": nodes/2 + 1, "all": nodes}[count]

@@ -27,8 +27,8 @@ func planFile(keys string, simulated bool) ([]*Cell, error) {
 }
 
 func isControl(p *plan.Plan) bool {
-	isOther := func(s plan.Strike) bool { return !strings.HasPrefix(s.Name, "inject nothing") }
-	return len(p.Strikes) > 0 && !slices.ContainsFunc(p.Strikes, isOther)
+	isOther := func(s plan.Injection) bool { return !strings.HasPrefix(s.Name, "inject nothing") }
+	return len(p.Injections) > 0 && !slices.ContainsFunc(p.Injections, isOther)
 }
 
 // sweptSizes has a size above 0 for each flag of which more is worse, followed by the other flags that it needs.
@@ -98,8 +98,8 @@ func checkControl(t *testing.T, zero, sized *plan.Plan) {
 	if zero.Disk() != sized.Disk() {
 		t.Errorf("%v: the control has the disk %s, want %s", zero.Given, zero.Disk(), sized.Disk())
 	}
-	got, want := zero.Strikes[0], sized.Strikes[0]
-	if len(sized.Strikes) == 1 && (got.From != want.From || got.To != want.To) {
+	got, want := zero.Injections[0], sized.Injections[0]
+	if len(sized.Injections) == 1 && (got.From != want.From || got.To != want.To) {
 		t.Errorf("%v: the control lasts from %v to %v, want %v to %v", zero.Given, got.From, got.To, want.From, want.To)
 	}
 }

@@ -43,7 +43,7 @@ func randomEntry(rng *rand.Rand) (line, yaml string) {
 
 func describeSchedule(p *plan.Plan) string {
 	text := fmt.Sprintln(p.Flags["faults"])
-	for _, s := range p.Strikes {
+	for _, s := range p.Injections {
 		text += fmt.Sprintln(s.From, s.To, s.Fault, s.Name, s.Queue, s.Once)
 	}
 	return text
@@ -80,8 +80,8 @@ func TestLineFileAndMatrixGiveTheSamePlan(t *testing.T) {
 		line := strings.Join(lines, "; ")
 		list := "\n    - " + strings.Join(entries, " # a comment\n    - ")
 		first := ofFlag(line)
-		if len(first.Strikes) != len(lines) {
-			t.Errorf("%s: got %d injections, want one for each entry", line, len(first.Strikes))
+		if len(first.Injections) != len(lines) {
+			t.Errorf("%s: got %d injections, want one for each entry", line, len(first.Injections))
 		}
 		for form, p := range map[string]*plan.Plan{
 			"a final semicolon":    ofFlag(line + ";"),

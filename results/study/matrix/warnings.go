@@ -22,7 +22,7 @@ func planWarnings(cells []*Cell) (all []string) {
 		}
 		_, isRepeat := overlaps[p]
 		if !isRepeat {
-			overlaps[p] = preview.AnyOverlap(p.Strikes)
+			overlaps[p] = preview.AnyOverlap(p.Injections)
 		}
 		if overlaps[p] && c.Repeat <= maxPreviewedRepeats {
 			p = c.planWithOwnTargets()

@@ -214,7 +214,7 @@ func (s *sheet) argumentsText() string {
 func (s *sheet) faultsText() string {
 	details := map[string]string{}
 	for _, r := range s.group.runs {
-		for _, k := range r.Conditions().Strikes {
+		for _, k := range r.Conditions().Injections {
 			if name := s.faultLabel(k.Fault); k.TookEffect() && !k.Control && details[name] == "" {
 				details[name] = k.Detail
 			}

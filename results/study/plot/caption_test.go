@@ -96,7 +96,7 @@ func TestCaptionHasTheUsersFaultsAndEachTopologysLinks(t *testing.T) {
 		faults := []string{"leader", "pause"}
 		runs := editedRuns(t, faults, func(i int, s *results.Summary) {
 			s.Setup = &results.Setup{Nodes: 3, LinkLatency: &[][2]float64{{20, 20}, wan}[i]}
-			s.Strikes = []results.Strike{{Fault: faults[i], Detail: "n1", Struck: new(5.0)}}
+			s.Injections = []results.Injection{{Fault: faults[i], Detail: "n1", InEffect: new(5.0)}}
 		})
 		runs[0].Axes["topology"] = "star"
 		runs[1].Axes["topology"] = "wan"
@@ -153,7 +153,7 @@ func TestOverviewSaysWhenEachFaultEnds(t *testing.T) {
 		{"a b c d e f", []float64{11, 12, 13, 14, 15, 16}, "between 10 and 16 s"},
 	} {
 		runs := editedRuns(t, strings.Fields(tc.faults), func(i int, s *results.Summary) {
-			s.Strikes = []results.Strike{{Planned: [2]float64{10, tc.ends[i]}, Acted: new(10.0), Struck: new(10.0)}}
+			s.Injections = []results.Injection{{Planned: [2]float64{10, tc.ends[i]}, Acted: new(10.0), InEffect: new(10.0)}}
 		})
 		if got, want := timingNotes(runs)[1], "Faults: "+tc.want+"."; got != want {
 			t.Errorf("%s: got %q, want %q", tc.faults, got, want)

@@ -15,8 +15,8 @@ func TestCaptionHasTheConditions(t *testing.T) {
 		flags := map[string]string{"rate": []string{"10", "20"}[i], "faults": timeline}
 		return resultstest.ComparedRun{Flags: flags, P50: 40, Rate: 10, TTR: []float64{900}, Edit: func(s *results.Summary) {
 			s.Setup = &results.Setup{Disk: []string{"dir", "block"}[i], Flags: &map[string]string{"faults": `[{"fa…`}}
-			s.Strikes = []results.Strike{
-				{Fault: "leader", Detail: "missed"}, {Fault: "slow-disk", Detail: "slow disk 100ms: n1", Struck: new(5.0)},
+			s.Injections = []results.Injection{
+				{Fault: "leader", Detail: "missed"}, {Fault: "slow-disk", Detail: "slow disk 100ms: n1", InEffect: new(5.0)},
 			}
 		}}
 	})})

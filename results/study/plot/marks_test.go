@@ -81,10 +81,10 @@ func TestPooledPointsWarnOfUnequalHits(t *testing.T) {
 			flags := map[string]string{"rate": []string{"10", "20"}[i/2], "fault-target": "random"}
 			return resultstest.ComparedRun{Flags: flags, TTR: []float64{900}, Edit: func(s *results.Summary) {
 				s.Setup = &results.Setup{Nodes: 3, FirstLeader: "n1"}
-				hit := results.Strike{
-					Fault: "leader", Struck: new(5.0), Troubled: []string{victim}, HarmedLeader: victim == "n1",
+				hit := results.Injection{
+					Fault: "leader", InEffect: new(5.0), Troubled: []string{victim}, HarmedLeader: victim == "n1",
 				}
-				s.Strikes = []results.Strike{hit, hit} // the hits of a single injection are drawn apart
+				s.Injections = []results.Injection{hit, hit} // the hits of a single injection are drawn apart
 			}}
 		})})
 		if err != nil {

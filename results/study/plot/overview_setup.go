@@ -103,7 +103,7 @@ func timingNotes(runs []compare.Run) (notes []string) {
 func faultTime(runs []compare.Run) string {
 	var starts, ends []float64
 	for _, r := range runs {
-		if spans := faultSpans(r.Conditions().Strikes); len(spans) > 0 {
+		if spans := faultSpans(r.Conditions().Injections); len(spans) > 0 {
 			last := slices.MaxFunc(spans, func(a, b canvas.Span) int { return cmp.Compare(a.To, b.To) })
 			starts = append(starts, spans[0].From)
 			ends = append(ends, last.To)

@@ -77,11 +77,11 @@ func randomHits(t *testing.T, injections int, faults ...string) []compare.Run {
 		}
 		r.Edit = func(s *results.Summary) {
 			s.Setup = &results.Setup{Nodes: 3, FirstLeader: "n1"}
-			hit := results.Strike{
-				Fault: fault, Struck: new(5.0), Troubled: []string{fmt.Sprint("n", 1+i%3)}, HarmedLeader: i%3 == 0,
+			hit := results.Injection{
+				Fault: fault, InEffect: new(5.0), Troubled: []string{fmt.Sprint("n", 1+i%3)}, HarmedLeader: i%3 == 0,
 			}
 			if fault == "slow-disk" {
-				s.Strikes = slices.Repeat([]results.Strike{hit}, injections)
+				s.Injections = slices.Repeat([]results.Injection{hit}, injections)
 			}
 		}
 		return r

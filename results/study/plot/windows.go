@@ -33,8 +33,8 @@ const maxGivenWindows = 100_000
 
 // faultSpans returns the injections in the order of time. One that began on time has its planned times, which all
 // repeats share.
-func faultSpans(strikes []results.Strike) (all []canvas.Span) {
-	for _, k := range strikes {
+func faultSpans(injections []results.Injection) (all []canvas.Span) {
+	for _, k := range injections {
 		switch {
 		case !k.TookEffect():
 		case k.Triggered == nil && math.Abs(*k.Acted-k.Planned[0]) < results.JustThen:
@@ -50,7 +50,7 @@ func faultSpans(strikes []results.Strike) (all []canvas.Span) {
 // faultStarts returns when any of the runs had an injection, in order.
 func faultStarts(runs ...compare.Run) (starts []float64) {
 	for _, r := range runs {
-		for _, span := range faultSpans(r.Conditions().Strikes) {
+		for _, span := range faultSpans(r.Conditions().Injections) {
 			starts = append(starts, span.From)
 		}
 	}
@@ -106,7 +106,7 @@ func (s *sheet) windowWidth() time.Duration {
 	}
 	period := math.Inf(1)
 	for _, r := range s.group.runs {
-		period = min(period, shortestPeriod(faultSpans(r.Conditions().Strikes)))
+		period = min(period, shortestPeriod(faultSpans(r.Conditions().Injections)))
 	}
 	maxWindows := s.chart.ColumnWidth(len(s.columns)) / minWindowWidth
 	least := 0.0

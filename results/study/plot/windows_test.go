@@ -10,15 +10,15 @@ import (
 )
 
 func TestOnlyPunctualFaultsHaveTheirPlannedTimes(t *testing.T) {
-	injection := func(planned, acted float64) results.Strike {
-		return results.Strike{
-			Planned: [2]float64{planned, planned + 2}, Acted: &acted, Struck: &acted, Healed: new(acted + 1),
+	injection := func(planned, acted float64) results.Injection {
+		return results.Injection{
+			Planned: [2]float64{planned, planned + 2}, Acted: &acted, InEffect: &acted, Healed: new(acted + 1),
 		}
 	}
 	triggered := injection(20, 20.25)
 	triggered.Triggered = triggered.Acted
-	missed := results.Strike{Planned: [2]float64{30, 32}}
-	got := faultSpans([]results.Strike{injection(1, 9), injection(4, 4.01), triggered, missed})
+	missed := results.Injection{Planned: [2]float64{30, 32}}
+	got := faultSpans([]results.Injection{injection(1, 9), injection(4, 4.01), triggered, missed})
 	if want := []canvas.Span{{From: 4, To: 6}, {From: 9, To: 10}, {From: 20.25, To: 21.25}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

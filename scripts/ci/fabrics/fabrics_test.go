@@ -58,7 +58,7 @@ func expectVerified(t *testing.T, s results.Summary, faults []string) {
 		t.Errorf("got %s under %s (%s), want valid under netem", s.Verdict, s.Links.Backend, s.Reason)
 	}
 	for _, name := range faultNames(faults) {
-		if !slices.ContainsFunc(s.Strikes, func(k results.Strike) bool { return k.Fault == name && k.Verified }) {
+		if !slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return k.Fault == name && k.Verified }) {
 			t.Errorf("got no verified injection of %s, want one", name)
 		}
 	}

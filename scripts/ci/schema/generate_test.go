@@ -74,8 +74,11 @@ func definitionName(of reflect.Type) string {
 	if pkg := path.Base(of.PkgPath()); name != "" && pkg != "results" && pkg != "." {
 		return pkg + "." + name
 	}
-	return name
+	return cmp.Or(publishedNames[name], name)
 }
+
+// publishedNames has the definitions whose Go types have been renamed. Other schemas may refer to them.
+var publishedNames = map[string]string{"Injection": "Strike", "Action": "Deed"}
 
 // customEncoding returns the schema of a type that JSON does not have as Go declares it, or nil.
 func customEncoding(of reflect.Type) *jsonschema.Schema {

@@ -87,7 +87,7 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 		t.Fatalf("got %s\n%q\n%v\nwant a valid run", s.Answer, s.Harness, s.Checks)
 	}
 	if returned := s.Rejoin != nil && !s.Rejoin.Censored; returned != (s.FaultFrom != nil) {
-		t.Errorf("got rejoin %+v after %d kills", s.Rejoin, len(s.Strikes))
+		t.Errorf("got rejoin %+v after %d kills", s.Rejoin, len(s.Injections))
 	}
 	start, _ := h.PhaseStart("load")
 	expectRate := func(name string, rate *float64, from, to float64) {
@@ -110,14 +110,14 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 				name, *rate, from, to, within, touching)
 		}
 	}
-	struck, healed := s.LoadEnd, s.LoadEnd
+	injectedAt, healed := s.LoadEnd, s.LoadEnd
 	if s.FaultFrom != nil {
-		struck, healed = min(struck, *s.FaultFrom), min(healed, *s.FaultTo)
+		injectedAt, healed = min(injectedAt, *s.FaultFrom), min(healed, *s.FaultTo)
 	}
 	expectRate("throughput", &s.Throughput.OK, 0, s.LoadEnd)
-	expectRate("peak", s.Throughput.Peak, 0, struck)
-	expectRate("before", s.Throughput.Before, 0, struck)
-	expectRate("during", s.Throughput.During, struck, healed)
+	expectRate("peak", s.Throughput.Peak, 0, injectedAt)
+	expectRate("before", s.Throughput.Before, 0, injectedAt)
+	expectRate("during", s.Throughput.During, injectedAt, healed)
 	expectRate("after", s.Throughput.After, healed, s.LoadEnd)
 }
 

@@ -186,7 +186,7 @@ func TestRejoinOfOrdinaryFaults(t *testing.T) {
 				continue
 			}
 			recorded := map[string]float64{}
-			for _, m := range s.Strikes[len(s.Strikes)-1].Served {
+			for _, m := range s.Injections[len(s.Injections)-1].Served {
 				recorded[m.Member] = 1e3 * (m.At - *s.FaultTo)
 			}
 			if want := slices.Max(slices.Collect(maps.Values(recorded))); s.Rejoin.Took < want-0.01 {

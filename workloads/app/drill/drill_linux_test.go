@@ -106,20 +106,20 @@ func TestStepsComeInOrder(t *testing.T) {
 				"rewrite-keys -rewrite-keys",
 		} {
 			var steps []string
-			for _, e := range plan.Ends(plans[name].Strikes) {
-				if e.Strike.Queue != plans[name].Strikes[0].Queue {
-					t.Errorf("%s: %s does not wait", name, e.Strike.Fault)
+			for _, e := range plan.Ends(plans[name].Injections) {
+				if e.Injection.Queue != plans[name].Injections[0].Queue {
+					t.Errorf("%s: %s does not wait", name, e.Injection.Fault)
 				}
 				if e.Heal {
-					e.Strike.Fault = "-" + e.Strike.Fault
+					e.Injection.Fault = "-" + e.Injection.Fault
 				}
-				steps = append(steps, e.Strike.Fault)
+				steps = append(steps, e.Injection.Fault)
 			}
 			if got := strings.Join(steps, " "); !strings.HasSuffix(got, want) {
 				t.Errorf("TTL %v, %s: %s", ttl, name, got)
 			}
 		}
-		s := plans["standby-revoked"].Strikes
+		s := plans["standby-revoked"].Injections
 		if len(s) != 2 || !strings.HasSuffix(s[0].Name, "on c2") || !strings.HasSuffix(s[1].Name, "on c1") ||
 			s[1].Once.Kind != reckon.TriggerAppJudged {
 			t.Errorf("standby-revoked: %+v", s)
@@ -133,11 +133,11 @@ func TestTimeToRecoverGrowsWithTheOutage(t *testing.T) {
 		p := plans["long-outage"]
 		recovery, _ := time.ParseDuration(p.Flags["app-recovery-timeout"][0])
 		end := p.Options.Duration - apprecord.MaxDelay + recovery
-		if got, want := end-p.Strikes[0].To, time.Duration(30+ttl+ttl+60)*time.Second+warmUp; got < want {
+		if got, want := end-p.Injections[0].To, time.Duration(30+ttl+ttl+60)*time.Second+warmUp; got < want {
 			t.Errorf("TTL %d: %v to recover, want %v", ttl, got, want)
 		}
 		control, err := plan.New(d.Control.Words, d.Control.Flags)
-		if err != nil || control.Options.Duration < end || len(control.Strikes) > 0 {
+		if err != nil || control.Options.Duration < end || len(control.Injections) > 0 {
 			t.Errorf("TTL %d: the control %+v does not match a run of %v: %v", ttl, d.Control, end, err)
 		}
 	}
@@ -260,7 +260,7 @@ func TestWhatWaitsForTheHealIsAWarning(t *testing.T) {
 func TestSilentDropSaysWhenItWasNoticed(t *testing.T) {
 	reopened := apprecord.New(apprecord.Reopened, "app on c1", "cfg/")
 	row := passedRow(new(Drill), "silent-drop", holding(10),
-		history.NewStruck(history.Injection{Fault: "drop-connections"}).When(2*time.Second),
+		history.NewInjected(history.Injection{Fault: "drop-connections"}).When(2*time.Second),
 		reopened.When(5*time.Second), reopened.When(14*time.Second))
 	if !strings.HasPrefix(row.Text, "noticed after 12.0 s, ") {
 		t.Error(row.Text)
@@ -278,9 +278,9 @@ func TestFaultsOutlastTheLeases(t *testing.T) {
 			t.Fatalf("TTL %v: %d scenarios", ttl, len(plans))
 		}
 		for _, name := range []string{"cut-off", StaleView, "peer-restarted", "no-quorum", "long-outage"} {
-			outlasts := func(s plan.Strike) bool { return s.To-s.From >= time.Duration(ttl+10)*time.Second }
-			if !slices.ContainsFunc(plans[name].Strikes, outlasts) {
-				t.Errorf("TTL %v: %s has only shorter faults: %v", ttl, name, plans[name].Strikes)
+			outlasts := func(s plan.Injection) bool { return s.To-s.From >= time.Duration(ttl+10)*time.Second }
+			if !slices.ContainsFunc(plans[name].Injections, outlasts) {
+				t.Errorf("TTL %v: %s has only shorter faults: %v", ttl, name, plans[name].Injections)
 			}
 		}
 		p := plans["token-expired"]
@@ -361,7 +361,7 @@ func TestLeasesWithoutKeysAreRevokedAndOutlasted(t *testing.T) {
 			seen.App.Observed.Registrations = nil
 		}
 		d, plans := planObserved(t, Config{Flags: plan.Flags{}, Only: []string{"cut-off", "lease-revoked"}}, seen)
-		if cut := plans["cut-off"].Strikes[0]; cut.To-cut.From != c.cut || d.Skipped["lease-revoked"] != c.skipped {
+		if cut := plans["cut-off"].Injections[0]; cut.To-cut.From != c.cut || d.Skipped["lease-revoked"] != c.skipped {
 			t.Errorf("%+v: got a cut of %v, and the skipped scenarios %q", c, cut.To-cut.From, d.Skipped)
 		}
 	}
@@ -412,10 +412,10 @@ func TestKeyChangesBeforeAndWhileRequestsAreDropped(t *testing.T) {
 	seen.Requests.Kinds = map[apprecord.RequestFault][]apprecord.RequestKind{apprecord.DropRequests: {"get a"}}
 	_, plans := planObserved(t, Config{Flags: plan.Flags{}, Only: []string{"request-dropped"}}, seen)
 	var got []string
-	for _, e := range plan.Ends(plans["request-dropped"].Strikes) {
+	for _, e := range plan.Ends(plans["request-dropped"].Injections) {
 		if !e.Heal {
-			got = append(got, e.Strike.Fault)
-		} else if e.Strike.Fault == "drop-requests" {
+			got = append(got, e.Injection.Fault)
+		} else if e.Injection.Fault == "drop-requests" {
 			break
 		}
 	}

@@ -46,7 +46,7 @@ func scenarioFaults(t *testing.T, expected string, ttl time.Duration, kind appre
 		if strings.HasSuffix(cell.Plan().Flags["app-drill"][0], "; inject c1; sends "+string(kind)) {
 			names = append(names, "from the start:")
 		}
-		for _, s := range cell.Plan().Strikes {
+		for _, s := range cell.Plan().Injections {
 			names = append(names, s.Fault)
 		}
 		faults[cell.Label] = strings.Join(names, " ")

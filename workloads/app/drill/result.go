@@ -94,7 +94,7 @@ func (r Result) describeNoticing() (text string) {
 	var droppedAt time.Duration
 	for _, e := range r.Events {
 		switch {
-		case e.Kind == history.Struck && trait.Has(e.Subject, reckon.Silent):
+		case e.Kind == history.Injected && trait.Has(e.Subject, reckon.Silent):
 			droppedAt = e.At
 		case e.Kind == apprecord.Kind && e.Step == apprecord.Reopened && droppedAt > 0:
 			text = "noticed after " + human.Length(float64((e.At - droppedAt).Milliseconds())) + ", "

@@ -167,7 +167,7 @@ func TestMemberFaults(t *testing.T) {
 		c.worker(Worker{Node: fmt.Sprintf("n%d", i+1), Roots: []string{c.root("data")}, Lease: 10 * time.Second})
 	}
 	caller := c.caller()
-	strike := func(what string, hold, release func()) {
+	inject := func(what string, hold, release func()) {
 		hold()
 		defer release()
 		for range 2 {
@@ -178,15 +178,15 @@ func TestMemberFaults(t *testing.T) {
 			t.Logf("%s: %v, stood still %v, %d retries", what, op.Ended.Sub(op.Put).Round(time.Millisecond), op.StoodStill.Round(time.Millisecond), op.Retries)
 		}
 	}
-	struck := c.members
+	targets := c.members
 	if testing.Short() {
-		struck = struck[:1]
+		targets = targets[:1]
 	}
-	for i, m := range struck {
-		strike(fmt.Sprintf("m%d paused", i), func() { m.signal(stopSignal) }, func() { m.signal(continueSignal) })
+	for i, m := range targets {
+		inject(fmt.Sprintf("m%d paused", i), func() { m.signal(stopSignal) }, func() { m.signal(continueSignal) })
 	}
-	for i, m := range struck {
-		strike(fmt.Sprintf("m%d killed", i), m.kill, m.start)
+	for i, m := range targets {
+		inject(fmt.Sprintf("m%d killed", i), m.kill, m.start)
 		c.serves(i)
 	}
 	resp, err := c.client().Get(t.Context(), resultsPrefix, clientv3.WithPrefix())
@@ -198,7 +198,7 @@ func TestMemberFaults(t *testing.T) {
 			t.Errorf("%s was put %d times", kv.Key, kv.Version)
 		}
 	}
-	if len(resp.Kvs) != 4*2*2*len(struck) {
+	if len(resp.Kvs) != 4*2*2*len(targets) {
 		t.Errorf("%d results", len(resp.Kvs))
 	}
 }

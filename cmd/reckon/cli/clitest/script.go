@@ -96,14 +96,14 @@ func wantSummary(ts *testscript.TestScript, neg bool, args []string) {
 	var s results.Summary
 	ts.Check(json.Unmarshal(b, &s))
 	have := map[string]string{
-		"verdict": s.Verdict.String(), "interrupted": fmt.Sprint(s.Interrupted), "strikes": fmt.Sprint(len(s.Strikes)), "seed": fmt.Sprint(s.Seed),
+		"verdict": s.Verdict.String(), "interrupted": fmt.Sprint(s.Interrupted), "strikes": fmt.Sprint(len(s.Injections)), "seed": fmt.Sprint(s.Seed),
 		"load_end_s": fmt.Sprintf("%.0f", s.LoadEnd), "in_flight": fmt.Sprint(s.Load.InFlight),
 	}
 	for _, c := range s.Checks {
 		have["check:"+c.Name] = c.Verdict.String()
 	}
 	verified := 0
-	for _, st := range s.Strikes {
+	for _, st := range s.Injections {
 		if st.Verified {
 			verified++
 		}

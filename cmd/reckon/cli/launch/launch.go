@@ -100,7 +100,7 @@ func prepare(p *plan.Plan) error {
 
 // checkUprobeTargets returns an error if a fault waits for a function that the store's program does not have.
 func checkUprobeTargets(p *plan.Plan) error {
-	for _, s := range p.Strikes {
+	for _, s := range p.Injections {
 		if s.Once.Kind != reckon.TriggerUprobe {
 			continue
 		}

@@ -82,7 +82,7 @@ func runPlan(path string, filter *plan.SecretFilter, interrupts <-chan os.Signal
 	if err != nil {
 		return err
 	}
-	if plan.Setting.InFlight > 0 && len(plan.Strikes) == 0 {
+	if plan.Setting.InFlight > 0 && len(plan.Injections) == 0 {
 		// At peak throughput every cycle is taken from the store, and no fault must be on time. With one thread, the
 		// scheduler does not wake a second one for each message.
 		runtime.GOMAXPROCS(1)

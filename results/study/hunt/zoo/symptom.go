@@ -26,7 +26,7 @@ func (b Bug) Resembles(s results.Summary) bool {
 	shown := slices.ContainsFunc(s.Checks, func(r check.Result) bool {
 		return r.Verdict == check.Invalid && evidence.MatchString(r.Detail)
 	})
-	injected := slices.ContainsFunc(s.Strikes, func(k results.Strike) bool {
+	injected := slices.ContainsFunc(s.Injections, func(k results.Injection) bool {
 		return k.Fault == b.Symptom.Fault && k.TookLeader
 	})
 	return shown && injected

@@ -20,24 +20,24 @@ func earlyExpiry() check.Result {
 }
 
 func TestKnownBugNotes(t *testing.T) {
-	pausedLeader := results.Strike{Fault: "pause", TookLeader: true}
+	pausedLeader := results.Injection{Fault: "pause", TookLeader: true}
 	overdue := check.Result{Name: "lease", Verdict: check.Invalid, Detail: "its key was still there"}
 	for name, c := range map[string]struct {
 		system string
-		fault  results.Strike
+		fault  results.Injection
 		found  check.Result
 		want   bool
 	}{
 		"paused leader":     {"etcd", pausedLeader, earlyExpiry(), true},
-		"paused follower":   {"etcd", results.Strike{Fault: "pause"}, earlyExpiry(), false},
-		"killed leader":     {"etcd", results.Strike{Fault: "leader", TookLeader: true}, earlyExpiry(), false},
+		"paused follower":   {"etcd", results.Injection{Fault: "pause"}, earlyExpiry(), false},
+		"killed leader":     {"etcd", results.Injection{Fault: "leader", TookLeader: true}, earlyExpiry(), false},
 		"another violation": {"etcd", pausedLeader, overdue, false},
 		"another store":     {"program", pausedLeader, earlyExpiry(), false},
 	} {
 		var p plan.Plan
 		p.Words.System = c.system
 		notes := Notes(&p, results.Summary{
-			Verdict: results.StatusInvalid, Strikes: []results.Strike{c.fault}, Checks: []check.Result{c.found},
+			Verdict: results.StatusInvalid, Injections: []results.Injection{c.fault}, Checks: []check.Result{c.found},
 		})
 		if strings.Contains(strings.Join(notes, "\n"), "reckon zoo lease-resume") != c.want {
 			t.Errorf("%s: the notes are %q", name, notes)

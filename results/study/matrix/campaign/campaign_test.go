@@ -27,7 +27,7 @@ import (
 func ran(v results.Status, ok int, ttr *float64) results.Summary {
 	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: v, Reason: "Said the run.", Ops: results.Ops{Offered: 100, OK: ok}}
 	s.Unavailability.LongestGap = 1500
-	s.Strikes = []results.Strike{{Fault: "leader", Struck: new(3.0)}}
+	s.Injections = []results.Injection{{Fault: "leader", InEffect: new(3.0)}}
 	s.Unavailability.TTR, s.Unavailability.Censored = []*float64{ttr}, []bool{ttr == nil}
 	return s
 }

@@ -40,7 +40,7 @@ func (d *Dir) noteConditions() {
 		leases[c.Leases] = true
 		if isHit, ok := c.HitLeader(); ok {
 			outcomes[i].HitLeader = &isHit
-			outcomes[i].Injections, outcomes[i].LaterCuts = countInjections(c.Strikes)
+			outcomes[i].Injections, outcomes[i].LaterCuts = countInjections(c.Injections)
 		}
 	}
 	warning := conditions.Warning(isWhole, rows)
@@ -72,8 +72,8 @@ func (d *Dir) isRunNote(note string) bool {
 }
 
 // countInjections counts the injections that took effect, and those of them that continued an intermittent fault.
-func countInjections(strikes []results.Strike) (all, laterCuts int) {
-	for _, k := range strikes {
+func countInjections(injections []results.Injection) (all, laterCuts int) {
+	for _, k := range injections {
 		if !k.TookEffect() {
 			continue
 		}

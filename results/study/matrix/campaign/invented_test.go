@@ -63,7 +63,7 @@ func invented(c *index.Cell) results.Summary {
 	s.Unavailability.LongestGap = 20 + 10*rng.Float64()
 	if c.Words.Fault == "leader" {
 		ttr := 900 + 700*rng.Float64()
-		s.Strikes = []results.Strike{{Fault: "leader", Struck: new(3.0), Healed: new(6.0), Verified: true}}
+		s.Injections = []results.Injection{{Fault: "leader", InEffect: new(3.0), Healed: new(6.0), Verified: true}}
 		s.Unavailability.LongestGap, s.Unavailability.TTR, s.Unavailability.Censored = ttr, []*float64{&ttr}, []bool{false}
 		if rng.IntN(40) == 0 {
 			s.Unavailability.TTR, s.Unavailability.Censored = []*float64{nil}, []bool{true}

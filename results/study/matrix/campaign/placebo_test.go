@@ -124,7 +124,7 @@ func simulatePlacebo(t *testing.T, keys, flags string) map[string][]report.Entry
 		_ = s.Carry() // what it found is in the record
 		*file = results.NewSimulatedFile(p, d.Path())
 		*summary = judge.Of(p, *file, &s.History, s.Verdicts(t.Context()))
-		hits[c.Number-1] = summary.Setup.FirstLeader + " led: " + summary.Strikes[0].Detail
+		hits[c.Number-1] = summary.Setup.FirstLeader + " led: " + summary.Injections[0].Detail
 	})
 	if !slices.Equal(hits[:3], hits[3:]) || strings.Contains(notes, "also differ") {
 		t.Errorf("%s\ngot %q and %q with the notes %q, want the same and no warning", f.Text, hits[:3], hits[3:], notes)

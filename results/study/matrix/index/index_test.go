@@ -23,7 +23,7 @@ func must(tb testing.TB, err error) {
 func ran(v results.Status, ok int, ttr *float64) results.Summary {
 	s := results.Summary{Verdict: v, Reason: "Said the run.", Ops: results.Ops{Offered: 100, OK: ok}}
 	s.Unavailability.LongestGap = 1500
-	s.Strikes, s.FaultFrom, s.FaultTo, s.LoadEnd = []results.Strike{{Fault: "leader", Struck: new(3.0)}}, new(3.0), new(6.0), 9
+	s.Injections, s.FaultFrom, s.FaultTo, s.LoadEnd = []results.Injection{{Fault: "leader", InEffect: new(3.0)}}, new(3.0), new(6.0), 9
 	s.Unavailability.TTR, s.Unavailability.Censored = []*float64{ttr}, []bool{ttr == nil}
 	return s
 }

@@ -16,7 +16,7 @@ import (
 // What was not measured is empty, and not the number 0: a fault was injected, and no operation was
 // offered.
 func TestNothingOfferedIsNotAvailable(t *testing.T) {
-	s := results.Summary{Verdict: results.StatusValid, Strikes: []results.Strike{{Fault: "leader", Struck: new(float64)}}}
+	s := results.Summary{Verdict: results.StatusValid, Injections: []results.Injection{{Fault: "leader", InEffect: new(float64)}}}
 	s.Unavailability.TTR, s.Unavailability.Censored = []*float64{nil}, []bool{false}
 	c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 	c.State, c.Outcome = index.Finished, index.Judge(c, s)

@@ -67,7 +67,7 @@ func readRun(path string) (run, error) {
 		nodes:     flag("number-nodes"),
 		loss:      flag("link-loss"),
 		rate:      flag("rate"),
-		manyHeals: len(plan.Strikes) > 10,
+		manyHeals: len(plan.Injections) > 10,
 		verdict:   s.Verdict,
 		latencies: map[history.Kind][]float64{},
 		ops:       s.Ops.OK,
@@ -84,7 +84,7 @@ func readRun(path string) (run, error) {
 			r.latencies[o.Kind] = append(r.latencies[o.Kind], float64(o.Return-o.Due)/1e6)
 		}
 	}
-	r.worstClient = worstClientShare(h, s.Strikes)
+	r.worstClient = worstClientShare(h, s.Injections)
 	r.bytes = counterIncrease(h, "gossip_peer_sent_bytes_total") +
 		counterIncrease(h, "etcd_network_peer_sent_bytes_total")
 	r.cpu = counterIncrease(h, "process_cpu_seconds_total")
@@ -96,14 +96,14 @@ const latencyLimit = time.Second
 
 // worstClientShare returns the lowest share of any client's operations that were acknowledged within latencyLimit.
 // It counts all operations that were due during a fault, even those that could not be sent.
-func worstClientShare(h *history.History, strikes []results.Strike) results.Share {
+func worstClientShare(h *history.History, injections []results.Injection) results.Share {
 	load, _ := h.PhaseStart("load") // fault times are relative to it
 	clients := map[string]results.Share{}
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		due := (o.Due - load).Seconds()
-		during := slices.ContainsFunc(strikes, func(s results.Strike) bool {
-			return s.Struck != nil && s.Healed != nil && due >= *s.Struck && due < *s.Healed
+		during := slices.ContainsFunc(injections, func(s results.Injection) bool {
+			return s.InEffect != nil && s.Healed != nil && due >= *s.InEffect && due < *s.Healed
 		})
 		if o.Stage != history.Load || !during {
 			continue

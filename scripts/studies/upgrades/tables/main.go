@@ -63,9 +63,9 @@ func (u upgrade) conclusive() bool {
 
 // outage returns the longest outage of clients since the first change of version, in milliseconds.
 func (u upgrade) outage() (longest float64) {
-	i := slices.IndexFunc(u.Strikes, func(k results.Strike) bool { return strings.HasSuffix(k.Fault, "grade") })
+	i := slices.IndexFunc(u.Injections, func(k results.Injection) bool { return strings.HasSuffix(k.Fault, "grade") })
 	for _, d := range u.Findings.Outages {
-		if i >= 0 && d.Scope != results.OfMember && d.To() > u.Strikes[i].Planned[0] {
+		if i >= 0 && d.Scope != results.OfMember && d.To() > u.Injections[i].Planned[0] {
 			longest = max(longest, d.Length)
 		}
 	}

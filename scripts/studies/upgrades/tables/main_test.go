@@ -14,7 +14,7 @@ func TestScoreboard(t *testing.T) {
 	run := func(from, to string, column int, plant func(*results.Summary)) upgrade {
 		u := upgrade{from: from, to: to, column: column}
 		u.Verdict, u.Findings.Lost = results.StatusValid, &results.LostWrites{Of: 100}
-		u.Strikes = []results.Strike{{Fault: "add-learner"}, {Fault: "upgrade", Planned: [2]float64{20, 22}}}
+		u.Injections = []results.Injection{{Fault: "add-learner"}, {Fault: "upgrade", Planned: [2]float64{20, 22}}}
 		u.Findings.Outages = []results.Downtime{
 			{Scope: results.OfAll, From: 5, Length: 9000}, {Scope: results.OfMember, From: 20, Length: 8000},
 		}
