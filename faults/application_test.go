@@ -14,12 +14,12 @@ import (
 // firstInjection returns the first injection of the fault with those flags.
 func firstInjection(t *testing.T, s reckon.Setting, name string, args ...string) reckon.Strike {
 	t.Helper()
-	word, err := reckon.Faults.Lookup(name)
+	reg, err := reckon.Faults.Lookup(name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
-	fault := word.New(fs)
+	fault := reg.New(fs)
 	if err := fs.Parse(args); err != nil {
 		t.Fatal(err)
 	}

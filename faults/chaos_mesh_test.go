@@ -12,7 +12,7 @@ import (
 )
 
 func countInjections(faults string) (int, error) {
-	x := &trial{words: "timeline", flags: plan.Flags{"faults": {faults}}, setting: setting(3, time.Minute)}
+	x := &trial{args: "timeline", flags: plan.Flags{"faults": {faults}}, setting: setting(3, time.Minute)}
 	all, err := x.list()
 	return len(all), err
 }

@@ -70,7 +70,7 @@ func tables(rows map[string][]string) string {
 // rows returns the cells of each fault's row.
 func rows(t *testing.T) map[string][]string {
 	all := map[string][]string{}
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		if w.Source == "" && w.Name != "timeline" {
 			t.Errorf("%s has no source", w.Name)
 		}

@@ -25,7 +25,7 @@ import (
 
 // A trial is a comma list of words on a cluster that takes notes.
 type trial struct {
-	words   string
+	args    string
 	flags   plan.Flags
 	setting reckon.Setting
 	cluster *cluster
@@ -53,7 +53,7 @@ func TestTranscripts(t *testing.T) {
 			case "strikes":
 				return x.play(t.Context())
 			case "timeline":
-				x.words, x.flags = "timeline", plan.Flags{"faults": {file(t, d.Input)}}
+				x.args, x.flags = "timeline", plan.Flags{"faults": {file(t, d.Input)}}
 				return x.play(t.Context())
 			}
 			d.Fatalf(t, "unknown command %s", d.Cmd)
@@ -73,7 +73,7 @@ func newTrial(t *testing.T, d *datadriven.TestData) *trial {
 	for i, a := range d.CmdArgs {
 		switch {
 		case i == 0 && d.Cmd == "strikes":
-			x.words = a.Key
+			x.args = a.Key
 		case strings.HasPrefix(a.Key, "--"):
 			x.flags[strings.TrimPrefix(a.Key, "--")] = a.Vals
 		case a.Key == "nodes":
@@ -140,12 +140,12 @@ func newTrial(t *testing.T, d *datadriven.TestData) *trial {
 
 // list asks the words what they need, and lists their strikes: what a plan does.
 func (x *trial) list() (all []reckon.Strike, err error) {
-	for word := range strings.SplitSeq(x.words, ",") {
-		w, err := reckon.Faults.Lookup(word)
+	for arg := range strings.SplitSeq(x.args, ",") {
+		w, err := reckon.Faults.Lookup(arg)
 		if err != nil {
 			return nil, err
 		}
-		fs := pflag.NewFlagSet(word, pflag.ContinueOnError)
+		fs := pflag.NewFlagSet(arg, pflag.ContinueOnError)
 		f := w.New(fs)
 		for name, values := range x.flags {
 			if fs.Lookup(name) == nil {
@@ -161,11 +161,11 @@ func (x *trial) list() (all []reckon.Strike, err error) {
 		x.setting.Simulated = onlySimulated(f)
 		if n, ok := f.(reckon.Validator); ok {
 			if err := n.Validate(x.setting); err != nil {
-				return nil, fmt.Errorf("%s: %w", word, err)
+				return nil, fmt.Errorf("%s: %w", arg, err)
 			}
 		}
-		for _, s := range f.Strikes(x.setting, seed.Stream(x.setting.Seed, "fault "+word)) {
-			s.Word = cmp.Or(s.Word, word)
+		for _, s := range f.Strikes(x.setting, seed.Stream(x.setting.Seed, "fault "+arg)) {
+			s.Word = cmp.Or(s.Word, arg)
 			all = append(all, s)
 		}
 	}
@@ -261,7 +261,7 @@ func TestExampleTimeline(t *testing.T) {
 		t.Fatal(err)
 	}
 	plan := func(value string) (written, injections string) {
-		x := &trial{words: "timeline", flags: plan.Flags{"faults": {value}}, setting: setting(5, time.Minute), cluster: &cluster{}}
+		x := &trial{args: "timeline", flags: plan.Flags{"faults": {value}}, setting: setting(5, time.Minute), cluster: &cluster{}}
 		all, err := x.list()
 		if err != nil {
 			t.Fatal(err)
@@ -299,8 +299,8 @@ func (g *gripper) HoldAll(_ context.Context, nodes []reckon.Node, _ reckon.State
 
 // Words that hold several nodes do so at once where the cluster can.
 func TestNodesAreHeldAtOnce(t *testing.T) {
-	for word, want := range map[string]int{"restart-all": 5, "kill-n": 4, "leader": 3, "pause": 3} {
-		x := &trial{words: word, flags: plan.Flags{"kill-n": {"4"}}, setting: setting(5, time.Minute)}
+	for name, want := range map[string]int{"restart-all": 5, "kill-n": 4, "leader": 3, "pause": 3} {
+		x := &trial{args: name, flags: plan.Flags{"kill-n": {"4"}}, setting: setting(5, time.Minute)}
 		if want == 3 {
 			x.setting.Target = "majority"
 		}
@@ -311,18 +311,18 @@ func TestNodesAreHeldAtOnce(t *testing.T) {
 		g := &gripper{cluster: &cluster{names: x.setting.Nodes}}
 		in, err := all[0].Inject(t.Context(), g)
 		if err != nil || len(g.held) != 1 || len(g.held[0]) != want {
-			t.Errorf("%s holds %v, %v", word, g.held, err)
+			t.Errorf("%s holds %v, %v", name, g.held, err)
 			continue
 		}
 		if err := in.Heal(t.Context()); err != nil || len(g.held) != 0 {
-			t.Errorf("%s does not let go: %v", word, err)
+			t.Errorf("%s does not let go: %v", name, err)
 		}
 	}
 }
 
 // A word that took no notice of its target would strike somebody whom the timeline did not mean.
-func TestEveryWordJudgesItsTarget(t *testing.T) {
-	for _, w := range reckon.Faults.Words() {
+func TestEveryFaultValidatesItsTarget(t *testing.T) {
+	for _, w := range reckon.Faults.All() {
 		for _, target := range []string{"nobody", "n9", "n1,n9", "n1,n1", "n1,", "leader,n1"} {
 			s := setting(5, time.Minute)
 			s.Target = target

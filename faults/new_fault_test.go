@@ -73,7 +73,7 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 	if out := run(written, "-rewrite"); out != "" {
 		t.Errorf("cannot be written: %s", out)
 	}
-	if out := run(written + "|TestFaultsHealThemselves|TestEveryWordJudgesItsTarget|TestExampleTimeline"); out != "" {
+	if out := run(written + "|TestFaultsHealThemselves|TestEveryFaultValidatesItsTarget|TestExampleTimeline"); out != "" {
 		t.Errorf("with a new fault: %s", out)
 	}
 	changed := func(name string) (added, removed []string) {

@@ -55,7 +55,7 @@ type random struct {
 // bind creates the faults that random draws from: those of churn, and the node faults of simulated clusters.
 func (f *random) bind(fs *pflag.FlagSet) {
 	f.churn.bind(fs)
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		if !trait.MayBeDrawn(w.Name) {
 			continue
 		}

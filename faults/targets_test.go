@@ -8,7 +8,7 @@ import (
 )
 
 func TestFaultsAcceptExactlyTheTargetsThatTheyDeclare(t *testing.T) {
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		if !w.BuiltIn {
 			continue
 		}

@@ -58,7 +58,7 @@ func overlapWarnings(spans []entrySpan, load time.Duration) []string {
 				advice = "give both their own at and for"
 			}
 			return entryWarnings(e.index, fmt.Sprintf("without at, %s overlaps entry %d instead of following it; "+
-				"%s, or at=%v if you mean that", e.Word, last.index+1, advice, e.from))
+				"%s, or at=%v if you mean that", e.Fault, last.index+1, advice, e.from))
 		}
 		if e.to > last.to {
 			last = e
@@ -72,7 +72,7 @@ func lateWaitWarnings(spans []entrySpan) (all []string) {
 	for _, e := range spans {
 		if first := spans[0]; e.at == nil && !e.when.None() && first.from < e.from {
 			text := fmt.Sprintf("without at, %s only starts to wait for %q at %v; "+
-				"write at=%v to wait from the start of entry %d", e.Word, e.When, e.from, first.from, first.index+1)
+				"write at=%v to wait from the start of entry %d", e.Fault, e.When, e.from, first.from, first.index+1)
 			all = append(all, entryWarnings(e.index, text)...)
 		}
 	}

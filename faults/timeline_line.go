@@ -103,8 +103,8 @@ func readLines(text string) (entries []timelineEntry, err error) {
 	return entries, nil
 }
 
-func isFaultName(word string) bool {
-	_, err := reckon.Faults.Lookup(word)
+func isFaultName(name string) bool {
+	_, err := reckon.Faults.Lookup(name)
 	return err == nil
 }
 

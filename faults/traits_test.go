@@ -20,7 +20,7 @@ func newFaultOf(w reckon.Word[reckon.Fault]) reckon.Fault {
 }
 
 func TestEveryFaultDescribesItself(t *testing.T) {
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		if !w.BuiltIn {
 			t.Errorf("%s must call register, not reckon.Faults.Register", w.Name)
 		}
@@ -58,7 +58,7 @@ func TestDrawsOfStoredRunsAreKept(t *testing.T) {
 // A fault that claims to heal itself injects something in a run without workers, and heals it before the load ends.
 func TestFaultsHealThemselves(t *testing.T) {
 	claims := 0
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		f := newFaultOf(w)
 		if h, ok := f.(reckon.SelfHealing); !ok || !h.HealsItself() {
 			continue
@@ -87,7 +87,7 @@ func healsInTime(name string, f reckon.Fault) bool {
 }
 
 func TestUntargetedFaultsRefuseATarget(t *testing.T) {
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		if _, target := nodesAndTargets(w); (trait.TargetsOf(w.Name) == 0) != (target == "") {
 			t.Errorf("%s takes the targets %q; its method Targets must agree with its Validate", w.Name, target)
 		}

@@ -31,12 +31,12 @@ var features = map[string]func(*reckon.Setting){
 func parseLine(t *testing.T, line string) (reckon.Fault, reckon.Setting, error) {
 	t.Helper()
 	args := strings.Split(line, " --")
-	word, err := reckon.Faults.Lookup(args[0])
+	reg, err := reckon.Faults.Lookup(args[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	fs := pflag.NewFlagSet(word.Name, pflag.ContinueOnError)
-	f, s := word.New(fs), setting(3, 30*time.Second)
+	fs := pflag.NewFlagSet(reg.Name, pflag.ContinueOnError)
+	f, s := reg.New(fs), setting(3, 30*time.Second)
 	for _, arg := range args[1:] {
 		name, value, _ := strings.Cut(arg, "=")
 		d, _ := time.ParseDuration(value)

@@ -15,13 +15,13 @@ import (
 )
 
 // made returns the fault of the word with these flags, "name=value".
-func made(t *testing.T, word string, given ...string) reckon.Fault {
+func made(t *testing.T, arg string, given ...string) reckon.Fault {
 	t.Helper()
-	w, err := reckon.Faults.Lookup(word)
+	w, err := reckon.Faults.Lookup(arg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	fs := pflag.NewFlagSet(word, pflag.ContinueOnError)
+	fs := pflag.NewFlagSet(arg, pflag.ContinueOnError)
 	f := w.New(fs)
 	for _, flag := range given {
 		name, value, _ := strings.Cut(flag, "=")

@@ -106,7 +106,7 @@ func (t *timeline) SyntaxWarnings() (all []string) {
 		}
 		if e.joinedFault != "" {
 			all = append(all, entryWarnings(i, fmt.Sprintf("the line that begins with %[1]s continues %[2]s; "+
-				"write \"; %[1]s\" for a second fault, or %[1]s=true for the switch", e.joinedFault, e.Word))...)
+				"write \"; %[1]s\" for a second fault, or %[1]s=true for the switch", e.joinedFault, e.Fault))...)
 		}
 	}
 	return all

@@ -59,13 +59,13 @@ func (w *fakeWorker) AtRest(_ context.Context, do func(string) (string, error)) 
 }
 
 // injectionsOf returns the word's, with that seed.
-func injectionsOf(t *testing.T, word string, flags plan.Flags, number uint64) []reckon.Strike {
+func injectionsOf(t *testing.T, arg string, flags plan.Flags, number uint64) []reckon.Strike {
 	t.Helper()
 	var given []string
 	for name, values := range flags {
 		given = append(given, name+"="+values[0])
 	}
-	return made(t, word, given...).Strikes(setting(3, 30*time.Second), seed.Stream(number, "fault "+word))
+	return made(t, arg, given...).Strikes(setting(3, 30*time.Second), seed.Stream(number, "fault "+arg))
 }
 
 var damageKinds = []string{"flip", "truncate", "delete", "swap", "add", "misplace", "lose"}
@@ -114,20 +114,20 @@ func TestKillWorker(t *testing.T) {
 }
 
 // Where no workload has workers the words are refused before anything is built.
-func TestWordsThatNeedACrew(t *testing.T) {
+func TestFaultsThatNeedWorkers(t *testing.T) {
 	s := setting(3, 30*time.Second)
 	s.HasWorkers = false
-	for _, word := range []string{"corrupt-data", "kill-worker"} {
-		w, err := reckon.Faults.Lookup(word)
+	for _, name := range []string{"corrupt-data", "kill-worker"} {
+		w, err := reckon.Faults.Lookup(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		err = w.New(pflag.NewFlagSet(word, pflag.ContinueOnError)).(reckon.Validator).Validate(s)
+		err = w.New(pflag.NewFlagSet(name, pflag.ContinueOnError)).(reckon.Validator).Validate(s)
 		if err == nil || !strings.Contains(err.Error(), "use kibishii or filetree") {
-			t.Errorf("%s: %v", word, err)
+			t.Errorf("%s: %v", name, err)
 		}
-		if _, err := injectionsOf(t, word, nil, 1)[0].Inject(t.Context(), &cluster{}); err == nil {
-			t.Errorf("%s strikes where no worker is", word)
+		if _, err := injectionsOf(t, name, nil, 1)[0].Inject(t.Context(), &cluster{}); err == nil {
+			t.Errorf("%s strikes where no worker is", name)
 		}
 	}
 }

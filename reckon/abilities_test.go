@@ -16,24 +16,24 @@ import (
 
 // Every field is set exactly where the word implements its interface: one that was added without being asked for
 // would make a store look as if it could not.
-func TestAbilitiesAreWhatWordsImplement(t *testing.T) {
+func TestAbilitiesAreWhatRegistrationsImplement(t *testing.T) {
 	seen := map[string]bool{"Requirer": true} // stores of other modules may have it
-	compare := func(word string, value, abilities any) {
+	compare := func(arg string, value, abilities any) {
 		a := reflect.ValueOf(abilities)
 		for i := range a.NumField() {
 			name := a.Type().Field(i).Name
 			has := reflect.TypeOf(value).Implements(a.Field(i).Type())
 			if has == a.Field(i).IsNil() {
-				t.Errorf("%s: %s is %v, want it set: %v", word, name, a.Field(i), has)
+				t.Errorf("%s: %s is %v, want it set: %v", arg, name, a.Field(i), has)
 			}
 			seen[name] = seen[name] || has
 		}
 	}
-	for _, w := range reckon.Systems.Words() {
+	for _, w := range reckon.Systems.All() {
 		s := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))
 		compare(w.Name, s, reckon.AbilitiesOf(s))
 	}
-	for _, w := range reckon.Workloads.Words() {
+	for _, w := range reckon.Workloads.All() {
 		s := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))
 		compare(w.Name, s, reckon.AbilitiesOfWorkload(s))
 	}

@@ -42,8 +42,8 @@ type Word[T any] struct {
 
 // A Catalogue holds the words of one kind.
 type Catalogue[T any] struct {
-	Kind  string
-	words []Word[T]
+	Kind       string
+	registered []Word[T]
 }
 
 // Register adds the word; it panics where the name is taken. A name wins over another word's alias, so that a new alias
@@ -52,8 +52,8 @@ func (c *Catalogue[T]) Register(w Word[T]) {
 	without := func(aliases []string, name string) []string {
 		return slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool { return alias == name })
 	}
-	for i, other := range c.words {
-		c.words[i].Aliases = without(other.Aliases, w.Name)
+	for i, other := range c.registered {
+		c.registered[i].Aliases = without(other.Aliases, w.Name)
 		w.Aliases = without(w.Aliases, other.Name)
 	}
 	for _, name := range append([]string{w.Name}, w.Aliases...) {
@@ -61,8 +61,8 @@ func (c *Catalogue[T]) Register(w Word[T]) {
 			panic(fmt.Sprintf("registry: %s %q is registered twice", c.Kind, name))
 		}
 	}
-	c.words = append(c.words, w)
-	slices.SortFunc(c.words, func(a, b Word[T]) int { return cmp.Compare(a.Name, b.Name) })
+	c.registered = append(c.registered, w)
+	slices.SortFunc(c.registered, func(a, b Word[T]) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 // Plural returns the kind in the plural: "faults".
@@ -73,8 +73,8 @@ func (c *Catalogue[T]) Plural() string {
 	return c.Kind + "s"
 }
 
-// Words lists the catalogue in order of name.
-func (c *Catalogue[T]) Words() []Word[T] { return c.words }
+// All lists the catalogue in order of name.
+func (c *Catalogue[T]) All() []Word[T] { return c.registered }
 
 // Lookup finds the word; the error for an unknown one names the nearest, and lists the known if they are few.
 // "etcd@v3.5.9" is the word etcd with an argument: it is found under that name, with the argument
@@ -87,11 +87,11 @@ func (c *Catalogue[T]) Lookup(name string) (Word[T], error) {
 		}
 		return w, nil
 	}
-	return Word[T]{}, &UnknownWordError{Kind: c.Kind, Name: name, error: c.suggest(name)}
+	return Word[T]{}, &UnknownNameError{Kind: c.Kind, Name: name, error: c.suggest(name)}
 }
 
-// An UnknownWordError says that no system, topology, workload or fault of that name is registered.
-type UnknownWordError struct {
+// An UnknownNameError says that no system, topology, workload or fault of that name is registered.
+type UnknownNameError struct {
 	Kind, Name string
 	error
 }
@@ -99,7 +99,7 @@ type UnknownWordError struct {
 // suggest returns the error for an unknown name, with the names that may have been meant.
 func (c *Catalogue[T]) suggest(name string) error {
 	var known []string
-	for _, w := range c.words {
+	for _, w := range c.registered {
 		known = append(append(known, w.Name), w.Aliases...)
 	}
 	if len(known) <= maxListed {
@@ -136,11 +136,11 @@ func relatedName(name string, known []string) (related string) {
 }
 
 func (c *Catalogue[T]) find(name string) (Word[T], bool) {
-	i := slices.IndexFunc(c.words, func(w Word[T]) bool { return w.Name == name || slices.Contains(w.Aliases, name) })
+	i := slices.IndexFunc(c.registered, func(w Word[T]) bool { return w.Name == name || slices.Contains(w.Aliases, name) })
 	if i < 0 {
 		return Word[T]{}, false
 	}
-	return c.words[i], true
+	return c.registered[i], true
 }
 
 // with returns the word with its argument.

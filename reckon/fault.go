@@ -158,7 +158,7 @@ func (s Setting) Suffers(f Fault) error {
 
 // RealFaults returns the registered faults that work on real clusters.
 func RealFaults() (all []Word[Fault]) {
-	for _, w := range Faults.Words() {
+	for _, w := range Faults.All() {
 		if FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only != SimulatedOnly {
 			all = append(all, w)
 		}

@@ -52,7 +52,7 @@ func TestInfoOfEveryRegistration(t *testing.T) {
 // writeFacts writes a line for each registration with default flags, and one for each variant that it has.
 func writeFacts[T any](t *testing.T, out *strings.Builder, kind string, c *reckon.Catalogue[T], facts func(T) string) {
 	t.Helper()
-	for _, reg := range c.Words() {
+	for _, reg := range c.All() {
 		fmt.Fprintf(out, "%s %s:%s\n", kind, reg.Name, facts(reg.New(pflag.NewFlagSet("", pflag.ContinueOnError))))
 		for _, variant := range flagVariants {
 			fs := pflag.NewFlagSet("", pflag.ContinueOnError)

@@ -41,7 +41,7 @@ func privacyOf(path string) privacy {
 	if len(plan.Flags["from-snapshot"]) > 0 {
 		return private
 	}
-	if !slices.Contains(strings.Split(plan.Words.Workload, ","), "app") {
+	if !slices.Contains(strings.Split(plan.Args.Workload, ","), "app") {
 		return public
 	}
 	if s, err := run.ReadSummary(); err == nil && StoreViolated(s) {

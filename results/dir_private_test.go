@@ -49,7 +49,7 @@ func TestPrivateDataIsRemovedOrNamed(t *testing.T) {
 		{workload: "app", violated: "durable", private: true, stays: true},
 		{workload: "app", flags: snapshot, violated: "durable", private: true},
 	} {
-		run, folder := leftRun(t, PlanFile{Words: plan.Words{Workload: c.workload}, Flags: c.flags}, c.violated)
+		run, folder := leftRun(t, PlanFile{Args: plan.Args{Workload: c.workload}, Flags: c.flags}, c.violated)
 		scratch := run.Path(ScratchDir)
 		if IsPrivate(scratch) != c.private || IsPrivate(run.Path(PlanName)) {
 			t.Errorf("%+v: private: %v", c, IsPrivate(scratch))

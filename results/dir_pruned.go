@@ -66,20 +66,20 @@ func CheckRecord(dir *Dir, unneeded ...string) error {
 		return nil
 	}
 	_, _, err = dir.Plan()
-	if unknown, ok := errors.AsType[*reckon.UnknownWordError](err); ok {
-		return missingWordError{unknown.Kind, unknown.Name}
+	if unknown, ok := errors.AsType[*reckon.UnknownNameError](err); ok {
+		return unregisteredError{unknown.Kind, unknown.Name}
 	}
 	return checkLimitedMeasures(&s)
 }
 
-// A missingWordError says that a run was made by a reckon with an argument or a measure that this one lacks.
-type missingWordError struct{ kind, name string }
+// A unregisteredError says that a run was made by a reckon with an argument or a measure that this one lacks.
+type unregisteredError struct{ kind, name string }
 
-func (e missingWordError) Error() string {
+func (e unregisteredError) Error() string {
 	return fmt.Sprintf("this reckon lacks the %s %q: use the program that made the run", e.kind, e.name)
 }
 
-func (missingWordError) Is(target error) bool { return target == ErrPruned }
+func (unregisteredError) Is(target error) bool { return target == ErrPruned }
 
 // checkLines compares the lines of a file with those that the summary was made of, and with those that the run wrote.
 // written is not positive if that is unknown.

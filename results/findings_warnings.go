@@ -45,7 +45,7 @@ const (
 // warningTexts holds the text of each warning, without final punctuation, the most severe first.
 var warningTexts = []struct {
 	Doubt
-	words string
+	text string
 }{
 	{DoubtHarness, "inconclusive"},
 	{DoubtRecord, "the record ends early"},
@@ -88,11 +88,11 @@ func ShownWarnings(stored []Doubt) (shown []Doubt) {
 	return shown
 }
 
-// Words returns the warning's text: "the run was disturbed".
-func (d Doubt) Words() string {
+// Text returns the warning's text: "the run was disturbed".
+func (d Doubt) Text() string {
 	for _, w := range warningTexts {
 		if w.Doubt == d.shown() {
-			return w.words
+			return w.text
 		}
 	}
 	return string(d)
@@ -114,7 +114,7 @@ func (runs Doubts) String() string {
 	var items []string
 	for _, d := range warningTexts {
 		if n := runs[d.Doubt]; n > 0 && d.Doubt != DoubtHarness {
-			items = append(items, fmt.Sprintf("%s (%s)", d.words, human.CountOf(n, "run")))
+			items = append(items, fmt.Sprintf("%s (%s)", d.text, human.CountOf(n, "run")))
 		}
 	}
 	return strings.Join(items, ", ")

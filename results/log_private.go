@@ -29,7 +29,7 @@ func IsPrivateFile(path string) bool {
 func (f PlanFile) HasApp() bool { return f.hasWorkload("app") }
 
 func (f PlanFile) hasWorkload(name string) bool {
-	return slices.Contains(strings.Split(f.Words.Workload, ","), name)
+	return slices.Contains(strings.Split(f.Args.Workload, ","), name)
 }
 
 var (

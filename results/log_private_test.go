@@ -49,9 +49,9 @@ func TestOnlyWithPrivateHasTheLinesOfPrivateLogs(t *testing.T) {
 		return strings.Join(all, " ")
 	}
 	for public, f := range map[string]PlanFile{
-		"app-c1 app-view c1 fault kibishii-c1 n1": {Words: plan.Words{Workload: "uniform"}},
-		"c1 fault n1":                       {Words: plan.Words{Workload: "uniform,app"}},
-		"c1 fault kibishii-c1 n1":           {Words: plan.Words{Workload: "app,kibishii"}},
+		"app-c1 app-view c1 fault kibishii-c1 n1": {Args: plan.Args{Workload: "uniform"}},
+		"c1 fault n1":                       {Args: plan.Args{Workload: "uniform,app"}},
+		"c1 fault kibishii-c1 n1":           {Args: plan.Args{Workload: "app,kibishii"}},
 		"app-c1 app-view c1 kibishii-c1 n1": {Observed: &Observed{}},
 	} {
 		logs := OpenLogs(runWithLogs(t, f, files), nil, false)
@@ -84,7 +84,7 @@ func TestTerminalShowsTheLinesBeforeAFailure(t *testing.T) {
 		"a start that worked": {[]history.Event{exit("exit status 1"), restart, ready.When(4 * time.Second)}, ""},
 		"one failed probe":    {[]history.Event{ready, probe}, ""},
 	} {
-		dir := runWithLogs(t, PlanFile{Words: plan.Words{Workload: "app"}}, map[string]string{
+		dir := runWithLogs(t, PlanFile{Args: plan.Args{Workload: "app"}}, map[string]string{
 			"app-c1.private.log":   "a\n" + strings.Repeat("b\n", 9) + "c\nd\n",
 			"app-c1.private.times": "0 1000000000\n22 2990000000\n",
 		}, tc.events...)

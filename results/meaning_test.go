@@ -24,7 +24,7 @@ func runOfAnotherVersion(t *testing.T, line string, edit func(*results.PlanFile)
 		flags[name] = []string{value}
 	}
 	topology, fault, _ := strings.Cut(args[0], " ")
-	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
+	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +175,7 @@ func TestARepeatedRunNamesItsDifference(t *testing.T) {
 }
 
 func TestARunWithAnotherDerivedFlagIsAnotherExperiment(t *testing.T) {
-	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}, nil)
+	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

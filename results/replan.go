@@ -151,7 +151,7 @@ func (f PlanFile) todaysPlan() (*plan.Plan, error) {
 		return f.storedPlan()
 	}
 	f.addPlacement()
-	p, err := plan.Again(f.Words, f.Flags, f.Given, f.Backend == Simulated)
+	p, err := plan.Again(f.Args, f.Flags, f.Given, f.Backend == Simulated)
 	if err == nil && strings.Contains(f.Command, " --"+plan.AllowOverlapFlag+"=true") {
 		preview.Allow(p)
 	}
@@ -163,11 +163,11 @@ func (f PlanFile) storedPlan() (p *plan.Plan, err error) {
 	f.addPlacement()
 	switch {
 	case f.Backend == Elsewhere:
-		p, err = plan.Observed(f.Words, f.Flags, f.Given, true)
+		p, err = plan.Observed(f.Args, f.Flags, f.Given, true)
 	case f.IsOfThisVersion():
-		p, err = plan.Stored(f.Words, f.Flags, f.Given, f.Backend == Simulated, nil)
+		p, err = plan.Stored(f.Args, f.Flags, f.Given, f.Backend == Simulated, nil)
 	default:
-		p, err = plan.Stored(f.Words, f.Flags, f.Given, f.Backend == Simulated, f.storedLinks)
+		p, err = plan.Stored(f.Args, f.Flags, f.Given, f.Backend == Simulated, f.storedLinks)
 	}
 	if err == nil && f.IsOfThisVersion() { // it has started the run, so a refusal shows that the file was edited
 		err = p.Refusal

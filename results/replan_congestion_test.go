@@ -25,7 +25,7 @@ func TestStoredRunsKeepTheirCongestionControl(t *testing.T) {
 			if tc.given != "" {
 				flags[link.CongestionFlag] = []string{tc.given}
 			}
-			p, err := plan.New(plan.Words{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
+			p, err := plan.New(plan.Args{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
 			if err != nil {
 				t.Fatal(err)
 			}

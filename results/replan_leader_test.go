@@ -39,7 +39,7 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 			if tc.preferred != "" {
 				flags[plan.LeaderFlag] = []string{tc.preferred}
 			}
-			p, err := plan.New(plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"}, flags)
+			p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"}, flags)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -85,8 +85,8 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 func TestClientsOfARoleKeepTheirNode(t *testing.T) {
 	for balance, want := range map[string]string{"leader": "n2", "follower": "n3"} {
 		for flag, value := range map[string]string{plan.LeaderFlag: "n2", "seed": "2", "leader": "n2", "block": "1.2"} {
-			words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
-			p, err := plan.New(words, plan.Flags{"balance": {balance}, flag: {value}})
+			args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
+			p, err := plan.New(args, plan.Flags{"balance": {balance}, flag: {value}})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -14,8 +14,8 @@ const (
 	StatusInvalid Status = "invalid"
 )
 
-// Word returns the status as people read it: files call an inconclusive run "harness".
-func (s Status) Word() string {
+// Label returns the status as people read it: files call an inconclusive run "harness".
+func (s Status) Label() string {
 	if s == StatusHarness {
 		return "inconclusive"
 	}

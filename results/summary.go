@@ -20,7 +20,7 @@ type Summary struct {
 	Reason      string   `json:"reason"` // the reason for the verdict, in one sentence
 	Interrupted bool     `json:"interrupted"`
 	Seed        uint64   `json:"seed"`
-	Words       []string `json:"words"`      // the system, topology, workload and fault arguments
+	Args        []string `json:"words"`      // the system, topology, workload and fault arguments
 	Duration    float64  `json:"duration_s"` // planned length of the load
 	// Warmup is the first part of the load, and is included in Duration. Operations that were due in it are checked,
 	// and count in Ops. They count in no latency, outage or share of operations.

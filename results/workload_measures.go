@@ -87,7 +87,7 @@ func checkLimitedMeasures(s *Summary) error {
 		limited := strings.ToLower(strings.TrimSpace(t.Name[:end]))
 		for _, v := range s.WorkloadValues {
 			if v.Name == limited && !v.IsRegistered() {
-				return missingWordError{"measure", v.Name}
+				return unregisteredError{"measure", v.Name}
 			}
 		}
 	}

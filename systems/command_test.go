@@ -18,7 +18,7 @@ import (
 //	needs WORD [FLAG=VALUE ...]         whether the word could do with these flags
 func TestCommand(t *testing.T) {
 	datadriven.RunTest(t, "testdata/command", func(t *testing.T, d *datadriven.TestData) string {
-		s, err := wordOf(d)
+		s, err := systemOf(d)
 		if err != nil {
 			return err.Error() + "\n"
 		}
@@ -32,7 +32,7 @@ func TestCommand(t *testing.T) {
 	})
 }
 
-func wordOf(d *datadriven.TestData) (reckon.System, error) {
+func systemOf(d *datadriven.TestData) (reckon.System, error) {
 	w, err := reckon.Systems.Lookup(d.CmdArgs[0].Key)
 	if err != nil {
 		return nil, err

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 
 // honest are the words that keep their promises, with as many members as the tests use.
 var honest = []struct {
-	word    string
+	system  string
 	members int
 }{{"etcd", 3}, {"etcd-no-pre-vote", 3}, {"memory", 1}}
 
@@ -36,9 +36,9 @@ var honest = []struct {
 func TestSystems(t *testing.T) {
 	t.Parallel()
 	for _, h := range honest {
-		t.Run(h.word, func(t *testing.T) {
+		t.Run(h.system, func(t *testing.T) {
 			t.Parallel()
-			c := systemtest.Start(t, systemtest.Word(t, h.word), h.members)
+			c := systemtest.Start(t, systemtest.New(t, h.system), h.members)
 			client := c.Dial(c.Members...)
 			if op := c.Read(client, "a"); op.Value != "" || op.Version != 0 || op.Revision != 0 {
 				t.Errorf("a key that nobody wrote: %v", op)
@@ -103,9 +103,9 @@ func tells(c *systemtest.Cluster, m reckon.Member, want []history.Change) {
 func TestNobodyAnswers(t *testing.T) {
 	t.Parallel()
 	for _, h := range honest {
-		t.Run(h.word, func(t *testing.T) {
+		t.Run(h.system, func(t *testing.T) {
 			t.Parallel()
-			c := systemtest.Start(t, systemtest.Word(t, h.word), h.members)
+			c := systemtest.Start(t, systemtest.New(t, h.system), h.members)
 			client := c.Dial(c.Members...)
 			c.Write(client, "k", "v")
 			c.KillAll()
@@ -128,7 +128,7 @@ func TestPaused(t *testing.T) {
 	for _, name := range []string{"etcd", "memory"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := systemtest.Start(t, systemtest.Word(t, name), 1)
+			c := systemtest.Start(t, systemtest.New(t, name), 1)
 			client := c.Dial(c.Members...)
 			c.Write(client, "k", "v")
 			p := c.Running["n1"].Process
@@ -181,8 +181,8 @@ func TestGuarantees(t *testing.T) {
 		check  string
 		want   bool
 	}{
-		{systemtest.Word(t, "gossip"), "converges", true}, {systemtest.Word(t, "gossip"), "linearizable", false}, {systemtest.Word(t, "etcd"), "linearizable", true},
-		{systemtest.Word(t, "etcd", "--reads=serializable"), "linearizable", false}, {systemtest.Word(t, "etcd", "--reads=serializable"), "durable", true}, {systemtest.Word(t, "memory"), "linearizable", true},
+		{systemtest.New(t, "gossip"), "converges", true}, {systemtest.New(t, "gossip"), "linearizable", false}, {systemtest.New(t, "etcd"), "linearizable", true},
+		{systemtest.New(t, "etcd", "--reads=serializable"), "linearizable", false}, {systemtest.New(t, "etcd", "--reads=serializable"), "durable", true}, {systemtest.New(t, "memory"), "linearizable", true},
 	} {
 		if got := reckon.Guarantees(c.system, c.check); got != c.want {
 			t.Errorf("%T guarantees %s: %v", c.system, c.check, got)

@@ -41,11 +41,11 @@ func TestTheLinksExplainTheLossOfALeaseThatIsTooShortForThem(t *testing.T) {
 	for _, name := range []string{"kibishii", "filetree"} {
 		for lease, tooShort := range map[string]bool{"2s": true, "3s": true, "4s": false, "5s": false} {
 			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
-			word, err := reckon.Workloads.Lookup(name)
+			reg, err := reckon.Workloads.Lookup(name)
 			if err != nil {
 				t.Fatal(err)
 			}
-			w := word.New(fs)
+			w := reg.New(fs)
 			if err := fs.Set(name+"-lease", lease); err != nil {
 				t.Fatal(err)
 			}

@@ -15,12 +15,12 @@ import (
 // named returns the workload of that word, with the flags.
 func named(t *testing.T, name string, flags ...string) reckon.Workload {
 	t.Helper()
-	word, err := reckon.Workloads.Lookup(name)
+	reg, err := reckon.Workloads.Lookup(name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
-	w := word.New(fs)
+	w := reg.New(fs)
 	if err := fs.Parse(flags); err != nil {
 		t.Fatal(err)
 	}

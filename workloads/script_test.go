@@ -16,10 +16,10 @@ import (
 // scriptOf returns the workload with that script, in a load of five seconds on three members.
 func scriptOf(t *testing.T, text string) (reckon.Workload, reckon.Setting) {
 	t.Helper()
-	words := reckon.Workloads.Words()
-	word := words[slices.IndexFunc(words, func(w reckon.Word[reckon.Workload]) bool { return w.Name == "script" })]
+	regs := reckon.Workloads.All()
+	reg := regs[slices.IndexFunc(regs, func(w reckon.Word[reckon.Workload]) bool { return w.Name == "script" })]
 	fs := pflag.NewFlagSet("script", pflag.ContinueOnError)
-	w := word.New(fs)
+	w := reg.New(fs)
 	if err := fs.Set("script", text); err != nil {
 		t.Fatal(err)
 	}

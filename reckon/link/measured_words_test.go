@@ -14,7 +14,7 @@ func TestMeasuredDelaysCanBeReadBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := link.Shape{Delay: mean, Jitter: jitter, Distribution: d, Loss: 0.01}
-	if got, err := link.ParseShape(strings.Fields(want.Words())); err != nil || got != want {
+	if got, err := link.ParseShape(strings.Fields(want.Spec())); err != nil || got != want {
 		t.Errorf("got %v (%v), want %v", got, err, want)
 	}
 }

@@ -64,8 +64,8 @@ func renameLatency(err error) error {
 	return errors.New(strings.ReplaceAll(err.Error(), flagLatency, wordLatency))
 }
 
-// Words returns the shape as ParseShape reads it; "" for a perfect wire.
-func (s Shape) Words() string {
+// Spec returns the shape as ParseShape reads it; "" for a perfect wire.
+func (s Shape) Spec() string {
 	if s.Cut {
 		return wordCut
 	}

@@ -13,7 +13,7 @@ import (
 func Visit(ctx context.Context, c Config) (*Stay, error) {
 	g, ok := c.Plan.System.(external.System)
 	if !ok {
-		return nil, fmt.Errorf("reckon observe does not support system %s", c.Plan.Words.System)
+		return nil, fmt.Errorf("reckon observe does not support system %s", c.Plan.Args.System)
 	}
 	s := &Stay{Config: c, guest: g}
 	s.marks.begun, s.lost = make(chan struct{}), make(chan error, 1)

@@ -34,11 +34,11 @@ func TestAgain(t *testing.T) {
 		{"link-latency": {"20ms"}},
 		{"link-distribution": {delays}, "link-jitter": {"10%"}},
 	} {
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, given)
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, given)
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := plan.Again(p.Words, p.Flags, p.Given, false)
+		again, err := plan.Again(p.Args, p.Flags, p.Given, false)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -57,19 +57,19 @@ func TestAgain(t *testing.T) {
 
 // A run whose larger requests etcd refused is on record, and stays readable; none is planned any more.
 func TestRecordedRunsAreNotRefused(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "mixed", Fault: "none"}
-	p, err := plan.New(words, plan.Flags{"payload-size": {"700000"}})
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "mixed", Fault: "none"}
+	p, err := plan.New(args, plan.Flags{"payload-size": {"700000"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Flags["payload-size"] = []string{"1000000"}
-	if _, err := plan.New(words, plan.Flags{"payload-size": {"1000000"}}); err == nil {
+	if _, err := plan.New(args, plan.Flags{"payload-size": {"1000000"}}); err == nil {
 		t.Error("a run is planned whose requests are too large")
 	}
-	if _, err := plan.Again(words, p.Flags, p.Given, false); err == nil {
+	if _, err := plan.Again(args, p.Flags, p.Given, false); err == nil {
 		t.Error("a run is repeated whose requests are too large")
 	}
-	if _, err := plan.Stored(words, p.Flags, p.Given, false, nil); err != nil {
+	if _, err := plan.Stored(args, p.Flags, p.Given, false, nil); err != nil {
 		t.Error(err)
 	}
 }
@@ -77,30 +77,30 @@ func TestRecordedRunsAreNotRefused(t *testing.T) {
 // A list of regions says how many nodes there are, and --number-nodes must not contradict it. In a
 // recorded plan it may: then the first regions are those of the nodes.
 func TestRegionsAreAsManyAsNodes(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"}
+	args := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"}
 	five := []string{"tokyo,london,madrid,dallas,sydney"}
-	p, err := plan.New(words, plan.Flags{"wan-regions": five})
+	p, err := plan.New(args, plan.Flags{"wan-regions": five})
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := plan.Again(p.Words, p.Flags, p.Given, false)
+	again, err := plan.Again(p.Args, p.Flags, p.Given, false)
 	if err != nil || len(p.Members) != 5 || len(again.Members) != 5 || again.Setting.Regions["n5"] != "sydney" {
 		t.Errorf("five regions have %d members, and again %d, %v", len(p.Members), len(again.Members), err)
 	}
-	for _, made := range []func(plan.Words, plan.Flags) (*plan.Plan, error){plan.New, plan.Simulated} {
+	for _, made := range []func(plan.Args, plan.Flags) (*plan.Plan, error){plan.New, plan.Simulated} {
 		for want, given := range map[string]plan.Flags{
 			"5 regions, but --number-nodes is 3": {"wan-regions": five, "number-nodes": {"3"}},
 			"5 regions for 6 nodes":              {"wan-regions": five, "number-nodes": {"6"}},
 			"want one region for each node":      {"wan-regions": {"tokyo"}},
 			`unknown region "tokio"`:             {"wan-regions": {"tokio"}},
 		} {
-			if _, err := made(words, given); err == nil || !strings.Contains(err.Error(), want) {
+			if _, err := made(args, given); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("%v: %v, want %s", given, err, want)
 			}
 		}
 	}
 	for _, given := range [][]string{{"number-nodes", "wan-regions"}, {"wan-regions"}} {
-		old, err := plan.Stored(words, plan.Flags{"wan-regions": five, "number-nodes": {"3"}}, given, false, nil)
+		old, err := plan.Stored(args, plan.Flags{"wan-regions": five, "number-nodes": {"3"}}, given, false, nil)
 		if err != nil || len(old.Members) != 3 {
 			t.Errorf("a plan with three nodes and five regions: %v", err)
 		}
@@ -109,16 +109,16 @@ func TestRegionsAreAsManyAsNodes(t *testing.T) {
 
 // A refused upgrade names another system only where that system can be upgraded.
 func TestRefusedUpgradeNamesWhatWorks(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "upgrade"}
-	_, err := plan.New(words, nil)
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "upgrade"}
+	_, err := plan.New(args, nil)
 	if err == nil || !strings.HasSuffix(err.Error(), "such as etcd@v3.6") {
 		t.Fatal(err)
 	}
-	words.System = "etcd@v3.6"
-	if _, err := plan.New(words, nil); err != nil {
+	args.System = "etcd@v3.6"
+	if _, err := plan.New(args, nil); err != nil {
 		t.Error(err)
 	}
-	if _, err := plan.New(words, plan.Flags{"to-version": {"v3.6"}}); err == nil || !strings.HasSuffix(err.Error(), "choose another --to-version") {
+	if _, err := plan.New(args, plan.Flags{"to-version": {"v3.6"}}); err == nil || !strings.HasSuffix(err.Error(), "choose another --to-version") {
 		t.Error(err)
 	}
 }

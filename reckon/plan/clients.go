@@ -21,15 +21,15 @@ func (p *Plan) checkClientPolicy() error {
 	switch {
 	case p.Can().PolicyDialer == nil:
 		return fmt.Errorf("%s: %s, and system %s has another; leave the flag out, or use etcd",
-			flag, subject, p.Words.System)
+			flag, subject, p.Args.System)
 	case p.Options.ClientCmd != "":
 		return fmt.Errorf("%s: %s, and --client-cmd replaces it; leave one of them out", flag, subject)
 	case p.Front() != nil:
 		return fmt.Errorf("%s: %s, and workload %s uses API servers; leave the flag out",
-			flag, subject, p.Words.Workload)
+			flag, subject, p.Args.Workload)
 	case len(p.Launchers()) == len(p.Workloads):
 		return fmt.Errorf("%s: %s, and workload %s has its own; leave the flag out, or add a load, as in uniform,%[3]s",
-			flag, subject, p.Words.Workload)
+			flag, subject, p.Args.Workload)
 	case p.Simulated:
 		return fmt.Errorf("%s: cannot be simulated", flag)
 	}

@@ -33,12 +33,12 @@ func TestClientPoliciesNeedOurEtcdClient(t *testing.T) {
 			}
 		}
 		name, value, _ := strings.Cut(setting, " ")
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
 		want := "--" + setting + ": cannot be simulated; a real run can do this"
-		if _, err := plan.Simulated(words, plan.Flags{name: {value}}); fmt.Sprint(err) != want {
+		if _, err := plan.Simulated(args, plan.Flags{name: {value}}); fmt.Sprint(err) != want {
 			t.Errorf("simulated: got %v, want %s", err, want)
 		}
-		if _, err := plan.Observed(words, plan.Flags{name: {value}}, []string{name}, false); err != nil {
+		if _, err := plan.Observed(args, plan.Flags{name: {value}}, []string{name}, false); err != nil {
 			t.Errorf("observed with --%s: %v", setting, err)
 		}
 	}

@@ -28,7 +28,7 @@ func (p *Plan) checkTrigger(c reckon.Trigger) error {
 	switch c.Kind {
 	case reckon.TriggerLeaderChange, reckon.TriggerTerm:
 		if p.Setting.Leaderless {
-			return fmt.Errorf("system %s has no leader, and no terms", p.Words.System)
+			return fmt.Errorf("system %s has no leader, and no terms", p.Args.System)
 		}
 	case reckon.TriggerAppJudged:
 		if !p.Setting.HasApp {
@@ -36,7 +36,7 @@ func (p *Plan) checkTrigger(c reckon.Trigger) error {
 		}
 	case reckon.TriggerRevision:
 		if p.Setting.Revisions != reckon.GlobalRevisions {
-			return fmt.Errorf("system %s has no store-wide revision to wait for; use another condition", p.Words.System)
+			return fmt.Errorf("system %s has no store-wide revision to wait for; use another condition", p.Args.System)
 		}
 	case reckon.TriggerMetric, reckon.TriggerLog, reckon.TriggerUprobe:
 		if p.Simulated {
@@ -48,7 +48,7 @@ func (p *Plan) checkTrigger(c reckon.Trigger) error {
 		}
 		system, ok := p.System.(admin.MetricQuerier)
 		if !ok {
-			return fmt.Errorf("system %s exposes no metrics; use etcd, or another condition", p.Words.System)
+			return fmt.Errorf("system %s exposes no metrics; use etcd, or another condition", p.Args.System)
 		}
 		return system.Measures(c.Name)
 	}

@@ -54,7 +54,7 @@ func (p *Plan) checkUserData() error {
 			"use --database-size in place of --from-snapshot")
 	case p.Setting.HasWorkers || p.Front() != nil:
 		return fmt.Errorf("workload %s: reckon cannot keep its processes away from the snapshot's keys; "+
-			"use --database-size in place of --from-snapshot", p.Words.Workload)
+			"use --database-size in place of --from-snapshot", p.Args.Workload)
 	}
 	return nil
 }

@@ -120,7 +120,7 @@ func TestWhatFollowsFromALine(t *testing.T) {
 
 func TestPreparationEndsBeforeItsInjection(t *testing.T) {
 	for second, want := range map[string]string{"at=28s": "24s 26s", "at=20s": "10s 11s"} {
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"},
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"},
 			plan.Flags{"faults": {"restore-snapshot at=10s for=10s; restore-snapshot for=2s " + second}})
 		if err != nil {
 			t.Fatal(err)
@@ -132,9 +132,9 @@ func TestPreparationEndsBeforeItsInjection(t *testing.T) {
 }
 
 func TestAgainKnowsWhichRunsUsedTheHostsCongestionControl(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
 	for want, recorded := range map[string]plan.Flags{link.CongestionHost: {}, "reno": {link.CongestionFlag: {"reno"}}} {
-		p, err := plan.Again(words, recorded, nil, false)
+		p, err := plan.Again(args, recorded, nil, false)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -51,8 +51,8 @@ func TestWhatAnExtensionWouldIgnoreIsRefused(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", line, err, want)
 		}
 	}
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"}
-	if _, err := plan.New(words, plan.Flags{"faults": {"bare target=n2"}}); err == nil {
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"}
+	if _, err := plan.New(args, plan.Flags{"faults": {"bare target=n2"}}); err == nil {
 		t.Error("a timeline's entry got a target that it ignores")
 	}
 	if trait.TargetsOf("bare") != 0 || trait.TargetsOf("targeted") != reckon.OneNode {
@@ -61,9 +61,9 @@ func TestWhatAnExtensionWouldIgnoreIsRefused(t *testing.T) {
 }
 
 func TestAStoredRunKeepsWhatANewOneWouldNotGet(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform,leisurely,lock", Fault: "bare"}
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform,leisurely,lock", Fault: "bare"}
 	stored := plan.Flags{"rate": {"5"}, "fault-target": {"n2"}, "op-timeout": {"5s"}}
-	p, err := plan.Stored(words, stored, []string{"fault-target"}, false, nil)
+	p, err := plan.Stored(args, stored, []string{"fault-target"}, false, nil)
 	if err != nil || p.Refusal != nil {
 		t.Fatalf("got %v, want the run to be read", err)
 	}
@@ -91,7 +91,7 @@ func TestArgumentsThatShareAFlagHaveOneDefault(t *testing.T) {
 }
 
 func appendFlags[T any](sets []*pflag.FlagSet, c *reckon.Catalogue[T]) []*pflag.FlagSet {
-	for _, w := range c.Words() {
+	for _, w := range c.All() {
 		if w.Name != "leisurely" {
 			sets = append(sets, w.Flags())
 		}

@@ -87,12 +87,12 @@ func (p *Plan) checkRole() error {
 	case p.Observed: // even a single endpoint need not lead
 		return errors.New("observe does not choose the leader; " + advice)
 	case p.Setting.Leaderless:
-		return fmt.Errorf("system %s has no leader; %s", p.Words.System, advice)
+		return fmt.Errorf("system %s has no leader; %s", p.Args.System, advice)
 	case isSingle && p.Options.Balance == FollowerRole:
 		return fmt.Errorf("%w; want at least 2 nodes", ErrNoFollower)
 	case !isSingle && !p.Setting.MovesLeader:
 		return fmt.Errorf("system %s cannot transfer leadership, so its first leader is not known; %s",
-			p.Words.System, advice)
+			p.Args.System, advice)
 	}
 	return nil
 }
@@ -128,7 +128,7 @@ func (p *Plan) checkPreferredLeader() error {
 		return nil
 	case !p.Setting.MovesLeader:
 		return fmt.Errorf("--%s %s: system %s cannot transfer leadership; leave the flag out, or use etcd",
-			LeaderFlag, preferred, p.Words.System)
+			LeaderFlag, preferred, p.Args.System)
 	case !slices.Contains(p.Setting.Nodes, preferred):
 		return flags.Suggest("--"+LeaderFlag, preferred, append(slices.Clone(p.Setting.Nodes), AnyLeader))
 	}
@@ -138,14 +138,14 @@ func (p *Plan) checkPreferredLeader() error {
 // checkLeaderAndBalance rejects --leader and --balance sticky where they cannot work.
 func (p *Plan) checkLeaderAndBalance() error {
 	if p.Options.Sticky() && p.Can().PolicyDialer == nil {
-		return fmt.Errorf("--balance sticky: system %s has no sticky clients; use balanced or pinned", p.Words.System)
+		return fmt.Errorf("--balance sticky: system %s has no sticky clients; use balanced or pinned", p.Args.System)
 	}
 	switch {
 	case p.Options.Leader == "":
 		return nil
 	case !p.Setting.MovesLeader:
 		return fmt.Errorf("--leader %s: system %s cannot transfer leadership; leave --leader out, or use etcd",
-			p.Options.Leader, p.Words.System)
+			p.Options.Leader, p.Args.System)
 	case p.Leader() == "":
 		known := slices.Clone(p.Setting.Nodes)
 		for _, node := range p.Setting.Nodes {

@@ -37,7 +37,7 @@ func TestFirstLeader(t *testing.T) {
 }
 
 func TestAnObservedClusterKeepsItsLeader(t *testing.T) {
-	p, err := plan.Observed(plan.Words{System: "etcd", Workload: "uniform"}, plan.Flags{}, nil, false)
+	p, err := plan.Observed(plan.Args{System: "etcd", Workload: "uniform"}, plan.Flags{}, nil, false)
 	if err != nil || p.FirstLeader != "" {
 		t.Errorf("got %+v (%v), want no first leader", p, err)
 	}
@@ -102,8 +102,8 @@ func TestRolesThatAreRefused(t *testing.T) {
 		}
 	}
 	for _, role := range []string{"leader", "follower"} {
-		words, flags := plan.Words{System: "etcd", Workload: "uniform"}, plan.Flags{"balance": {role}}
-		_, err := plan.Observed(words, flags, []string{"balance"}, false)
+		args, flags := plan.Args{System: "etcd", Workload: "uniform"}, plan.Flags{"balance": {role}}
+		_, err := plan.Observed(args, flags, []string{"balance"}, false)
 		if want := "observe does not choose"; err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("observe --balance %s: got %v, want an error with %q", role, err, want)
 		}

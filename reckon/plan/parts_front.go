@@ -33,13 +33,13 @@ func (p *Parts) setUpFrontend() error {
 		return nil
 	}
 	if len(p.Workloads) > 1 {
-		return errors.New("workload " + p.Words.Workload + ": clients ask servers before the store, " +
+		return errors.New("workload " + p.Args.Workload + ": clients ask servers before the store, " +
 			"or the store itself; use only one of them")
 	}
 	t, ok := p.System.(worker.ChangeConverter)
 	if !ok {
 		return fmt.Errorf("workload %s: its servers store their objects in etcd, "+
-			"and system %s has no etcd API; use etcd", p.Words.Workload, p.Words.System)
+			"and system %s has no etcd API; use etcd", p.Args.Workload, p.Args.System)
 	}
 	t.TellAs(f.Told)
 	for _, s := range []reckon.System{p.System, p.Next} {

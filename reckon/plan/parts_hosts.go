@@ -14,7 +14,7 @@ type hostCounter interface {
 
 // assembleSized is Assemble with as many hosts as the workloads need, unless flags say how many there are. The numbers
 // count as given, so a record has them.
-func assembleSized(w Words, given Flags) (Parts, error) {
+func assembleSized(w Args, given Flags) (Parts, error) {
 	p, err := Assemble(w, given)
 	if err != nil {
 		return p, err

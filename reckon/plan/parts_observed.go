@@ -18,9 +18,9 @@ const (
 )
 
 // assembleObserved is Assemble for an existing cluster. given names the flags in values that the user set.
-func assembleObserved(w Words, values Flags, given []string) (Parts, error) {
+func assembleObserved(w Args, values Flags, given []string) (Parts, error) {
 	w.Topology, w.Fault = ObservedTopology, observedFault
-	p := Parts{Words: w, Given: given, Observed: true}
+	p := Parts{Args: w, Given: given, Observed: true}
 	a := &assembler{flags: values, given: given, effective: Flags{}}
 	a.declare("", p.Options.BindObserved)
 	p.System = buildOne(a, &external.Systems, w.System)
@@ -31,7 +31,7 @@ func assembleObserved(w Words, values Flags, given []string) (Parts, error) {
 	})
 	p.Workloads = buildAll(a, &reckon.Workloads, w.Workload)
 	if len(a.errs) == 0 {
-		a.rejectUnknownFlags(p.Words)
+		a.rejectUnknownFlags(p.Args)
 	}
 	p.Flags = a.effective
 	if len(a.errs) > 0 {

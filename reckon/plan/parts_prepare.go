@@ -15,31 +15,31 @@ import (
 func (p *Parts) Prepare(ctx context.Context, progress io.Writer) error {
 	found, err := prepareSystem(ctx, p.System, progress)
 	if err != nil {
-		return fmt.Errorf("system %s: %w", p.Words.System, err)
+		return fmt.Errorf("system %s: %w", p.Args.System, err)
 	}
 	if found != nil {
-		p.Words.System = found.Word
+		p.Args.System = found.Arg
 	}
 	if p.Next != nil {
 		next, err := prepareSystem(ctx, p.Next, progress)
 		if err != nil {
-			return fmt.Errorf("fault %s: %w", p.Words.Fault, err)
+			return fmt.Errorf("fault %s: %w", p.Args.Fault, err)
 		}
 		if err := p.checkVersionSwitch(); err != nil {
 			return err
 		}
 		if found == nil {
-			found = &reckon.Prepared{Word: p.Words.System}
+			found = &reckon.Prepared{Arg: p.Args.System}
 		}
 		found.Next = next
 	}
 	if f := p.workloadPreparer(); f != nil {
 		front, err := f.Prepare(ctx, progress)
 		if err != nil {
-			return fmt.Errorf("workload %s: %w", p.Words.Workload, err)
+			return fmt.Errorf("workload %s: %w", p.Args.Workload, err)
 		}
 		if front != nil {
-			found = cmp.Or(found, &reckon.Prepared{Word: p.Words.System})
+			found = cmp.Or(found, &reckon.Prepared{Arg: p.Args.System})
 			found.Front = front
 		}
 	}
@@ -67,7 +67,7 @@ func (p *Parts) PrepareData(ctx context.Context) error {
 	if err != nil || data == nil {
 		return err
 	}
-	found := cmp.Or(p.Prepared, &reckon.Prepared{Word: p.Words.System})
+	found := cmp.Or(p.Prepared, &reckon.Prepared{Arg: p.Args.System})
 	found.Data = data
 	p.Use(found)
 	return nil

@@ -18,8 +18,8 @@ func TestSnapshotsAreSavedBetweenRestores(t *testing.T) {
 		first + "; restore-snapshot at=22s for=2s":    {"save 5s", "10s", "save 21s", "22s"},
 		first + "; restore-snapshot at=6s for=1000ms": {"save 3s", "6s", "save 8.5s", "10s"},
 	} {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"}
-		p, err := plan.New(words, plan.Flags{"faults": {faults}})
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"}
+		p, err := plan.New(args, plan.Flags{"faults": {faults}})
 		if err != nil {
 			t.Fatal(err)
 		}

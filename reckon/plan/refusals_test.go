@@ -15,7 +15,7 @@ func planLine(line string) (*plan.Plan, error) {
 	for flag := range slices.Chunk(args[4:], 2) {
 		flags[strings.TrimPrefix(flag[0], "--")] = flag[1:]
 	}
-	return plan.New(plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, flags)
+	return plan.New(plan.Args{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, flags)
 }
 
 func TestRefusals(t *testing.T) {

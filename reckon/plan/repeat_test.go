@@ -20,7 +20,7 @@ func planOf(fault string, flags ...plan.Flags) (*plan.Plan, error) {
 	for _, f := range flags {
 		maps.Copy(all, f)
 	}
-	return plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, all)
+	return plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, all)
 }
 
 var advice = regexp.MustCompile(`--duration such as (\w+)`)

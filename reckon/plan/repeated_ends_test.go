@@ -7,17 +7,17 @@ import (
 )
 
 func TestEndsThatAreGivenTwiceBothCount(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "cut"}
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "cut"}
 	for want, flags := range map[string]plan.Flags{
 		"from n1 to n2 and n3":                     {"fault-from": {"n1"}, "fault-to": {"n2", "n3,n2"}},
 		"from n1 and n2 to n3":                     {"fault-from": {"n1", "n2"}, "fault-to": {"n3"}},
 		"between n1 and n2, and between n1 and n3": {"fault-between": {"n1,n2", "n1,n3", "n1,n2"}},
 	} {
-		p, err := plan.New(words, flags)
+		p, err := plan.New(args, flags)
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := plan.Again(words, p.Flags, p.Given, false)
+		again, err := plan.Again(args, p.Flags, p.Given, false)
 		if err != nil {
 			t.Fatal(err)
 		}

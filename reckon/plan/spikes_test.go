@@ -13,7 +13,7 @@ import (
 )
 
 func planSpike(workload string, flags plan.Flags) (*plan.Plan, error) {
-	w := plan.Words{System: "etcd", Topology: "simple", Workload: workload, Fault: "load-spike"}
+	w := plan.Args{System: "etcd", Topology: "simple", Workload: workload, Fault: "load-spike"}
 	if flags["faults"] != nil {
 		w.Fault = "timeline"
 	}
@@ -45,7 +45,7 @@ func TestSpikesThatCannotBeSentAreRefused(t *testing.T) {
 
 func TestEveryWorkloadWithARateFollowsASpike(t *testing.T) {
 	tested := 0
-	for _, w := range reckon.Workloads.Words() {
+	for _, w := range reckon.Workloads.All() {
 		if w.Flags().Lookup("rate") == nil {
 			continue
 		}
@@ -97,7 +97,7 @@ func TestSimulatedSpikesCountAsPlannedOperations(t *testing.T) {
 		{"1000000", "2s", "plans 2,005,800 operations"},
 		{"1000000", "20s", "plans 20,004,000 operations"},
 	} {
-		p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "load-spike"},
+		p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "load-spike"},
 			plan.Flags{"spike-rate": {tc.rate}, "fault-for": {tc.length}})
 		got := fmt.Sprint(err)
 		if err == nil {

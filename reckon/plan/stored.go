@@ -13,7 +13,7 @@ import (
 
 // Again makes the plan of another run with the flags of a stored one. They have today's meaning, and are refused if a
 // command line with them would be. effective has every flag with its value, and given names those that the user set.
-func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, error) {
+func Again(w Args, effective Flags, given []string, simulated bool) (*Plan, error) {
 	assembled, err := assemble(w, withUnrecordedFlags(w, effective, simulated), given)
 	if err == nil {
 		err = assembled.checkContradiction()
@@ -35,7 +35,7 @@ func Again(w Words, effective Flags, given []string, simulated bool) (*Plan, err
 // Stored is Again for a run that is only read. What would keep it from starting today is no error, but its Refusal.
 // links returns the links that the run had, given those that its flags mean today. If it is nil, they are the same.
 func Stored(
-	w Words, effective Flags, given []string, simulated bool, links func(link.Matrix) link.Matrix,
+	w Args, effective Flags, given []string, simulated bool, links func(link.Matrix) link.Matrix,
 ) (*Plan, error) {
 	assembled, err := assemble(w, withUnrecordedFlags(w, effective, simulated), given)
 	if err != nil {
@@ -47,7 +47,7 @@ func Stored(
 }
 
 // withUnrecordedFlags adds what a run had in effect, if it was recorded before a flag existed.
-func withUnrecordedFlags(w Words, recorded Flags, simulated bool) Flags {
+func withUnrecordedFlags(w Args, recorded Flags, simulated bool) Flags {
 	all := Flags{}
 	maps.Copy(all, recorded)
 	if all[link.CongestionFlag] == nil && !simulated {

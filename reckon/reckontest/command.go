@@ -61,9 +61,9 @@ func planOf(args []string) (*request, error) {
 }
 
 // planRun parses the four arguments and the flags of a run.
-func (r *request) planRun(newPlan func(plan.Words, plan.Flags) (*plan.Plan, error), args []string) error {
+func (r *request) planRun(newPlan func(plan.Args, plan.Flags) (*plan.Plan, error), args []string) error {
 	fs := r.cmd.Flags()
-	cli.AddWordFlags(fs)
+	cli.AddArgFlags(fs)
 	local := pflag.NewFlagSet("", pflag.ContinueOnError)
 	r.limits.Bind(local)
 	if r.simulated {
@@ -75,7 +75,7 @@ func (r *request) planRun(newPlan func(plan.Words, plan.Flags) (*plan.Plan, erro
 		return err
 	}
 	r.replays = local.Changed("replay")
-	w, err := cli.ParseWords(r.cmd, fs.Args())
+	w, err := cli.ParseArgs(r.cmd, fs.Args())
 	if err != nil {
 		return err
 	}

@@ -95,7 +95,7 @@ func Test(t testing.TB, commandLine string, more ...string) results.Summary {
 		t.Logf("%-13s %-8s %s", c.Name, c.Verdict, c.Detail)
 	}
 	if s.Verdict != results.StatusValid {
-		t.Errorf("reckon %s: %s: %s\nreport: %s", strings.Join(s.Words, " "), s.Verdict, s.Reason, dir.Path(results.ReportFile))
+		t.Errorf("reckon %s: %s: %s\nreport: %s", strings.Join(s.Args, " "), s.Verdict, s.Reason, dir.Path(results.ReportFile))
 		return s
 	}
 	if meetsThresholds(t, s, dir) {
@@ -273,13 +273,13 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	}
 	dir, err := carry(p.Plan, newLocation(t))
 	if err != nil {
-		t.Fatalf("reckon %s: %v", p.Words, err)
+		t.Fatalf("reckon %s: %v", p.Args, err)
 	}
 	s, err := launch.Judge.Conclude(dir, p.limits.Hold(p.Options.FailureTimeout))
 	err = errors.Join(err, results.RemovePrivate(dir.Path()))
 	results.PrintPrivate(os.Stderr, dir.Path())
 	if err != nil {
-		t.Fatalf("reckon %s: %v; the record is in %s", p.Words, err, dir)
+		t.Fatalf("reckon %s: %v; the record is in %s", p.Args, err, dir)
 	}
 	return s, dir
 }
@@ -289,7 +289,7 @@ func requireRealRun(t testing.TB, p *plan.Plan) {
 	t.Helper()
 	if left := timeLeft(t); left < p.Options.Duration {
 		t.Fatalf("reckon %s: the load lasts %v, and go test ends the tests in %v: "+
-			"give it a longer -timeout, or the run a shorter --duration", p.Words, p.Options.Duration, left.Round(time.Second))
+			"give it a longer -timeout, or the run a shorter --duration", p.Args, p.Options.Duration, left.Round(time.Second))
 	}
 	if os.Args[0] == launch.DoctorRole { // started by Possible, and Main would have had it do its work
 		os.Exit(launch.NoRoleStatus)

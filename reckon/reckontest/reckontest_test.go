@@ -71,13 +71,13 @@ func TestALiarFailsTheTest(t *testing.T) {
 
 // A check that holds passes, and one that is violated fails the test at the first run that shows it.
 func TestHolds(t *testing.T) {
-	const words, fast = "memory-liar simple uniform none --duration 1s --link-latency 1ms", "--lie-rate"
+	const args, fast = "memory-liar simple uniform none --duration 1s --link-latency 1ms", "--lie-rate"
 	l := &listener{TB: t}
-	Holds(l, "durable", 1, words, fast, "0%")
+	Holds(l, "durable", 1, args, fast, "0%")
 	if len(l.errors) > 0 {
 		t.Errorf("an honest store: %q", l.errors)
 	}
-	Holds(l, "durable", 3, words, fast, "50%")
+	Holds(l, "durable", 3, args, fast, "50%")
 	if len(l.errors) != 1 || !strings.Contains(l.errors[0], "run 1 violates durable") {
 		t.Fatalf("a liar: %q", l.errors)
 	}
@@ -160,13 +160,13 @@ func TestWhatHoldsCounts(t *testing.T) {
 
 // A check that the run does not have fails the test before anything is run.
 func TestHoldsWithoutTheCheck(t *testing.T) {
-	for name, words := range map[string]string{
+	for name, args := range map[string]string{
 		"durabel": "memory simple uniform none",
 		"durable": "memory simple set none", // it has others
 	} {
-		got := heard(t, func(l *listener) { Holds(l, name, 1, words) })
+		got := heard(t, func(l *listener) { Holds(l, name, 1, args) })
 		if want := fmt.Sprintf("it has no check %q, but ", name); !strings.Contains(got, want) {
-			t.Errorf("%s: %q, want %q in it", words, got, want)
+			t.Errorf("%s: %q, want %q in it", args, got, want)
 		}
 	}
 }

@@ -272,7 +272,7 @@ func (r *run) awaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Ready)
 	defer cancel()
 	if err := r.cluster.Ready(ctx); err != nil {
-		return withMTU(ctx, r.plan.Links, fmt.Errorf("start %s: %w", r.plan.Words.System, err))
+		return withMTU(ctx, r.plan.Links, fmt.Errorf("start %s: %w", r.plan.Args.System, err))
 	}
 	first := r.plan.Members[0]
 	if err := reckon.Initialize(ctx, r.plan.System, first, r.bed.Hosts[first.Name].Dial); err != nil {

@@ -190,11 +190,11 @@ func (v *view) Degrade(ctx context.Context, overlay link.Matrix) (func(context.C
 	v.verify(history.EndInjected, overlay)
 	var over []func()
 	for _, p := range overlay.Paths() {
-		words := overlay[p].Words()
+		spec := overlay[p].Spec()
 		if !overlay[p].Cut {
-			words = "shape " + words
+			spec = "shape " + spec
 		}
-		over = append(over, v.s.called("%s %s", p, words))
+		over = append(over, v.s.called("%s %s", p, spec))
 	}
 	what := strings.ReplaceAll(overlay.String(), "\n", "; ")
 	return v.s.ledger.Enter(v.injection, what, func(ctx context.Context) error {

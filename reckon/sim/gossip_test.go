@@ -78,7 +78,7 @@ func rollback(s *sim.Simulation) {
 // gossipDefects has, for each defect that gossip can be built with, a run in which the check of the
 // name finds it, and in which a gossip without it is valid.
 var gossipDefects = map[string]struct {
-	words   string
+	args    string
 	flags   plan.Flags
 	trouble trouble
 	found   string
@@ -119,7 +119,7 @@ func TestGossipDefects(t *testing.T) {
 			for _, built := range []string{d, ""} {
 				flags := plan.Flags{"duration": {"9s"}, "seed": {"1"}, "gossip-defect": {built}}
 				maps.Copy(flags, c.flags)
-				s, err := sim.New(planOf(t, "gossip "+c.words, flags))
+				s, err := sim.New(planOf(t, "gossip "+c.args, flags))
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -13,16 +13,16 @@ import (
 )
 
 // scenarioOf carries the plan out, and returns it as a scenario that has been written and read.
-func scenarioOf(t *testing.T, words string, flags plan.Flags) scenario.Scenario {
+func scenarioOf(t *testing.T, args string, flags plan.Flags) scenario.Scenario {
 	t.Helper()
-	s, _ := carry(t, planOf(t, words, flags)) // what it finds is in the scenario
+	s, _ := carry(t, planOf(t, args, flags)) // what it finds is in the scenario
 	found, err := s.Scenario()
 	if err != nil {
-		t.Fatalf("%s: %v", words, err)
+		t.Fatalf("%s: %v", args, err)
 	}
 	again, err := scenario.Read(bytes.NewReader(found.Encode()))
 	if err != nil {
-		t.Fatalf("%s: %v", words, err)
+		t.Fatalf("%s: %v", args, err)
 	}
 	return again
 }
@@ -32,14 +32,14 @@ func TestGossipIsReduced(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-real reduces them: that takes hundreds of runs")
 	}
-	for words, flags := range map[string]plan.Flags{
+	for args, flags := range map[string]plan.Flags{
 		"gossip simple set restart-all": {"duration": {"9s"}, "gossip-defect": {"forget-log"}},
 		"gossip simple sessions none":   {"duration": {"9s"}, "gossip-defect": {"one-stamp-a-second"}},
 	} {
-		t.Run(words, func(t *testing.T) {
+		t.Run(args, func(t *testing.T) {
 			t.Parallel()
 			flags["seed"] = []string{"1"}
-			s := scenarioOf(t, words, flags)
+			s := scenarioOf(t, args, flags)
 			h := scenario.Shrinker{}
 			small, tries, err := h.Reduce(s)
 			if err != nil {

@@ -21,10 +21,10 @@ import (
 // reduced, whatever words it had. Operations beyond reads, writes and deletions of single keys are an error.
 func (s *Simulation) Scenario() (scenario.Scenario, error) {
 	out := scenario.Scenario{
-		About: fmt.Sprintf("What reckon simulate %s did.", s.plan.Words), Seed: s.Seed,
+		About: fmt.Sprintf("What reckon simulate %s did.", s.plan.Args), Seed: s.Seed,
 		Finds:   s.failed(),
 		Cluster: scenario.Cluster{Members: len(s.Nodes), Clients: len(s.plan.Setting.Clients), ElectionTimeout: s.ElectionTimeout, Boot: s.Boot},
-		Links:   s.linksInWords(),
+		Links:   s.linkSpecs(),
 	}
 	out.Cluster.StartFirst = s.plan.FirstLeader
 	if o, ok := etcdmodel.OptionsOf(s.System()); ok {
@@ -35,7 +35,7 @@ func (s *Simulation) Scenario() (scenario.Scenario, error) {
 	} else if lies, ok := world.MemoryLies(s.System()); ok {
 		out.Cluster.System, out.Cluster.Lies = "memory", lies
 	} else {
-		out.Cluster.System, out.Cluster.Options = s.plan.Words.System, world.StoreOptions(s.plan.Words.System, s.plan.Flags)
+		out.Cluster.System, out.Cluster.Options = s.plan.Args.System, world.StoreOptions(s.plan.Args.System, s.plan.Flags)
 	}
 	if s.OpTimeout != time.Second {
 		out.Cluster.OpTimeout = s.OpTimeout
@@ -91,17 +91,17 @@ func (s *Simulation) failed() string {
 	return ""
 }
 
-// linksInWords returns the baseline of the links between members and clients.
-func (s *Simulation) linksInWords() (l scenario.Links) {
+// linkSpecs returns the baseline of the links between members and clients.
+func (s *Simulation) linkSpecs() (l scenario.Links) {
 	l.Paths = map[link.Path]string{}
 	same := true
 	for p, shape := range s.plan.Links {
 		if s.Network.Number(p.From) < 0 || s.Network.Number(p.To) < 0 || p.From == world.ReaderHost || p.To == world.ReaderHost || p.From == p.To {
 			continue
 		}
-		words := shape.Words()
-		same = same && (len(l.Paths) == 0 || words == l.All)
-		l.All, l.Paths[p] = words, words
+		spec := shape.Spec()
+		same = same && (len(l.Paths) == 0 || spec == l.All)
+		l.All, l.Paths[p] = spec, spec
 	}
 	if same {
 		l.Paths = nil

@@ -12,7 +12,7 @@ import (
 
 func TestWhoIsReadInAClusterThatDoesNotSettle(t *testing.T) {
 	for _, c := range []struct {
-		words     string
+		args      string
 		dead      int
 		violation bool
 		want      []string
@@ -22,7 +22,7 @@ func TestWhoIsReadInAClusterThatDoesNotSettle(t *testing.T) {
 		{"etcd simple set none", 0, true, nil},
 		{"gossip simple set none", 1, false, nil}, // the dead node alone may have an acknowledged write
 	} {
-		s, err := sim.New(planOf(t, c.words, plan.Flags{"duration": {"1s"}}))
+		s, err := sim.New(planOf(t, c.args, plan.Flags{"duration": {"1s"}}))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -70,7 +70,7 @@ func NewOn(p *plan.Plan, m Machine) (*Simulation, error) {
 		for _, name := range p.Given {
 			given[name] = p.Flags[name]
 		}
-		_, realErr := plan.New(p.Words, given)
+		_, realErr := plan.New(p.Args, given)
 		return nil, reckon.WithRealRun(err, realErr)
 	}
 	return s, nil
@@ -79,7 +79,7 @@ func NewOn(p *plan.Plan, m Machine) (*Simulation, error) {
 func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 	system, ok := p.System.(world.Simulable)
 	if !ok {
-		return nil, fmt.Errorf("system %s: cannot be simulated; etcd, etcd-no-pre-vote, gossip, memory and memory-liar can", p.Words.System)
+		return nil, fmt.Errorf("system %s: cannot be simulated; etcd, etcd-no-pre-vote, gossip, memory and memory-liar can", p.Args.System)
 	}
 	if l := p.Launchers(); len(l) > 0 {
 		return nil, fmt.Errorf("workload %s: its workers are real processes, which cannot be simulated", l[0].Name)
@@ -123,7 +123,7 @@ func newSimulation(p *plan.Plan, m Machine) (*Simulation, error) {
 	}
 	w, err := world.New(c)
 	if err := errors.Join(refused, err); err != nil {
-		return nil, fmt.Errorf("system %s: %w", p.Words.System, err)
+		return nil, fmt.Errorf("system %s: %w", p.Args.System, err)
 	}
 	if pinger, ok := system.(world.Pinger); ok {
 		for _, c := range w.Clients[:len(p.Setting.Clients)] { // not reckon's own reader

@@ -21,12 +21,12 @@ import (
 	_ "github.com/reckon-bench/reckon/workloads"
 )
 
-func planOf(t *testing.T, words string, flags plan.Flags) *plan.Plan {
+func planOf(t *testing.T, args string, flags plan.Flags) *plan.Plan {
 	t.Helper()
-	w := strings.Fields(words)
-	p, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
+	w := strings.Fields(args)
+	p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
 	if err != nil {
-		t.Fatalf("plan %s: %v", words, err)
+		t.Fatalf("plan %s: %v", args, err)
 	}
 	return p
 }
@@ -44,7 +44,7 @@ func carry(t *testing.T, p *plan.Plan) (*sim.Simulation, error) {
 // Every fault word that is made for nodes and links strikes simulated stores unchanged, is seen to
 // strike and to heal, and what the stores promise holds. With -short the store is etcd alone.
 func TestEveryFaultIsInjected(t *testing.T) {
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
 			if reckon.FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only == reckon.RealOnly {
@@ -156,8 +156,8 @@ func TestPlansRepeat(t *testing.T) {
 // memory forgets what it acknowledged when it is killed, and a liar lies: the checks of real runs
 // say so here too.
 func TestMemoryIsFoundOut(t *testing.T) {
-	for words, want := range map[string]string{"memory simple uniform leader": "durable", "memory-liar simple uniform none": "durable"} {
-		s, err := carry(t, planOf(t, words, plan.Flags{"duration": {"20s"}, "seed": {"1"}}))
+	for args, want := range map[string]string{"memory simple uniform leader": "durable", "memory-liar simple uniform none": "durable"} {
+		s, err := carry(t, planOf(t, args, plan.Flags{"duration": {"20s"}, "seed": {"1"}}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -166,23 +166,23 @@ func TestMemoryIsFoundOut(t *testing.T) {
 			found = found || r.Name == want && r.Verdict == check.Invalid
 		}
 		if !found {
-			t.Errorf("%s: %s is not found to be broken: %v", words, want, s.Verdicts(context.Background()))
+			t.Errorf("%s: %s is not found to be broken: %v", args, want, s.Verdicts(context.Background()))
 		}
 	}
 }
 
 func TestWhatCannotBeSimulatedIsRefusedByName(t *testing.T) {
 	for _, tt := range []struct {
-		words, want string
-		flags       plan.Flags
+		args, want string
+		flags      plan.Flags
 	}{
 		{"etcd simple uniform leader", "--pcap", plan.Flags{"pcap": {"true"}}},
 		{"etcd simple uniform leader", "--etcd-flag quota-backend-bytes", plan.Flags{"etcd-flag": {"quota-backend-bytes=1000000"}}},
 		{"etcd simple kibishii none", "workload kibishii", nil},
 	} {
-		_, err := sim.New(planOf(t, tt.words, tt.flags))
+		_, err := sim.New(planOf(t, tt.args, tt.flags))
 		if err == nil || !strings.Contains(err.Error(), tt.want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%s: %v, want one line that names %s", tt.words, err, tt.want)
+			t.Errorf("%s: %v, want one line that names %s", tt.args, err, tt.want)
 		}
 	}
 }

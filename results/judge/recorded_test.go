@@ -156,7 +156,7 @@ func differences(at string, want, got any) (all []string) {
 }
 
 // What a strike is called may change from release to release; when it strikes may not.
-func TestPlanThatDoesNotFollowFromItsWords(t *testing.T) {
+func TestPlanThatDoesNotFollowFromItsArguments(t *testing.T) {
 	dir := copied(t, "testdata/recorded/isolate")
 	for _, c := range []struct {
 		what    string

@@ -113,7 +113,7 @@ func (s Scene) None() (*history.History, summary.Info) {
 	h, info := s.Run()
 	h.Events = without(h.Events, history.Injected, history.Healed, history.Verified, history.Held, history.Released, history.Down)
 	h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Leads && (e.At > LoadAt || e.At < 0) })
-	info.Planned, info.Words[3] = nil, "none"
+	info.Planned, info.Args[3] = nil, "none"
 	return h, info
 }
 
@@ -134,7 +134,7 @@ func (s Scene) Vanished() (*history.History, summary.Info) {
 // Down: two of three nodes are dead until the load ends.
 func (s Scene) Down() (*history.History, summary.Info) {
 	h, info := s.Run()
-	info.Words[3], info.Planned = "kill-n", []summary.Planned{{Fault: "kill-n", Name: "kill 2 of 3 nodes", From: s.Duration / 3, To: s.Duration}}
+	info.Args[3], info.Planned = "kill-n", []summary.Planned{{Fault: "kill-n", Name: "kill 2 of 3 nodes", From: s.Duration / 3, To: s.Duration}}
 	injectedAt, end := LoadAt+s.Duration/3, LoadAt+s.Duration
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Return > injectedAt {
@@ -178,7 +178,7 @@ func (s Scene) Regions() (*history.History, summary.Info) {
 		}
 	}
 	plan[link.Path{From: "n1", To: "n3"}] = link.Shape{Delay: 84 * time.Millisecond, Loss: 0.05}
-	info.Links, info.Words[1] = plan, "wan"
+	info.Links, info.Args[1] = plan, "wan"
 	h.Events = without(h.Events, history.Probe, history.Probed, history.Path)
 	h.Events = append(h.Events, probed(rand.New(rand.NewPCG(s.Seed, 2)), plan)...)
 	h.Events = sortByTime(h.Events)
@@ -214,7 +214,7 @@ func (s Scene) Crowd() (*history.History, summary.Info) {
 // Flaps: the links of a follower are cut five times, and n1 is paused besides.
 func (s Scene) Flaps() (*history.History, summary.Info) {
 	h, info := s.None()
-	info.Words[3], info.Planned = "intermittent-full,pause", nil
+	info.Args[3], info.Planned = "intermittent-full,pause", nil
 	isolated := link.Cut([]string{"n2"}, []string{"n1", "n3"})
 	far := link.Shape{Delay: 180 * time.Millisecond}
 	slow := link.Matrix{{From: "c1", To: "n3"}: far, {From: "n3", To: "c1"}: far}

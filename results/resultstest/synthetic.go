@@ -24,7 +24,7 @@ type Scene struct {
 
 func (s Scene) info() summary.Info {
 	return summary.Info{
-		Words: []string{"etcd", "simple", "uniform", "leader"}, Seed: s.Seed,
+		Args: []string{"etcd", "simple", "uniform", "leader"}, Seed: s.Seed,
 		Duration: s.Duration, ElectionTimeout: time.Second,
 		LagBound: 100 * time.Millisecond, LateBound: 100 * time.Millisecond,
 		Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}, Used: []string{"n1", "n2", "n3"}, Backend: "userspace", Links: star("c1", "n1", "n2", "n3"),

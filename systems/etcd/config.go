@@ -37,7 +37,7 @@ var _ plan.FlagImporter = (*etcd)(nil)
 func (e *etcd) ImportFlags(given plan.Flags, into plan.ImportTarget) (string, plan.Flags, *plan.Import, error) {
 	t := &translation{
 		etcd: e, known: BuiltInFlags(), file: e.configFile, nodes: into.Nodes, simulated: into.Simulated,
-		word: e.word, flags: maps.Clone(given),
+		word: e.name, flags: maps.Clone(given),
 	}
 	delete(t.flags, configFlag)
 	source := configFlag

@@ -108,7 +108,7 @@ func (e *etcd) Dataset(ctx context.Context) (*reckon.Dataset, error) {
 	running := minorVersion(e.knownVersion())
 	if semver.IsValid("v"+running) && semver.Compare("v"+s.Version, "v"+running) > 0 {
 		return nil, fmt.Errorf("%s: it is from etcd %s, which etcd %s cannot read; use the system %s@v%[2]s",
-			e.data, s.Version, running, e.word)
+			e.data, s.Version, running, e.name)
 	}
 	return &reckon.Dataset{Bytes: s.Bytes, Revision: s.Revision, SHA256: s.SHA256, Prefix: s.Prefix}, e.checkQuota(s.Bytes)
 }

@@ -38,7 +38,7 @@ func TestSnapshotsThatCannotRunAreRefused(t *testing.T) {
 		{"etcd@v3.5.21", "max-wals=5", "it is from etcd 3.6, which etcd 3.5 cannot read"},
 		{"etcd", "n2:quota-backend-bytes=1000000", "leaves no room in the quota of 1 MB"},
 	} {
-		_, err := systemtest.Word(t, c.system, from, "--etcd-flag="+c.flag).(*etcd).Dataset(t.Context())
+		_, err := systemtest.New(t, c.system, from, "--etcd-flag="+c.flag).(*etcd).Dataset(t.Context())
 		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%+v: %v", c, err)
 		}
@@ -55,7 +55,7 @@ func TestSavedChangesLeaveOutTheDataset(t *testing.T) {
 		{reckon.Dataset{Revision: 250, Prefix: "/filler/"}, 7},
 		{reckon.Dataset{Revision: 250, Prefix: "/reckon/"}, 0},
 	} {
-		e := systemtest.Word(t, "etcd").(*etcd)
+		e := systemtest.New(t, "etcd").(*etcd)
 		e.Use(reckon.Prepared{Data: &c.data})
 		var got []history.Change
 		for change, err := range e.Saved(file) {

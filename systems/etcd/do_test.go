@@ -17,7 +17,7 @@ import (
 func TestReadsAreAsAsked(t *testing.T) {
 	t.Parallel()
 	for _, reads := range []string{linearizable, serializable} {
-		s := systemtest.Word(t, "etcd", "--reads="+reads).(*etcd)
+		s := systemtest.New(t, "etcd", "--reads="+reads).(*etcd)
 		c := systemtest.Start(t, s, 1)
 		var seen []bool
 		watched := grpc.WithChainUnaryInterceptor(func(

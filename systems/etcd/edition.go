@@ -94,7 +94,7 @@ func (p *binaryPath) Set(s string) error {
 func (e *etcd) checkEdition() error {
 	if e.binary != "" && e.edition != (edition{}) {
 		return fmt.Errorf("--etcd-binary %s: the system %s@%s already selects an etcd; use only one of them",
-			e.binary, e.word, e.edition)
+			e.binary, e.name, e.edition)
 	}
 	return nil
 }
@@ -118,7 +118,7 @@ func (e *etcd) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepare
 		return nil, nil
 	}
 	// Not e.path(): Use may have set the path of an earlier run.
-	found := reckon.Prepared{Word: e.word, Path: cmp.Or(e.edition.path, string(e.binary))}
+	found := reckon.Prepared{Arg: e.name, Path: cmp.Or(e.edition.path, string(e.binary))}
 	if e.edition.version != "" {
 		exact, path, err := buildEtcd(ctx, e.edition.version, progress)
 		if err != nil {
@@ -127,7 +127,7 @@ func (e *etcd) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepare
 		found.Path, e.edition.version = path, exact
 	}
 	if e.edition != (edition{}) {
-		found.Word += "@" + e.edition.String()
+		found.Arg += "@" + e.edition.String()
 	}
 	if _, err := os.Stat(found.Path); errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%w; want a version such as v3.6.16, or v3.6 for its newest, or the path of a binary", err)

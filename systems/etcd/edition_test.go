@@ -27,7 +27,7 @@ import (
 // prepare prepares the word with the flags given as "--name=value".
 func prepare(t *testing.T, name string, flags ...string) (*reckon.Prepared, reckon.System, error) {
 	t.Helper()
-	s := systemtest.Word(t, name, flags...)
+	s := systemtest.New(t, name, flags...)
 	p, err := s.(reckon.Preparer).Prepare(t.Context(), new(bytes.Buffer))
 	return p, s, err
 }
@@ -54,17 +54,17 @@ func script(t *testing.T, body string) string {
 // A real etcd, which reckon's own binary is under the name that Command gives it, is asked and
 // taken.
 func TestPrepareTakesABinary(t *testing.T) {
-	for _, try := range []struct{ word, flag string }{{"etcd@" + reexec.Self(), "--failure-timeout=1"}, {"etcd", "--etcd-binary=" + reexec.Self()}} {
-		p, s, err := prepare(t, try.word, try.flag)
+	for _, try := range []struct{ system, flag string }{{"etcd@" + reexec.Self(), "--failure-timeout=1"}, {"etcd", "--etcd-binary=" + reexec.Self()}} {
+		p, s, err := prepare(t, try.system, try.flag)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if p.Word != try.word || p.Path != reexec.Self() || !strings.HasPrefix(p.Version, "3.") || len(p.SHA256) != 64 || len(p.Renamed) != 0 {
-			t.Errorf("%s: prepared %+v", try.word, p)
+		if p.Arg != try.system || p.Path != reexec.Self() || !strings.HasPrefix(p.Version, "3.") || len(p.SHA256) != 64 || len(p.Renamed) != 0 {
+			t.Errorf("%s: prepared %+v", try.system, p)
 		}
 		version, err := s.(reckon.Versioner).Version()
 		if want := "etcd " + p.Version + ", " + p.Path; version != want || err != nil {
-			t.Errorf("%s: version %q, %v; want %q", try.word, version, err, want)
+			t.Errorf("%s: version %q, %v; want %q", try.system, version, err, want)
 		}
 	}
 	if p, _, err := prepare(t, "etcd"); p != nil || err != nil {
@@ -75,7 +75,7 @@ func TestPrepareTakesABinary(t *testing.T) {
 // A plan that is run again has the path of the earlier run, which may have been made in a virtual machine.
 func TestPrepareForgetsTheEarlierRun(t *testing.T) {
 	path := fakeEtcd(t, "3.6.1")
-	for _, s := range []reckon.System{systemtest.Word(t, "etcd@"+path), systemtest.Word(t, "etcd", "--etcd-binary="+path)} {
+	for _, s := range []reckon.System{systemtest.New(t, "etcd@"+path), systemtest.New(t, "etcd", "--etcd-binary="+path)} {
 		again := s.(reckon.Preparer)
 		again.Use(reckon.Prepared{Path: "/usr/bin/system"})
 		if p, err := again.Prepare(t.Context(), new(bytes.Buffer)); err != nil || p.Path != path {
@@ -107,43 +107,43 @@ func TestPrepareRefusesWhatIsNoEtcd(t *testing.T) {
 // What a version does not know is written as it knows it, or refused by name.
 func TestPrepareMapsFlags(t *testing.T) {
 	for _, c := range []struct {
-		word    string
+		system  string
 		unknown []string
 		flags   []string
 		renamed map[string]string
 		wantErr string
 	}{
-		{word: "etcd"},
-		{word: "etcd", unknown: []string{"experimental-max-learners"}, flags: []string{"experimental-max-learners=2"},
+		{system: "etcd"},
+		{system: "etcd", unknown: []string{"experimental-max-learners"}, flags: []string{"experimental-max-learners=2"},
 			renamed: map[string]string{"experimental-max-learners": "max-learners"}},
-		{word: "etcd", unknown: []string{"max-learners"}, flags: []string{"max-learners=2"},
+		{system: "etcd", unknown: []string{"max-learners"}, flags: []string{"max-learners=2"},
 			renamed: map[string]string{"max-learners": "experimental-max-learners"}},
-		{word: "etcd", unknown: []string{"xyzzy", "experimental-xyzzy"}, flags: []string{"xyzzy=2"}, wantErr: "has no flag --experimental-xyzzy, nor --xyzzy"},
-		{word: "etcd", unknown: []string{"pre-vote"}, wantErr: "has no flag --pre-vote: use the system etcd-no-pre-vote"},
-		{word: "etcd-no-pre-vote", unknown: []string{"pre-vote", "logger", "log-outputs"},
+		{system: "etcd", unknown: []string{"xyzzy", "experimental-xyzzy"}, flags: []string{"xyzzy=2"}, wantErr: "has no flag --experimental-xyzzy, nor --xyzzy"},
+		{system: "etcd", unknown: []string{"pre-vote"}, wantErr: "has no flag --pre-vote: use the system etcd-no-pre-vote"},
+		{system: "etcd-no-pre-vote", unknown: []string{"pre-vote", "logger", "log-outputs"},
 			renamed: map[string]string{"pre-vote": "", "logger": "", "log-outputs": "log-output"}},
-		{word: "etcd", unknown: []string{"election-timeout"}, wantErr: "has no flag --election-timeout, which reckon needs"},
+		{system: "etcd", unknown: []string{"election-timeout"}, wantErr: "has no flag --election-timeout, which reckon needs"},
 	} {
 		var flags []string
 		for _, f := range c.flags {
 			flags = append(flags, "--etcd-flag="+f)
 		}
-		p, s, err := prepare(t, c.word+"@"+fakeEtcd(t, "3.1.4", c.unknown...), flags...)
+		p, s, err := prepare(t, c.system+"@"+fakeEtcd(t, "3.1.4", c.unknown...), flags...)
 		if c.wantErr != "" {
 			if err == nil || !strings.Contains(err.Error(), "etcd 3.1.4 ") || !strings.Contains(err.Error(), c.wantErr) {
-				t.Errorf("%s without %v: %v; want %q", c.word, c.unknown, err, c.wantErr)
+				t.Errorf("%s without %v: %v; want %q", c.system, c.unknown, err, c.wantErr)
 			}
 			continue
 		}
 		if err != nil || !maps.Equal(p.Renamed, c.renamed) {
-			t.Errorf("%s without %v: %+v, %v; want %v", c.word, c.unknown, p, err, c.renamed)
+			t.Errorf("%s without %v: %+v, %v; want %v", c.system, c.unknown, p, err, c.renamed)
 			continue
 		}
 		one := reckon.Member{Name: "n1"}
 		for _, a := range s.Command(one, []reckon.Member{one}).Args {
 			name, _, _ := strings.Cut(strings.TrimPrefix(a, "--"), "=")
 			if slices.Contains(c.unknown, name) {
-				t.Errorf("%s without %v gets %s", c.word, c.unknown, a)
+				t.Errorf("%s without %v gets %s", c.system, c.unknown, a)
 			}
 		}
 	}
@@ -159,7 +159,7 @@ func TestPrepareRefusesValues(t *testing.T) {
 
 func TestNoVersionRunsUnprepared(t *testing.T) {
 	one := reckon.Member{Name: "n1"}
-	c := systemtest.Word(t, "etcd@v3.5.9").Command(one, []reckon.Member{one})
+	c := systemtest.New(t, "etcd@v3.5.9").Command(one, []reckon.Member{one})
 	if _, err := os.Stat(c.Path); c.Path == "" || err == nil {
 		t.Errorf("it would run %q", c.Path)
 	}
@@ -252,7 +252,7 @@ func TestBuildOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p.Word != "etcd@v3.5.2" || p.Version != "3.5.2" || p.Path != paths[0] {
+	if p.Arg != "etcd@v3.5.2" || p.Version != "3.5.2" || p.Path != paths[0] {
 		t.Errorf("prepared %+v", p)
 	}
 	left, err := filepath.Glob(filepath.Join(filepath.Dir(filepath.Dir(paths[0])), "build-*"))
@@ -405,7 +405,7 @@ func TestFlagsOfTheVersionThatFollows(t *testing.T) {
 		"discovery-token=abc":                          "reckon lists the members",
 		"enable-v2=true":                               "no such flag",
 	} {
-		err := first.CanBecome(systemtest.Word(t, "etcd", "--etcd-flag="+given), false)
+		err := first.CanBecome(systemtest.New(t, "etcd", "--etcd-flag="+given), false)
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v; want %q", given, err, want)
 		}

@@ -46,7 +46,7 @@ func registerEtcd(name string, preVote bool, doc string, aliases ...string) {
 
 // etcd implements the systems etcd and etcd-no-pre-vote.
 type etcd struct {
-	word            string // the name of the system, without its argument
+	name            string // the name of the system, without its argument
 	preVote         bool
 	edition         edition         // the etcd that the system's argument selects
 	program         reckon.Prepared // what Prepare found
@@ -71,8 +71,8 @@ type etcd struct {
 	followed sync.Map // the names of the members on which FollowChanges has its watch open
 }
 
-func newEtcd(fs *pflag.FlagSet, word string, preVote bool, ed edition) *etcd {
-	e := &etcd{word: word, preVote: preVote, edition: ed, watches: watchesAhead}
+func newEtcd(fs *pflag.FlagSet, name string, preVote bool, ed edition) *etcd {
+	e := &etcd{name: name, preVote: preVote, edition: ed, watches: watchesAhead}
 	flags.FailureTimeoutVar(fs, &e.electionTimeout)
 	flags.ChoiceVar(fs, &e.reads, "reads", linearizable, []string{linearizable, serializable},
 		"how clients read: linearizable, or serializable (from the member's own state, which may be stale)")

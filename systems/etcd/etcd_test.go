@@ -59,7 +59,7 @@ func TestTooFarToConnect(t *testing.T) {
 			there: {Delay: c.trip / 2}, there.Back(): {Delay: c.trip / 2}, {From: "n1", To: "n2"}: {Delay: time.Minute},
 		}, Pinned: c.pinned, HasWorkers: c.workers, Nearest: map[string]string{"c1": c.beside}}
 		got := ""
-		if err := systemtest.Word(t, "etcd").(reckon.Validator).Validate(s); err != nil {
+		if err := systemtest.New(t, "etcd").(reckon.Validator).Validate(s); err != nil {
 			got = err.Error()
 		}
 		if got != c.want {
@@ -72,7 +72,7 @@ func TestTooFarToConnect(t *testing.T) {
 func TestPreVoteDiffers(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"etcd", "etcd-no-pre-vote"} {
-		c := systemtest.Start(t, systemtest.Word(t, name), 1)
+		c := systemtest.Start(t, systemtest.New(t, name), 1)
 		log, err := os.ReadFile(c.Log(c.Members[0]))
 		if err != nil {
 			t.Fatal(err)
@@ -87,7 +87,7 @@ func TestPreVoteDiffers(t *testing.T) {
 // TestLeaderDies walks through what a run with the fault leader asks of etcd.
 func TestLeaderDies(t *testing.T) {
 	t.Parallel()
-	c := systemtest.Start(t, systemtest.Word(t, "etcd"), 3)
+	c := systemtest.Start(t, systemtest.New(t, "etcd"), 3)
 	client := c.Dial(c.Members...)
 	for i := range 20 {
 		c.Write(client, "k", fmt.Sprint("before ", i))
@@ -198,7 +198,7 @@ func measures(c *systemtest.Cluster) {
 // TestPatience asks for what is not there yet, or not any more.
 func TestPatience(t *testing.T) {
 	t.Parallel()
-	c := systemtest.Start(t, systemtest.Word(t, "etcd"), 1)
+	c := systemtest.Start(t, systemtest.New(t, "etcd"), 1)
 	m := c.Members[0]
 	ctx, cancel := context.WithTimeout(t.Context(), 3*hashRetryDelay)
 	defer cancel()
@@ -264,7 +264,7 @@ func TestWatchesFor(t *testing.T) {
 // TestLongHistory reads more revisions than the watches that are open at once cover.
 func TestLongHistory(t *testing.T) {
 	t.Parallel()
-	s := systemtest.Word(t, "etcd", "--etcd-flag=unsafe-no-fsync=true").(*etcd)
+	s := systemtest.New(t, "etcd", "--etcd-flag=unsafe-no-fsync=true").(*etcd)
 	s.watches = 2
 	c := systemtest.Start(t, s, 1)
 	tellsItsPast(c, c.Fill(3*watchSpan+watchSpan/2))
@@ -272,7 +272,7 @@ func TestLongHistory(t *testing.T) {
 
 // BenchmarkChanges reads a history of a run at some thousand writes a second.
 func BenchmarkChanges(b *testing.B) {
-	c := systemtest.Start(b, systemtest.Word(b, "etcd", "--etcd-flag=unsafe-no-fsync=true"), 1)
+	c := systemtest.Start(b, systemtest.New(b, "etcd", "--etcd-flag=unsafe-no-fsync=true"), 1)
 	last := c.Fill(40 * watchSpan)
 	for b.Loop() {
 		tellsItsPast(c, last)

@@ -12,7 +12,7 @@ import (
 
 func TestFollowingAddsNoWatcherToTheApplication(t *testing.T) {
 	t.Parallel()
-	c := systemtest.Start(t, systemtest.Word(t, "etcd"), 1)
+	c := systemtest.Start(t, systemtest.New(t, "etcd"), 1)
 	m := c.Members[0]
 	c.Write(c.Dial(m), "k", "v")
 	ctx, cancel := context.WithCancel(c.Ctx())

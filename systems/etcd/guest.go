@@ -27,7 +27,7 @@ func init() {
 	external.Systems.Register(reckon.Word[external.System]{
 		Name: "etcd", Doc: "an etcd cluster that runs already",
 		New: func(fs *pflag.FlagSet) external.System {
-			e := &etcd{word: "etcd", watches: watchesAhead}
+			e := &etcd{name: "etcd", watches: watchesAhead}
 			flags.FailureTimeoutVar(fs, &e.electionTimeout)
 			flags.ChoiceVar(fs, &e.reads, "reads", linearizable, []string{linearizable, serializable},
 				"how clients read: linearizable, or serializable (from the member's own state, which may be stale)")

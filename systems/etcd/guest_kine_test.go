@@ -51,7 +51,7 @@ func (*partialServer) LeaseRevoke(context.Context, *pb.LeaseRevokeRequest) (*pb.
 }
 
 func TestVisitWritesNothingThatItCannotRemove(t *testing.T) {
-	word, err := external.Systems.Lookup("etcd")
+	reg, err := external.Systems.Lookup("etcd")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func TestVisitWritesNothingThatItCannotRemove(t *testing.T) {
 		go func() { _ = server.Serve(listener) }()
 		t.Cleanup(server.Stop)
 
-		g := word.New(pflag.NewFlagSet("", pflag.ContinueOnError))
+		g := reg.New(pflag.NewFlagSet("", pflag.ContinueOnError))
 		if err := g.Enter(external.Access{Prefix: "/reckon/x/"}, func(error) {}); err != nil {
 			t.Fatal(err)
 		}

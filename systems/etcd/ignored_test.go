@@ -26,7 +26,7 @@ func TestIgnored(t *testing.T) {
 // The largest request follows --etcd-flag, up to what clients send.
 func TestLargestRequest(t *testing.T) {
 	for flag, want := range map[string]int{"--reads=linearizable": 1572864, "--etcd-flag=max-request-bytes=5000": 5000, "--etcd-flag=max-request-bytes=90000000": 2097152} {
-		if got := reckon.SystemInfoOf(systemtest.Word(t, "etcd", flag)).MaxRequestBytes; got != want {
+		if got := reckon.SystemInfoOf(systemtest.New(t, "etcd", flag)).MaxRequestBytes; got != want {
 			t.Errorf("%s: %d, want %d", flag, got, want)
 		}
 	}

@@ -23,7 +23,7 @@ func TestLockedEndsInTime(t *testing.T) {
 	for _, name := range []string{history.LockPrefix + "m", history.ElectionPrefix + "e"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := systemtest.Start(t, systemtest.Word(t, "etcd"), 1)
+			c := systemtest.Start(t, systemtest.New(t, "etcd"), 1)
 			ops, ends := make(chan reckon.Op, 2), []context.CancelFunc{}
 			for n := range 2 { // the first holds the lock, the second waits for it
 				client := c.Dial(c.Members...)
@@ -62,7 +62,7 @@ func TestLockedEndsInTime(t *testing.T) {
 // TestOnlyATakenLockIsWaitedFor: the time that the store takes to hand out a free lock is the store's.
 func TestOnlyATakenLockIsWaitedFor(t *testing.T) {
 	t.Parallel()
-	s := systemtest.Word(t, "etcd").(*etcd)
+	s := systemtest.New(t, "etcd").(*etcd)
 	c := systemtest.Start(t, s, 1)
 	for _, name := range []string{history.LockPrefix + "m", history.ElectionPrefix + "e"} {
 		// The holder lets go once the next one watches its key.
@@ -101,7 +101,7 @@ func TestOnlyATakenLockIsWaitedFor(t *testing.T) {
 // after that.
 func TestLockedEndsBeforeItsRelease(t *testing.T) {
 	t.Parallel()
-	s := systemtest.Word(t, "etcd").(*etcd)
+	s := systemtest.New(t, "etcd").(*etcd)
 	c := systemtest.Start(t, s, 1)
 	ended, gaveUp := make(chan struct{}), make(chan error, 1)
 	unlocks := grpc.WithChainUnaryInterceptor(func(

@@ -14,7 +14,7 @@ import (
 
 // With --auth, clients and reckon's own questions are served, and those of nobody are not.
 func TestUsers(t *testing.T) {
-	s := systemtest.Word(t, "etcd", "--auth").(*etcd)
+	s := systemtest.New(t, "etcd", "--auth").(*etcd)
 	c := systemtest.Start(t, s, 1)
 	m := c.Members[0]
 	if err := s.Initialize(c.Ctx(), m, systemtest.Direct); err != nil {
@@ -47,7 +47,7 @@ func TestUsers(t *testing.T) {
 	if got, err := program.Get(c.Ctx(), "k"); err != nil || got.Count != 1 {
 		t.Errorf("a client program with the token of its environment: %v, %v", got, err)
 	}
-	nobody, err := systemtest.Word(t, "etcd").Dial(c.Ctx(), []reckon.Member{m}, systemtest.Direct)
+	nobody, err := systemtest.New(t, "etcd").Dial(c.Ctx(), []reckon.Member{m}, systemtest.Direct)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestUsers(t *testing.T) {
 
 // Simulated clusters and workloads with workers are refused.
 func TestUsersNeedARealStore(t *testing.T) {
-	s := systemtest.Word(t, "etcd", "--auth").(*etcd)
+	s := systemtest.New(t, "etcd", "--auth").(*etcd)
 	for want, setting := range map[string]reckon.Setting{
 		"simulated clusters have no users": {Simulated: true},
 		"workers of this workload":         {HasWorkers: true},

@@ -16,7 +16,7 @@ import (
 func TestWatchOfLargeValues(t *testing.T) {
 	t.Parallel()
 	const values, size = 50, 200 << 10 // 10 MB
-	c := systemtest.Start(t, systemtest.Word(t, "etcd", "--etcd-flag=unsafe-no-fsync=true"), 1)
+	c := systemtest.Start(t, systemtest.New(t, "etcd", "--etcd-flag=unsafe-no-fsync=true"), 1)
 	client := c.Dial(c.Members...)
 	large := func(i int) string { return strconv.Itoa(i) + strings.Repeat(".", size) }
 	for i := range values {

@@ -15,7 +15,7 @@ import (
 // that the seed draws, and another while that one is dead; and a member that comes back has what it
 // missed.
 func TestGossip(t *testing.T) {
-	c := systemtest.Start(t, systemtest.Word(t, "gossip", "--gossip-interval=50ms", "--seed=3"), 3)
+	c := systemtest.Start(t, systemtest.New(t, "gossip", "--gossip-interval=50ms", "--seed=3"), 3)
 	first := c.Dial(c.Members[0])
 	if op := c.Write(first, "k", "v"); op.Member != "n1" || op.Revision == 0 {
 		t.Errorf("%v", op)
@@ -59,11 +59,11 @@ func TestGossip(t *testing.T) {
 // TestGossipRefusesTuning: nonsense is refused before anything is started.
 func TestGossipRefusesTuning(t *testing.T) {
 	for _, flag := range []string{"--gossip-interval=1ms", "--gossip-contacts=0", "--gossip-fanout=-1", "--ack-timeout=0", "--max-clock-offset=2h", "--gossip-defect=none"} {
-		if err := systemtest.Word(t, "gossip", flag).(reckon.Validator).Validate(reckon.Setting{}); err == nil {
+		if err := systemtest.New(t, "gossip", flag).(reckon.Validator).Validate(reckon.Setting{}); err == nil {
 			t.Errorf("%s was taken", flag)
 		}
 	}
-	if err := systemtest.Word(t, "gossip").(reckon.Validator).Validate(reckon.Setting{}); err != nil {
+	if err := systemtest.New(t, "gossip").(reckon.Validator).Validate(reckon.Setting{}); err != nil {
 		t.Error(err)
 	}
 }

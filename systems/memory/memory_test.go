@@ -18,7 +18,7 @@ import (
 
 func TestMemoryIsOnOneNode(t *testing.T) {
 	for _, name := range []string{"memory", "memory-liar"} {
-		if got := systemtest.Word(t, name).(reckon.Placer).Place([]string{"n1", "n2", "n3"}); !slices.Equal(got, []string{"n1"}) {
+		if got := systemtest.New(t, name).(reckon.Placer).Place([]string{"n1", "n2", "n3"}); !slices.Equal(got, []string{"n1"}) {
 			t.Errorf("%s is placed on %v", name, got)
 		}
 	}
@@ -27,7 +27,7 @@ func TestMemoryIsOnOneNode(t *testing.T) {
 // TestMemoryForgets: a restart loses what was acknowledged, and the client connects again.
 func TestMemoryForgets(t *testing.T) {
 	t.Parallel()
-	c := systemtest.Start(t, systemtest.Word(t, "memory"), 1)
+	c := systemtest.Start(t, systemtest.New(t, "memory"), 1)
 	client := c.Dial(c.Members...)
 	c.Write(client, "k", "v")
 	c.Kill(c.Members[0])
@@ -72,7 +72,7 @@ type lied struct{ dropped, stale []int }
 // askLiar writes a key and reads it, over and over, and compares with what the server then says
 // that it stored.
 func askLiar(t *testing.T, flags ...string) (l lied) {
-	c := systemtest.Start(t, systemtest.Word(t, "memory-liar", flags...), 1)
+	c := systemtest.Start(t, systemtest.New(t, "memory-liar", flags...), 1)
 	client := c.Dial(c.Members...)
 	var truth []string
 	var written, read []reckon.Op

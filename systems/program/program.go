@@ -93,7 +93,7 @@ func (p *program) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.Pr
 	if err := cmp.Or(p.checkNeeds(), p.checkUser()); err != nil {
 		return nil, err
 	}
-	p.found = reckon.Prepared{Word: "program", Root: p.files.Root}
+	p.found = reckon.Prepared{Arg: "program", Root: p.files.Root}
 	if p.found.Dir, err = buildPrograms(ctx, p.buildSources(), progress); err != nil {
 		return nil, err
 	}

@@ -194,7 +194,7 @@ func TestProgramSettings(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	p := systemtest.Word(t, "program", "--program="+file, "--program-set=sync_interval=always=").(*program)
+	p := systemtest.New(t, "program", "--program="+file, "--program-set=sync_interval=always=").(*program)
 	if got := p.Command(reckon.Member{Name: "n1"}, nil).Args[1]; got != "always=-5" {
 		t.Errorf("got %q", got)
 	}
@@ -204,7 +204,7 @@ func TestProgramSettings(t *testing.T) {
 	if v, err := p.Version(); err != nil || v != "kv sync_interval=always=" {
 		t.Errorf("it is called %q, %v", v, err)
 	}
-	p = systemtest.Word(t, "program", "--program="+file, "--program-set=sync_intervall=always").(*program)
+	p = systemtest.New(t, "program", "--program="+file, "--program-set=sync_intervall=always").(*program)
 	if err := p.Validate(reckon.Setting{}); err == nil || err.Error() != `--program-set: unknown setting "sync_intervall", did you mean "sync_interval"?; known: reads, sync_interval` {
 		t.Errorf("got %v", err)
 	}
@@ -239,11 +239,11 @@ func TestProgramBuilds(t *testing.T) {
 		}
 	}
 	const program = "package main\n\nimport \"example.com/lib/words\"\n\nfunc main() { println(`first`, words.Last()) }\n"
-	const words = "package words\n\nimport \"embed\"\n\n//go:embed all:text\nvar files embed.FS\n\nfunc Last() string { b, _ := files.ReadFile(`text/last`); return string(b) }\n"
+	const args = "package words\n\nimport \"embed\"\n\n//go:embed all:text\nvar files embed.FS\n\nfunc Last() string { b, _ := files.ReadFile(`text/last`); return string(b) }\n"
 	write("go.mod", "module stores\n\ngo 1.22\n\nrequire example.com/lib v0.0.0\n\nreplace example.com/lib => ../lib\n")
 	write("client/main.go", program)
 	write("../lib/go.mod", "module example.com/lib\n\ngo 1.22\n")
-	write("../lib/words/words.go", words)
+	write("../lib/words/words.go", args)
 	write("../lib/words/text/last", "last")
 	built := func() string {
 		t.Helper()
@@ -265,7 +265,7 @@ func TestProgramBuilds(t *testing.T) {
 	for _, edit := range [][3]string{
 		{"client/main.go", strings.Replace(program, "first", "second", 1), " second last\n"},
 		{"../lib/words/text/last", "embedded", " second embedded\n"},
-		{"../lib/words/words.go", strings.Replace(words, "string(b)", "string(b) + `!`", 1), " second embedded!\n"},
+		{"../lib/words/words.go", strings.Replace(args, "string(b)", "string(b) + `!`", 1), " second embedded!\n"},
 	} {
 		write(edit[0], edit[1])
 		if got := built(); !strings.HasSuffix(got, edit[2]) {
@@ -286,7 +286,7 @@ func TestProgramBuilds(t *testing.T) {
 	}
 	t.Setenv("PATH", "") // without Go
 	write("client/main.go", program)
-	write("../lib/words/words.go", words)
+	write("../lib/words/words.go", args)
 	write("../lib/words/text/last", "last")
 	if again := built(); again != first {
 		t.Errorf("%s, and then without Go %s", first, again)

@@ -62,12 +62,12 @@ func rootedStore(t *testing.T, keys string) (file, root string) {
 func TestProgramRunsInItsRoot(t *testing.T) {
 	file, root := rootedStore(t, "root: root\nuser: store\nneeds: {kv: kv, /opt/kv: kv}\nshare: ['{name}.conf', certs]\n"+
 		"command: [kv, '--script={here}/member.sh']\nenvironment: {HOME: '{dir}'}")
-	first := systemtest.Word(t, "program", "--program="+file).(*program)
+	first := systemtest.New(t, "program", "--program="+file).(*program)
 	found, err := first.Prepare(t.Context(), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := systemtest.Word(t, "program", "--program="+first.description.String()).(*program)
+	p := systemtest.New(t, "program", "--program="+first.description.String()).(*program)
 	p.Use(*found)
 	m := reckon.Member{Name: "n2", Addr: netip.MustParseAddr("10.1.0.2"), Dir: "/data"}
 	c, here := p.Command(m, []reckon.Member{m}), filepath.Dir(file)
@@ -94,7 +94,7 @@ func TestWhatARootLacksIsNamed(t *testing.T) {
 	} {
 		file, root := rootedStore(t, c.keys)
 		got := ""
-		if _, err := systemtest.Word(t, "program", "--program="+file, "--program-root="+root).(*program).Prepare(t.Context(), io.Discard); err != nil {
+		if _, err := systemtest.New(t, "program", "--program="+file, "--program-root="+root).(*program).Prepare(t.Context(), io.Discard); err != nil {
 			got = strings.ReplaceAll(err.Error(), root, "ROOT")
 		}
 		if !strings.HasPrefix(got, c.want) || got != "" && c.want == "" {
@@ -103,12 +103,12 @@ func TestWhatARootLacksIsNamed(t *testing.T) {
 	}
 	file, root := rootedStore(t, "command: [kv]")
 	for _, dir := range []string{root + "/none", root + "/opt/kv", "/"} {
-		_, err := systemtest.Word(t, "program", "--program="+file, "--program-root="+dir).(*program).Prepare(t.Context(), io.Discard)
+		_, err := systemtest.New(t, "program", "--program="+file, "--program-root="+dir).(*program).Prepare(t.Context(), io.Discard)
 		if err == nil || !strings.Contains(err.Error(), "; want a readable directory") {
 			t.Errorf("%s: %v", dir, err)
 		}
 	}
-	p := systemtest.Word(t, "program", "--program="+file, "--program-root="+root, "--program-image=kv").(*program)
+	p := systemtest.New(t, "program", "--program="+file, "--program-root="+root, "--program-image=kv").(*program)
 	if err := p.Validate(reckon.Setting{}); err == nil {
 		t.Error("a root and an image are accepted together")
 	}

@@ -25,7 +25,7 @@ func (a *workload) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.P
 	switch {
 	case a.compose.isSet():
 		images, err := a.unpackImages(ctx, progress)
-		return &reckon.Prepared{Word: "app", Images: images}, err
+		return &reckon.Prepared{Arg: "app", Images: images}, err
 	case a.image != "":
 		if a.files, err = rootfs.OpenImage(ctx, a.image, progress); err != nil {
 			return nil, fmt.Errorf("--app-image %s: %w", a.image, err)
@@ -40,7 +40,7 @@ func (a *workload) Prepare(ctx context.Context, progress io.Writer) (_ *reckon.P
 	if _, err := a.services(reckon.Setting{}); err != nil {
 		return nil, err
 	}
-	return &reckon.Prepared{Word: "app", Root: a.files.Root}, nil
+	return &reckon.Prepared{Arg: "app", Root: a.files.Root}, nil
 }
 
 // Use makes the instances run in the prepared file system.

@@ -49,13 +49,13 @@ func (e *Edition) Set(s string) error {
 // Prepare builds the version, or checks that the directory has all binaries. It runs each binary to get its version and
 // to check that it accepts its flags.
 func (e *Edition) Prepare(ctx context.Context, flags Flags, progress io.Writer) (*reckon.Prepared, error) {
-	found := &reckon.Prepared{Word: e.String(), Path: e.dir}
+	found := &reckon.Prepared{Arg: e.String(), Path: e.dir}
 	if e.version != "" {
 		exact, dir, err := Build(ctx, e.version, progress)
 		if err != nil {
 			return nil, err
 		}
-		found.Word, found.Path = exact, dir
+		found.Arg, found.Path = exact, dir
 	}
 	sum := sha256.New()
 	for _, name := range Components {

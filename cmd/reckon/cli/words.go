@@ -13,8 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// A Word is a registered system, topology, workload or fault.
-type Word struct {
+// A Registration is a registered system, topology, workload or fault.
+type Registration struct {
 	Kind, Name string
 	Aliases    []string
 	Forms      []string // ways to write it with an argument
@@ -24,31 +24,31 @@ type Word struct {
 	Flags      *pflag.FlagSet
 }
 
-// AllWords returns the words of all kinds, in the order in which a run names the kinds.
-func AllWords() []Word {
-	return slices.Concat(wordsOf(&reckon.Systems), wordsOf(&reckon.Topologies), wordsOf(&reckon.Workloads), wordsOf(&reckon.Faults))
+// AllRegistrations returns the words of all kinds, in the order in which a run names the kinds.
+func AllRegistrations() []Registration {
+	return slices.Concat(registrationsOf(&reckon.Systems), registrationsOf(&reckon.Topologies), registrationsOf(&reckon.Workloads), registrationsOf(&reckon.Faults))
 }
 
-func wordsOf[T any](c *reckon.Catalogue[T]) (all []Word) {
-	for _, w := range c.Words() {
+func registrationsOf[T any](c *reckon.Catalogue[T]) (all []Registration) {
+	for _, w := range c.All() {
 		fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
-		word := Word{Kind: c.Kind, Name: w.Name, Aliases: w.Aliases, Forms: w.Forms(), Doc: w.Doc, Flags: fs}
-		word.Source = w.Source
+		reg := Registration{Kind: c.Kind, Name: w.Name, Aliases: w.Aliases, Forms: w.Forms(), Doc: w.Doc, Flags: fs}
+		reg.Source = w.Source
 		if fault, ok := any(w.New(fs)).(reckon.Fault); ok {
 			info := reckon.FaultInfoOf(fault)
-			word.Draws = info.Candidates
+			reg.Draws = info.Candidates
 			if info.Only != "" {
-				word.Doc += fmt.Sprintf(" (%s clusters only)", info.Only)
+				reg.Doc += fmt.Sprintf(" (%s clusters only)", info.Only)
 			}
 		}
-		all = append(all, word)
+		all = append(all, reg)
 	}
 	return all
 }
 
 // In reports whether w is one of the words, which may be comma lists.
-func (w Word) In(words []string) bool {
-	for _, list := range words {
+func (w Registration) In(args []string) bool {
+	for _, list := range args {
 		for name := range strings.SplitSeq(list, ",") {
 			name, _, _ := strings.Cut(name, "@")
 			if name == w.Name || slices.Contains(w.Aliases, name) {
@@ -59,9 +59,9 @@ func (w Word) In(words []string) bool {
 	return false
 }
 
-// AddWordFlags adds every flag that any word understands to fs. A flag of one name means the same for
+// AddArgFlags adds every flag that any word understands to fs. A flag of one name means the same for
 // every word, so the first one is enough to parse it.
-func AddWordFlags(fs *pflag.FlagSet) {
+func AddArgFlags(fs *pflag.FlagSet) {
 	added := pflag.NewFlagSet("", pflag.ContinueOnError)
 	add := func(more *pflag.FlagSet) {
 		more.VisitAll(func(f *pflag.Flag) {
@@ -72,14 +72,14 @@ func AddWordFlags(fs *pflag.FlagSet) {
 		})
 	}
 	add(plan.OptionFlags())
-	for _, w := range AllWords() {
+	for _, w := range AllRegistrations() {
 		add(w.Flags)
 	}
 	flags.TrackRepeats(added)
 }
 
-// CompleteWords completes the four arguments of a run, for cobra.
-func CompleteWords(cmd *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
+// CompleteArgs completes the four arguments of a run, for cobra.
+func CompleteArgs(cmd *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 	kinds := []string{"system", "topology", "workload", "fault"}
 	if len(args) >= len(kinds) {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -89,7 +89,7 @@ func CompleteWords(cmd *cobra.Command, args []string, toComplete string) ([]stri
 		before = toComplete[:i+1] // a comma list goes on
 	}
 	var out []string
-	for _, w := range AllWords() {
+	for _, w := range AllRegistrations() {
 		if w.Kind == kind && strings.HasPrefix(before+w.Name, toComplete) {
 			out = append(out, before+w.Name+"\t"+w.Doc)
 		}

@@ -18,13 +18,13 @@ const FaultsFlag = "faults"
 
 // ScheduleFault returns the name of the fault that accepts --faults.
 func ScheduleFault() string {
-	faults := reckon.Faults.Words()
+	faults := reckon.Faults.All()
 	takesFlag := func(w reckon.Word[reckon.Fault]) bool { return w.Flags().Lookup(FaultsFlag) != nil }
 	return faults[slices.IndexFunc(faults, takesFlag)].Name
 }
 
-// ParseWords returns the four arguments of a run. With --faults, the fourth may be left out.
-func ParseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
+// ParseArgs returns the four arguments of a run. With --faults, the fourth may be left out.
+func ParseArgs(cmd *cobra.Command, args []string) (plan.Args, error) {
 	if cmd.Flags().Changed(FaultsFlag) {
 		fault := ScheduleFault()
 		switch len(args) {
@@ -32,7 +32,7 @@ func ParseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 			args = append(args, fault)
 		case 4:
 			if !slices.Contains(strings.Split(args[3], ","), fault) {
-				return plan.Words{}, fmt.Errorf("--%s takes the place of the fault argument: "+
+				return plan.Args{}, fmt.Errorf("--%s takes the place of the fault argument: "+
 					"leave %q out, or write %q to have both", FaultsFlag, args[3], args[3]+","+fault)
 			}
 		}
@@ -42,10 +42,10 @@ func ParseWords(cmd *cobra.Command, args []string) (plan.Words, error) {
 		if len(args) > 0 && args[0] == cmd.Name() { // the command is also the name of a system
 			path = cmd.Root().Name()
 		}
-		return plan.Words{}, fmt.Errorf("want four arguments, <system> <topology> <workload> <fault>, and got %d; "+
+		return plan.Args{}, fmt.Errorf("want four arguments, <system> <topology> <workload> <fault>, and got %d; "+
 			"for example: %s etcd simple uniform leader (reckon list names them all)", len(args), path)
 	}
-	return plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, nil
+	return plan.Args{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, nil
 }
 
 // GivenFlags returns the flags that were given on the command line, without those that are not part of a run's plan.

@@ -28,8 +28,8 @@ var targetOffers = []struct {
 
 // NarrowFlags returns the flags as help shows them for these arguments: without the values that one of the faults refuses,
 // and hidden if no value is left.
-func NarrowFlags(fs *pflag.FlagSet, named []Word) *pflag.FlagSet {
-	faults := slices.DeleteFunc(slices.Clone(named), func(w Word) bool { return w.Kind != reckon.Faults.Kind })
+func NarrowFlags(fs *pflag.FlagSet, named []Registration) *pflag.FlagSet {
+	faults := slices.DeleteFunc(slices.Clone(named), func(w Registration) bool { return w.Kind != reckon.Faults.Kind })
 	narrowed := pflag.NewFlagSet("", pflag.ContinueOnError)
 	narrowed.SortFlags = false
 	fs.VisitAll(func(original *pflag.Flag) {
@@ -54,7 +54,7 @@ func (pathCutValue) Choices() []string { return []string{reckon.Drop.String(), r
 func (v pathCutValue) Type() string    { return strings.Join(v.Choices(), "|") }
 
 // targetUsage returns the help of --fault-target, or "" if the faults have no target in common.
-func targetUsage(faults []Word) string {
+func targetUsage(faults []Registration) string {
 	common := ^reckon.Targets(0)
 	caveat := ""
 	for _, w := range faults {
@@ -76,7 +76,7 @@ func targetUsage(faults []Word) string {
 }
 
 // refusesLinkDown reports whether the fault is built in, and cuts only some of a host's paths.
-func refusesLinkDown(fault Word) bool {
+func refusesLinkDown(fault Registration) bool {
 	w, err := reckon.Faults.Lookup(fault.Name)
 	if err != nil || !w.BuiltIn {
 		return false

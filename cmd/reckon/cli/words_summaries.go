@@ -40,7 +40,7 @@ var summaries = map[string]map[string]string{
 }
 
 // Group returns the group of a fault, and the zero Group for other kinds.
-func (w Word) Group() trait.Group {
+func (w Registration) Group() trait.Group {
 	if w.Kind != "fault" {
 		return trait.Group{}
 	}
@@ -48,7 +48,7 @@ func (w Word) Group() trait.Group {
 }
 
 // Summary returns a description that fits on one line.
-func (w Word) Summary() string {
+func (w Registration) Summary() string {
 	if summary := trait.Summary(w.Name); summary != "" && w.Kind == "fault" {
 		return summary
 	}

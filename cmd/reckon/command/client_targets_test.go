@@ -16,17 +16,17 @@ func TestOnlyTargetedHostsGetDisks(t *testing.T) {
 		"lost-flush target=c2; power-cut at=9s":        {reckon.DiskFS, reckon.DiskDir, reckon.DiskBlock},
 		"full-disk target=c1; slow-disk target=c1":     {reckon.DiskDir, reckon.DiskBlock, reckon.DiskDir},
 	} {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "kibishii", Fault: "timeline"}
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "kibishii", Fault: "timeline"}
 		flags := plan.Flags{"faults": {timeline}, "number-clients": {"2"}}
-		p, err := plan.New(words, flags)
+		p, err := plan.New(args, flags)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got := [3]reckon.DiskKind{p.Disk(), p.ClientDisk("c1"), p.ClientDisk("c2")}; got != want {
 			t.Errorf("%s: %v, want %v", timeline, got, want)
 		}
-		words.Workload = "uniform"
-		if _, err := plan.New(words, flags); err == nil || !strings.Contains(err.Error(), "a client host is a target") {
+		args.Workload = "uniform"
+		if _, err := plan.New(args, flags); err == nil || !strings.Contains(err.Error(), "a client host is a target") {
 			t.Errorf("%s without workers: %v", timeline, err)
 		}
 	}

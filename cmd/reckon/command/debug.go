@@ -32,7 +32,7 @@ func runDebug(p *plan.Plan, l localFlags) error {
 	if err := dir.WritePlan(results.NewPlanFile(p, dir.Path())); err != nil {
 		return cli.HarnessError(err)
 	}
-	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
+	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Args, dir)
 	printNotes(preview.InputNotes(p))
 	status, err := runShellIsolated(dir)
 	defer l.finishUserData(dir)

@@ -97,7 +97,7 @@ func cellColumns(flags []string) []string {
 
 // cellValues returns the cell's fields in the order of cellColumns.
 func cellValues(c *index.Cell, flags []string) []string {
-	values := append([]string{c.Name}, c.Words.List()...)
+	values := append([]string{c.Name}, c.Args.List()...)
 	for _, name := range flags {
 		v, _ := c.Value(name)
 		values = append(values, v)

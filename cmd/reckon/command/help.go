@@ -67,8 +67,8 @@ func help(cmd *cobra.Command, args []string) {
 	}
 	for _, s := range sections {
 		switch usages := shown.usages(s.flags); {
-		case s.word != nil:
-			fmt.Fprintf(out, "\n%s%s", describe(out, *s.word), usages)
+		case s.reg != nil:
+			fmt.Fprintf(out, "\n%s%s", describe(out, *s.reg), usages)
 		case usages != "":
 			fmt.Fprintf(out, "\n%s:\n%s", s.title, usages)
 		}
@@ -98,7 +98,7 @@ func printUsage(out io.Writer, cmd *cobra.Command) {
 }
 
 // describe returns the full description of an argument, with its source, for printing to out.
-func describe(out io.Writer, w cli.Word) string {
+func describe(out io.Writer, w cli.Registration) string {
 	width := min(helpWidth, cmp.Or(cli.Columns(out), helpWidth))
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %s:\n", w.Kind, nameAndAliases(w))
@@ -137,10 +137,10 @@ func positional(cmd *cobra.Command, args []string) (found []string) {
 
 // namedArguments returns the systems, topologies, workloads and faults on the line. Flags that the line's other flags
 // make meaningless are left out of them.
-func namedArguments(cmd *cobra.Command, args []string) (named []cli.Word) {
+func namedArguments(cmd *cobra.Command, args []string) (named []cli.Registration) {
 	line := positional(cmd, args)
 	given := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == "-h" || a == "--help" })
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		if !w.In(line) {
 			continue
 		}
@@ -158,7 +158,7 @@ func namedArguments(cmd *cobra.Command, args []string) (named []cli.Word) {
 	return named
 }
 
-func isFault(w cli.Word) bool { return w.Kind == "fault" }
+func isFault(w cli.Registration) bool { return w.Kind == "fault" }
 
 // shownFlags has the names of the flags that a help text has explained so far.
 type shownFlags map[string]bool
@@ -207,7 +207,7 @@ func flagUsage(f *pflag.Flag) string {
 // ownFlags returns the flags of the command that are not part of a run's plan.
 func ownFlags(cmd *cobra.Command) *pflag.FlagSet {
 	ofRuns, own := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
-	cli.AddWordFlags(ofRuns)
+	cli.AddArgFlags(ofRuns)
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		builtIn := f.Name == "help" || f.Name == "version" || f.Name == helpAll
 		if ofRuns.Lookup(f.Name) == nil && !builtIn {
@@ -360,7 +360,7 @@ func helpTopics(root *cobra.Command) []string {
 			topics = append(topics, c.Name())
 		}
 	}
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		topics = append(topics, w.Name)
 	}
 	return topics

@@ -31,7 +31,7 @@ func TestHelpOffersWhatAFaultTakes(t *testing.T) {
 			if flag == "fault-target" && trait.Has(fault.Name, reckon.TargetOrEnds) {
 				maps.DeleteFunc(given, func(name string, _ []string) bool { return slices.Contains(trait.EndFlags, name) })
 			}
-			_, err := plan.New(plan.Words{
+			_, err := plan.New(plan.Args{
 				System: "etcd", Topology: cmp.Or(trial.Topology, "simple"), Workload: cmp.Or(trial.Workload, "uniform"),
 				Fault: fault.Name,
 			}, given)
@@ -42,7 +42,7 @@ func TestHelpOffersWhatAFaultTakes(t *testing.T) {
 		}
 		checked++
 		fs.AddFlagSet(plan.OptionFlags())
-		shown := cli.NarrowFlags(fs, []cli.Word{{Kind: "fault", Name: fault.Name}})
+		shown := cli.NarrowFlags(fs, []cli.Registration{{Kind: "fault", Name: fault.Name}})
 		candidates := map[string]string{"cut": "reset link-down", "fault-target": "leader follower all n2,n3"}
 		for flag, values := range candidates {
 			f := shown.Lookup(flag)

@@ -32,16 +32,16 @@ var frequentFlags = []string{
 // A flagSection is a part of a run's help.
 type flagSection struct {
 	title    string
-	word     *cli.Word // of a section that describes an argument, and has no title
+	reg      *cli.Registration // of a section that describes an argument, and has no title
 	flags    *pflag.FlagSet
 	isAlways bool // -h shows all its flags
 }
 
 // flagSections returns all flags that the command takes with these arguments. A flag may be in several sections.
-func flagSections(cmd *cobra.Command, named []cli.Word) []flagSection {
+func flagSections(cmd *cobra.Command, named []cli.Registration) []flagSection {
 	all := []flagSection{{title: "Common flags", flags: cli.NarrowFlags(commonFlagsOf(cmd, named), named), isAlways: true}}
 	for _, w := range named {
-		all = append(all, flagSection{word: &w, flags: cli.NarrowFlags(w.Flags, named)})
+		all = append(all, flagSection{reg: &w, flags: cli.NarrowFlags(w.Flags, named)})
 	}
 	local := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(localFlags).bind(local)
@@ -71,12 +71,12 @@ func (shown shownFlags) omitRare(sections []flagSection) (omitted int) {
 	for room := true; room && len(kept) < maxHelpFlags; {
 		before := len(kept)
 		for _, s := range slices.Backward(sections) {
-			if s.word == nil {
+			if s.reg == nil {
 				continue
 			}
 			next := shown.byFrequency(s.flags, kept)
 			turns := 1
-			if isFault(*s.word) {
+			if isFault(*s.reg) {
 				turns = 2
 			}
 			for _, f := range next[:min(len(next), turns, maxHelpFlags-len(kept))] {
@@ -118,7 +118,7 @@ func (shown shownFlags) byFrequency(fs *pflag.FlagSet, kept map[string]bool) (al
 
 // commonFlagsOf returns the common flags that the command takes. Once a whole run is named, it leaves out those that
 // the run does not take.
-func commonFlagsOf(cmd *cobra.Command, named []cli.Word) *pflag.FlagSet {
+func commonFlagsOf(cmd *cobra.Command, named []cli.Registration) *pflag.FlagSet {
 	available := ownFlags(cmd)
 	available.AddFlagSet(plan.OptionFlags())
 	for _, w := range named {

@@ -19,7 +19,7 @@ var argumentKinds = []string{"system", "topology", "workload", "fault"}
 
 // kindsOf returns the kinds of argument that have this name, or a name in this comma list.
 func kindsOf(arg string) (kinds []string) {
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		if w.In([]string{arg}) {
 			kinds = append(kinds, w.Kind)
 		}

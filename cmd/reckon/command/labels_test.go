@@ -34,10 +34,10 @@ func TestOverviewOfPartialOutagesShowsPartOutage(t *testing.T) {
 		} {
 			rows := figureRows(t, dir, "overview")
 			i := slices.IndexFunc(rows, func(r figureRow) bool {
-				return r["measure"] == want.name && r["configuration"] == c.Words.Fault
+				return r["measure"] == want.name && r["configuration"] == c.Args.Fault
 			})
 			if i < 0 || human.Length(rows[i].number(t, "value")) != human.Length(want.value) {
-				t.Errorf("%s: got %v, want %+v", c.Words.Fault, rows, want)
+				t.Errorf("%s: got %v, want %+v", c.Args.Fault, rows, want)
 			}
 		}
 	}

@@ -63,12 +63,12 @@ func listTopics() []string {
 }
 
 // selectArguments returns the arguments of the kind, group or name in args, or all of them.
-func selectArguments(args []string) ([]cli.Word, error) {
+func selectArguments(args []string) ([]cli.Registration, error) {
 	if len(args) == 0 {
-		return cli.AllWords(), nil
+		return cli.AllRegistrations(), nil
 	}
 	topic := args[0]
-	selected := slices.DeleteFunc(cli.AllWords(), func(w cli.Word) bool {
+	selected := slices.DeleteFunc(cli.AllRegistrations(), func(w cli.Registration) bool {
 		ofKind := w.Kind == topic || w.Kind == kinds[topic]
 		return !isInGroup(w, topic) && !ofKind && !w.In(args)
 	})
@@ -79,7 +79,7 @@ func selectArguments(args []string) ([]cli.Word, error) {
 }
 
 // isInGroup reports whether w is a fault whose group has that name, or a title that begins with it.
-func isInGroup(w cli.Word, name string) bool {
+func isInGroup(w cli.Registration, name string) bool {
 	if !isFault(w) {
 		return false
 	}
@@ -100,12 +100,12 @@ func listMainFaults(out io.Writer) {
 }
 
 // listSummaries prints one line for each argument, and faults by group.
-func listSummaries(out io.Writer, all []cli.Word) {
+func listSummaries(out io.Writer, all []cli.Registration) {
 	width := 0
 	for _, w := range all {
 		width = max(width, min(len(nameAndAliases(w)), maxNameWidth))
 	}
-	slices.SortStableFunc(all, func(a, b cli.Word) int {
+	slices.SortStableFunc(all, func(a, b cli.Registration) int {
 		return slices.Index(trait.Groups, a.Group()) - slices.Index(trait.Groups, b.Group())
 	})
 	last := ""
@@ -174,7 +174,7 @@ func listMeasures(w io.Writer) {
 }
 
 // listFull prints the arguments with their full descriptions and flags, and the flags that every run takes.
-func listFull(w io.Writer, all []cli.Word) {
+func listFull(w io.Writer, all []cli.Registration) {
 	widest := map[string]int{} // by kind
 	for _, x := range all {
 		widest[x.Kind] = max(widest[x.Kind], len(nameAndAliases(x)))
@@ -204,7 +204,7 @@ func listFull(w io.Writer, all []cli.Word) {
 			"reckon list measures lists what a run measures.\n")
 }
 
-func nameAndAliases(x cli.Word) string {
+func nameAndAliases(x cli.Registration) string {
 	return strings.Join(append([]string{x.Name}, x.Aliases...), ", ")
 }
 

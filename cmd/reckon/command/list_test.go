@@ -13,14 +13,14 @@ import (
 // The list fits a terminal, and has every word with all that is said of it.
 func TestListFitsATerminal(t *testing.T) {
 	var out strings.Builder
-	listFull(&out, cli.AllWords())
+	listFull(&out, cli.AllRegistrations())
 	for line := range strings.Lines(out.String()) {
 		if utf8.RuneCountInString(strings.TrimRight(line, "\n")) > 80 {
 			t.Errorf("more than 80 columns: %s", line)
 		}
 	}
 	all := strings.Join(strings.Fields(out.String()), " ")
-	for _, x := range cli.AllWords() {
+	for _, x := range cli.AllRegistrations() {
 		entry := nameAndAliases(x) + " " + x.Doc
 		if len(x.Forms) > 0 {
 			entry += " to run a different one: " + strings.Join(x.Forms, " or ")
@@ -55,7 +55,7 @@ func TestListMeasures(t *testing.T) {
 
 func TestListHasOneLinePerArgument(t *testing.T) {
 	var out strings.Builder
-	listSummaries(&out, cli.AllWords())
+	listSummaries(&out, cli.AllRegistrations())
 	items := 0
 	for line := range strings.Lines(out.String()) {
 		if utf8.RuneCountInString(strings.TrimRight(line, "\n")) > 80 {
@@ -65,7 +65,7 @@ func TestListHasOneLinePerArgument(t *testing.T) {
 			items++
 		}
 	}
-	if want := len(cli.AllWords()); items != want {
+	if want := len(cli.AllRegistrations()); items != want {
 		t.Errorf("%d lines for %d arguments", items, want)
 	}
 }

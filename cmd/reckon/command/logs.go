@@ -58,7 +58,7 @@ func printLogs(path string, from, to time.Duration) error {
 		return err
 	}
 	p, _, err := dir.Plan()
-	_, lacksWord := errors.AsType[*reckon.UnknownWordError](err) // then the logs may hold a user's data
+	_, lacksWord := errors.AsType[*reckon.UnknownNameError](err) // then the logs may hold a user's data
 	if err != nil && !lacksWord {
 		return cli.HarnessError(err)
 	}

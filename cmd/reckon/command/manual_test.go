@@ -83,7 +83,7 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 	root := newRoot()
 	root.InitDefaultHelpCmd()
 	kinds := map[string]bool{}
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		kinds[w.Name] = true
 		for _, a := range w.Aliases {
 			kinds[a] = true
@@ -119,7 +119,7 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 // takes reports whether the command, or the words that follow it, understand the flag.
 func takes(cmd *cobra.Command, flag string) bool {
 	known := pflag.NewFlagSet("", pflag.ContinueOnError)
-	cli.AddWordFlags(known)
+	cli.AddArgFlags(known)
 	return flag == "help" || cmd.Flags().Lookup(flag) != nil || cmd.InheritedFlags().Lookup(flag) != nil || !cmd.HasParent() && known.Lookup(flag) != nil
 }
 

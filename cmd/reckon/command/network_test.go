@@ -19,16 +19,16 @@ func TestEveryFaultThatHealsCanRepeat(t *testing.T) {
 	irreversible := strings.Fields(
 		"corrupt-data downgrade lose-quorum lost-flush reconfigure restore-empty restore-snapshot rotate-ca upgrade")
 	for _, w := range reckon.RealFaults() {
-		words, flags := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: w.Name}, plan.Flags{}
+		args, flags := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: w.Name}, plan.Flags{}
 		if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
 			maps.Copy(flags, f.Trial().Flags)
-			words.Workload = cmp.Or(f.Trial().Workload, words.Workload)
+			args.Workload = cmp.Or(f.Trial().Workload, args.Workload)
 		}
 		maps.Copy(flags, plan.Flags{
 			"duration": {"3m"}, "fault-at": {"20s"}, "fault-for": {"30s"}, "fault-every": {"1m"},
 			"failure-timeout": {"500ms"}, // as trials assume
 		})
-		p, err := plan.New(words, flags)
+		p, err := plan.New(args, flags)
 		if slices.Contains(irreversible, w.Name) != (err != nil) {
 			t.Errorf("%s: %v", w.Name, err)
 		}
@@ -50,8 +50,8 @@ func TestChosenLinksInAListBelongToCut(t *testing.T) {
 		"refuse,cut":   "refuse new connections to the leader",
 		"refuse,reset": "refuse new connections from n3 to all others",
 	} {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: list}
-		p, err := plan.New(words, plan.Flags{"fault-from": {"n3"}})
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: list}
+		p, err := plan.New(args, plan.Flags{"fault-from": {"n3"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -84,12 +84,12 @@ func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
 		if c.hunt {
 			flags = plan.WithEtcdVerifyAll(c.system, flags)
 		}
-		p, err := plan.New(plan.Words{System: c.system, Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
+		p, err := plan.New(plan.Args{System: c.system, Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Setenv(plan.EtcdVerifyVariable, "")
-		if p, err = plan.Again(p.Words, p.Flags, p.Given, false); err != nil {
+		if p, err = plan.Again(p.Args, p.Flags, p.Given, false); err != nil {
 			t.Fatal(err)
 		}
 		if got := strings.Join(p.System.Command(p.Members[0], p.Members).Env, " "); got != c.want {
@@ -100,7 +100,7 @@ func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
 
 func TestWaitsFollowTheLongerElectionTimeout(t *testing.T) {
 	settle := func(fault string, flags plan.Flags) (time.Duration, error) {
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
 		if err != nil {
 			return 0, err
 		}
@@ -127,8 +127,8 @@ func TestWaitsFollowTheLongerElectionTimeout(t *testing.T) {
 
 func TestABackupLeavesItsRegion(t *testing.T) {
 	for node, want := range map[string]string{"n1": "backed up n1 to c2", "n2": "backed up n2 to c1"} {
-		words := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "backup"}
-		p, err := plan.New(words, plan.Flags{"fault-target": {node}})
+		args := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "backup"}
+		p, err := plan.New(args, plan.Flags{"fault-target": {node}})
 		if err != nil {
 			t.Fatal(err)
 		}

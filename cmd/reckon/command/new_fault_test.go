@@ -15,7 +15,7 @@ func TestNewFaultReachesEveryCommand(t *testing.T) {
 		t.Skip("make test-real registers one")
 	}
 	t.Parallel()
-	err := newfault.Run("brand-new", "TestFlagsOfOneNameMeanTheSame", "TestWordsAreDocumented", "TestNightlyPlans",
+	err := newfault.Run("brand-new", "TestFlagsOfOneNameMeanTheSame", "TestRegistrationsAreDocumented", "TestNightlyPlans",
 		"TestNightlyHasEveryFault", "TestNightlyIsPairwise", "TestScenariosAreComplete", "TestNewFaultIsDrawnAndListed")
 	if err != nil {
 		t.Error(err)
@@ -34,7 +34,7 @@ func TestNewFaultIsDrawnAndListed(t *testing.T) {
 	}
 	nightly := 0
 	for _, c := range nightlyCells(t) {
-		if c.Words.Fault == name {
+		if c.Args.Fault == name {
 			nightly++
 		}
 	}

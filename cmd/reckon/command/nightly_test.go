@@ -58,7 +58,7 @@ func TestNightlyPlans(t *testing.T) {
 	t.Parallel()
 	out, err := exec.Command(commandLink(t), "matrix", nightlyFile, "--dry-run").CombinedOutput()
 	builtIn := slices.DeleteFunc(slices.Clone(nightlyCells(t)), func(c *matrix.Cell) bool {
-		return strings.HasPrefix(c.Words.System, "etcd@")
+		return strings.HasPrefix(c.Args.System, "etcd@")
 	})
 	if want := fmt.Sprintf("  %d cells, about ", len(builtIn)); err != nil || !strings.Contains(string(out), want) {
 		t.Errorf("%v; want %q in\n%s", err, want, out)
@@ -71,7 +71,7 @@ func TestNightlyHasEveryFault(t *testing.T) {
 	t.Parallel()
 	cells := nightlyCells(t)
 	for _, w := range reckon.RealFaults() {
-		if !slices.ContainsFunc(cells, func(c *matrix.Cell) bool { return slices.Contains(strings.Split(c.Words.Fault, ","), w.Name) }) {
+		if !slices.ContainsFunc(cells, func(c *matrix.Cell) bool { return slices.Contains(strings.Split(c.Args.Fault, ","), w.Name) }) {
 			t.Errorf("scripts/nightly.yaml has no cell with the fault %s: it cannot be planned with the flags there, and needs a Trial of its own", w.Name)
 		}
 	}
@@ -120,7 +120,7 @@ func TestNightlyIsPairwise(t *testing.T) {
 			faults = append(faults, w.Name)
 		}
 	}
-	for _, w := range reckon.Topologies.Words() {
+	for _, w := range reckon.Topologies.All() {
 		topologies = append(topologies, w.Name)
 	}
 	axes := []axis{
@@ -153,7 +153,7 @@ func TestNightlyIsPairwise(t *testing.T) {
 			topology = cmp.Or(f.Trial().Topology, topology) // which it needs
 		}
 		if !slices.ContainsFunc(cells, func(c *matrix.Cell) bool {
-			return c.Words.System == "etcd" && c.Words.Topology == topology && c.Words.Fault == fault
+			return c.Args.System == "etcd" && c.Args.Topology == topology && c.Args.Fault == fault
 		}) {
 			t.Errorf("%s does not strike the newest etcd on %s", fault, topology)
 		}
@@ -163,13 +163,13 @@ func TestNightlyIsPairwise(t *testing.T) {
 // planted reports whether the fault is damage: it stands in cells that must fail, and in no other of
 // the same system.
 func planted(fault string, cells []*matrix.Cell) bool {
-	etcd := func(c *matrix.Cell) bool { return c.Words.System == "etcd" && c.Words.Fault == fault }
+	etcd := func(c *matrix.Cell) bool { return c.Args.System == "etcd" && c.Args.Fault == fault }
 	return slices.ContainsFunc(cells, func(c *matrix.Cell) bool { return etcd(c) && c.MustFail }) &&
 		!slices.ContainsFunc(cells, func(c *matrix.Cell) bool { return etcd(c) && !c.MustFail })
 }
 
 func meet(cells []*matrix.Cell, a, x, b, y string) bool {
-	return slices.ContainsFunc(cells, func(c *matrix.Cell) bool { return wordOf(c.Words, a) == x && wordOf(c.Words, b) == y })
+	return slices.ContainsFunc(cells, func(c *matrix.Cell) bool { return argOf(c.Args, a) == x && argOf(c.Args, b) == y })
 }
 
 // fits reports whether some cell with the one value could have the other instead of its own: a fault
@@ -177,29 +177,29 @@ func meet(cells []*matrix.Cell, a, x, b, y string) bool {
 func fits(cells []*matrix.Cell, a, x, b, y string) bool {
 	try := func(keep, kept, change, to string) bool {
 		return slices.ContainsFunc(cells, func(c *matrix.Cell) bool {
-			if wordOf(c.Words, keep) != kept {
+			if argOf(c.Args, keep) != kept {
 				return false
 			}
-			words := c.Words
-			*part(&words, change) = to
-			_, err := plan.New(words, c.Flags)
+			args := c.Args
+			*part(&args, change) = to
+			_, err := plan.New(args, c.Flags)
 			return err == nil
 		})
 	}
 	return try(a, x, b, y) || try(b, y, a, x)
 }
 
-func wordOf(w plan.Words, kind string) string { return *part(&w, kind) }
+func argOf(w plan.Args, kind string) string { return *part(&w, kind) }
 
-func part(w *plan.Words, kind string) *string {
+func part(w *plan.Args, kind string) *string {
 	return map[string]*string{"system": &w.System, "topology": &w.Topology, "workload": &w.Workload, "fault": &w.Fault}[kind]
 }
 
 // olderEtcds returns the versions that the cells name.
 func olderEtcds(cells []*matrix.Cell) (all []string) {
 	for _, c := range cells {
-		if strings.HasPrefix(c.Words.System, "etcd@") && !slices.Contains(all, c.Words.System) {
-			all = append(all, c.Words.System)
+		if strings.HasPrefix(c.Args.System, "etcd@") && !slices.Contains(all, c.Args.System) {
+			all = append(all, c.Args.System)
 		}
 	}
 	return all

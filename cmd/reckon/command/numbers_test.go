@@ -68,7 +68,7 @@ func TestNumbersOfEveryFault(t *testing.T) {
 // simulated carries out a plan in virtual time, and summarises its record.
 func simulated(t *testing.T, topology, fault string, flags plan.Flags) (*history.History, summary.Info, results.Summary) {
 	t.Helper()
-	p, err := plan.New(plan.Words{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
+	p, err := plan.New(plan.Args{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -69,7 +69,7 @@ func TestTableOverviewAndHeadlinesAgree(t *testing.T) {
 		if err := json.Unmarshal([]byte(studyFile(t, dir, "cells/"+c.Name+"/summary.json")), &s); err != nil {
 			t.Fatal(err)
 		}
-		fault := c.Words.Fault
+		fault := c.Args.Fault
 		outage := human.Length(drawn[fault+" longest outage"])
 		headline := "Longest outage " + outage
 		if drawn[fault+" longest outage"] == 0 {

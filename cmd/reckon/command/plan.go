@@ -50,7 +50,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	}
 	p.Use(p.Prepared)                       // for the bounds
 	out := cli.Printable(cmd.OutOrStdout()) // files of regions and faults come from anywhere
-	fmt.Fprintf(out, "seed %d  %s\n", p.Options.Seed, p.Words)
+	fmt.Fprintf(out, "seed %d  %s\n", p.Options.Seed, p.Args)
 	printHosts(out, p)
 	printServices(out, p)
 	fmt.Fprintf(out, "\nLinks, one way\n%s", indent(p.Links.Table()))

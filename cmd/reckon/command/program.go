@@ -67,7 +67,7 @@ Exit status: 0, or 1 if something does not work; 2 if nothing was started.`,
 
 // checkProgram tests the description in an isolated process tree, and removes all files afterwards.
 func checkProgram(given plan.Flags) error {
-	p, err := plan.New(plan.Words{System: "program", Topology: "simple", Workload: "uniform", Fault: "none"}, given)
+	p, err := plan.New(plan.Args{System: "program", Topology: "simple", Workload: "uniform", Fault: "none"}, given)
 	if err != nil {
 		return err
 	}

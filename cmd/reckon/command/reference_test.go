@@ -53,7 +53,7 @@ func argumentTables() string {
 	var b strings.Builder
 	for _, kind := range []string{"system", "topology", "workload"} {
 		table := human.NewMarkdownTable(kind, "description")
-		for _, w := range cli.AllWords() {
+		for _, w := range cli.AllRegistrations() {
 			if w.Kind == kind {
 				table.AddRow(codeList(slices.Concat([]string{w.Name}, w.Aliases, w.Forms)), tableCell(w.Doc))
 			}
@@ -69,7 +69,7 @@ func flagTables() string {
 	every := plan.OptionFlags()
 	every.AddFlagSet(ownFlags(root))
 	byKind, takers := map[string]*pflag.FlagSet{}, map[string][]string{}
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		byKind[w.Kind] = cmp.Or(byKind[w.Kind], pflag.NewFlagSet(w.Kind, pflag.ContinueOnError))
 		byKind[w.Kind].AddFlagSet(w.Flags)
 		w.Flags.VisitAll(func(f *pflag.Flag) {
@@ -215,7 +215,7 @@ func TestHelpUsesOrdinaryTerms(t *testing.T) {
 	root := newRoot()
 	visit(root)
 	check("reckon help all", overview(root, true))
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		check(w.Kind+" "+w.Name, w.Doc, w.Summary(), w.Source)
 	}
 	for _, m := range measure.All() {

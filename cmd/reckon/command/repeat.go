@@ -169,10 +169,10 @@ func runRepeats(p *plan.Plan, l localFlags, repeats, retries int, extraArgs []st
 		return err
 	}
 	printNotes(preview.InputNotes(p))
-	short := p.Words
+	short := p.Args
 	short.System = launch.ShortSystem(short.System)
 	s := &series.Series{Location: launch.Place(location, "repeats-"+launch.InPath(short.String())), Repeats: retries}
-	args := append(simplify.Given(p.Words, p.Flags, p.Given).Arguments(), extraArgs...)
+	args := append(simplify.Given(p.Args, p.Flags, p.Given).Arguments(), extraArgs...)
 	unlock, err := launch.Claim(s.Location, args, matrix.Shard{})
 	if err != nil {
 		return err
@@ -204,7 +204,7 @@ func runRepeats(p *plan.Plan, l localFlags, repeats, retries int, extraArgs []st
 func printRepeats(out io.Writer, p *plan.Plan, all []results.Summary) error {
 	conclusive, verdicts := series.Conclusive(all)
 	fmt.Fprintf(out, "\n%s, seeds %d to %d: %s\n\n",
-		p.Words, p.Options.Seed, p.Options.Seed+uint64(len(all))-1, verdicts)
+		p.Args, p.Options.Seed, p.Options.Seed+uint64(len(all))-1, verdicts)
 	if err := printMedians(out, conclusive); err != nil {
 		return err
 	}

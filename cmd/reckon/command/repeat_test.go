@@ -82,7 +82,7 @@ func TestRepeatsHaveMedians(t *testing.T) {
 		all = append(all, took(ms, results.StatusValid))
 	}
 	p := &plan.Plan{}
-	p.Words, p.Options.Seed = plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}, 3
+	p.Args, p.Options.Seed = plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}, 3
 	said := func(want int, lines ...string) {
 		t.Helper()
 		var out strings.Builder

@@ -134,13 +134,13 @@ func (l *localFlags) validate() error {
 // newRunFlags returns the flags of all systems, topologies, workloads and faults.
 func newRunFlags() *pflag.FlagSet {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
-	cli.AddWordFlags(fs)
+	cli.AddArgFlags(fs)
 	launch.TrackFiles(fs)
 	return fs
 }
 
 // A planner makes the plan of a run.
-type planner = func(plan.Words, plan.Flags) (*plan.Plan, error)
+type planner = func(plan.Args, plan.Flags) (*plan.Plan, error)
 
 // A planAction is what a command does with the plan of a run.
 type planAction = func(*cobra.Command, *plan.Plan, localFlags) error
@@ -157,7 +157,7 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 	})
 	hideFlags(cmd, helpAll)
 	cmd.Args = cobra.ArbitraryArgs // checked below, where the error can give an example
-	cmd.ValidArgsFunction = cli.CompleteWords
+	cmd.ValidArgsFunction = cli.CompleteArgs
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 && cmd.Flags().NFlag() == 0 && !cmd.HasParent() {
 			return cmd.Help()
@@ -165,7 +165,7 @@ func acceptRunArgs(cmd *cobra.Command, runFlags *pflag.FlagSet, newPlan planner,
 		if err := refusedFlag(cmd); err != nil {
 			return err
 		}
-		runArgs, err := cli.ParseWords(cmd, args)
+		runArgs, err := cli.ParseArgs(cmd, args)
 		if err != nil {
 			return cmp.Or(argumentsHint(cmd, args), err)
 		}

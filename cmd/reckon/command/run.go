@@ -65,7 +65,7 @@ func runPlan(_ *cobra.Command, p *plan.Plan, l localFlags) error {
 	if l.location == "" {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
-	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Words, dir)
+	fmt.Fprintf(os.Stderr, "seed %d  %s  %s\n", p.Options.Seed, p.Args, dir)
 	printNotes(preview.Notes(p))
 	defer l.finishUserData(dir)
 	follow := !l.record && p.Setting.InFlight == 0 // a closed loop leaves no CPU time for checks

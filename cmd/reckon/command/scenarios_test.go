@@ -26,7 +26,7 @@ func TestScenariosAreComplete(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range cells {
-		measured[fmt.Sprint(c.Words.System, " ", c.Words.Fault, " ", c.Flags["number-nodes"][0])] = true
+		measured[fmt.Sprint(c.Args.System, " ", c.Args.Fault, " ", c.Flags["number-nodes"][0])] = true
 	}
 	published := map[string]string{} // the numbers of nodes of each word
 	for _, row := range literature(t) {

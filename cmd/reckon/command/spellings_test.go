@@ -18,8 +18,8 @@ func TestEveryFlagFindsARegionByAnySpelling(t *testing.T) {
 		{"cut", "fault-between", "Madrid", "madrid"},
 	} {
 		effect := func(name string) string {
-			words := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: c.fault}
-			p, err := plan.New(words, plan.Flags{
+			args := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: c.fault}
+			p, err := plan.New(args, plan.Flags{
 				"wan-regions": {"madrid", "london", "washington-dc"}, "client-regions": {"tokyo", "madrid"},
 				c.flag: {name},
 			})
@@ -46,8 +46,8 @@ func TestSizesAreRecordedAsNumbers(t *testing.T) {
 		{"lossy", "fault-mtu", "1KiB", "[1024]"},
 		{"bit-rot", "rot-byte", "1KiB", "[1024]"},
 	} {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: c.fault}
-		p, err := plan.New(words, plan.Flags{c.flag: {c.typed}})
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: c.fault}
+		p, err := plan.New(args, plan.Flags{c.flag: {c.typed}})
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = fmt.Sprint(p.Flags[c.flag])
@@ -71,7 +71,7 @@ func TestParsedValuesDecideOnAControl(t *testing.T) {
 			name, value, _ := strings.Cut(arg, "=")
 			flags["fault-"+name] = []string{value}
 		}
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "lossy"}, flags)
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "lossy"}, flags)
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = p.Injections[0].Name

@@ -13,8 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
-// inputWords has the topology and the fault with which the files of each flag are planned.
-var inputWords = map[string]plan.Words{
+// inputArgs has the topology and the fault with which the files of each flag are planned.
+var inputArgs = map[string]plan.Args{
 	"etcd-config":       {Topology: "simple", Fault: "leader"},
 	"disk-distribution": {Topology: "simple", Fault: "slow-disk"},
 	"link-distribution": {Topology: "simple", Fault: "none"},
@@ -72,7 +72,7 @@ func TestInputFilesKeepTheirPlans(t *testing.T) {
 
 // addFlagFile adds the system, the flags, a link and the times of the faults that follow from the flag's file.
 func (s inputPlans) addFlagFile(name, flag, path string) error {
-	w := inputWords[flag]
+	w := inputArgs[flag]
 	w.System, w.Workload = "etcd", "uniform"
 	flags := plan.Flags{flag: {path}}
 	if w.Fault == "shape" {
@@ -82,7 +82,7 @@ func (s inputPlans) addFlagFile(name, flag, path string) error {
 	if err != nil {
 		return err
 	}
-	facts := []string{p.Words.System}
+	facts := []string{p.Args.System}
 	for _, given := range p.Given {
 		if given == "faults" {
 			continue // its value has the defaults of all flags of its faults, and faults can gain flags

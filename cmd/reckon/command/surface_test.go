@@ -135,13 +135,13 @@ func codeOfTheManual(t *testing.T) map[string]bool {
 func surfaceOfCommands(*testing.T) surface {
 	s := surface{}
 	ofRun := pflag.NewFlagSet("", pflag.ContinueOnError)
-	cli.AddWordFlags(ofRun)
+	cli.AddArgFlags(ofRun)
 	s.addFlags("a run", ofRun, nil)
 	root := newRoot()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	s.addCommand(root, ofRun)
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		for _, name := range slices.Concat([]string{w.Name}, w.Aliases, w.Forms) {
 			s.add(w.Kind, name)
 		}

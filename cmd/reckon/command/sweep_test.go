@@ -109,7 +109,7 @@ func tableValues(t *testing.T, path, leftOut string) (values []float64) {
 	for _, c := range dir.Index.Cells {
 		if v := m.Value(c); !math.IsNaN(v) {
 			values = append(values, math.Round(1e3*v)/1e3)
-		} else if c.Words.Fault != leftOut {
+		} else if c.Args.Fault != leftOut {
 			t.Errorf("the table has no %s for %s", m.Name, c.Name)
 		}
 	}

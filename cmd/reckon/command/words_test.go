@@ -31,16 +31,16 @@ func TestFlagsOfOneNameMeanTheSame(t *testing.T) {
 		})
 	}
 	see("every run", plan.OptionFlags())
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		see(w.Kind+" "+w.Name, w.Flags)
 	}
 }
 
-func TestWordsAreDocumented(t *testing.T) {
-	if len(cli.AllWords()) == 0 {
+func TestRegistrationsAreDocumented(t *testing.T) {
+	if len(cli.AllRegistrations()) == 0 {
 		t.Fatal("no words")
 	}
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		if w.Doc == "" || strings.HasSuffix(w.Doc, ".") {
 			t.Errorf("%s %s: doc %q: want one sentence without a full stop", w.Kind, w.Name, w.Doc)
 		}
@@ -49,8 +49,8 @@ func TestWordsAreDocumented(t *testing.T) {
 
 // The command line that a report shows makes the same plan again.
 func TestCommandLineMakesTheSamePlan(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"}
-	p, err := plan.New(words, plan.Flags{"link-loss": {"0.5"}, "etcd-flag": {"snapshot-count=100", "max-wals=3"}, "duration": {"90s"}})
+	args := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"}
+	p, err := plan.New(args, plan.Flags{"link-loss": {"0.5"}, "etcd-flag": {"snapshot-count=100", "max-wals=3"}, "duration": {"90s"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +71,7 @@ func TestCrowdedLinks(t *testing.T) {
 		if c.rate != "" {
 			flags["link-rate"] = []string{c.rate}
 		}
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -84,19 +84,19 @@ func TestCrowdedLinks(t *testing.T) {
 // A workload whose operations take long by design gets the time that it needs, also when its recorded
 // plan is made again; a time that somebody gave stays as it is.
 func TestOperationsGetTheTimeThatTheyNeed(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}
-	p, err := plan.New(words, plan.Flags{"failure-timeout": {"3s"}})
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}
+	p, err := plan.New(args, plan.Flags{"failure-timeout": {"3s"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if want := 19500 * time.Millisecond; p.Options.OpTimeout != want || p.Setting.OpTimeout != want || p.Flags["op-timeout"][0] != "19.5s" {
 		t.Errorf("%v, %v and %v, want %v", p.Options.OpTimeout, p.Setting.OpTimeout, p.Flags["op-timeout"], want)
 	}
-	again, err := plan.Again(words, p.Flags, p.Given, false)
+	again, err := plan.Again(args, p.Flags, p.Given, false)
 	if err != nil || again.Options.OpTimeout != p.Options.OpTimeout {
 		t.Errorf("made again: %v (%v)", again, err)
 	}
-	if _, err := plan.New(words, plan.Flags{"failure-timeout": {"3s"}, "op-timeout": {"5s"}}); err == nil {
+	if _, err := plan.New(args, plan.Flags{"failure-timeout": {"3s"}, "op-timeout": {"5s"}}); err == nil {
 		t.Error("an --op-timeout within which no paused holder could write was accepted")
 	}
 }

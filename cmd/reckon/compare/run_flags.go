@@ -67,7 +67,7 @@ func (c *compareOptions) runBoth(cmd *cobra.Command, args []string) error {
 		fmt.Fprintln(os.Stderr, "note: both sides are the same system")
 	}
 	runs := pairedRuns{
-		Sides: sides, Words: plan.Words{Topology: args[2], Workload: args[3], Fault: args[4]},
+		Sides: sides, Args: plan.Args{Topology: args[2], Workload: args[3], Fault: args[4]},
 		Flags: runFlags(cmd.Flags()), Repeats: c.repeats, Location: c.location,
 		Lab: c.lab, Simulated: c.simulate, Seeds: seeds, Again: c.retry, simulator: c.simulator,
 	}
@@ -133,7 +133,7 @@ func parseSide(text string, both plan.Flags) (s side, err error) {
 		return s, nil
 	}
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
-	cli.AddWordFlags(fs)
+	cli.AddArgFlags(fs)
 	flags.AddAliases(fs)
 	if err := fs.Parse(strings.Fields("--" + typed)); err != nil {
 		return s, fmt.Errorf("%q: %w", text, err)
@@ -179,7 +179,7 @@ func (c *compareOptions) printDryRun(runs *pairedRuns) error {
 	tests := len(c.measures)
 	if tests == 0 {
 		tests = len(slices.DeleteFunc(measure.Compared(), func(m measure.Measure) bool {
-			return m.Control || (m.OfWatches && !hasWatchers(runs.Words.Workload))
+			return m.Control || (m.OfWatches && !hasWatchers(runs.Args.Workload))
 		}))
 	}
 	need := compare.Repeats(tests)

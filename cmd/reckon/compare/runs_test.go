@@ -21,7 +21,7 @@ func TestPlans(t *testing.T) {
 	runs := func(repeats int, seeds ...uint64) (names []string) {
 		r := pairedRuns{
 			Sides: [2]side{{System: "etcd"}, {System: "etcd", Flags: plan.Flags{"tls": {"all"}}}},
-			Words: plan.Words{Topology: "simple", Workload: "uniform", Fault: "none"}, Flags: plan.Flags{"seed": {"7"}, "rate": {"5"}},
+			Args:  plan.Args{Topology: "simple", Workload: "uniform", Fault: "none"}, Flags: plan.Flags{"seed": {"7"}, "rate": {"5"}},
 			Repeats: repeats, Seeds: seeds, seed: 7,
 		}
 		sides, all := r.plans()
@@ -57,7 +57,7 @@ func TestBothSidesTakeTheSameLeadersInTurn(t *testing.T) {
 		r := pairedRuns{
 			Sides: [2]side{{System: "etcd"}, {System: "etcd", Flags: tc.second}}, Repeats: 3,
 			Simulated: true, simulator: simulate.Plans{},
-			Words: plan.Words{Topology: "wan", Workload: "uniform", Fault: "none"},
+			Args:  plan.Args{Topology: "wan", Workload: "uniform", Fault: "none"},
 			Flags: plan.Flags{"seed": {"2"}, "wan-regions": {"b,a,a"}, "link-latency": {"160ms"}},
 		}
 		if err := errors.Join(r.prepare(0), r.prepare(1)); err != nil {

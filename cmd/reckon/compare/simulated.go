@@ -47,7 +47,7 @@ func samePlans(a, b *plan.Plan, ignored ...string) bool {
 		})
 		return flags
 	}
-	return a.Words == b.Words && maps.EqualFunc(compared(a), compared(b), slices.Equal)
+	return a.Args == b.Args && maps.EqualFunc(compared(a), compared(b), slices.Equal)
 }
 
 // storeFlags is the flag that has the store's own settings.

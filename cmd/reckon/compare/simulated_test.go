@@ -35,7 +35,7 @@ func TestSimulatedSidesMustDifferInWhatIsSimulated(t *testing.T) {
 		{"election-timeout: 2000\n", quota + "election-timeout: 2000\n", true},
 	} {
 		r := pairedRuns{
-			Words: plan.Words{Topology: "simple", Workload: "uniform", Fault: "leader"},
+			Args:  plan.Args{Topology: "simple", Workload: "uniform", Fault: "leader"},
 			Flags: plan.Flags{}, Simulated: true, simulator: simulate.Plans{},
 		}
 		for i, content := range []string{tc.a, tc.b} {

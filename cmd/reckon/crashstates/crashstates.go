@@ -104,11 +104,11 @@ func (o *options) run(cmd *cobra.Command, args []string) error {
 
 // checkKeepsHistory returns an error if the system's nodes cannot list the writes that they have.
 func checkKeepsHistory(system string) error {
-	word, err := reckon.Systems.Lookup(system)
+	reg, err := reckon.Systems.Lookup(system)
 	if err != nil {
 		return err
 	}
-	if _, ok := word.New(pflag.NewFlagSet(system, pflag.ContinueOnError)).(reckon.Historian); !ok {
+	if _, ok := reg.New(pflag.NewFlagSet(system, pflag.ContinueOnError)).(reckon.Historian); !ok {
 		return fmt.Errorf("system %s has no change history to compare acknowledged writes with; use etcd", system)
 	}
 	return nil

@@ -124,7 +124,7 @@ func loadSubject(dir *results.Dir) (s *Subject, from, to time.Time, err error) {
 	}
 	if reckon.AbilitiesOf(p.System).Historian == nil {
 		return nil, from, to, usageError{fmt.Errorf("system %s has no change history to compare acknowledged writes "+
-			"with; use etcd", p.Words.System)}
+			"with; use etcd", p.Args.System)}
 	}
 	if len(p.Members) != 1 || !p.Options.RecordDisks {
 		return nil, from, to, usageError{fmt.Errorf("%s is not a single-node run with a recorded disk; "+

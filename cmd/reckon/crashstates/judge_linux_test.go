@@ -26,7 +26,7 @@ func TestAgain(t *testing.T) {
 
 // A store that compacts cannot account for its first writes, which is no fault of its disk.
 func TestCompactedRun(t *testing.T) {
-	p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
+	p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
 		plan.Flags{"number-nodes": {"1"}, "record-disks": {"true"}, "compact-every": {"1s"}})
 	if err != nil {
 		t.Fatal(err)

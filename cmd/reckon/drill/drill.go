@@ -175,8 +175,8 @@ func repeatCommand(config drill.Config) string {
 	return results.ShellJoin(append(command, plan.Secrets{}.MaskArguments(config.Flags.Arguments())...)...)
 }
 
-func checkAllowed(words plan.Words, given plan.Flags) error {
-	p, err := plan.New(words, given)
+func checkAllowed(args plan.Args, given plan.Flags) error {
+	p, err := plan.New(args, given)
 	if err != nil {
 		return err
 	}

@@ -88,11 +88,11 @@ func (e startError) Error() string { return e.message }
 // and tries again.
 func runSurvey(config *drill.Config, run func(drill.Run) (drill.Observation, error)) (drill.Observation, error) {
 	survey := func() (drill.Observation, error) {
-		words, flags := config.Survey()
+		args, flags := config.Survey()
 		if flags["app-view"] != nil && !comparesViews(*config) {
 			flags["app-ignore"] = append(slices.Clone(flags["app-ignore"]), string(apprecord.View))
 		}
-		return run(drill.Run{Words: words, Flags: flags})
+		return run(drill.Run{Args: args, Flags: flags})
 	}
 	seen, err := repeatIfDisturbed(isDisturbedSurvey, survey)
 	var failed startError
@@ -136,7 +136,7 @@ func observe(ctx context.Context, r drill.Run, dir string) (o drill.Observation,
 		return o, cli.HarnessError(err)
 	}
 	output := runOutput{advice: os.Stderr}
-	args := slices.Concat([]string{"run"}, r.Words.List(), r.Flags.Arguments(), []string{"--result-location=" + dir})
+	args := slices.Concat([]string{"run"}, r.Args.List(), r.Flags.Arguments(), []string{"--result-location=" + dir})
 	ended := series.Process{Args: args, Log: &output}.Run(ctx)
 	if ctx.Err() != nil {
 		return o, cli.ErrInterrupted

@@ -54,7 +54,7 @@ func (b storeBug) runCell(t *testing.T, server string) results.Status {
 	if err == nil {
 		err = f.Plan(cells)
 	}
-	i := slices.IndexFunc(cells, func(c *matrix.Cell) bool { return cmp.Or(c.Label, c.Words.Fault) == b.cell })
+	i := slices.IndexFunc(cells, func(c *matrix.Cell) bool { return cmp.Or(c.Label, c.Args.Fault) == b.cell })
 	if err != nil || i < 0 {
 		t.Fatalf("got no cell %s: %v", b.cell, err)
 	}

@@ -11,7 +11,7 @@ func TestClientPoliciesHalveThePartitionsMisses(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	missedShare := func(flags string) float64 {
-		s := runWithFault(t, faultRun{words: "etcd partial-partition --duration 8s --fault-at 1s --fault-for 6s " +
+		s := runWithFault(t, faultRun{args: "etcd partial-partition --duration 8s --fault-at 1s --fault-for 6s " +
 			"--op-timeout 2s --slo 1s --link-latency 12ms " + flags})
 		if s.Verdict != results.StatusValid {
 			t.Fatalf("%s: got %s, want a valid run: %s", flags, s.Verdict, s.Reason)
@@ -34,7 +34,7 @@ func TestClientPoliciesHideNoLostWrite(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	s := runWithFault(t, faultRun{
-		words: "etcd --duration 7s --fault-at 1s --fault-for 3s --balance least-request --require-leader retry",
+		args:  "etcd --duration 7s --fault-at 1s --fault-for 3s --balance least-request --require-leader retry",
 		flags: []string{"--faults", "lost-flush target=n1; lost-flush target=n2; lost-flush target=n3"},
 	})
 	if lost := s.Findings.Lost; s.Verdict != results.StatusInvalid || lost == nil || lost.N == 0 {
@@ -46,7 +46,7 @@ func TestClientPoliciesHideNoLostWrite(t *testing.T) {
 func TestAllClientsStayOnTheirFollower(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
-	s := runWithFault(t, faultRun{words: "etcd pause --balance follower --fault-target follower --leader n1 " +
+	s := runWithFault(t, faultRun{args: "etcd pause --balance follower --fault-target follower --leader n1 " +
 		"--duration 5s --fault-at 1s --fault-for 3s --slo 500ms"})
 	if missed := 1 - s.Degradation.Good.During.Ratio; s.Verdict != results.StatusValid || missed < 0.6 {
 		t.Errorf("got %s with %.0f %% missed during the pause, want a valid run with over 60 %%: %s",

@@ -28,7 +28,7 @@ import (
 
 // A faultRun is a run with a fault, and the effect that it must have on a real etcd.
 type faultRun struct {
-	words      string   // system and fault, with flags
+	args       string   // system and fault, with flags
 	flags      []string // more of them, each with its value after it
 	topology   string   // "": simple
 	load       string   // the workload; "": uniform
@@ -221,102 +221,102 @@ var sessions = strings.Fields("--balance sticky --leader n2 --duration 11s --fau
 
 var faultRuns = []faultRun{
 	// Several mechanisms in one run each, one after the other; the faults also have runs of their own below.
-	{words: `etcd --duration 14s --faults [{"fault":"slow-disk","at":1,"for":2},{"fault":"flaky-link","at":3.5,"for":2},{"fault":"refuse","at":6,"for":2},{"fault":"isolate-follower","at":8.5,"for":2,"with":{"cut":"reset"}},{"fault":"starve","at":11,"for":2}]`,
+	{args: `etcd --duration 14s --faults [{"fault":"slow-disk","at":1,"for":2},{"fault":"flaky-link","at":3.5,"for":2},{"fault":"refuse","at":6,"for":2},{"fault":"isolate-follower","at":8.5,"for":2,"with":{"cut":"reset"}},{"fault":"starve","at":11,"for":2}]`,
 		nodes: 3, injections: 5, want: []effect{answers}},
-	{words: `etcd --duration 16s --faults [{"fault":"pause","at":1,"for":2.5},{"fault":"partial-partition","at":5,"for":2},{"fault":"isolate","at":8,"for":2.5,"with":{"cut":"link-down"}},{"fault":"power-cut","at":12,"for":2.5,"with":{"power-off":"1s"}}]`,
+	{args: `etcd --duration 16s --faults [{"fault":"pause","at":1,"for":2.5},{"fault":"partial-partition","at":5,"for":2},{"fault":"isolate","at":8,"for":2.5,"with":{"cut":"link-down"}},{"fault":"power-cut","at":12,"for":2.5,"with":{"power-off":"1s"}}]`,
 		nodes: 3, injections: 4, want: []effect{unseats, answers}},
-	{words: `etcd --auth --tls all --duration 18s --faults [{"fault":"replace-member","at":6,"for":3},{"fault":"expire-certificate","at":11,"for":5},{"fault":"reset","at":12}]`,
+	{args: `etcd --auth --tls all --duration 18s --faults [{"fault":"replace-member","at":6,"for":3},{"fault":"expire-certificate","at":11,"for":5},{"fault":"reset","at":12}]`,
 		nodes: 3, injections: 3, want: []effect{unseats, answers}},
-	{words: "etcd none", nodes: 3},
-	{words: "etcd leader", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd leader", flags: []string{"--threshold", "watch p99 < 60s"}, load: "watch", nodes: 3, injections: 1, want: []effect{unseats, answers, watched}},
-	{words: "etcd leader-only", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd pause", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd kill-n", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd kill-n --kill-n 2", nodes: 3, injections: 1, want: []effect{neverBack}},
-	{words: "etcd restart-all", nodes: 3, injections: 1, want: []effect{unseats, downUntilHealed}},
-	{words: "etcd power-cut --power-off 2s", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd power-cut --fault-target all --fault-at 1s --fault-for 7s --power-cuts 2 --power-off 500ms", nodes: 3, injections: 2, want: []effect{unseats, answers}},
-	{words: "etcd starve", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd slow-disk", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd stalled-disk", nodes: 3, injections: 1},
-	{words: "etcd failing-disk", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd full-disk", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd bit-rot", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd bad-sector", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd torn-write --fault-for 3s", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd lost-flush", nodes: 3, injections: 2, invalid: true},
-	{words: "etcd rolling --fault-at 1s --fault-for 6s", nodes: 3, injections: 3, want: []effect{unseats}},
-	{words: "etcd rolling --fault-at 1s --fault-for 3s --signal term --order followers-first --move-leader", nodes: 3, injections: 3, want: []effect{unseats, answers}},
-	{words: "etcd leader --signal term", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd cut --fault-between leader,others", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd cut --leader n1 --fault-from n1,n2 --fault-to n3,n4,n5 --fault-both-ways", nodes: 5, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd cut --fault-from leader,follower --fault-to others --fault-both-ways --number-nodes 5", injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd shape --fault-between nodes --fault-mtu 1400", nodes: 3, injections: 1, want: []effect{keeps, neverDown}},
-	{words: "etcd shape --fault-between nodes --fault-mtu 1400 --payload-size 3000", nodes: 3, injections: 1, want: []effect{writesHang}},
-	{words: `etcd --leader n1 --duration 24s --faults [{"fault":"cut","at":1,"for":5,"with":{"between":"n3,nodes"}},{"fault":"lose-quorum","target":"n3","at":3,"for":4}]`,
+	{args: "etcd none", nodes: 3},
+	{args: "etcd leader", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd leader", flags: []string{"--threshold", "watch p99 < 60s"}, load: "watch", nodes: 3, injections: 1, want: []effect{unseats, answers, watched}},
+	{args: "etcd leader-only", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd pause", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd kill-n", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd kill-n --kill-n 2", nodes: 3, injections: 1, want: []effect{neverBack}},
+	{args: "etcd restart-all", nodes: 3, injections: 1, want: []effect{unseats, downUntilHealed}},
+	{args: "etcd power-cut --power-off 2s", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd power-cut --fault-target all --fault-at 1s --fault-for 7s --power-cuts 2 --power-off 500ms", nodes: 3, injections: 2, want: []effect{unseats, answers}},
+	{args: "etcd starve", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd slow-disk", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd stalled-disk", nodes: 3, injections: 1},
+	{args: "etcd failing-disk", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd full-disk", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd bit-rot", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd bad-sector", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd torn-write --fault-for 3s", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd lost-flush", nodes: 3, injections: 2, invalid: true},
+	{args: "etcd rolling --fault-at 1s --fault-for 6s", nodes: 3, injections: 3, want: []effect{unseats}},
+	{args: "etcd rolling --fault-at 1s --fault-for 3s --signal term --order followers-first --move-leader", nodes: 3, injections: 3, want: []effect{unseats, answers}},
+	{args: "etcd leader --signal term", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd cut --fault-between leader,others", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd cut --leader n1 --fault-from n1,n2 --fault-to n3,n4,n5 --fault-both-ways", nodes: 5, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd cut --fault-from leader,follower --fault-to others --fault-both-ways --number-nodes 5", injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd shape --fault-between nodes --fault-mtu 1400", nodes: 3, injections: 1, want: []effect{keeps, neverDown}},
+	{args: "etcd shape --fault-between nodes --fault-mtu 1400 --payload-size 3000", nodes: 3, injections: 1, want: []effect{writesHang}},
+	{args: `etcd --leader n1 --duration 24s --faults [{"fault":"cut","at":1,"for":5,"with":{"between":"n3,nodes"}},{"fault":"lose-quorum","target":"n3","at":3,"for":4}]`,
 		nodes: 3, injections: 4, want: []effect{losesWithQuorum}},
-	{words: "etcd restore-snapshot --duration 12s", nodes: 3, injections: 2, want: []effect{downUntilHealed, losesWithQuorum}},
-	{words: "etcd restore-snapshot --fault-for 1s", load: "watch", nodes: 3, injections: 2, want: []effect{deceivesWatchers}},
-	{words: "etcd restore-snapshot --bump-revision 1000000000 --mark-compacted --fault-for 1s", load: "watch",
+	{args: "etcd restore-snapshot --duration 12s", nodes: 3, injections: 2, want: []effect{downUntilHealed, losesWithQuorum}},
+	{args: "etcd restore-snapshot --fault-for 1s", load: "watch", nodes: 3, injections: 2, want: []effect{deceivesWatchers}},
+	{args: "etcd restore-snapshot --bump-revision 1000000000 --mark-compacted --fault-for 1s", load: "watch",
 		nodes: 3, injections: 2, want: []effect{losesWithQuorum, tellsWatchers}},
-	{words: "etcd none --defrag-every 2s", nodes: 3, want: []effect{defragments}},
-	{words: "etcd defrag --order followers-first", nodes: 3, injections: 3, want: []effect{inTurn, answers, reclaims}},
-	{words: "etcd backup --tls all --auth --fault-at 1s --fault-every 3s", nodes: 3, injections: 3, want: []effect{keeps, answers}},
-	{words: "etcd reconfigure --to-setting election-timeout=1000 --to-setting heartbeat-interval=100 --to-setting max-txn-ops=200 --fault-at 1s --fault-for 6s",
+	{args: "etcd none --defrag-every 2s", nodes: 3, want: []effect{defragments}},
+	{args: "etcd defrag --order followers-first", nodes: 3, injections: 3, want: []effect{inTurn, answers, reclaims}},
+	{args: "etcd backup --tls all --auth --fault-at 1s --fault-every 3s", nodes: 3, injections: 3, want: []effect{keeps, answers}},
+	{args: "etcd reconfigure --to-setting election-timeout=1000 --to-setting heartbeat-interval=100 --to-setting max-txn-ops=200 --fault-at 1s --fault-for 6s",
 		nodes: 3, injections: 3, want: []effect{inTurn, answers}},
-	{words: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s",
+	{args: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s",
 		nodes: 3, injections: 7, want: []effect{inTurn, answers}},
-	{words: "etcd rotate-ca --tls all --rotation at-once --duration 15s --fault-at 1s --fault-for 8s",
+	{args: "etcd rotate-ca --tls all --rotation at-once --duration 15s --fault-at 1s --fault-for 8s",
 		nodes: 3, injections: 4, want: []effect{down}},
 	// A sticky client begins with n1.
-	{words: "etcd leader --fault-target n1 --lease-ttl 6s", flags: sessions, load: "uniform,lease",
+	{args: "etcd leader --fault-target n1 --lease-ttl 6s", flags: sessions, load: "uniform,lease",
 		nodes: 3, injections: 1, want: []effect{keepsSessions}},
-	{words: "etcd pause --fault-target n1 --lease-ttl 3s", flags: sessions, load: "uniform,lease",
+	{args: "etcd pause --fault-target n1 --lease-ttl 3s", flags: sessions, load: "uniform,lease",
 		nodes: 3, injections: 1, want: []effect{endsSessions}},
-	{words: "etcd cut --fault-between n1,nodes --lease-ttl 3s", flags: sessions, load: "uniform,lease",
+	{args: "etcd cut --fault-between n1,nodes --lease-ttl 3s", flags: sessions, load: "uniform,lease",
 		nodes: 3, injections: 1, want: []effect{endsSessions}},
-	{words: "etcd shape --fault-between leader,follower --fault-latency 50ms", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd move-leader", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd partial-partition", flags: brief, nodes: 3, injections: 1, want: []effect{keeps, answers}},
-	{words: "etcd partial-partition --cut reset", nodes: 5, injections: 1, want: []effect{answers}},
-	{words: "etcd-no-pre-vote partial-partition", nodes: 3, injections: 1, want: []effect{keeps, unseatsAtTheHeal, answers}},
-	{words: "etcd intermittent-partial --mtbf 500ms", nodes: 3, injections: 3, want: []effect{answers}},
-	{words: "etcd intermittent-full --mtbf 500ms --cut reset", nodes: 3, injections: 3, want: []effect{answers}},
-	{words: "etcd intermittent-full --mtbf 500ms --cut link-down", nodes: 3, injections: 3, want: []effect{answers}},
-	{words: "etcd isolate", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd isolate --cut link-down", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd isolate-follower --cut reset", flags: brief, nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd lose-region", topology: "wan", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd cut-region", topology: "wan", nodes: 3, injections: 1, want: []effect{unseats, answersOthers}},
-	{words: "etcd one-way", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd one-way-in", nodes: 3, injections: 1, want: []effect{unseats, answers}},
-	{words: "etcd majority", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd ring", nodes: 5, injections: 1, want: []effect{answers}},
-	{words: "etcd bridge", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd quorum-loss", nodes: 5, injections: 1, want: []effect{unseats}},
-	{words: "etcd constrained", nodes: 5, injections: 2, want: []effect{unseats, downUntilHealed}},
-	{words: "etcd chained", nodes: 3, injections: 1, want: []effect{keeps, answers}},
-	{words: "etcd no-quorum-leader", nodes: 5, injections: 1, want: []effect{unseats}},
-	{words: "etcd flaky-link", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd slow-link", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd lossy", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd detach-follower", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd replace-member --auth --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd add-learner --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd restore-empty", nodes: 3, injections: 1, invalid: true},
-	{words: "etcd quota", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd compact", nodes: 3, injections: 1, want: []effect{answers, reclaims}},
-	{words: "etcd unread-log --etcd-flag log-level=debug", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd refuse", flags: brief, nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd reset", nodes: 3, injections: 1, want: []effect{answers}},
-	{words: "etcd expire-certificate --tls all --expired both", nodes: 3, injections: 1, want: []effect{keeps, answers}},
-	{words: `etcd --tls all --faults [{"fault":"expire-certificate","at":2,"for":6},{"fault":"reset","at":3}]`, nodes: 3, injections: 2, want: []effect{unseats, answers}},
-	{words: "etcd upgrade --to-version /proc/self/exe --duration 18s --fault-at 1s --fault-for 12s", nodes: 3, injections: 3, want: []effect{unseats, answers}},
-	{words: "etcd downgrade --to-version v3.6.16 --duration 30s --fault-at 16s --fault-for 9s", nodes: 3, injections: 4, want: []effect{unseats, answers}},
-	{words: "etcd churn --churn-slot 2s --fault-at 1s --fault-for 6s", nodes: 3, injections: 3},
-	{words: "etcd leader,shape --fault-between nodes --fault-loss 1", nodes: 3, injections: 2, want: []effect{unseats, answers}},
-	{words: `etcd --faults [{"fault":"leader","target":"follower","at":2,"for":3},{"fault":"pause","at":3,"for":3}]`, nodes: 5, injections: 2, want: []effect{unseats}},
+	{args: "etcd shape --fault-between leader,follower --fault-latency 50ms", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd move-leader", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd partial-partition", flags: brief, nodes: 3, injections: 1, want: []effect{keeps, answers}},
+	{args: "etcd partial-partition --cut reset", nodes: 5, injections: 1, want: []effect{answers}},
+	{args: "etcd-no-pre-vote partial-partition", nodes: 3, injections: 1, want: []effect{keeps, unseatsAtTheHeal, answers}},
+	{args: "etcd intermittent-partial --mtbf 500ms", nodes: 3, injections: 3, want: []effect{answers}},
+	{args: "etcd intermittent-full --mtbf 500ms --cut reset", nodes: 3, injections: 3, want: []effect{answers}},
+	{args: "etcd intermittent-full --mtbf 500ms --cut link-down", nodes: 3, injections: 3, want: []effect{answers}},
+	{args: "etcd isolate", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd isolate --cut link-down", flags: brief, nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd isolate-follower --cut reset", flags: brief, nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd lose-region", topology: "wan", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd cut-region", topology: "wan", nodes: 3, injections: 1, want: []effect{unseats, answersOthers}},
+	{args: "etcd one-way", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd one-way-in", nodes: 3, injections: 1, want: []effect{unseats, answers}},
+	{args: "etcd majority", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd ring", nodes: 5, injections: 1, want: []effect{answers}},
+	{args: "etcd bridge", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd quorum-loss", nodes: 5, injections: 1, want: []effect{unseats}},
+	{args: "etcd constrained", nodes: 5, injections: 2, want: []effect{unseats, downUntilHealed}},
+	{args: "etcd chained", nodes: 3, injections: 1, want: []effect{keeps, answers}},
+	{args: "etcd no-quorum-leader", nodes: 5, injections: 1, want: []effect{unseats}},
+	{args: "etcd flaky-link", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd slow-link", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd lossy", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd detach-follower", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd replace-member --auth --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd add-learner --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd restore-empty", nodes: 3, injections: 1, invalid: true},
+	{args: "etcd quota", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd compact", nodes: 3, injections: 1, want: []effect{answers, reclaims}},
+	{args: "etcd unread-log --etcd-flag log-level=debug", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd refuse", flags: brief, nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd reset", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd expire-certificate --tls all --expired both", nodes: 3, injections: 1, want: []effect{keeps, answers}},
+	{args: `etcd --tls all --faults [{"fault":"expire-certificate","at":2,"for":6},{"fault":"reset","at":3}]`, nodes: 3, injections: 2, want: []effect{unseats, answers}},
+	{args: "etcd upgrade --to-version /proc/self/exe --duration 18s --fault-at 1s --fault-for 12s", nodes: 3, injections: 3, want: []effect{unseats, answers}},
+	{args: "etcd downgrade --to-version v3.6.16 --duration 30s --fault-at 16s --fault-for 9s", nodes: 3, injections: 4, want: []effect{unseats, answers}},
+	{args: "etcd churn --churn-slot 2s --fault-at 1s --fault-for 6s", nodes: 3, injections: 3},
+	{args: "etcd leader,shape --fault-between nodes --fault-loss 1", nodes: 3, injections: 2, want: []effect{unseats, answers}},
+	{args: `etcd --faults [{"fault":"leader","target":"follower","at":2,"for":3},{"fault":"pause","at":3,"for":3}]`, nodes: 5, injections: 2, want: []effect{unseats}},
 }
 
 // TestFaults injects faults into a real etcd, and wants the run to be valid, every strike and its
@@ -325,7 +325,7 @@ func TestFaults(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	for _, b := range append(slices.Clone(faultRuns), otherFaultRuns(t)...) {
-		t.Run(strings.ReplaceAll(b.words, " ", "_"), func(t *testing.T) {
+		t.Run(strings.ReplaceAll(b.args, " ", "_"), func(t *testing.T) {
 			t.Parallel()
 			runFault(t, b)
 		})
@@ -343,7 +343,7 @@ func runFault(t *testing.T, b faultRun) {
 	if s.Verdict != want {
 		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, want, s.Reason, s.Harness, s.Checks)
 	}
-	if u := s.Unsettled; b.words == "etcd restore-empty" {
+	if u := s.Unsettled; b.args == "etcd restore-empty" {
 		if u == nil || s.Rejoin == nil || !s.Rejoin.Censored || !slices.Equal(u.NotChecked, []string{s.Rejoin.Node}) {
 			t.Errorf("got %+v and rejoin %+v, want one node that never returns, and the others read", u, s.Rejoin)
 		}
@@ -359,7 +359,7 @@ func runFault(t *testing.T, b faultRun) {
 	}
 	for _, e := range b.want {
 		if why := e.seen(s); why != "" {
-			t.Errorf("%s: want that it %s; %s", b.words, e.name, why)
+			t.Errorf("%s: want that it %s; %s", b.args, e.name, why)
 		}
 	}
 }
@@ -392,8 +392,8 @@ func runWithFault(t *testing.T, b faultRun) (s results.Summary) {
 
 // command returns the words and flags of the run.
 func (b faultRun) command() []string {
-	words := append(strings.Fields(b.words), b.flags...)
-	command := []string{words[0], cmp.Or(b.topology, "simple"), cmp.Or(b.load, "uniform")}
+	args := append(strings.Fields(b.args), b.flags...)
+	command := []string{args[0], cmp.Or(b.topology, "simple"), cmp.Or(b.load, "uniform")}
 	for _, f := range []string{"number-nodes 3", "duration 9s", "failure-timeout 500ms", "op-timeout 1s", "link-latency 2ms", "rate 40"} {
 		name, value, _ := strings.Cut(f, " ")
 		if name == "number-nodes" && b.nodes != 0 {
@@ -402,11 +402,11 @@ func (b faultRun) command() []string {
 		if name == "rate" && b.load == "app" { // its load is fixed
 			continue
 		}
-		if !slices.Contains(words, "--"+name) { // a trial may have its own
-			words = append(words, "--"+name, value)
+		if !slices.Contains(args, "--"+name) { // a trial may have its own
+			args = append(args, "--"+name, value)
 		}
 	}
-	return append(command, words[1:]...)
+	return append(command, args[1:]...)
 }
 
 // recorded returns the summary of what the command runs; the directory is appended to the command.
@@ -489,7 +489,7 @@ func recount(t *testing.T, dir string, s results.Summary, terminal string) {
 func otherFaultRuns(t *testing.T) (all []faultRun) {
 	for _, w := range reckon.RealFaults() {
 		tried := slices.ContainsFunc(faultRuns, func(b faultRun) bool {
-			return slices.Contains(strings.FieldsFunc(b.words, func(r rune) bool { return strings.ContainsRune(" ,\"", r) }), w.Name)
+			return slices.Contains(strings.FieldsFunc(b.args, func(r rune) bool { return strings.ContainsRune(" ,\"", r) }), w.Name)
 		})
 		tried = tried || slices.Contains(workerFaults, w.Name)
 		if !tried && w.Flags().Lookup("faults") == nil { // which has a word of its own, --faults
@@ -502,7 +502,7 @@ func otherFaultRuns(t *testing.T) (all []faultRun) {
 // faultRunOf returns the run of a word without an entry in the table: it strikes at least once,
 // every strike and heal is observed, and the run is valid.
 func faultRunOf(w reckon.Word[reckon.Fault]) faultRun {
-	b := faultRun{words: "etcd " + w.Name, injections: 1}
+	b := faultRun{args: "etcd " + w.Name, injections: 1}
 	if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
 		trial := f.Trial()
 		b.topology, b.load, b.invalid = trial.Topology, trial.Workload, trial.Invalid
@@ -526,7 +526,7 @@ func TestEveryFaultCanBeTried(t *testing.T) {
 			name := strings.TrimPrefix(command[i], "--")
 			given[name] = append(given[name], command[i+1])
 		}
-		p, err := plan.New(plan.Words{System: command[0], Topology: command[1], Workload: command[2], Fault: command[3]}, given)
+		p, err := plan.New(plan.Args{System: command[0], Topology: command[1], Workload: command[2], Fault: command[3]}, given)
 		if err != nil {
 			t.Errorf("%s: %v; a fault that three nodes under uniform do not suit needs a Trial", w.Name, err)
 		} else if len(p.Injections) == 0 && w.Name != "none" {

@@ -12,7 +12,7 @@ func TestNewFaultIsInjected(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
 	if name := newfault.Name(); name != "" {
-		isNew := func(b faultRun) bool { return b.words == "etcd "+name && b.injections == 1 }
+		isNew := func(b faultRun) bool { return b.args == "etcd "+name && b.injections == 1 }
 		if b := otherFaultRuns(t); !slices.ContainsFunc(b, isNew) {
 			t.Errorf("TestFaults injects %+v", b)
 		}

@@ -178,7 +178,7 @@ func (b storeBug) runAll(t *testing.T, server string) (row string) {
 		t.Logf("%s (acted: %v)\n%s", command, acted, s.Answer)
 		switch {
 		case s.Verdict == results.StatusHarness:
-			t.Errorf("%s: got %s, want a verdict on the store: %q", command, s.Verdict.Word(), s.Harness)
+			t.Errorf("%s: got %s, want a verdict on the store: %q", command, s.Verdict.Label(), s.Harness)
 		case (b.correct || !acted) && s.Verdict != results.StatusValid:
 			t.Errorf("%s: no bug acted: got %s, want valid", command, s.Verdict)
 		case ((acted && b.always) || command == b.provenBy) && s.Verdict != results.StatusInvalid:

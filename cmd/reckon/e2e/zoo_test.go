@@ -54,7 +54,7 @@ func TestBlind(t *testing.T) {
 
 // unlabelled returns a copy of the server whose path says nothing.
 func unlabelled(t *testing.T, b zoo.Bug, system string, number int) string {
-	p, err := plan.New(b.Words(system), b.Given())
+	p, err := plan.New(b.Args(system), b.Given())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +88,7 @@ func shows(t *testing.T, b zoo.Bug, server string) bool {
 	conclusive := 0
 	for try := range tries {
 		dir := filepath.Join(t.TempDir(), "run")
-		w := b.Words("etcd@" + server)
+		w := b.Args("etcd@" + server)
 		args := append(append(w.List(), b.Arguments()...), "--result-location", dir, fmt.Sprintf("--seed=%d", try))
 		var out []byte
 		resultstest.Real(t.Logf, dir, func() int {

@@ -94,16 +94,16 @@ func (h *Hunt) Run(p *plan.Plan, location string) error {
 		return err
 	}
 	defer unlock()
-	given := simplify.Given(p.Words, p.Flags, p.Given)
+	given := simplify.Given(p.Args, p.Flags, p.Given)
 	c, err := openHunt(location, given.Arguments(), conditions.OnlyInputs(results.NewPlanFile(p, location)))
 	if err != nil {
 		return err
 	}
 	defer c.close()
-	if len(c.done) > 0 && conditions.HasUserProgram(p.Words, p.Flags) {
+	if len(c.done) > 0 && conditions.HasUserProgram(p.Args, p.Flags) {
 		conditions.NoteReusedSince(os.Stderr, len(c.done), c.madeWith.Started, conditions.NewDirectoryAdvice)
 	}
-	given.Flags = plan.WithEtcdVerifyAll(p.Words.System, given.Flags)
+	given.Flags = plan.WithEtcdVerifyAll(p.Args.System, given.Flags)
 	plans := func(yield func(outcome, series.Plan) bool) {
 		for n := first; ; n++ {
 			if !c.hasRun(n) && shard.Takes(n-first) {
@@ -164,7 +164,7 @@ func (h *Hunt) recordRun(c *huntLog, o outcome, r series.Run, command string) er
 func (h *Hunt) nextTry(c *huntLog, n uint64, given simplify.Case, load time.Duration) hunt.NovelTry {
 	if h.vary {
 		t := c.picker.Next(n, load)
-		if _, err := plan.New(given.Words, applyTry(given, t).Flags); err == nil {
+		if _, err := plan.New(given.Args, applyTry(given, t).Flags); err == nil {
 			return t
 		}
 	}

@@ -59,7 +59,7 @@ func recorded(t *testing.T, path string, s results.Summary) series.Exit {
 
 // A search that its budget ended says so, and how often the given plan failed is told by the runs that it had.
 func TestBudgetEnds(t *testing.T) {
-	c := simplify.Case{Words: plan.Words{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"}}
+	c := simplify.Case{Args: plan.Args{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"}}
 	made := 0
 	h := &shrinker{Series: &series.Series{Location: t.TempDir()}, check: "durable", firstSeed: 1, tries: 2, deadline: time.Now().Add(time.Hour)}
 	h.start = func(_ context.Context, path string) series.Exit {
@@ -113,9 +113,9 @@ func TestFailing(t *testing.T) {
 
 // Real runs of its plan do not reduce a simulated run, nor a session at the prompt.
 func TestShrinkRefuses(t *testing.T) {
-	words, seed := plan.Words{System: "gossip", Topology: "simple", Workload: "sessions", Fault: "leader"}, plan.Flags{"seed": {"1"}}
-	simulated, e1 := plan.Simulated(words, seed)
-	real, e2 := plan.New(words, seed)
+	args, seed := plan.Args{System: "gossip", Topology: "simple", Workload: "sessions", Fault: "leader"}, plan.Flags{"seed": {"1"}}
+	simulated, e1 := plan.Simulated(args, seed)
+	real, e2 := plan.New(args, seed)
 	if err := errors.Join(e1, e2); err != nil {
 		t.Fatal(err)
 	}
@@ -144,7 +144,7 @@ func TestShrinkRefuses(t *testing.T) {
 func TestGoTest(t *testing.T) {
 	const golden = "testdata/repro/repro_test.go"
 	c := simplify.Case{
-		Words: plan.Words{System: "memory-liar", Topology: "simple", Workload: "uniform", Fault: "none"},
+		Args:  plan.Args{System: "memory-liar", Topology: "simple", Workload: "uniform", Fault: "none"},
 		Flags: plan.Flags{"lie-rate": {"50%"}, "duration": {"1s"}, "faults": {`[{"fault":"leader"}]`}},
 	}
 	got, err := goTest(c, "durable", "3 of 4 runs", 4)

@@ -25,7 +25,7 @@ func (c *huntLog) openInputs(run results.PlanFile) error {
 	seeds, err := os.Stat(filepath.Join(c.dir, seedsName))
 	hasBegun := err == nil
 	if hasBegun {
-		then.Words = run.Words // earlier releases did not record them
+		then.Args = run.Args // earlier releases did not record them
 	}
 	if changed := strings.Join(now.Stale(then), ", "); changed != "" {
 		runs, _ := fs.Glob(os.DirFS(c.dir), "seed-*") // the pattern is well-formed

@@ -18,7 +18,7 @@ func TestOlderHuntsOfLeasesBeginAgain(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, seedsName), []byte("3\tvalid\n"), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		run := results.PlanFile{Words: plan.Words{Workload: workload}, LoadVersion: reckon.LoadVersion}
+		run := results.PlanFile{Args: plan.Args{Workload: workload}, LoadVersion: reckon.LoadVersion}
 		for call := range 2 {
 			c, err := openHunt(dir, strings.Fields("etcd simple "+workload+" churn"), run)
 			if err != nil {

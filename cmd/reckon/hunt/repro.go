@@ -27,9 +27,9 @@ const (
 // goTest returns a Go test that fails if the case violates the check in any of the given number of runs. seen says how
 // often the original plan failed.
 func goTest(c simplify.Case, check, seen string, runs int) ([]byte, error) {
-	words := c.Words.List()
+	args := c.Args.List()
 	var rest strings.Builder
-	for _, a := range (plan.Secrets{}).MaskArguments(c.Arguments()[len(words):]) {
+	for _, a := range (plan.Secrets{}).MaskArguments(c.Arguments()[len(args):]) {
 		rest.WriteString(",\n" + goLiteral(a))
 	}
 	return format.Source(fmt.Appendf(nil, `// Package repro has a failure that reckon shrink reduced, as a test that fails for as long as it is there.
@@ -48,7 +48,7 @@ func TestMain(m *testing.M) { reckontest.Main(m) }
 func TestRepro(t *testing.T) {
 	reckontest.Holds(t, %q, %d, %q%s)
 }
-`, seen, check, runs, strings.Join(words, " "), rest.String()))
+`, seen, check, runs, strings.Join(args, " "), rest.String()))
 }
 
 // goLiteral returns s as a Go string literal. It prefers a raw literal to escaped quotes.

@@ -186,7 +186,7 @@ func (s *searcher) prepareAreas(file string) error {
 			return fmt.Errorf("%s: %w", file, err)
 		}
 		for _, p := range plans {
-			needs := fmt.Sprint(a.Name, p.Words.System, p.Requires())
+			needs := fmt.Sprint(a.Name, p.Args.System, p.Requires())
 			if a.Simulated {
 				err = checkSimulable(p)
 			} else if !done[needs] {
@@ -272,7 +272,7 @@ func (s *searcher) recordRun(t hunt.Try, r series.Run, err error) error {
 	fresh, failure := s.state.Add(t, o, s.Known)
 	s.runs++
 	suspect := failure != nil && failure.Explained(s.Known) == ""
-	line := o.Summary.Verdict.Word()
+	line := o.Summary.Verdict.Label()
 	switch {
 	case failure != nil && !suspect:
 		line += ", as is known: " + failure.Explained(s.Known)

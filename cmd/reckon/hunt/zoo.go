@@ -60,7 +60,7 @@ and 4 if a run was inconclusive.`,
 				return err
 			}
 			for _, b := range bugs { // no run waits for a build
-				for _, w := range []plan.Words{b.Words(b.Affected), b.Controlled()} {
+				for _, w := range []plan.Args{b.Args(b.Affected), b.Controlled()} {
 					if _, _, refused, err := prepare(b, w); err != nil || refused != "" {
 						return fmt.Errorf("%s: %w", b.Issue, cmp.Or(err, errors.New(refused)))
 					}
@@ -161,7 +161,7 @@ func (k bugRunner) reproduce(b zoo.Bug, tries, repeats int) (check.Verdict, erro
 // runVersion makes up to maxRuns runs of the control, or else of the affected version. The tally omits inconclusive
 // runs. last is the first run that shows the bug, or else the last run.
 func (k bugRunner) runVersion(b zoo.Bug, control bool, maxRuns int, untilFound bool) (t zoo.Tally, last trial, err error) {
-	w := b.Words(b.Affected)
+	w := b.Args(b.Affected)
 	if control {
 		w = b.Controlled()
 	}

@@ -92,7 +92,7 @@ func (a *audit) prepare() error {
 	for _, b := range zoo.All() {
 		f := &finding{}
 		var err error
-		if f.Bug, f.server, f.Refused, err = prepare(b, b.Words(a.result.System)); err != nil {
+		if f.Bug, f.server, f.Refused, err = prepare(b, b.Args(a.result.System)); err != nil {
 			return err
 		}
 		if f.Refused == "" {

@@ -39,8 +39,8 @@ func withRunner(location, name string, runs func(k bugRunner) error) error {
 
 // A server is the program that a run's arguments resolve to on this machine.
 type server struct {
-	words   plan.Words // with the system's exact version
-	program string     // distinguishes programs of the same name, such as two builds of one file
+	args    plan.Args // with the system's exact version
+	program string    // distinguishes programs of the same name, such as two builds of one file
 }
 
 // programOf returns the value for server.program: the program's digest if it is known, else its version.
@@ -53,7 +53,7 @@ func programOf(found *reckon.Prepared, version string) string {
 
 // prepare plans a run of the bug, and finds or builds its server. It returns the bug with its flags named as that
 // server names them. If the server lacks a flag that provokes the bug, refused says which.
-func prepare(b zoo.Bug, w plan.Words) (ready zoo.Bug, s server, refused string, err error) {
+func prepare(b zoo.Bug, w plan.Args) (ready zoo.Bug, s server, refused string, err error) {
 	b = b.With(w)
 	for _, ready := range []zoo.Bug{b, b.Later()} {
 		p, err := plan.New(w, ready.Given())
@@ -63,7 +63,7 @@ func prepare(b zoo.Bug, w plan.Words) (ready zoo.Bug, s server, refused string, 
 		switch {
 		case err == nil:
 			version, err := p.SystemVersion()
-			return ready, server{p.Words, programOf(p.Prepared, version)}, "", err
+			return ready, server{p.Args, programOf(p.Prepared, version)}, "", err
 		case !errors.Is(err, systems.ErrNoFlag):
 			return b, s, "", err
 		}
@@ -82,8 +82,8 @@ type trial struct {
 // try makes the n-th run of the bug on the server, counting from 1. It reuses the run of an earlier call, unless that
 // was inconclusive.
 func (k bugRunner) try(b zoo.Bug, s server, n int) (t trial, err error) {
-	t.name = fmt.Sprintf("%s-%s-%d", b.Issue, launch.InPath(launch.ShortSystem(s.words.System)+" "+s.words.Fault), n)
-	args := append(s.words.List(), b.Arguments()...)
+	t.name = fmt.Sprintf("%s-%s-%d", b.Issue, launch.InPath(launch.ShortSystem(s.args.System)+" "+s.args.Fault), n)
+	args := append(s.args.List(), b.Arguments()...)
 	p := series.Plan{Name: t.name, Args: append(args, fmt.Sprintf("--seed=%d", seed.Derive(1, t.name))), Start: k.start}
 	if err := launch.SetAsideStale(k.Location, t.name); err != nil {
 		return t, err
@@ -117,10 +117,10 @@ func (s server) checkSameServer(path string) error {
 	switch program := programOf(f.Prepared, f.Versions["system"]); {
 	case err != nil:
 		return err
-	case f.Words.System != s.words.System:
-		return fmt.Errorf("is a run of %s, not of %s", f.Words.System, s.words.System)
+	case f.Args.System != s.args.System:
+		return fmt.Errorf("is a run of %s, not of %s", f.Args.System, s.args.System)
 	case program != s.program:
-		return fmt.Errorf("is a run of %s, and %s is now %s", program, s.words.System, s.program)
+		return fmt.Errorf("is a run of %s, and %s is now %s", program, s.args.System, s.program)
 	}
 	return nil
 }

@@ -38,15 +38,15 @@ func TestPrepare(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ready, _, refused, err := prepare(b, b.Words("etcd"))
+	ready, _, refused, err := prepare(b, b.Args("etcd"))
 	if err != nil || refused != "" || strings.Contains(strings.Join(ready.Arguments(), " "), "experimental-") {
 		t.Errorf("%v, %q, %v", ready.Arguments(), refused, err)
 	}
 	b.Flags["etcd-flag"] = append(b.Flags["etcd-flag"], "xyzzy=1")
-	if _, _, refused, err := prepare(b, b.Words("etcd")); err != nil || !strings.Contains(refused, "has no such flag") {
+	if _, _, refused, err := prepare(b, b.Args("etcd")); err != nil || !strings.Contains(refused, "has no such flag") {
 		t.Errorf("a flag that no etcd has: %q, %v", refused, err)
 	}
-	if _, _, refused, err := prepare(b, b.Words("etcd@/none")); err == nil {
+	if _, _, refused, err := prepare(b, b.Args("etcd@/none")); err == nil {
 		t.Errorf("no such file: %q", refused)
 	}
 }
@@ -57,8 +57,8 @@ func TestContinue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	found := reckon.Prepared{Word: "etcd@/built/etcd", SHA256: "aa"}
-	now := server{b.Words(found.Word), programOf(&found, "")}
+	found := reckon.Prepared{Arg: "etcd@/built/etcd", SHA256: "aa"}
+	now := server{b.Args(found.Arg), programOf(&found, "")}
 	verdicts := []check.Verdict{check.Unknown, check.Invalid} // of the runs that are made
 	made := 0
 	k := bugRunner{Series: &series.Series{Location: t.TempDir()}, ctx: t.Context()}
@@ -68,8 +68,8 @@ func TestContinue(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer dir.Close()
-		f := results.PlanFile{Format: results.CurrentFormat, Words: now.words, Prepared: &found}
-		s := results.Summary{Verdict: results.StatusHarness, Words: now.words.List(), Checks: []check.Result{{Name: b.Check, Verdict: verdicts[made]}}}
+		f := results.PlanFile{Format: results.CurrentFormat, Args: now.args, Prepared: &found}
+		s := results.Summary{Verdict: results.StatusHarness, Args: now.args.List(), Checks: []check.Result{{Name: b.Check, Verdict: verdicts[made]}}}
 		if err := dir.WritePlan(f); err != nil {
 			t.Fatal(err)
 		}
@@ -98,7 +98,7 @@ func TestContinue(t *testing.T) {
 }
 
 // The word that a server is compared by is the one on record, however it was typed.
-func TestExactWord(t *testing.T) {
+func TestExactArgument(t *testing.T) {
 	if err := launch.Possible(); err != nil {
 		testenv.Skip(t, err)
 	}
@@ -106,8 +106,8 @@ func TestExactWord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, s, refused, err := prepare(b, b.Words("etcd"))
-	if err != nil || refused != "" || s.words.System != "etcd" || !strings.Contains(s.program, "built in") {
+	_, s, refused, err := prepare(b, b.Args("etcd"))
+	if err != nil || refused != "" || s.args.System != "etcd" || !strings.Contains(s.program, "built in") {
 		t.Errorf("%+v, %q, %v", s, refused, err)
 	}
 }

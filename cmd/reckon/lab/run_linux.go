@@ -189,7 +189,7 @@ func newMachine(ctx context.Context, p *plan.Plan, o Options) (m lab.Machine, er
 func checkProgramsAvailable(p *plan.Plan) error {
 	const has = "the lab's machine has no programs but reckon, busybox and your own etcd"
 	switch {
-	case p.Words.System == "program":
+	case p.Args.System == "program":
 		return errors.New("system program: " + has)
 	case p.Options.ClientCmd != "":
 		return errors.New("--client-cmd: " + has)
@@ -232,7 +232,7 @@ func addSystemPrograms(m *lab.Machine, found *reckon.Prepared) error {
 // guestArgs returns the command line of reckon in the machine. It has only the flags that were given, because some flags
 // refuse others even with their default values.
 func guestArgs(p *plan.Plan, keepData bool) []string {
-	args := append([]string{lab.GuestProgram, "run"}, simplify.Given(p.Words, p.Flags, p.Given).Arguments()...)
+	args := append([]string{lab.GuestProgram, "run"}, simplify.Given(p.Args, p.Flags, p.Given).Arguments()...)
 	if len(p.Origin.Warnings) > 0 { // the guest prints and records them with its own
 		args = append(args, launch.OriginArgument(plan.Origin{Warnings: p.Origin.Warnings}))
 	}

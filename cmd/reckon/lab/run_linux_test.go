@@ -17,7 +17,7 @@ import (
 
 // The machine gets the flags that were given, and no defaults: named regions refuse --link-latency.
 func TestArguments(t *testing.T) {
-	p, err := plan.New(plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"},
+	p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"},
 		plan.Flags{"wan-regions": {"frankfurt,london,madrid"}, "seed": {"7"}})
 	if err != nil {
 		t.Fatal(err)

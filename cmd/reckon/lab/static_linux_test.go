@@ -35,7 +35,7 @@ func TestFits(t *testing.T) {
 	if err := checkProgramsAvailable(p); err == nil || !strings.HasPrefix(err.Error(), "--client-cmd: ") {
 		t.Error(err)
 	}
-	p.Words.System = "program"
+	p.Args.System = "program"
 	if err := checkProgramsAvailable(p); err == nil || !strings.HasPrefix(err.Error(), "system program: ") {
 		t.Error(err)
 	}

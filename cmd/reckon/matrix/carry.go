@@ -48,7 +48,7 @@ func findJobInputs(f *matrix.File, cells []*matrix.Cell) jobInputs {
 		if p.Import != nil && p.Import.Flag != "compose" { // a Compose file is among the required ones
 			in.configs = append(in.configs, p.Import.File)
 		}
-		_, program, _ := strings.Cut(c.Words.System, "@")
+		_, program, _ := strings.Cut(c.Args.System, "@")
 		for _, name := range slices.Concat(conditions.FileValues(c.Flags), conditions.NamesInCommands(p), []string{program}) {
 			if !filepath.IsAbs(name) && isFile(name) {
 				in.others = append(in.others, name)

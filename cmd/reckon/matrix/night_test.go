@@ -37,8 +37,8 @@ func plantShard(t *testing.T, dir string, shard matrix.Shard, runs int, program 
 	must(t, err)
 	for _, c := range d.Index.Cells[:runs] {
 		path := d.Path(index.CellsDir, c.Name)
-		ofCell := func(s *results.Summary) { s.Words, s.Seed = c.Words.List(), c.Seed }
-		resultstest.ComparedRun{System: c.Words.System, Edit: ofCell}.Write(t, path)
+		ofCell := func(s *results.Summary) { s.Args, s.Seed = c.Args.List(), c.Seed }
+		resultstest.ComparedRun{System: c.Args.System, Edit: ofCell}.Write(t, path)
 		must(t, os.WriteFile(filepath.Join(path, results.ReportFile), []byte("a report"), 0o666))
 		run, err := results.Open(path)
 		must(t, err)

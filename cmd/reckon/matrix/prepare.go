@@ -29,17 +29,17 @@ func Prepare(cells []*index.Cell, jobs int) error {
 	exact := map[string]string{}
 	for _, c := range cells {
 		if c.System != "" {
-			exact[c.Words.System] = c.System
+			exact[c.Args.System] = c.System
 		}
 	}
 	// Cells with the same key need the same of the machine and of the system's program.
-	key := func(c *index.Cell) string { return fmt.Sprintln(c.Plan().Words.System, c.Words.Fault, c.Flags) }
+	key := func(c *index.Cell) string { return fmt.Sprintln(c.Plan().Args.System, c.Args.Fault, c.Flags) }
 	seen := map[string]bool{}
 	for _, c := range cells {
 		if !c.Pending() {
 			continue
 		}
-		if system := exact[c.Words.System]; system != "" && c.System == "" {
+		if system := exact[c.Args.System]; system != "" && c.System == "" {
 			if err := c.Pin(system); err != nil {
 				return err
 			}
@@ -54,8 +54,8 @@ func Prepare(cells []*index.Cell, jobs int) error {
 		if err := launch.Prepare(c.Plan()); err != nil {
 			return err
 		}
-		exact[c.Words.System] = c.Plan().Import.GivenSystem(c.Plan().Words.System)
-		if err := c.Pin(exact[c.Words.System]); err != nil {
+		exact[c.Args.System] = c.Plan().Import.GivenSystem(c.Plan().Args.System)
+		if err := c.Pin(exact[c.Args.System]); err != nil {
 			return err
 		}
 		seen[key(c)] = true
@@ -72,7 +72,7 @@ func checkSimulable(f *matrix.File, cells []*matrix.Cell, simulator launch.Simul
 		}
 		seen[c.Plan()] = true
 		if err := simulator.Check(c.Plan()); err != nil {
-			return fmt.Errorf("%s: cell %d (%s): %w", f.Name, c.Number, c.Words, err)
+			return fmt.Errorf("%s: cell %d (%s): %w", f.Name, c.Number, c.Args, err)
 		}
 	}
 	return nil

@@ -24,7 +24,7 @@ func TestConfigurationFileChangesOnlyItsOwnCells(t *testing.T) {
 	cells, err := planCells(f, simulate.Plans{})
 	must(t, err)
 	must(t, Prepare(index.Cells(cells), 1))
-	if a, b := cells[0].Plan().Words.System, cells[1].Plan().Words.System; a != "etcd-no-pre-vote" || b != "etcd" {
+	if a, b := cells[0].Plan().Args.System, cells[1].Plan().Args.System; a != "etcd-no-pre-vote" || b != "etcd" {
 		t.Errorf("the cells run %s and %s", a, b)
 	}
 }

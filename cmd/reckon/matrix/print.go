@@ -106,7 +106,7 @@ func printCells(out io.Writer, x *index.Index) {
 	}
 	for _, c := range x.Cells {
 		if c.State == index.Finished && !c.Passed() {
-			fmt.Fprintf(w, "  %s\t%s\t%s\n", c.Word(), c.Name, c.Outcome.Cause())
+			fmt.Fprintf(w, "  %s\t%s\t%s\n", c.StatusLabel(), c.Name, c.Outcome.Cause())
 		}
 	}
 	w.Flush()

@@ -127,7 +127,7 @@ func (s *screen) cellLine(c *index.Cell) string {
 		return fmt.Sprintf("%-9s %s", strings.ToUpper(string(c.State)), c.Name)
 	}
 	o := c.Outcome
-	parts := []string{fmt.Sprintf("%-8s %s", strings.ToUpper(c.Word()), c.Name)}
+	parts := []string{fmt.Sprintf("%-8s %s", strings.ToUpper(c.StatusLabel()), c.Name)}
 	if m := o.Metrics; m != nil {
 		if m.Censored {
 			parts = append(parts, "the load ended during an outage")
@@ -184,7 +184,7 @@ func (s *screen) totalsLine() string {
 	parts := []string{fmt.Sprintf("%d of %d cells", len(s.ended), s.total)}
 	for _, v := range []results.Status{results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown} {
 		if n := s.counts[v]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, v.Word()))
+			parts = append(parts, fmt.Sprintf("%d %s", n, v.Label()))
 		}
 	}
 	return strings.Join(append(parts, fmt.Sprintf("about %v to go", roundEstimate(left/time.Duration(s.jobs)))), "  ")

@@ -94,7 +94,7 @@ func (c *observeCall) bind(fs *pflag.FlagSet) {
 	options := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(plan.Options).BindObserved(options)
 	fs.AddFlagSet(options)
-	for _, w := range external.Systems.Words() {
+	for _, w := range external.Systems.All() {
 		fs.AddFlagSet(w.Flags())
 	}
 	for _, name := range workloads {
@@ -195,7 +195,7 @@ func (c *observeCall) plan(fs *pflag.FlagSet, args []string, members int) (*plan
 		}
 	})
 	slices.Sort(given)
-	return plan.Observed(plan.Words{System: "etcd", Workload: workload}, values, given, false)
+	return plan.Observed(plan.Args{System: "etcd", Workload: workload}, values, given, false)
 }
 
 // resolveFaultTimes sets the defaults of --fault-at and --fault-for, and checks that the fault lies within the load.

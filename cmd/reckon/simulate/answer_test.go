@@ -30,11 +30,11 @@ func TestFaultsAmongOthers(t *testing.T) {
 // A member that has its status back is still down while it cannot serve, though nobody asks it.
 func TestUnaskedMemberIsNotUp(t *testing.T) {
 	for _, c := range []struct {
-		words, member string
-		seed          int
-		at            float64
+		args, member string
+		seed         int
+		at           float64
 	}{{"etcd simple uniform random", "n3", 6801, 10}, {"gossip wan set random", "n2", 7127, 7}} {
-		_, _, s := simulatedAnyLeader(t, c.words, c.seed, "duration=24s")
+		_, _, s := simulatedAnyLeader(t, c.args, c.seed, "duration=24s")
 		down := slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
 			then := func(a results.Absence) bool { return a.From < c.at && c.at < a.To }
 			return m.Name == c.member && slices.ContainsFunc(m.Absences, then)
@@ -134,16 +134,16 @@ func TestCallersStuckOnOneMember(t *testing.T) {
 // Under loss a follower takes writes, and answers no reads. A stream on one that is cut off hears late of revoked leases.
 func TestWhatOnlySomeOperationsShow(t *testing.T) {
 	for _, c := range []struct {
-		words string
-		seed  int
-		want  string
+		args string
+		seed int
+		want string
 	}{
 		{"etcd simple uniform lossy", 5, "1.09 s, reads through n1"},
 		{"etcd simple lease partial-partition", 5, "watch delay: 3.94 s"},
 	} {
-		h, info, s := simulatedAnyLeader(t, c.words, c.seed, "duration=18s")
+		h, info, s := simulatedAnyLeader(t, c.args, c.seed, "duration=18s")
 		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !strings.Contains(rowsOf(s), c.want) {
-			t.Errorf("%s: %q: %s", c.words, wrong, s.Answer)
+			t.Errorf("%s: %q: %s", c.args, wrong, s.Answer)
 		}
 	}
 }

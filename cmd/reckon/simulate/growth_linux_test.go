@@ -13,7 +13,7 @@ import (
 // BenchmarkGrowth simulates, checks and summarises each workload at 1, 10 and 100 times the usual length. Ten times the
 // length should cost at most fifteen times the CPU time.
 func BenchmarkGrowth(b *testing.B) {
-	for _, w := range reckon.Workloads.Words() {
+	for _, w := range reckon.Workloads.All() {
 		for _, times := range []int{1, 10, 100} {
 			p, err := planLine(fmt.Sprintf("etcd simple %s leader duration=%ds", w.Name, 30*times))
 			if err == nil {

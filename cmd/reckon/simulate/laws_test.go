@@ -36,8 +36,8 @@ func forSeeds(t *testing.T, few int, law func(t *testing.T, seed int, rng *rand.
 func simulateLine(t *testing.T, seed int, format string, args ...any) (*history.History, results.Summary) {
 	t.Helper()
 	fields := strings.Fields(fmt.Sprintf(format, args...))
-	l := ordinaryLine{words: strings.Join(fields[:4], " "), flags: fields[4:]}
-	h, _, s := simulated(t, l.words, seed, l.flags...)
+	l := ordinaryLine{args: strings.Join(fields[:4], " "), flags: fields[4:]}
+	h, _, s := simulated(t, l.args, seed, l.flags...)
 	t.Logf("%v --seed %d", l, seed)
 	return h, s
 }

@@ -70,7 +70,7 @@ func summaryOfCell(t *testing.T, c *matrix.Cell) results.Summary {
 		for name, values := range c.Flags {
 			flags = append(flags, name+"="+strings.Join(values, ","))
 		}
-		_, _, s := simulated(t, strings.Join(c.Words.List(), " "), c.Repeat, flags...)
+		_, _, s := simulated(t, strings.Join(c.Args.List(), " "), c.Repeat, flags...)
 		return s
 	}
 	dir, err := results.Open(filepath.Join(study, index.CellsDir, c.Name))

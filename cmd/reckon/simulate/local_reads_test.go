@@ -49,7 +49,7 @@ func withSerializableReads(t *testing.T, line string) (*history.History, summary
 			name, value, _ := strings.Cut(flag, "=")
 			given[name] = []string{value}
 		}
-		p, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
+		p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
 		if err != nil {
 			t.Fatal(err)
 		}

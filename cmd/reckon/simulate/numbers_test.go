@@ -23,7 +23,7 @@ import (
 
 // An ordinaryLine is a command line such as users type, with what follows from it for a correct etcd.
 type ordinaryLine struct {
-	words string
+	args  string
 	flags []string // as "name=value"
 	// undisturbed is true if the links lose nothing, and the faults take at most one follower that nobody depends on.
 	// That rules out an outage only if each client sends several operations per second, as in the lines drawn here.
@@ -38,17 +38,17 @@ type ordinaryLine struct {
 }
 
 func (l ordinaryLine) String() string {
-	return "reckon simulate " + l.words + " '--" + strings.Join(l.flags, "' '--") + "'"
+	return "reckon simulate " + l.args + " '--" + strings.Join(l.flags, "' '--") + "'"
 }
 
 // isValid reports whether the line can be planned. A single node has no follower, for example.
 func (l ordinaryLine) isValid() bool {
-	w, given := strings.Fields(l.words), plan.Flags{}
+	w, given := strings.Fields(l.args), plan.Flags{}
 	for _, f := range l.flags {
 		name, value, _ := strings.Cut(f, "=")
 		given[name] = []string{value}
 	}
-	_, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
+	_, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
 	return err == nil
 }
 
@@ -81,7 +81,7 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 			l.noMajority = append(l.noMajority, [2]float64{from, from + length})
 		}
 	}
-	l.words, l.calm = "etcd "+pick(rng, "simple", "wan")+" uniform none", loss == 0 && entries == nil
+	l.args, l.calm = "etcd "+pick(rng, "simple", "wan")+" uniform none", loss == 0 && entries == nil
 	switch pick(rng, "", "", "", "rate limit", "payload", "spike", "lock", "staged loss") {
 	case "rate limit":
 		kbit, payload := pick(rng, 300, 1000), pick(rng, 1000, 3000)
@@ -99,16 +99,16 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 		l.undisturbed, l.calm = false, false
 	case "lock":
 		l.flags = slices.DeleteFunc(l.flags, func(f string) bool { return strings.HasPrefix(f, "rate=") })
-		l.words, l.undisturbed = strings.Replace(l.words, "uniform", "lock", 1), false
+		l.args, l.undisturbed = strings.Replace(l.args, "uniform", "lock", 1), false
 	}
 	if rng.IntN(3) == 0 {
 		l.flags = append(l.flags, fmt.Sprint("leader=n", 1+rng.IntN(nodes)))
 	}
-	if balance == "pinned" && strings.Contains(l.words, "simple") {
+	if balance == "pinned" && strings.Contains(l.args, "simple") {
 		l.flags = append(l.flags, fmt.Sprint("number-clients=", 1+rng.IntN(3)))
 	}
 	if entries != nil {
-		l.words = strings.Replace(l.words, "none", "timeline", 1)
+		l.args = strings.Replace(l.args, "none", "timeline", 1)
 		l.flags = append(l.flags, "faults="+strings.Join(entries, "; "))
 	}
 	return l
@@ -132,7 +132,7 @@ func TestNumbersOfOrdinaryRuns(t *testing.T) {
 				for tries := 0; !l.isValid() && tries < 100; tries++ {
 					l = drawLine(rng)
 				}
-				h, info, s := simulated(t, l.words, seed, l.flags...)
+				h, info, s := simulated(t, l.args, seed, l.flags...)
 				t.Logf("%v --seed %d\n%s", l, seed, s.Answer)
 				if checkNumbers(t, h, s) > 0 {
 					heldUp.Add(1)
@@ -336,7 +336,7 @@ func TestKillOfAllNodesSparesThoseThatAreDead(t *testing.T) {
 	const faults = "leader target=n1,n2 at=5s for=%s; leader target=all at=8s for=15s"
 	for length, until := range map[string]float64{"5s": 10, "18s": 23} {
 		timeline := fmt.Sprintf(faults, length)
-		p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"},
+		p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"},
 			plan.Flags{"faults": {timeline}, "duration": {"30s"}})
 		if err != nil {
 			t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 
 // drawPartialOutage returns a run in which some clients may be down for longer than others. Most runs have pinned
 // clients, each with few operations.
-func drawPartialOutage(seed int) (words string, flags []string) {
+func drawPartialOutage(seed int) (args string, flags []string) {
 	rng := rand.New(rand.NewPCG(uint64(seed), 0))
 	pick := func(all ...string) string { return all[rng.IntN(len(all))] }
 	clients := []int{2, 3, 4, 6, 9, 15, 30}[rng.IntN(7)]
@@ -45,10 +45,10 @@ func TestOutagesWithSelectorsAgreeWithARecount(t *testing.T) {
 		for seed := 1; seed <= runs; seed++ {
 			t.Run(strconv.Itoa(seed), func(t *testing.T) {
 				t.Parallel()
-				words, flags := drawPartialOutage(seed)
-				h, info, s := simulated(t, words, seed, flags...)
+				args, flags := drawPartialOutage(seed)
+				h, info, s := simulated(t, args, seed, flags...)
 				for _, wrong := range resultstest.RecountOutages(h, info, s) {
-					t.Errorf("%s %v: %s", words, flags, wrong)
+					t.Errorf("%s %v: %s", args, flags, wrong)
 				}
 				if d := s.Findings.Away(); d != nil && d.Scope != results.OfAll {
 					partial.Add(1)
@@ -65,7 +65,7 @@ func TestOutagesWithSelectorsAgreeWithARecount(t *testing.T) {
 // A client that is pinned to a dead node is down for as long as that is dead, however little it sends.
 func TestAPinnedClientIsDownAsLongAsItsNode(t *testing.T) {
 	for _, tc := range []struct {
-		words         string
+		args          string
 		flags         []string
 		down, resumed string // measures
 	}{
@@ -77,7 +77,7 @@ func TestAPinnedClientIsDownAsLongAsItsNode(t *testing.T) {
 	} {
 		const dead = 3500
 		flags := append(tc.flags, "balance=pinned", "duration=15s", "max-key=20", fmt.Sprintf("fault-for=%dms", dead))
-		h, info, s := simulated(t, tc.words, 1, flags...)
+		h, info, s := simulated(t, tc.args, 1, flags...)
 		value := func(name string) float64 {
 			m, err := measure.Find(name)
 			if err != nil {
@@ -89,18 +89,18 @@ func TestAPinnedClientIsDownAsLongAsItsNode(t *testing.T) {
 		const interval = 300 // between two operations of a client
 		for _, name := range []string{"outage", tc.down} {
 			if got := value(name); got < dead-interval {
-				t.Errorf("%s: got %s %v ms, want at least %d", tc.words, name, got, dead-interval)
+				t.Errorf("%s: got %s %v ms, want at least %d", tc.args, name, got, dead-interval)
 			}
 		}
 		if got := value(tc.resumed); got > 2500 {
-			t.Errorf("%s: got %s %v ms, want only an election", tc.words, tc.resumed, got)
+			t.Errorf("%s: got %s %v ms, want only an election", tc.args, tc.resumed, got)
 		}
 
 		s.Findings.Outages = slices.DeleteFunc(s.Findings.Outages, func(d results.Downtime) bool {
 			return d.Scope != results.OfAll
 		})
 		if len(resultstest.RecountOutages(h, info, s)) == 0 {
-			t.Errorf("%s: the recount accepts a headline without the clients' outages", tc.words)
+			t.Errorf("%s: the recount accepts a headline without the clients' outages", tc.args)
 		}
 	}
 }

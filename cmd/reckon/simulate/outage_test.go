@@ -28,16 +28,16 @@ import (
 )
 
 // simulated simulates the words, with flags as "name=value", and returns the record and its summary.
-func simulated(t *testing.T, words string, seed int, flags ...string) (*history.History, summary.Info, results.Summary) {
+func simulated(t *testing.T, args string, seed int, flags ...string) (*history.History, summary.Info, results.Summary) {
 	t.Helper()
-	w := strings.Fields(words)
+	w := strings.Fields(args)
 	given := plan.Flags{"seed": {strconv.Itoa(seed)}}
 	for _, f := range flags {
 		name, value, _ := strings.Cut(f, "=")
 		given[name] = []string{value}
 	}
 	delete(given, leasesInWaves)
-	p, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
+	p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,18 +64,18 @@ const leasesInWaves = "leases in waves"
 // simulatedAnyLeader is simulated for a seed that needs --prefer-leader any and the former leases to reach its rare
 // circumstances.
 func simulatedAnyLeader(
-	t *testing.T, words string, seed int, flags ...string,
+	t *testing.T, args string, seed int, flags ...string,
 ) (*history.History, summary.Info, results.Summary) {
 	t.Helper()
-	return simulated(t, words, seed, append(flags, "prefer-leader=any", leasesInWaves)...)
+	return simulated(t, args, seed, append(flags, "prefer-leader=any", leasesInWaves)...)
 }
 
 // TestHeadline has runs of each kind in which another number than the right one is easily named.
 func TestHeadline(t *testing.T) {
 	for _, c := range testenv.Few(2, []struct {
-		what, words string
-		flags       []string
-		want        []string // in the headline
+		what, args string
+		flags      []string
+		want       []string // in the headline
 	}{
 		{"a short pause does not hide the leader's death", "etcd simple uniform timeline",
 			[]string{"faults=leader at=5s for=8s; pause at=20s for=0.4s target=all", "failure-timeout=3s", "duration=30s"}, []string{"Longest outage 5.", " killed)"}},
@@ -96,7 +96,7 @@ func TestHeadline(t *testing.T) {
 		{"clients that wait for each other's locks", "etcd simple lock none", []string{"duration=30s"}, []string{"No outage"}},
 	}) {
 		t.Run(c.what, func(t *testing.T) {
-			h, info, s := simulated(t, c.words, 1, c.flags...)
+			h, info, s := simulated(t, c.args, 1, c.flags...)
 			say := s.Answer
 			t.Log(say)
 			for _, w := range c.want {
@@ -108,9 +108,9 @@ func TestHeadline(t *testing.T) {
 				t.Error(w)
 			}
 			for i, r := range s.Unavailability.Recoveries { // the words and the number are one
-				words := scorecard.RecoveryText(s, i)
-				if r.Took != nil && r.Kind != results.RecoveredNoOutage && !strings.Contains(words, human.Length(*r.Took)) {
-					t.Errorf("strike %d: %q, took_ms %v", i+1, words, *r.Took)
+				args := scorecard.RecoveryText(s, i)
+				if r.Took != nil && r.Kind != results.RecoveredNoOutage && !strings.Contains(args, human.Length(*r.Took)) {
+					t.Errorf("strike %d: %q, took_ms %v", i+1, args, *r.Took)
 				}
 			}
 		})
@@ -119,15 +119,15 @@ func TestHeadline(t *testing.T) {
 
 // TestWasAnythingLost: every workload answers it.
 func TestWasAnythingLost(t *testing.T) {
-	for _, words := range testenv.Few(1, []string{
+	for _, args := range testenv.Few(1, []string{
 		"etcd simple uniform leader", "etcd simple mixed leader", "etcd simple watch leader", "etcd simple kubernetes leader", "etcd simple lease leader",
 		"etcd simple lock leader", "etcd simple append leader", "etcd simple set leader", "etcd simple sessions leader", "gossip simple set isolate",
 	}) {
-		t.Run(words, func(t *testing.T) {
+		t.Run(args, func(t *testing.T) {
 			t.Parallel()
-			_, _, s := simulated(t, words, 1, "duration=15s")
+			_, _, s := simulated(t, args, 1, "duration=15s")
 			want := ". 0 of "
-			if !strings.Contains(s.Answer, want) || s.Findings.Lost.Partly != strings.Contains(words, "sessions") {
+			if !strings.Contains(s.Answer, want) || s.Findings.Lost.Partly != strings.Contains(args, "sessions") {
 				t.Errorf("%s", s.Answer)
 			}
 		})
@@ -141,16 +141,16 @@ func TestWasAnythingLost(t *testing.T) {
 
 // TestWhatWorkloadsAreRunFor: what was stale or late has a row, also where the store was never down.
 func TestWhatWorkloadsAreRunFor(t *testing.T) {
-	for _, c := range []struct{ words, duration, want string }{
+	for _, c := range []struct{ args, duration, want string }{
 		{"gossip simple set majority", "9s", "stale reads: 31 of 450, up to 2.95 s old"},
 		{"etcd simple watch detach-follower", "30s", "watch delay: 4.91 s"},
 	} {
-		h, info, s := simulated(t, c.words, 1, "duration="+c.duration)
+		h, info, s := simulated(t, c.args, 1, "duration="+c.duration)
 		if !strings.Contains(rowsOf(s), c.want) {
-			t.Errorf("%s: %s", c.words, rowsOf(s))
+			t.Errorf("%s: %s", c.args, rowsOf(s))
 		}
 		for _, w := range resultstest.Recount(h, info, s) {
-			t.Errorf("%s: %s", c.words, w)
+			t.Errorf("%s: %s", c.args, w)
 		}
 	}
 }

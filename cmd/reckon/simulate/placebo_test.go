@@ -53,7 +53,7 @@ func simulateCell(t *testing.T, c *matrix.Cell) (leader string, latencies []time
 		name, value, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
 		flags[name] = append(flags[name], value)
 	}
-	p, err := plan.Simulated(c.Words, flags)
+	p, err := plan.Simulated(c.Args, flags)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,7 +23,7 @@ import (
 // loads are the loads of which random runs are made: every workload that can be simulated, and callers that wait for
 // answers.
 var loads = []struct {
-	words   string
+	args    string
 	callers int // that wait for each answer; 0: operations are due at times of their own
 }{
 	{"etcd simple uniform", 0}, {"etcd wan uniform", 0}, {"etcd simple mixed", 0}, {"etcd wan kubernetes", 0}, {"etcd simple lease", 0},
@@ -67,10 +67,10 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 			load := loads[seed%len(loads)]
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				t.Parallel()
-				h, info, s := simulated(t, load.words+" random", seed, "duration=30s")
+				h, info, s := simulated(t, load.args+" random", seed, "duration=30s")
 				// Nothing misbehaves in virtual time, and etcd withstands all random faults. Gossip may lose a write's only copy.
-				if s.Verdict == results.StatusHarness || s.Verdict == results.StatusInvalid && strings.HasPrefix(load.words, "etcd") {
-					t.Errorf("%s, seed %d: %s", load.words, seed, s.Reason)
+				if s.Verdict == results.StatusHarness || s.Verdict == results.StatusInvalid && strings.HasPrefix(load.args, "etcd") {
+					t.Errorf("%s, seed %d: %s", load.args, seed, s.Reason)
 				}
 				if load.callers > 0 {
 					closed(h, load.callers)
@@ -78,7 +78,7 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 					s = summary.Of(h, info, nil)
 				}
 				for _, w := range resultstest.Recount(h, info, s) {
-					t.Errorf("%s, %d callers that wait, seed %d: %s", load.words, load.callers, seed, w)
+					t.Errorf("%s, %d callers that wait, seed %d: %s", load.args, load.callers, seed, w)
 				}
 				checkHeadline(t, s)
 				if total := s.Unavailability.Total(); total.Outage() {
@@ -105,7 +105,7 @@ func TestDueJustBeforeTheLastAnswer(t *testing.T) {
 // TestInstantsAreConclusive has runs in which two things happen within one sample, or at one instant.
 func TestInstantsAreConclusive(t *testing.T) {
 	for what, c := range map[string]struct {
-		words         string
+		args          string
 		seed, clients int
 	}{
 		"a leader loses its power as soon as it is elected":   {"etcd wan lease random", 1403, 2},
@@ -115,7 +115,7 @@ func TestInstantsAreConclusive(t *testing.T) {
 		"deletions take effect during the final reads":        {"etcd simple sessions random", 7025, 1},
 		"a member answers at the instant when it resumes":     {"etcd wan watch random", 1418, 1},
 	} {
-		_, _, s := simulatedAnyLeader(t, c.words, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
+		_, _, s := simulatedAnyLeader(t, c.args, c.seed, "duration=24s", fmt.Sprint("number-clients=", c.clients))
 		if s.Verdict != results.StatusValid {
 			t.Errorf("%s: %s", what, s.Reason)
 		}
@@ -166,10 +166,10 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 // Leases are not held to a grant that took effect long after it had timed out, a new leader renews none that its
 // predecessor has revoked, and its late answer to one keep-alive acknowledges no other.
 func TestLeasesAroundLateRequests(t *testing.T) {
-	for seed, words := range map[int]string{
+	for seed, args := range map[int]string{
 		3123: "etcd wan kubernetes", 2763: "etcd wan kubernetes", 2659: "etcd simple lease", 4484: "etcd simple lease",
 	} {
-		if _, _, s := simulatedAnyLeader(t, words+" random", seed, "duration=30s"); s.Verdict != results.StatusValid {
+		if _, _, s := simulatedAnyLeader(t, args+" random", seed, "duration=30s"); s.Verdict != results.StatusValid {
 			t.Errorf("seed %d: %s", seed, s.Answer)
 		}
 	}
@@ -216,10 +216,10 @@ func TestOutagesOfRecordedRuns(t *testing.T) {
 // TestOutagesAreWhatClientsMet has runs of kinds whose outages are easily misjudged.
 func TestOutagesAreWhatClientsMet(t *testing.T) {
 	for _, c := range testenv.Few(2, []struct {
-		what, words string
-		flags       []string
-		want        []string // outages of the load
-		good        float64  // most milliseconds within which an operation is good
+		what, args string
+		flags      []string
+		want       []string // outages of the load
+		good       float64  // most milliseconds within which an operation is good
 	}{
 		{"one operation that waits is no outage", "etcd simple lease pause", []string{"duration=20s", leasesInWaves}, []string{"1.9 s from 6.7 s"}, 5000},
 		{"slow is not down", "etcd simple uniform slow-link", []string{"duration=30s"}, nil, 5000},
@@ -231,7 +231,7 @@ func TestOutagesAreWhatClientsMet(t *testing.T) {
 	}) {
 		t.Run(c.what, func(t *testing.T) {
 			t.Parallel()
-			h, info, s := simulated(t, c.words, 1, c.flags...)
+			h, info, s := simulated(t, c.args, 1, c.flags...)
 			t.Log(s.Answer)
 			var got []string
 			for _, d := range s.Findings.Outages {

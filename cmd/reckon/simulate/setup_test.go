@@ -12,10 +12,10 @@ func TestSetupStatesTheConditions(t *testing.T) {
 	const clean, plain = "etcd simple uniform none", "3 nodes, links 20.0 ms one way, 100 ops/s, duration 2s"
 	const cubic, keepalive = "congestion-control cubic", "client-keepalive"
 	for _, tc := range []struct {
-		words, flags string
-		want         []string
-		never        string
-		lossOrRate   bool
+		args, flags string
+		want        []string
+		never       string
+		lossOrRate  bool
 	}{
 		{clean, "", []string{plain}, "2s,", false},
 		{clean, "write-ratio=0.5 op-timeout=5000ms client-ready=9s congestion-control=host", []string{plain}, "2s,", false},
@@ -42,7 +42,7 @@ func TestSetupStatesTheConditions(t *testing.T) {
 		{"etcd wan uniform none", "wan-regions=a,b,c leader=c balance=pinned", []string{"leader in c"}, "use all", false},
 		{"etcd simple lock none", "", []string{"some lock holders pause for 3.50 s"}, "leader in", false},
 	} {
-		_, _, s := simulated(t, tc.words, 1, append(strings.Fields(tc.flags), "duration=2s")...)
+		_, _, s := simulated(t, tc.args, 1, append(strings.Fields(tc.flags), "duration=2s")...)
 		var got string
 		for _, row := range scorecard.Of(s).Rows {
 			if row.Label == "setup" {
@@ -51,12 +51,12 @@ func TestSetupStatesTheConditions(t *testing.T) {
 		}
 		for _, want := range tc.want {
 			if !strings.Contains(got, want) {
-				t.Errorf("%s %s: got %q, want %q in it", tc.words, tc.flags, got, want)
+				t.Errorf("%s %s: got %q, want %q in it", tc.args, tc.flags, got, want)
 			}
 		}
 		if strings.Contains(got, tc.never) || s.Setup.LossOrRateLimit != tc.lossOrRate {
 			t.Errorf("%s %s: got %q with loss or a rate limit: %v; want %v, and no %q",
-				tc.words, tc.flags, got, s.Setup.LossOrRateLimit, tc.lossOrRate, tc.never)
+				tc.args, tc.flags, got, s.Setup.LossOrRateLimit, tc.lossOrRate, tc.never)
 		}
 	}
 }

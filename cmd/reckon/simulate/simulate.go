@@ -216,9 +216,9 @@ type outcome struct {
 // Seeded returns the plan of a simulated run with the seed. It has the flags that were given: some refuse others, also
 // where those have their defaults.
 func Seeded(p *plan.Plan, seed uint64) (*plan.Plan, error) {
-	c := simplify.Given(p.Words, p.Flags, p.Given)
+	c := simplify.Given(p.Args, p.Flags, p.Given)
 	c.Flags["seed"] = []string{strconv.FormatUint(seed, 10)}
-	seeded, err := plan.Approximated(c.Words, c.Flags)
+	seeded, err := plan.Approximated(c.Args, c.Flags)
 	if err == nil {
 		seeded.SetImport(p.Import)
 	}

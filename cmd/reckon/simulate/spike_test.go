@@ -17,7 +17,7 @@ import (
 
 func TestNumbersUnderASpike(t *testing.T) {
 	for _, c := range []struct {
-		words string
+		args  string
 		flags []string
 		want  []float64 // the throughput before, during and after; nil if it depends on chance or on a failover
 	}{
@@ -31,14 +31,14 @@ func TestNumbersUnderASpike(t *testing.T) {
 		{"gossip simple set load-spike", nil, []float64{20, 100, 20}},
 		{"gossip simple sessions load-spike", nil, []float64{20, 100, 20}},
 	} {
-		t.Run(c.words+" "+strings.Join(c.flags, " "), func(t *testing.T) {
+		t.Run(c.args+" "+strings.Join(c.flags, " "), func(t *testing.T) {
 			t.Parallel()
-			h, info, s := simulated(t, c.words, 1, append([]string{"rate=20", "duration=12s"}, c.flags...)...)
+			h, info, s := simulated(t, c.args, 1, append([]string{"rate=20", "duration=12s"}, c.flags...)...)
 			if s.Verdict != results.StatusValid || !s.Injections[0].Verified {
 				t.Fatalf("got %s (%s), want a valid run with a verified spike", s.Verdict, s.Reason)
 			}
 			checkNumbers(t, h, s)
-			if !strings.Contains(c.words, "timeline") {
+			if !strings.Contains(c.args, "timeline") {
 				checkNoOutage(t, s)
 			}
 			if s.Warmup == 0 { // the recount knows no warm-up
@@ -84,8 +84,8 @@ func TestSpikeThatWasNotSentAsPlannedIsInconclusive(t *testing.T) {
 		"too early": {[]reckon.Spike{{To: from, Rate: 100}}, false},
 		"too long":  {[]reckon.Spike{{From: from, To: to + time.Second, Rate: 100}}, true},
 	} {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "load-spike"}
-		p, err := plan.Simulated(words, plan.Flags{"rate": {"20"}, "duration": {"9s"}})
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "load-spike"}
+		p, err := plan.Simulated(args, plan.Flags{"rate": {"20"}, "duration": {"9s"}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -40,7 +40,7 @@ func planLine(line string) (*plan.Plan, error) {
 		name, value, _ := strings.Cut(f, "=")
 		flags[name] = []string{value}
 	}
-	return plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
+	return plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
 }
 
 // judgeBothWays simulates the plan as one run and as a seed of --runs. It expects the same verdict, and no failed
@@ -121,7 +121,7 @@ func TestBothWaysAgreeOnEveryFault(t *testing.T) {
 		t.Skip("TestBothWaysAgree has a sample")
 	}
 	swept := 0
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 		w.New(fs)
 		for _, variant := range faultVariants(fs) {
@@ -159,7 +159,7 @@ func TestBothWaysAgreeOnExampleMatrices(t *testing.T) {
 		for _, c := range cells {
 			flags := maps.Clone(c.Flags)
 			flags["seed"] = []string{"1"}
-			p, err := plan.Simulated(c.Words, flags)
+			p, err := plan.Simulated(c.Args, flags)
 			if err != nil {
 				t.Fatal(err)
 			}

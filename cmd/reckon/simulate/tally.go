@@ -132,7 +132,7 @@ const tallyRow = "  %-26s  %s\n"
 func (t *tally) print(out io.Writer, p *plan.Plan) {
 	took := time.Since(t.began)
 	fmt.Fprintf(out, "%d runs of %s from seed %d: %d valid, %d invalid, %d unknown, %d inconclusive\n",
-		t.runs, p.Words, p.Options.Seed, t.by[results.StatusValid], t.by[results.StatusInvalid], t.by[results.StatusUnknown], t.by[results.StatusHarness])
+		t.runs, p.Args, p.Options.Seed, t.by[results.StatusValid], t.by[results.StatusInvalid], t.by[results.StatusUnknown], t.by[results.StatusHarness])
 	fmt.Fprintf(out, "  simulated %v in %v: %.1f runs a second, %.0f times real time\n",
 		t.virtual.Round(time.Second), took.Round(time.Millisecond), float64(t.runs)/took.Seconds(), t.virtual.Seconds()/took.Seconds())
 	if t.limits.Given() {
@@ -151,7 +151,7 @@ func (t *tally) print(out io.Writer, p *plan.Plan) {
 	}
 	slices.SortFunc(t.wrong, func(a, b outcome) int { return int(a.seed) - int(b.seed) })
 	for _, o := range t.wrong[:min(shown, len(t.wrong))] {
-		fmt.Fprintf(out, "  seed %d: %s: %s\n", o.seed, o.word(), firstLine(o.reason))
+		fmt.Fprintf(out, "  seed %d: %s: %s\n", o.seed, o.problem(), firstLine(o.reason))
 	}
 	if more := len(t.wrong) - shown; more > 0 {
 		fmt.Fprintf(out, "  and %d more\n", more)
@@ -173,8 +173,8 @@ func (t *tally) thresholds() string {
 	return fmt.Sprintf("%d kept, %d missed, %d unknown", t.by[results.StatusValid]-missed-unknown, missed, unknown)
 }
 
-// word returns what is wrong with the run.
-func (o outcome) word() string {
+// problem returns what is wrong with the run.
+func (o outcome) problem() string {
 	switch {
 	case !o.limited:
 		return o.status.String()

@@ -43,10 +43,10 @@ func TestFirst(t *testing.T) {
 	}
 }
 
-func planOf(t *testing.T, words string, flags plan.Flags) *plan.Plan {
+func planOf(t *testing.T, args string, flags plan.Flags) *plan.Plan {
 	t.Helper()
-	w := strings.Fields(words)
-	p, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
+	w := strings.Fields(args)
+	p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 // Operations of the warm-up are checked and counted, but are in no latency or share.
 func TestWarmup(t *testing.T) {
 	t.Parallel()
-	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"},
+	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"},
 		plan.Flags{"warmup": {"2s"}, "duration": {"9s"}, "rate": {"50"}})
 	if err != nil {
 		t.Fatal(err)

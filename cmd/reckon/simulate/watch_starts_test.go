@@ -10,8 +10,8 @@ import (
 )
 
 func TestOlderWatchRunsAreJudgedByTheirStreams(t *testing.T) {
-	words := plan.Words{System: "etcd", Topology: "wan", Workload: "watch", Fault: "none"}
-	p, err := plan.Simulated(words, plan.Flags{"duration": {"3s"}, "seed": {"1"}})
+	args := plan.Args{System: "etcd", Topology: "wan", Workload: "watch", Fault: "none"}
+	p, err := plan.Simulated(args, plan.Flags{"duration": {"3s"}, "seed": {"1"}})
 	if err != nil {
 		t.Fatal(err)
 	}

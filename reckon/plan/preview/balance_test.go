@@ -25,7 +25,7 @@ func TestBalanceWarnsWhereItIsIgnored(t *testing.T) {
 			"balanced": false, "sticky": tc.ignored, "follower": tc.workload == "app",
 		} {
 			tc.flags["balance"] = []string{balance}
-			p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: tc.workload, Fault: "none"}, tc.flags)
+			p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: tc.workload, Fault: "none"}, tc.flags)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -19,8 +19,8 @@ func TestSimulatedLinkDownIsWarnedOf(t *testing.T) {
 		{"isolate", plan.Flags{"cut": {"reset"}}, false},
 		{"isolate", plan.Flags{}, false},
 	} {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: tc.fault}
-		p, err := plan.Simulated(words, tc.flags)
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: tc.fault}
+		p, err := plan.Simulated(args, tc.flags)
 		if err != nil {
 			t.Fatal(err)
 		}

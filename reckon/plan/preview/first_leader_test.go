@@ -21,7 +21,7 @@ func TestThePreviewKillsThePlansFirstLeader(t *testing.T) {
 			"n2", "no quorum",
 		},
 	} {
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"}, tc.flags)
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"}, tc.flags)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,7 +14,7 @@ import (
 )
 
 func planOfFault(fault string, flags plan.Flags) (*plan.Plan, error) {
-	return plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
+	return plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
 }
 
 func TestFlagsThatTakeAwayAFaultsEffectAreWarnedOf(t *testing.T) {

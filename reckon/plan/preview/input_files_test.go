@@ -20,7 +20,7 @@ func readInput(t *testing.T, flag, content string, more plan.Flags) (reading, wa
 	if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	w := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
+	w := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
 	flags := plan.Flags{flag: {path}}
 	switch flag {
 	case "wan-matrix":

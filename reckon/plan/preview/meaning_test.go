@@ -19,7 +19,7 @@ func planOfLine(line string, more ...string) (*plan.Plan, error) {
 		flags[name] = append(flags[name], value)
 	}
 	topology, fault, _ := strings.Cut(args[0], " ")
-	return plan.New(plan.Words{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
+	return plan.New(plan.Args{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
 }
 
 // meaningOf returns the refusal of the line, or else the link from n1 to n2 and what the faults add to it when.

@@ -17,7 +17,7 @@ func TestJitterBeyondNetemIsFoundInEveryPlace(t *testing.T) {
 			"flaky-link": {"fault-netem": {line + " distribution normal"}},
 			"timeline":   {"faults": {`leader at=1s for=1s; lossy at=5s for=1s netem="` + line + `"`}},
 		} {
-			p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
+			p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
 			if err != nil {
 				t.Errorf("%s: %v", fault, err)
 			} else if err := preview.CheckNetem(p); (err != nil) != wantErr {

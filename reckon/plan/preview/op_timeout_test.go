@@ -11,7 +11,7 @@ import (
 func TestAnOperationTimeoutBelowTheRouteIsWarnedOf(t *testing.T) {
 	const slow = "--link-latency=400ms --op-timeout=2s "
 	const farThird = "--wan-matrix=rtt,a,b,c;a,,100,3000;b,100,,3000;c,3000,3000, "
-	for _, tc := range []struct{ words, flags, want string }{
+	for _, tc := range []struct{ args, flags, want string }{
 		{"etcd wan none", "--link-latency=1500ms --balance=pinned", "from c2 to n2 takes 6s"},
 		{"etcd wan none", "--link-latency=1500ms --balance=pinned --op-timeout=6s", "use --op-timeout 12s"},
 		{"etcd wan none", "--link-latency=1500ms --balance=pinned --op-timeout=6001ms", ""},
@@ -32,15 +32,15 @@ func TestAnOperationTimeoutBelowTheRouteIsWarnedOf(t *testing.T) {
 			name, value, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
 			flags[name] = []string{value}
 		}
-		w := strings.Fields(tc.words)
-		p, err := plan.New(plan.Words{System: w[0], Topology: w[1], Workload: "uniform", Fault: w[2]}, flags)
+		w := strings.Fields(tc.args)
+		p, err := plan.New(plan.Args{System: w[0], Topology: w[1], Workload: "uniform", Fault: w[2]}, flags)
 		if err != nil {
-			t.Errorf("%s %s: %v", tc.words, tc.flags, err)
+			t.Errorf("%s %s: %v", tc.args, tc.flags, err)
 			continue
 		}
 		got := strings.Join(preview.FlagWarnings(p), "\n")
 		if warns := strings.Contains(got, "--op-timeout"); warns != (tc.want != "") || !strings.Contains(got, tc.want) {
-			t.Errorf("%s %s: got %q, want %q", tc.words, tc.flags, got, tc.want)
+			t.Errorf("%s %s: got %q, want %q", tc.args, tc.flags, got, tc.want)
 		}
 	}
 }

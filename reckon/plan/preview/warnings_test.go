@@ -87,8 +87,8 @@ func TestWarningsBeforeARun(t *testing.T) {
 		}
 		for _, seed := range []string{"1", "2", "3"} {
 			flags["seed"] = []string{seed}
-			words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: args[0]}
-			p, err := plan.New(words, flags)
+			runArgs := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: args[0]}
+			p, err := plan.New(runArgs, flags)
 			if err != nil {
 				t.Fatalf("%s: %v", tc.line, err)
 			}

@@ -16,12 +16,12 @@ import (
 
 // A Case is a run as it is called: its words, and the flags that are given.
 type Case struct {
-	Words plan.Words
+	Args  plan.Args
 	Flags plan.Flags
 }
 
 // Given returns the case of a plan: of all its flags those that were given, without the seed.
-func Given(w plan.Words, all plan.Flags, given []string) Case {
+func Given(w plan.Args, all plan.Flags, given []string) Case {
 	c := Case{w, plan.Flags{}}
 	for _, name := range given {
 		if name != "seed" {
@@ -33,7 +33,7 @@ func Given(w plan.Words, all plan.Flags, given []string) Case {
 
 // Arguments returns the case as reckon takes it on its command line.
 func (c Case) Arguments() []string {
-	args := c.Words.List()
+	args := c.Args.List()
 	for _, name := range slices.Sorted(maps.Keys(c.Flags)) {
 		for _, v := range c.Flags[name] {
 			args = append(args, "--"+name+"="+v)
@@ -44,8 +44,8 @@ func (c Case) Arguments() []string {
 
 // Accepted returns the case with the flag that allows its faults to overlap, if a user who types it needs that.
 // newPlan is plan.New or plan.Simulated.
-func (c Case) Accepted(newPlan func(plan.Words, plan.Flags) (*plan.Plan, error)) Case {
-	if p, err := newPlan(c.Words, c.Flags); err == nil && preview.CheckOverlaps(p) != nil {
+func (c Case) Accepted(newPlan func(plan.Args, plan.Flags) (*plan.Plan, error)) Case {
+	if p, err := newPlan(c.Args, c.Flags); err == nil && preview.CheckOverlaps(p) != nil {
 		return c.with(plan.AllowOverlapFlag, "true")
 	}
 	return c
@@ -73,7 +73,7 @@ func Reduce(c Case, fails func(Case) bool) Case {
 	}
 	for before := ""; before != c.key(); {
 		before = c.key()
-		for _, pass := range []func(Case, func(Case) bool) Case{calm, words, lists, flags, sizes} {
+		for _, pass := range []func(Case, func(Case) bool) Case{calm, fewerArgs, lists, flags, sizes} {
 			c = pass(c, once)
 		}
 	}
@@ -85,24 +85,24 @@ func (c Case) key() string { return strings.Join(c.Arguments(), "\x00") }
 // calm leaves out all faults.
 func calm(c Case, fails func(Case) bool) Case {
 	without := c.with("faults")
-	if without.Words.Fault = "none"; c.Words.Fault != "none" && fails(without) {
+	if without.Args.Fault = "none"; c.Args.Fault != "none" && fails(without) {
 		return without
 	}
 	return c
 }
 
-// words leaves out workloads and faults of comma lists.
-func words(c Case, fails func(Case) bool) Case {
-	for _, word := range []func(*plan.Words) *string{
-		func(w *plan.Words) *string { return &w.Fault },
-		func(w *plan.Words) *string { return &w.Workload },
+// fewerArgs leaves out workloads and faults of comma lists.
+func fewerArgs(c Case, fails func(Case) bool) Case {
+	for _, arg := range []func(*plan.Args) *string{
+		func(w *plan.Args) *string { return &w.Fault },
+		func(w *plan.Args) *string { return &w.Workload },
 	} {
-		all := strings.Split(*word(&c.Words), ",")
+		all := strings.Split(*arg(&c.Args), ",")
 		if len(all) == 1 {
 			continue
 		}
 		c = fewer(c, all, fails, func(c Case, some []string) Case {
-			*word(&c.Words) = strings.Join(some, ",")
+			*arg(&c.Args) = strings.Join(some, ",")
 			return c
 		})
 	}
@@ -153,7 +153,7 @@ func fewer[T any](c Case, all []T, fails func(Case) bool, with func(Case, []T) C
 // flags leaves out flags, so that they have their defaults. Only the duration stays: by default a load
 // lasts a minute.
 func flags(c Case, fails func(Case) bool) Case {
-	bare := Case{c.Words, plan.Flags{}}
+	bare := Case{c.Args, plan.Flags{}}
 	if d, ok := c.Flags[duration]; ok {
 		bare = bare.with(duration, d...)
 	}

@@ -11,11 +11,11 @@ import (
 
 // What fails without any fault is said to.
 func TestReduceToNoFault(t *testing.T) {
-	c := Case{Words: plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "churn"}, Flags: plan.Flags{"mtbf": {"3s"}}}
+	c := Case{Args: plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "churn"}, Flags: plan.Flags{"mtbf": {"3s"}}}
 	runs := 0
 	small := Reduce(c, func(c Case) bool {
 		runs++
-		return c.Words.Fault != "none" || len(c.Flags["mtbf"]) == 0 // which the word none refuses
+		return c.Args.Fault != "none" || len(c.Flags["mtbf"]) == 0 // which the word none refuses
 	})
 	if got := strings.Join(small.Arguments(), " "); !strings.HasPrefix(got, "etcd simple uniform none") || runs > 12 {
 		t.Errorf("%s after %d runs", got, runs)
@@ -26,7 +26,7 @@ func TestReduceToNoFault(t *testing.T) {
 // store's flags, at any rate from 10 on.
 func TestReduce(t *testing.T) {
 	c := Case{
-		Words: plan.Words{System: "etcd", Topology: "simple", Workload: "uniform,lock", Fault: "timeline"},
+		Args: plan.Args{System: "etcd", Topology: "simple", Workload: "uniform,lock", Fault: "timeline"},
 		Flags: plan.Flags{
 			"faults":       {"pause at=1s; leader at=3s; cut between=n1,n2 at=5s; lossy at=6s"},
 			"etcd-flag":    {"snapshot-count=100", "max-txn-ops=9", "pre-vote=false"},
@@ -44,7 +44,7 @@ func TestReduce(t *testing.T) {
 			rate, _ = strconv.ParseFloat(v[0], 64)
 		}
 		return len(c.Flags["faults"]) == 1 && strings.Contains(c.Flags["faults"][0], "leader") && slices.Contains(c.Flags["etcd-flag"], "pre-vote=false") &&
-			nodes >= 3 && rate >= 10 && strings.Contains(c.Words.Workload, "lock")
+			nodes >= 3 && rate >= 10 && strings.Contains(c.Args.Workload, "lock")
 	})
 	want := "etcd simple lock timeline --duration=1s --etcd-flag=pre-vote=false --faults= leader at=3s"
 	if got := strings.Join(small.Arguments(), " "); got != want {
@@ -58,7 +58,7 @@ func TestReduce(t *testing.T) {
 // A timeline is reduced as a run records it, too, and sizes that matter become as small as they can.
 func TestReduceRecorded(t *testing.T) {
 	c := Case{
-		Words: plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"},
+		Args:  plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"},
 		Flags: plan.Flags{"faults": {`[{"fault":"pause","at":1},{"fault":"leader","at":3}]`}, "rate": {"800"}, "duration": {"40s"}},
 	}
 	small := Reduce(c, func(c Case) bool {

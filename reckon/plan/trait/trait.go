@@ -49,12 +49,12 @@ const KillCountFlag = "kill-n"
 // names too, such as the subjects of all events.
 func registered(fault string) (reckon.Word[reckon.Fault], bool) {
 	fault, _, _ = strings.Cut(fault, "@")
-	words := reckon.Faults.Words()
-	i, ok := sort.Find(len(words), func(i int) int { return strings.Compare(fault, words[i].Name) })
+	regs := reckon.Faults.All()
+	i, ok := sort.Find(len(regs), func(i int) int { return strings.Compare(fault, regs[i].Name) })
 	if !ok {
 		return reckon.Word[reckon.Fault]{}, false
 	}
-	return words[i], true
+	return regs[i], true
 }
 
 // IsBuiltIn reports whether the fault comes with reckon, and this program has it.
@@ -109,7 +109,7 @@ func TargetsOf(fault string) reckon.Targets {
 
 // FaultsWith returns the names of the registered faults that have the trait, in the order of reckon list.
 func FaultsWith(t reckon.Trait) (names []string) {
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		if w.Traits&t != 0 {
 			names = append(names, w.Name)
 		}

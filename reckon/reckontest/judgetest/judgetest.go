@@ -28,7 +28,7 @@ func Record(tb testing.TB, n int) *results.Dir {
 	tb.Helper()
 	const rate = 1000
 	length := time.Duration(n) * time.Second / rate
-	p, err := plan.New(plan.Words{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"},
+	p, err := plan.New(plan.Args{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"},
 		plan.Flags{"duration": {length.String()}, "rate": {fmt.Sprint(rate)}, "link-latency": {"2ms"}})
 	if err != nil {
 		tb.Fatal(err)

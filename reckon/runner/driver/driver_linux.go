@@ -65,7 +65,7 @@ func drive(in io.Reader, out *lineWriter) error {
 	if err != nil {
 		return err
 	}
-	p, err := plan.Assemble(j.Words, j.Flags)
+	p, err := plan.Assemble(j.Args, j.Flags)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func serveCommands(
 	defer cancel()
 	client, members, err := connect(ctx, j, p, dial)
 	if err != nil {
-		return fmt.Errorf("dial %s: %w", p.Words.System, err)
+		return fmt.Errorf("dial %s: %w", p.Args.System, err)
 	}
 	defer client.Close()
 	d := newDriver(p, j, members, client, out)

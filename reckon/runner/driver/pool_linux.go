@@ -219,7 +219,7 @@ func newDriverConn(client string, sink Sink, log io.WriteCloser) *driverConn {
 // start starts the driver of the i-th client and gives it its job. If that fails, nothing is left open or running.
 func (f *Pool) start(i int, client string) (*driverConn, error) {
 	job, err := json.Marshal(job{
-		Words: f.Plan.Words, Flags: f.Plan.Flags, Setting: f.Plan.Setting, Members: f.Plan.Members,
+		Args: f.Plan.Args, Flags: f.Plan.Flags, Setting: f.Plan.Setting, Members: f.Plan.Members,
 		Client: i, Epoch: f.Epoch, Certificates: f.Certificates, Prepared: f.Plan.Prepared,
 		PreloadStall: f.Plan.PreloadStall(), PreloadLimit: f.Plan.PreloadLimit(),
 	})

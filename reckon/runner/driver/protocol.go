@@ -40,7 +40,7 @@ const noticeMark = "~"
 
 // A job has everything that a driver needs from the run.
 type job struct {
-	Words   plan.Words
+	Args    plan.Args
 	Flags   plan.Flags
 	Setting reckon.Setting
 	Members []reckon.Member

@@ -57,7 +57,7 @@ func (t *Testbed) startCapture(sources []capture.Source, limit int64) (*capture.
 	epoch := time.Now().Add(-t.Clock.Now())
 	c := capture.Config{Limit: limit, Head: capture.Head{
 		Comment: fmt.Sprintf("reckon %s, seed %d. The run's record counts from %s.",
-			t.Plan.Words, t.Plan.Options.Seed, epoch.UTC().Format(time.RFC3339Nano)),
+			t.Plan.Args, t.Plan.Options.Seed, epoch.UTC().Format(time.RFC3339Nano)),
 		System: "Linux", Application: "reckon", Interface: "eth0", Names: map[netip.Addr]string{},
 	}}
 	for _, h := range t.Plan.Hosts {

@@ -48,7 +48,7 @@ func (t Trial) Draw() Scenario {
 	half := time.Duration(rng.IntN(50)) * 100 * time.Microsecond
 	s := Scenario{
 		Seed: t.Seed, Cluster: c, Lasts: t.Duration,
-		Links: Links{All: link.Shape{Delay: half + 50*time.Microsecond, Jitter: half}.Words()},
+		Links: Links{All: link.Shape{Delay: half + 50*time.Microsecond, Jitter: half}.Spec()},
 		Load:  &Load{Rate: t.Rate, Writes: float64(30+rng.IntN(40)) / 100, Keys: 1 + rng.IntN(20)},
 	}
 	d := draw{seed.Stream(t.Seed, "strikes"), s.members(), t.Duration - t.Duration/6, c.ElectionTimeout}

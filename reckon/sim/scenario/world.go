@@ -44,22 +44,22 @@ func (s Scenario) links() (link.Matrix, error) {
 			}
 		}
 	}
-	for p, words := range s.Links.Paths {
+	for p, spec := range s.Links.Paths {
 		if _, ok := m[p]; !ok {
 			return nil, fmt.Errorf("links: no path %s; hosts are %v", p, names)
 		}
-		if m[p], err = parseShape(words); err != nil {
+		if m[p], err = parseShape(spec); err != nil {
 			return nil, fmt.Errorf("links: %s: %w", p, err)
 		}
 	}
 	return m, nil
 }
 
-func parseShape(words string) (link.Shape, error) {
-	if words == "" {
+func parseShape(spec string) (link.Shape, error) {
+	if spec == "" {
 		return link.Shape{}, nil
 	}
-	return link.ParseShape(strings.Fields(words))
+	return link.ParseShape(strings.Fields(spec))
 }
 
 func (c Cluster) options(members int) etcdmodel.Options {

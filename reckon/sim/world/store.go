@@ -30,31 +30,31 @@ type Simulable interface {
 
 // Native reports whether scenarios have the system built in, with settings of their own: etcd, which needs
 // not be named, and memory.
-func Native(word string) bool { return word == "" || word == "etcd" || word == "memory" }
+func Native(system string) bool { return system == "" || system == "etcd" || system == "memory" }
 
 // NamedStore returns the system of the word, with these values of its flags; nil for a native one.
-func NamedStore(word string, options map[string]string) (Simulable, error) {
-	if Native(word) {
+func NamedStore(arg string, options map[string]string) (Simulable, error) {
+	if Native(arg) {
 		if len(options) > 0 {
 			return nil, errors.New("options: only systems other than etcd and memory have them")
 		}
 		return nil, nil
 	}
-	w, err := reckon.Systems.Lookup(word)
+	w, err := reckon.Systems.Lookup(arg)
 	if err != nil {
 		return nil, err
 	}
-	fs := pflag.NewFlagSet(word, pflag.ContinueOnError)
+	fs := pflag.NewFlagSet(arg, pflag.ContinueOnError)
 	system, ok := w.New(fs).(Simulable)
 	if !ok {
-		return nil, fmt.Errorf("system %s: cannot be simulated", word)
+		return nil, fmt.Errorf("system %s: cannot be simulated", arg)
 	}
 	for _, name := range slices.Sorted(maps.Keys(options)) {
 		if fs.Lookup(name) == nil {
-			return nil, fmt.Errorf("system %s: has no option %q", word, name)
+			return nil, fmt.Errorf("system %s: has no option %q", arg, name)
 		}
 		if err := fs.Set(name, options[name]); err != nil {
-			return nil, fmt.Errorf("system %s: %w", word, err)
+			return nil, fmt.Errorf("system %s: %w", arg, err)
 		}
 	}
 	return system, nil
@@ -62,8 +62,8 @@ func NamedStore(word string, options map[string]string) (Simulable, error) {
 
 // StoreOptions returns, of the given flags, those of the word that have other values than their defaults. The
 // seed is none of them.
-func StoreOptions(word string, given map[string][]string) map[string]string {
-	w, err := reckon.Systems.Lookup(word)
+func StoreOptions(system string, given map[string][]string) map[string]string {
+	w, err := reckon.Systems.Lookup(system)
 	if err != nil {
 		return nil
 	}

@@ -33,7 +33,7 @@ func TestHitLeader(t *testing.T) {
 		{"in a half", "bridge", results.Partitioned, []string{"n1"}, 0, false, true, true},
 	} {
 		var f results.PlanFile
-		f.Words.Fault = tc.fault
+		f.Args.Fault = tc.fault
 		injections := []results.Injection{{
 			Fault: tc.fault, Acted: new(tc.at), InEffect: new(tc.at + 0.5), TookLeader: tc.tookLeader,
 			Did: &results.Deed{Did: tc.did, Hosts: tc.hosts},
@@ -48,7 +48,7 @@ func TestHitLeader(t *testing.T) {
 // slowedRun returns the conditions of a run in which shape impaired the links of one node.
 func slowedRun(flags plan.Flags, setup results.Setup, node string) Conditions {
 	f := results.PlanFile{Flags: flags}
-	f.Words.Fault = "shape"
+	f.Args.Fault = "shape"
 	setup.Nodes = 3
 	injections := []results.Injection{{Fault: "shape", Acted: new(1.0), InEffect: new(1.0), LinksOf: []string{node}}}
 	if flags[TimelineFlag] != nil {

@@ -63,7 +63,7 @@ func IsClosedLoop(flags plan.Flags) bool { return slices.Contains(flags["arrival
 // injections and the leaders are those of its summary, and may be nil.
 func OfRecord(f results.PlanFile, setup *results.Setup, injections []results.Injection, led []results.Leadership) Conditions {
 	c := Conditions{
-		Injections: injections, ClosedLoop: IsClosedLoop(f.Flags), PlansLeader: f.FirstLeader != "", fault: f.Words.Fault,
+		Injections: injections, ClosedLoop: IsClosedLoop(f.Flags), PlansLeader: f.FirstLeader != "", fault: f.Args.Fault,
 	}
 	if setup != nil {
 		c.Setup = *setup
@@ -74,9 +74,9 @@ func OfRecord(f results.PlanFile, setup *results.Setup, injections []results.Inj
 		return !trait.TakesTarget(fault, f.Flags) || trait.Has(fault, reckon.LeaderLink)
 	})
 	switch {
-	case reckon.HadLeaseWaves(f.Words.Workload, f.LoadVersion):
+	case reckon.HadLeaseWaves(f.Args.Workload, f.LoadVersion):
 		c.Leases = "in waves"
-	case reckon.HasLeaseWorkload(f.Words.Workload):
+	case reckon.HasLeaseWorkload(f.Args.Workload):
 		c.Leases = "steady"
 	}
 	c.Asked.Fabric, c.Asked.Disk = valueOf(f.Flags, "links"), valueOf(f.Flags, "disk")
@@ -91,7 +91,7 @@ func OfRecord(f results.PlanFile, setup *results.Setup, injections []results.Inj
 	switch {
 	case f.Backend == results.Simulated || f.Versions["system"] == results.Simulated:
 		c.Simulator = plan.RecordedSimVersion(f.Versions)
-		c.sendsKeepAlives = slices.ContainsFunc(strings.Split(f.Words.Workload, ","), func(workload string) bool {
+		c.sendsKeepAlives = slices.ContainsFunc(strings.Split(f.Args.Workload, ","), func(workload string) bool {
 			return workload == "lease" || workload == "lock"
 		})
 		c.CongestionControl = link.DefaultCongestion

@@ -30,7 +30,7 @@ func planOf(t *testing.T, line string) *plan.Plan {
 		flags[name] = []string{value}
 	}
 	w := strings.Fields(args[0])
-	p, err := plan.New(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
+	p, err := plan.New(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
 	if err != nil {
 		t.Fatalf("%s: %v", line, err)
 	}

@@ -26,12 +26,12 @@ func ConfigOf(run results.PlanFile) Config {
 		return Config{}
 	}
 	c := Config{
-		file: run.Import.File, system: run.Import.GivenSystem(run.Words.System),
+		file: run.Import.File, system: run.Import.GivenSystem(run.Args.System),
 		simulated: run.Versions["system"] == results.Simulated,
 		settings:  map[string]string{}, before: run.Import.FlagsBefore, given: run.Given,
 	}
 	if run.Import.SystemBefore != "" {
-		c.settings["system"], _, _ = strings.Cut(run.Words.System, "@")
+		c.settings["system"], _, _ = strings.Cut(run.Args.System, "@")
 	}
 	for flag, before := range c.before {
 		values := run.Flags[flag]

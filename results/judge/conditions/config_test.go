@@ -14,11 +14,11 @@ import (
 // pseudo-flags system, simulated and file describe the run.
 func configured(fromFile, typed string) Config {
 	run := results.PlanFile{Flags: plan.Flags{}, Import: &plan.Import{File: "a.yaml", FlagsBefore: plan.Flags{}}}
-	run.Words.System = "etcd"
+	run.Args.System = "etcd"
 	for word := range strings.FieldsSeq(typed) {
 		switch name, value, _ := strings.Cut(word, ":"); name {
 		case "system":
-			run.Words.System = value
+			run.Args.System = value
 		case "simulated":
 			run.Versions = map[string]string{"system": results.Simulated}
 		case "file":
@@ -31,7 +31,7 @@ func configured(fromFile, typed string) Config {
 	for word := range strings.FieldsSeq(fromFile) {
 		name, value, _ := strings.Cut(word, ":")
 		if name == "system" {
-			run.Import.SystemBefore, run.Words.System = run.Words.System, value
+			run.Import.SystemBefore, run.Args.System = run.Args.System, value
 			continue
 		}
 		run.Flags[name] = append([]string{value}, run.Flags[name]...)

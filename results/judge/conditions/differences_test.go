@@ -26,15 +26,15 @@ var edits = map[string]func(*record){
 	"large":  func(r *record) { r.PeakInFlight = 65537 },
 	"half":   func(r *record) { r.PeakInFlight = 65536 },
 	"five":   func(r *record) { r.Nodes = 5 },
-	"pause":  func(r *record) { r.Words.Fault = "pause" },
-	"flaky":  func(r *record) { r.Words.Fault = "flaky-link" },
-	"ring":   func(r *record) { r.Words.Fault = "ring" },
+	"pause":  func(r *record) { r.Args.Fault = "pause" },
+	"flaky":  func(r *record) { r.Args.Fault = "flaky-link" },
+	"ring":   func(r *record) { r.Args.Fault = "ring" },
 	"pinned": func(r *record) { r.NodesDiffer = true },
 	"equal":  func(r *record) { r.NodesDiffer = false },
 	"wan": func(r *record) {
 		r.NodesDiffer, r.Regions = true, &map[string]string{"n1": "paris", "n2": "tokyo", "n3": "ohio", "n4": "paris"}
 	},
-	"kill":     func(r *record) { r.Words.Fault = "kill-n" },
+	"kill":     func(r *record) { r.Args.Fault = "kill-n" },
 	"in-block": func(r *record) { r.Block = "1.1" },
 	"uses-n3":  func(r *record) { r.PinnedNodes = &[]string{"n3"} },
 	"no-hit":   func(r *record) { r.target = "" },
@@ -80,7 +80,7 @@ func rowOf(text string) (row []Conditions) {
 		injections := []results.Injection{
 			{Prepares: true, InEffect: new(1.0), Troubled: []string{"n4"}},
 			{
-				Fault: r.Words.Fault, Entry: 2, InEffect: new(2.0), TookLeader: r.tookLeader,
+				Fault: r.Args.Fault, Entry: 2, InEffect: new(2.0), TookLeader: r.tookLeader,
 				Did: &results.Deed{Hosts: strings.Fields(r.target)},
 			},
 		}

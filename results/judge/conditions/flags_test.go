@@ -19,7 +19,7 @@ func TestFlagsOfANewWorkloadNeedNoEntry(t *testing.T) {
 		return nil
 	}})
 	p := &plan.Parts{
-		Words: plan.Words{Workload: "other,new"},
+		Args:  plan.Args{Workload: "other,new"},
 		Given: []string{"kept", "changed", "cleared", "long", "file", "seed", "op-timeout"},
 		Flags: plan.Flags{
 			"kept": {"usual"}, "changed": {"a", "b"}, "long": {strings.Repeat("x\n", 100)}, "file": {"its content"},

@@ -71,7 +71,7 @@ func RecordedInputs(run results.PlanFile) InputSums {
 	sums := sumsOf(run.Origin)
 	if p := run.Prepared; p != nil && p.SHA256 != "" && p.Root == "" {
 		if !slices.Contains(slices.Collect(maps.Values(sums)), p.SHA256) { // else a flag has named it
-			_, path, _ := strings.Cut(p.Word, "@") // in the lab, Path is that of a copy
+			_, path, _ := strings.Cut(p.Arg, "@") // in the lab, Path is that of a copy
 			if !filepath.IsAbs(path) {
 				path = p.Path
 			}
@@ -133,7 +133,7 @@ func (now InputSums) Stale(run results.PlanFile) []string {
 	case usesBuiltIn && builtIn != results.ThisVersions()["etcd_built_in"]:
 		names = append(names, "the built-in etcd")
 	}
-	if reckon.HadLeaseWaves(run.Words.Workload, run.LoadVersion) {
+	if reckon.HadLeaseWaves(run.Args.Workload, run.LoadVersion) {
 		names = append(names, "the workload lease")
 	}
 	return slices.Sorted(slices.Values(names))
@@ -141,7 +141,7 @@ func (now InputSums) Stale(run results.PlanFile) []string {
 
 // WarnOfOtherLoad warns if a repetition of the run sends other operations than the run did.
 func WarnOfOtherLoad(w io.Writer, run results.PlanFile) {
-	if reckon.HadLeaseWaves(run.Words.Workload, run.LoadVersion) {
+	if reckon.HadLeaseWaves(run.Args.Workload, run.LoadVersion) {
 		fmt.Fprintln(w, "warning: the workload lease had other operations when that run was recorded, "+
 			"so a pass does not show that its failure is gone")
 	}
@@ -179,7 +179,7 @@ func (now InputSums) ChangedFor(run results.PlanFile, p *plan.Plan) []string {
 func OnlyInputs(run results.PlanFile) results.PlanFile {
 	part := results.PlanFile{
 		Versions: run.Versions, Origin: run.Origin, Prepared: run.Prepared, Started: run.Started,
-		Words: run.Words, LoadVersion: run.LoadVersion, PlanVersion: run.PlanVersion, Secrets: run.Secrets,
+		Args: run.Args, LoadVersion: run.LoadVersion, PlanVersion: run.PlanVersion, Secrets: run.Secrets,
 		Flags: plan.Flags{"from-snapshot": run.Flags["from-snapshot"]},
 	}
 	if run.Import != nil {

@@ -99,10 +99,10 @@ func TestFilesThatARunWritesAreNoInputs(t *testing.T) {
 func TestOnlyRunsOfUsersProgramsAreNoted(t *testing.T) {
 	var paths []string
 	for i, run := range []results.PlanFile{
-		{Words: plan.Words{System: "program"}},
-		{Words: plan.Words{Workload: "watch,app"}},
+		{Args: plan.Args{System: "program"}},
+		{Args: plan.Args{Workload: "watch,app"}},
 		{Flags: plan.Flags{"client-cmd": {"./client"}}},
-		{Words: plan.Words{System: "etcd", Workload: "append"}, Flags: plan.Flags{"client-cmd": nil}},
+		{Args: plan.Args{System: "etcd", Workload: "append"}, Flags: plan.Flags{"client-cmd": nil}},
 	} {
 		run.Format = results.CurrentFormat
 		run.Started = time.Date(2025, 5, 9-i, 12, 0, 0, 0, time.Local)

@@ -17,7 +17,7 @@ const NewDirectoryAdvice = "choose another --result-location"
 
 // HasUserProgram reports whether the store, client or application of such a run is a program of the user's. That may
 // load files which no command names.
-func HasUserProgram(w plan.Words, flags plan.Flags) bool {
+func HasUserProgram(w plan.Args, flags plan.Flags) bool {
 	hasApp := slices.Contains(strings.Split(w.Workload, ","), "app")
 	return w.System == "program" || hasApp || strings.Join(flags["client-cmd"], "") != ""
 }
@@ -31,7 +31,7 @@ func NoteReused(w io.Writer, paths []string, advice string) {
 	for _, path := range paths {
 		run, _ := readPlan(path) // a damaged run is reported where it is read
 		unchecked = append(unchecked, now.Unchecked(run)...)
-		if HasUserProgram(run.Words, run.Flags) {
+		if HasUserProgram(run.Args, run.Flags) {
 			starts = append(starts, run.Started)
 		}
 	}

@@ -28,7 +28,7 @@ func TestStaleNamesWhatChanged(t *testing.T) {
 		return results.PlanFile{Origin: plan.Origin{Files: map[string]plan.InputFile{"f": {Name: name, SHA256: sum}}}}
 	}
 	load := func(workloads string, version int) results.PlanFile {
-		return results.PlanFile{Words: plan.Words{Workload: workloads}, LoadVersion: version}
+		return results.PlanFile{Args: plan.Args{Workload: workloads}, LoadVersion: version}
 	}
 	for name, tc := range map[string]struct {
 		run  results.PlanFile
@@ -47,8 +47,8 @@ func TestStaleNamesWhatChanged(t *testing.T) {
 		"same built-in":      {etcd(results.ThisVersions()["etcd_built_in"], nil), ""},
 		"earlier built-in":   {etcd("3.0.0", nil), "the built-in etcd"},
 		"same program":       {etcd("3.0.0", &reckon.Prepared{Path: path, SHA256: sumOf(path)}), ""},
-		"rebuilt program":    {etcd("3.0.0", &reckon.Prepared{Word: "etcd@v3.6.1", Path: path, SHA256: "old"}), path},
-		"rebuilt in the lab": {etcd("3.0.0", &reckon.Prepared{Word: "etcd@" + path, Path: "/x", SHA256: "old"}), path},
+		"rebuilt program":    {etcd("3.0.0", &reckon.Prepared{Arg: "etcd@v3.6.1", Path: path, SHA256: "old"}), path},
+		"rebuilt in the lab": {etcd("3.0.0", &reckon.Prepared{Arg: "etcd@" + path, Path: "/x", SHA256: "old"}), path},
 	} {
 		if got := strings.Join(InputSums{}.Stale(OnlyInputs(tc.run)), ", "); got != tc.want {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)

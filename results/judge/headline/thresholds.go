@@ -28,7 +28,7 @@ func thresholdReason(s *results.Summary) string {
 	if t == nil {
 		return ""
 	}
-	reason := "Threshold " + t.Name + " " + thresholdWord(t.Verdict)
+	reason := "Threshold " + t.Name + " " + thresholdLabel(t.Verdict)
 	part, isOfPart := MissedBy(s, *t)
 	listed := s.Findings.Away()
 	switch {
@@ -86,7 +86,7 @@ func PartName(s *results.Summary, part results.PartGap) string {
 	return cmp.Or(Whose(*s, d), "all clients")
 }
 
-func thresholdWord(v check.Verdict) string {
+func thresholdLabel(v check.Verdict) string {
 	switch v {
 	case check.Valid:
 		return "met"

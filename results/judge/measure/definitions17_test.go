@@ -19,7 +19,7 @@ func TestDefinitions17ChangeTheServiceOfNodesUnderKeepAlives(t *testing.T) {
 			{"lease", "", true}, {"uniform,lease", "pinned", true}, {"lease", "sticky", false}, {"uniform", "", false},
 		} {
 			o := measure.From(results.Summary{
-				Words: []string{"etcd", "simple", tc.workload, "leader"}, Setup: &results.Setup{Balance: tc.balance},
+				Args: []string{"etcd", "simple", tc.workload, "leader"}, Setup: &results.Setup{Balance: tc.balance},
 			})
 			if got, want := !mustFind(t, name).UnchangedSince(16, o), isOfNodes && tc.hasKeepAlives; got != want {
 				t.Errorf("%s, %+v: got redefined %t, want %t", name, tc, got, want)

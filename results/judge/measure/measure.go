@@ -208,8 +208,8 @@ func (m Measure) Axis(most float64) (unit string, scale float64) {
 	return strings.Replace(m.Unit, "/s", "ops/s", 1), 1
 }
 
-// Words return what the larger number is called, and the smaller.
-func (m Measure) Words() (more, less string) {
+// Comparatives return what the larger number is called, and the smaller.
+func (m Measure) Comparatives() (more, less string) {
 	if m.Unit == "ms" {
 		return "longer", "shorter"
 	}
@@ -284,7 +284,7 @@ func From(s results.Summary) Outcome {
 	o.unclear = unclearGaps(&s)
 	hasLeases := func(arg string) bool { return slices.Contains(strings.Split(arg, ","), "lease") }
 	isSticky := s.Setup != nil && s.Setup.Balance == "sticky" // its sessions' keep-alives are not recorded
-	o.hasKeepAlives = slices.ContainsFunc(s.Words, hasLeases) && !isSticky
+	o.hasKeepAlives = slices.ContainsFunc(s.Args, hasLeases) && !isSticky
 	if s.Links.Packets > 0 {
 		o.QueueDrops = new(s.Links.Overflow)
 	}

@@ -92,7 +92,7 @@ func simulatedWith(w []string, edits ...func(*history.History)) *record {
 			name, value, _ := strings.Cut(f, "=")
 			flags[name] = []string{value}
 		}
-		p, err := plan.Simulated(plan.Words{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
+		p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
 		if err != nil {
 			t.Fatal(err)
 		}

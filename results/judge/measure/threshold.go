@@ -257,7 +257,7 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 	for _, t := range all {
 		t.beside = slices.Concat(t.beside, all)
 		var h check.Result
-		h.Detail = fmt.Sprintf("the run's verdict is %s, so its measurements do not count", s.Verdict.Word())
+		h.Detail = fmt.Sprintf("the run's verdict is %s, so its measurements do not count", s.Verdict.Label())
 		switch {
 		case s.Verdict != results.StatusValid && s.Verdict != results.StatusInvalid:
 		case len(s.Harness) > 0: // a violation stays one

@@ -10,7 +10,7 @@ import (
 
 func TestAClosedLoopUnderAFaultNeedsALimitOnStalls(t *testing.T) {
 	planOf := func(fault, process string) *plan.Plan {
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault},
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault},
 			plan.Flags{"arrival-process": {process}})
 		if err != nil {
 			t.Fatal(err)
@@ -41,7 +41,7 @@ func TestAClosedLoopUnderAFaultNeedsALimitOnStalls(t *testing.T) {
 		}
 		for _, p := range []*plan.Plan{open, calm} {
 			if err := measure.CheckClosedLoop(all, p); err != nil {
-				t.Errorf("%s, %v: got %v, want no refusal", texts, p.Words, err)
+				t.Errorf("%s, %v: got %v, want no refusal", texts, p.Args, err)
 			}
 		}
 	}

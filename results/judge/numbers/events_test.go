@@ -147,7 +147,7 @@ func TestSetupSummarisesTheLinksBetweenNodes(t *testing.T) {
 		{From: "n1", To: "c1"}: {Delay: seconds(0.03)},
 		{From: "c1", To: "n1"}: {Delay: seconds(0.04)},
 	}
-	expect(t, "three nodes", Info{Nodes: threeNodes, Links: links, Words: []string{"etcd-no-pre-vote"}}.Setup(),
+	expect(t, "three nodes", Info{Nodes: threeNodes, Links: links, Args: []string{"etcd-no-pre-vote"}}.Setup(),
 		results.Setup{
 			Nodes: 3, LinkLatency: &[2]float64{10, 20}, LinkJitter: 1, Impairments: link.Shape{Loss: 0.5}.String(),
 			NoPreVote: true,

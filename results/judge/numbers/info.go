@@ -13,7 +13,7 @@ import (
 
 // Info is what numbers and figures need to know of a run's plan.
 type Info struct {
-	Words           []string // the run's arguments: system, topology, workload and fault
+	Args            []string // the run's arguments: system, topology, workload and fault
 	Seed            uint64
 	Duration        time.Duration // of the load
 	Warmup          time.Duration // the part of Duration that is not measured

@@ -36,7 +36,7 @@ func (r *Reading) Numbers() results.Summary {
 	s := results.Summary{
 		Definitions: results.DefinitionsVersion,
 		Seed:        info.Seed,
-		Words:       nonNil(info.Words),
+		Args:        nonNil(info.Args),
 		Duration:    info.Duration.Seconds(),
 		Warmup:      info.Warmup.Seconds(),
 		Setup:       new(describeSetup(rec, cluster)),

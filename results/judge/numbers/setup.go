@@ -18,7 +18,7 @@ func (i Info) Setup() results.Setup {
 	s := i.Conditions.Setup
 	s.Nodes, s.ElectionTimeout = len(i.Nodes), human.Millis(i.ElectionTimeout)
 	s.Version = results.SystemVersion(i.Fact("Versions", "system"))
-	s.NoPreVote = len(i.Words) > 0 && strings.HasPrefix(i.Words[0], "etcd-no-pre-vote")
+	s.NoPreVote = len(i.Args) > 0 && strings.HasPrefix(i.Args[0], "etcd-no-pre-vote")
 	var delays []float64
 	impairments := map[string]bool{}
 	for path, shape := range i.Links {

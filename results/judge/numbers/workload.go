@@ -14,10 +14,10 @@ import (
 // workloadValues computes the registered measures of the run's workloads. answers is nil if no operation was measured.
 func workloadValues(r *record, answers *results.AnswerStats) (all []results.WorkloadValue) {
 	const workloadArg = 2
-	if len(r.Info.Words) <= workloadArg {
+	if len(r.Info.Args) <= workloadArg {
 		return nil
 	}
-	workloads := strings.Split(r.Info.Words[workloadArg], ",")
+	workloads := strings.Split(r.Info.Args[workloadArg], ",")
 	for _, m := range results.WorkloadMeasures() {
 		if slices.Contains(workloads, m.Workload) {
 			all = append(all, workloadValue(r, m, answers))

@@ -252,7 +252,7 @@ func TestGapBeforeTheFault(t *testing.T) {
 // Nobody knows of all faults in a cluster of others, so none is said to have been there.
 func TestFaultsThatNobodyMarked(t *testing.T) {
 	observed := func(h *history.History, info *summary.Info) {
-		info.Elsewhere, info.Planned, info.Words = true, nil, []string{"etcd", "observed", "uniform", "marked"}
+		info.Elsewhere, info.Planned, info.Args = true, nil, []string{"etcd", "observed", "uniform", "marked"}
 		h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { _, isInjection := e.InjectionNumber(); return isInjection })
 	}
 	s := scenario{length: at(30), every: 10 * ms, answered: except([2]float64{12.3, 13.9}), record: observed}.run()

@@ -28,7 +28,7 @@ func TestInheritedSettingsAreNamedWhereTheyMatter(t *testing.T) {
 		{"tcp_send_buffer", small, "auto", "1", "200000", "send buffer of 128KiB"},
 		{"tcp_send_buffer", full, "auto", "10000", "200000", ""},
 	} {
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
 			plan.Flags{"rate": {tc.rate}, "payload-size": {tc.payload}})
 		if err != nil {
 			t.Fatal(err)
@@ -42,7 +42,7 @@ func TestInheritedSettingsAreNamedWhereTheyMatter(t *testing.T) {
 }
 
 func TestLimitsAreNamedFromTheRecord(t *testing.T) {
-	p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
+	p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
 		plan.Flags{"payload-size": {"200000"}})
 	if err != nil {
 		t.Fatal(err)

@@ -44,7 +44,7 @@ func (r reading) silenceNotes(qualifier string, hasLocks bool) (notes []string) 
 // faultQualifier returns "known ", to put before "fault", if the user may have caused faults that are not on record.
 // That is possible in an external cluster, or with commands on hosts. Otherwise it returns "".
 func faultQualifier(s *results.Summary) string {
-	if slices.Contains(s.Words, plan.ObservedTopology) || len(s.Typed) > 0 {
+	if slices.Contains(s.Args, plan.ObservedTopology) || len(s.Typed) > 0 {
 		return "known "
 	}
 	return ""

@@ -162,7 +162,7 @@ type scenario struct {
 
 func (c scenario) run() results.Summary {
 	info := summary.Info{
-		Words: []string{"etcd", "simple", "uniform", "f"}, Duration: c.length, ElectionTimeout: time.Second, LagBound: 20 * ms,
+		Args: []string{"etcd", "simple", "uniform", "f"}, Duration: c.length, ElectionTimeout: time.Second, LagBound: 20 * ms,
 		Clients: []string{"c1", "c2", "c3"}, Nodes: []string{"n1", "n2", "n3"}, Used: []string{"n1", "n2", "n3"},
 		Planned: []summary.Planned{{Fault: "f", Name: "strike", From: c.from, To: c.to}},
 	}

@@ -40,7 +40,7 @@ func session() (*history.History, summary.Info) {
 		h.Ops = append(h.Ops, history.Op{Stage: history.Load, Client: "c1", Kind: history.Read, Due: due, Call: due, Return: back, Outcome: history.OK, Via: "n2"})
 	}
 	return h, summary.Info{
-		Words: []string{"etcd", "simple", "uniform", "none"}, Duration: time.Hour, ElectionTimeout: time.Second,
+		Args: []string{"etcd", "simple", "uniform", "none"}, Duration: time.Hour, ElectionTimeout: time.Second,
 		Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}, Session: true,
 	}
 }

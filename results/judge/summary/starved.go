@@ -95,7 +95,7 @@ func (x excuses) isMetByRest(t measure.Threshold) bool {
 
 // describe returns why a run that missed the threshold is inconclusive.
 func (x excuses) describe(threshold string) string {
-	disturbed := results.DoubtDisturbed.Words()
+	disturbed := results.DoubtDisturbed.Text()
 	switch {
 	case x.isStarved:
 		return disturbed + " for most of its load, so missing " + threshold + " says nothing about the store"

@@ -44,7 +44,7 @@ func TestSummary(t *testing.T) {
 }
 
 func parseInfo(t *testing.T, d *datadriven.TestData) Info {
-	info := Info{Words: []string{"etcd", "simple", "uniform", "leader"}, Seed: 1, Clients: []string{"c1"}}
+	info := Info{Args: []string{"etcd", "simple", "uniform", "leader"}, Seed: 1, Clients: []string{"c1"}}
 	for _, a := range d.CmdArgs {
 		for i, v := range a.Vals {
 			switch a.Key {

@@ -21,8 +21,8 @@ func TestOnlyALimitedHostMayDropPackets(t *testing.T) {
 		{"link-rate", "n1>all", false},
 		{"link-rate", "n1>n2", true},
 	} {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
-		assembled, err := plan.Assemble(words, plan.Flags{tc.flag: {"1mbit"}})
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
+		assembled, err := plan.Assemble(args, plan.Flags{tc.flag: {"1mbit"}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,7 +15,7 @@ import (
 
 // Callers that wait for answers send the operations of the plan in its order, whenever that is.
 func TestCallersSendWhatIsPlanned(t *testing.T) {
-	assembled, err := plan.Assemble(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, plan.Flags{"arrival-process": {"closed"}})
+	assembled, err := plan.Assemble(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, plan.Flags{"arrival-process": {"closed"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func TestListedAgain(t *testing.T) {
 		Notices: []history.Notice{{Kind: history.WatchCanceled, At: 10, Store: 7, Compacted: 8}},
 	}
 	for workload, want := range map[string]int{"control-plane": 0, "watch": 1} {
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: workload, Fault: "none"}, nil)
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: workload, Fault: "none"}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -26,16 +26,16 @@ var update = flag.Bool("update", false, "redraw the pictures in docs")
 // planOf plans "FAULT TOPOLOGY FLAG=VALUE...".
 func planOf(t *testing.T, args string) *plan.Plan {
 	t.Helper()
-	words := strings.Fields(args)
+	runArgs := strings.Fields(args)
 	flags := plan.Flags{}
-	for _, word := range words[2:] {
+	for _, word := range runArgs[2:] {
 		name, value, _ := strings.Cut(word, "=")
 		flags[name] = []string{value}
 		if strings.HasSuffix(name, "-regions") {
 			flags[name] = strings.Split(value, ",")
 		}
 	}
-	p, err := plan.New(plan.Words{System: "etcd", Topology: words[1], Workload: "uniform", Fault: words[0]}, flags)
+	p, err := plan.New(plan.Args{System: "etcd", Topology: runArgs[1], Workload: "uniform", Fault: runArgs[0]}, flags)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,7 @@ var reportTemplate = template.Must(template.New("report").Funcs(canvas.PageFunct
 // run's directory, and only its links to plots break if it is copied elsewhere.
 func newPage(d *results.Dir, h *history.History, s results.Summary, info summary.Info, drawn []*drawing) pageData {
 	p := pageData{
-		S: s, Info: info, Title: "reckon " + strings.Join(s.Words, " "), Subtitle: subtitle(s, info),
+		S: s, Info: info, Title: "reckon " + strings.Join(s.Args, " "), Subtitle: subtitle(s, info),
 		Meaning: verdictMeanings[results.Status(s.Verdict.String())],
 	}
 	p.Card = scorecard.Of(s)

@@ -182,7 +182,7 @@ func groupFacts(facts []summary.Fact) []factGroup {
 
 func runFacts(s results.Summary, info summary.Info) []summary.Fact {
 	facts := []summary.Fact{
-		{Name: "arguments", Value: strings.Join(s.Words, " ")},
+		{Name: "arguments", Value: strings.Join(s.Args, " ")},
 		{Name: "seed", Value: strconv.FormatUint(s.Seed, 10)},
 		{Name: "load", Value: info.Duration.String()},
 		{Name: "election timeout", Value: info.ElectionTimeout.String()},

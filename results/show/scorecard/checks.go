@@ -117,9 +117,9 @@ func warningRows(r run) (rows []Row) {
 		switch {
 		case d == results.DoubtHarness, d == results.DoubtGenerator && r.TooBusy: // the status and its reason say so
 		case evidence[d] != "":
-			warn(d.Words() + ": " + evidence[d])
+			warn(d.Text() + ": " + evidence[d])
 		default:
-			warn(d.Words())
+			warn(d.Text())
 		}
 	}
 	if kind := r.Findings.Rare; kind != "" {

@@ -16,7 +16,7 @@ func TestSetupShowsAnEarlyEnd(t *testing.T) {
 		{"load", 19.99, "etcd, 3 nodes, duration 20s"},
 		{"start", 0, "etcd, 3 nodes, duration 20s"},
 	} {
-		s := results.Summary{Words: []string{"etcd"}, Duration: 20, LoadEnd: tc.end}
+		s := results.Summary{Args: []string{"etcd"}, Duration: 20, LoadEnd: tc.end}
 		s.Phases = []results.PhaseAt{{Name: tc.phase}}
 		s.Setup = &results.Setup{Nodes: 3, Flags: &map[string]string{"duration": "20s"}}
 		if got := setupRows(run{Summary: &s})[0].Detail; got != tc.want {

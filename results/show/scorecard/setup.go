@@ -29,7 +29,7 @@ func setupRows(r run) []Row {
 			load += " on average"
 		}
 	}
-	details := slices.Concat(clusterItems(*s, r.Words), []string{load}, clientItems(*s))
+	details := slices.Concat(clusterItems(*s, r.Args), []string{load}, clientItems(*s))
 	lasted := EarlyEnd(*r.Summary)
 	if lasted != "" {
 		details = append(details, "duration "+lasted)

@@ -11,7 +11,7 @@ func TestSetupNamesAnEmulatedDiskButNoTimeline(t *testing.T) {
 	for disk, want := range map[string]string{
 		"dir": "etcd, 3 nodes, warmup 1s", "block": "etcd, 3 nodes, disk block, warmup 1s",
 	} {
-		s := results.Summary{Words: []string{"etcd"}, Setup: &results.Setup{Nodes: 3, Disk: disk, Flags: &flags}}
+		s := results.Summary{Args: []string{"etcd"}, Setup: &results.Setup{Nodes: 3, Disk: disk, Flags: &flags}}
 		if got := setupRows(run{Summary: &s})[0].Detail; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -19,7 +19,7 @@ func TestSetupNamesAnEmulatedDiskButNoTimeline(t *testing.T) {
 }
 
 func TestSetupNamesAGivenDiskOnce(t *testing.T) {
-	s := results.Summary{Words: []string{"etcd"}}
+	s := results.Summary{Args: []string{"etcd"}}
 	s.Setup = &results.Setup{Nodes: 3, Disk: "fs", Flags: &map[string]string{"disk": "fs"}}
 	if got, want := setupRows(run{Summary: &s})[0].Detail, "etcd, 3 nodes, disk fs"; got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -35,7 +35,7 @@ func WriteStored(dir *results.Dir) error {
 		Title    string
 		Seed     uint64
 		InMatrix bool
-	}{Of(s), "reckon " + strings.Join(s.Words, " "), s.Seed, plan.Origin.Cell})
+	}{Of(s), "reckon " + strings.Join(s.Args, " "), s.Seed, plan.Origin.Cell})
 	if err != nil {
 		return err
 	}

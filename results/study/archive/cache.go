@@ -23,8 +23,8 @@ type kept struct {
 	Index                *Index
 }
 
-// version rises when the meaning of what is kept changes.
-const version = 14
+// version rises when the meaning of what is kept changes, or the name of one of its fields.
+const version = 15
 
 func names() (all []string) {
 	for _, m := range measure.All() {

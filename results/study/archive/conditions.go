@@ -13,7 +13,7 @@ import (
 func (r *Record) Conditions() conditions.Conditions {
 	p := r.Plan
 	c := conditions.OfRecord(results.PlanFile{
-		Words: p.Words, Flags: p.Flags, Given: p.Given, Versions: p.Versions, Machine: p.Machine,
+		Args: p.Args, Flags: p.Flags, Given: p.Given, Versions: p.Versions, Machine: p.Machine,
 		FirstLeader: p.FirstLeader, Block: p.Block, Backend: r.Summary.Links.Backend, LoadVersion: p.LoadVersion,
 	}, r.Summary.Setup, r.Summary.Injections, r.Summary.Leaderships)
 	streams, _ := strconv.Atoi(strings.Join(p.Flags["watchers"], "")) // 0 for other workloads

@@ -15,7 +15,7 @@ func withoutCopies(all []*Run) []*Run {
 		status        string
 	}
 	identify := func(r *Run) identity {
-		return identity{r.Started.UnixNano(), r.Seed, fmt.Sprint(r.Words, r.Flags), r.Status()}
+		return identity{r.Started.UnixNano(), r.Seed, fmt.Sprint(r.Args, r.Flags), r.Status()}
 	}
 	sizes := map[string]int{}
 	for _, r := range all {

@@ -10,7 +10,7 @@ import (
 
 func TestARunOfAShardAndItsMergeIsListedOnce(t *testing.T) {
 	run := func(matrix, name string, second int64) *Run {
-		return &Run{Path: matrix + "/" + name, Matrix: matrix, Started: time.Unix(second, 0), Words: []string{name}}
+		return &Run{Path: matrix + "/" + name, Matrix: matrix, Started: time.Unix(second, 0), Args: []string{name}}
 	}
 	all := []*Run{
 		run("1", "a", 1), run("all", "a", 1), run("all", "b", 1), run("2", "b", 1), run("copy", "a", 1),

@@ -21,7 +21,7 @@ import (
 func runOf(r Record) *Run {
 	p := r.Plan
 	run := &Run{
-		Started: p.Started, Words: p.Words.List(), Seed: p.Seed,
+		Started: p.Started, Args: p.Args.List(), Seed: p.Seed,
 		Verdict: results.Status(r.Summary.Verdict.String()), Reason: index.Shorten(r.Summary.Reason),
 	}
 	run.Uncounted = r.Summary.Interrupted || len(r.Summary.Harness) > 0

@@ -38,9 +38,9 @@ func TestCellsAgreeWithTheirMatrix(t *testing.T) {
 			expect := func(when string, x *Index) {
 				t.Helper()
 				r := x.Runs[0]
-				if r.Status() != want || cell.Word() != want || x.Matrices[0].Status() != want {
+				if r.Status() != want || cell.StatusLabel() != want || x.Matrices[0].Status() != want {
 					t.Errorf("%s: the run is %s, the cell %s and the matrix %s, want %s",
-						when, r.Status(), cell.Word(), x.Matrices[0].Status(), want)
+						when, r.Status(), cell.StatusLabel(), x.Matrices[0].Status(), want)
 				}
 				if found := r.Shown().Found; strings.HasPrefix(found, "missed") != (want == "failed") {
 					t.Errorf("%s: found %q", when, found)

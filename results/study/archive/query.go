@@ -17,7 +17,7 @@ import (
 
 // A Query says which runs are wanted, and in which order. The zero value wants all, the newest first.
 type Query struct {
-	Words   []string       // each must be one of the run's words; "etcd" stands for "etcd@v3.5" as well
+	Args    []string       // each must be one of the run's words; "etcd" stands for "etcd@v3.5" as well
 	Verdict results.Status // a verdict, or a value of Run.Status; "" for any
 	From    time.Time      // began then or later
 	Before  time.Time      // began earlier
@@ -32,9 +32,9 @@ var Fields = []string{"word", "verdict", "since", "until", "flag", "sort"}
 
 // Parse reads a query from its fields. Its errors name the field and what is allowed.
 func Parse(field func(name string) string) (q Query, err error) {
-	q.Words, q.Flags = pieces(field("word")), pieces(field("flag"))
-	for i, w := range q.Words {
-		q.Words[i] = trait.CanonicalNames(w)
+	q.Args, q.Flags = pieces(field("word")), pieces(field("flag"))
+	for i, w := range q.Args {
+		q.Args[i] = trait.CanonicalNames(w)
 	}
 	for i, f := range q.Flags {
 		name, value, given := strings.Cut(strings.TrimLeft(f, "-"), "=")
@@ -126,8 +126,8 @@ func (q Query) wants(r *Run) bool {
 	if r.Started.Before(q.From) || (!q.Before.IsZero() && !r.Started.Before(q.Before)) {
 		return false
 	}
-	for _, w := range q.Words {
-		if !slices.ContainsFunc(r.Words, func(has string) bool {
+	for _, w := range q.Args {
+		if !slices.ContainsFunc(r.Args, func(has string) bool {
 			return slices.ContainsFunc(strings.Split(has, ","), func(one string) bool { return one == w || strings.HasPrefix(one, w+"@") })
 		}) {
 			return false

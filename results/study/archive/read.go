@@ -36,7 +36,7 @@ type Record struct {
 type Plan struct {
 	Format   results.Format    `json:"format"` // a newer one than this reckon's cannot be read
 	Started  time.Time         `json:"started"`
-	Words    plan.Words        `json:"words"`
+	Args     plan.Args         `json:"words"`
 	Flags    plan.Flags        `json:"flags"`
 	Given    []string          `json:"flags_given"`
 	Seed     uint64            `json:"seed"`
@@ -100,7 +100,7 @@ func Read(dir string) (r Record, err error) {
 		return r, err
 	}
 	r.Plan = Plan{
-		Format: p.Format, Started: p.Started, Words: p.Words, Flags: p.Flags, Given: p.Given, Seed: p.Seed,
+		Format: p.Format, Started: p.Started, Args: p.Args, Flags: p.Flags, Given: p.Given, Seed: p.Seed,
 		Versions: p.Versions, Machine: p.Machine, Import: p.Import, Origin: p.Origin, Prepared: p.Prepared,
 		FirstLeader: p.FirstLeader, Block: p.Block, LoadVersion: p.LoadVersion,
 	}

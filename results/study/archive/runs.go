@@ -31,7 +31,7 @@ type Run struct {
 	Path    string // of its directory below that of the index, with slashes
 	Matrix  string // the path of the matrix that it is a cell of; "" for none
 	Started time.Time
-	Words   []string // system, topology, workload, fault
+	Args    []string // system, topology, workload, fault
 	Version string   // of the system: "etcd 3.7.3"
 	Flags   []string // that were given, but for the seed: "rate=1000"
 	Seed    uint64
@@ -78,12 +78,12 @@ func (r *Run) NamedFlags() []string {
 }
 
 // Status returns the first word of the run's scorecard in lower case: "failed" if it only missed a threshold.
-func (r *Run) Status() string { return statusWord(r.Verdict, r.Outcome) }
+func (r *Run) Status() string { return statusLabel(r.Verdict, r.Outcome) }
 
 // Status returns the first word of the matrix's result in lower case.
-func (m *Matrix) Status() string { return statusWord(m.Verdict, m.Outcome) }
+func (m *Matrix) Status() string { return statusLabel(m.Verdict, m.Outcome) }
 
-func statusWord(verdict, outcome results.Status) string {
+func statusLabel(verdict, outcome results.Status) string {
 	return strings.ToLower(string(headline.StatusWith(verdict, outcome)))
 }
 
@@ -199,16 +199,16 @@ var patch = regexp.MustCompile(`@(v\d+\.\d+)\.\d+$`)
 // Configuration names what was run, without its seed: runs of one are repeats of each other. Patch
 // releases of one minor version are one; simulated runs are others than real ones.
 func (r *Run) Configuration() string {
-	words := slices.Clone(r.Words)
-	words[0] = patch.ReplaceAllString(words[0], "@$1")
-	return r.mark() + strings.Join(append(words, r.NamedFlags()...), " ")
+	args := slices.Clone(r.Args)
+	args[0] = patch.ReplaceAllString(args[0], "@$1")
+	return r.mark() + strings.Join(append(args, r.NamedFlags()...), " ")
 }
 
 // Simulated reports whether the run was made in virtual time.
 func (r *Run) Simulated() bool { return r.Version == results.Simulated }
 
 // Title returns what a list calls the run: "etcd simple uniform leader", after "simulated: " where it was.
-func (r *Run) Title() string { return r.mark() + strings.Join(r.Words, " ") }
+func (r *Run) Title() string { return r.mark() + strings.Join(r.Args, " ") }
 
 func (r *Run) mark() string {
 	if r.Simulated() {

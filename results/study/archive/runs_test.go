@@ -236,7 +236,7 @@ func TestSeries(t *testing.T) {
 		if i >= 12 {
 			values[at], version = 1500+float64(i%7), "etcd 3.5.22"
 		}
-		r := &Run{Path: fmt.Sprint(i), Started: day0.AddDate(0, 0, i), Words: []string{"etcd@v3.5." + version[9:], "simple", "uniform", "leader"}, Version: version, Verdict: results.StatusValid, Values: values}
+		r := &Run{Path: fmt.Sprint(i), Started: day0.AddDate(0, 0, i), Args: []string{"etcd@v3.5." + version[9:], "simple", "uniform", "leader"}, Version: version, Verdict: results.StatusValid, Values: values}
 		all = append([]*Run{r}, all...)
 	}
 	series := SeriesOf(all, m)
@@ -285,7 +285,7 @@ func TestUndecidedRunsAreInTheirSeries(t *testing.T) {
 
 // What was simulated says nothing of how the real thing changed.
 func TestSimulatedRunsAreASeriesOfTheirOwn(t *testing.T) {
-	r := Run{Words: []string{"etcd", "simple", "uniform", "leader"}, Version: "etcd 3.7.3"}
+	r := Run{Args: []string{"etcd", "simple", "uniform", "leader"}, Version: "etcd 3.7.3"}
 	simulated := r
 	simulated.Version = results.Simulated
 	if r.Configuration() == simulated.Configuration() {
@@ -357,10 +357,10 @@ func TestWhyARunHasNoSummary(t *testing.T) {
 
 func TestFlagsAreListedAndFoundAsTyped(t *testing.T) {
 	aliased := &Run{
-		Path: "aliased", Words: []string{"etcd"}, Flags: []string{"failure-timeout=2s", "number-nodes=5"},
+		Path: "aliased", Args: []string{"etcd"}, Flags: []string{"failure-timeout=2s", "number-nodes=5"},
 		Aliases: map[string]string{"failure-timeout": "election-timeout", "number-nodes": "nodes"},
 	}
-	plain := &Run{Path: "plain", Words: []string{"etcd"}, Flags: []string{"failure-timeout=500ms", "number-nodes=5"}}
+	plain := &Run{Path: "plain", Args: []string{"etcd"}, Flags: []string{"failure-timeout=500ms", "number-nodes=5"}}
 	runs := []*Run{aliased, plain}
 	if got, want := Differences(runs), []string{"election-timeout=2s", "election-timeout=500ms"}; !slices.Equal(got, want) {
 		t.Errorf("got the differences %q, want %q", got, want)

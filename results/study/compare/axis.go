@@ -33,10 +33,10 @@ func (r Run) RecordedValue(axis, given string) string {
 		}
 		return system.Name
 	}
-	words := plan.Words{
+	args := plan.Args{
 		System: r.Axes["system"], Topology: r.Axes["topology"], Workload: r.Axes["workload"], Fault: r.Axes["fault"],
 	}
-	for _, fs := range conditions.FlagSets(words) {
+	for _, fs := range conditions.FlagSets(args) {
 		if f := fs.Lookup(axis); f != nil && f.Value.Set(given) == nil {
 			return strings.Join(plan.FlagValues(f), " ")
 		}

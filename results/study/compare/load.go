@@ -121,7 +121,7 @@ func loadAndShrink(paths []string, shrink func(*Run)) (Side, error) {
 		}
 		if why == "" {
 			shrink(&run)
-		} else if r.Plan.Words.System != "" {
+		} else if r.Plan.Args.System != "" {
 			run = newRun(dir, r)
 			run.Findings.Violated = r.Summary.Findings.Violated
 			run.unfinished = err != nil || r.Summary.Interrupted
@@ -278,7 +278,7 @@ func (r *Run) setValues(all ...measure.Measure) {
 // axesOf returns the run's plan by axis. The system's version is an axis of its own, so that the
 // same words with different versions of the built-in etcd can be compared.
 func axesOf(p archive.Plan) map[string]string {
-	axes := map[string]string{"system": p.Words.System, "topology": p.Words.Topology, "workload": p.Words.Workload, "fault": p.Words.Fault}
+	axes := map[string]string{"system": p.Args.System, "topology": p.Args.Topology, "workload": p.Args.Workload, "fault": p.Args.Fault}
 	for name, values := range p.Flags {
 		if name != "seed" {
 			axes["--"+name] = recordedNotes.ReplaceAllString(strings.Join(values, " "), "$1")

@@ -102,7 +102,7 @@ func (r Run) hasConfig(flag string) bool {
 }
 
 func (r Run) config() conditions.Config {
-	p := results.PlanFile{Words: r.plan.Words, Flags: r.plan.Flags, Versions: r.plan.Versions, Import: r.file}
+	p := results.PlanFile{Args: r.plan.Args, Flags: r.plan.Flags, Versions: r.plan.Versions, Import: r.file}
 	for _, axis := range slices.Sorted(maps.Keys(r.given)) {
 		p.Given = append(p.Given, strings.TrimPrefix(axis, "--"))
 	}

@@ -83,10 +83,10 @@ func axisNames(a, b []Run) []string {
 			asked[name] = asked[name] || r.given[name]
 		}
 	}
-	words := []string{"system", "topology", "workload", "fault"}
-	names := slices.Clone(words)
+	kinds := []string{"system", "topology", "workload", "fault"}
+	names := slices.Clone(kinds)
 	for _, name := range slices.Sorted(maps.Keys(count)) {
-		if !slices.Contains(words, name) && (count[name] == len(a)+len(b) || asked[name]) {
+		if !slices.Contains(kinds, name) && (count[name] == len(a)+len(b) || asked[name]) {
 			names = append(names, name)
 		}
 	}
@@ -289,7 +289,7 @@ func (s *BySeed) text(r *Result) string {
 	if s.Median.Finite() {
 		median = "; median difference " + human.Difference(r.Unit, float64(s.Median))
 	}
-	more, less := r.of.Words()
+	more, less := r.of.Comparatives()
 	return fmt.Sprintf(" Of %d seeds, B is %s under %d, %s under %d and equal under %d%s.",
 		s.Seeds, more, s.Larger, less, s.Seeds-s.Larger-s.Equal, s.Equal, median)
 }

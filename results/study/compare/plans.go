@@ -12,7 +12,7 @@ import (
 // CheckPlans returns the error that Compare would return for runs of the plans, if they differ in more than one thing.
 func CheckPlans(a, b *plan.Plan) error {
 	runs := func(p *plan.Plan) []Run {
-		r := Run{Axes: axesOf(archive.Plan{Words: p.Words, Flags: p.Flags}), given: map[string]bool{}, file: p.Import}
+		r := Run{Axes: axesOf(archive.Plan{Args: p.Args, Flags: p.Flags}), given: map[string]bool{}, file: p.Import}
 		for _, name := range p.Given {
 			r.given["--"+name] = true
 		}

@@ -44,7 +44,7 @@ func (c *Comparison) sentence(r *Result) string {
 // where they disagree with the medians.
 func (r *Result) claim(a, b string) string {
 	d := float64(r.Difference)
-	more, less := r.of.Words()
+	more, less := r.of.Comparatives()
 	word, byRank := more, more
 	if d < 0 {
 		word = less

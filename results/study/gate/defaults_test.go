@@ -319,8 +319,8 @@ func TestSummariesWithTheirOwnSLODoNotPass(t *testing.T) {
 func TestRunsWithOperationsKeepTheirHistoryWhenSLOIsSet(t *testing.T) {
 	w := &nightly{TB: t, root: t.TempDir()}
 	story{name: "two nights", always: missesOwnSLO(4), nights: "gg", want: "00"}.check(w)
-	earlier := w.kept[0].resultNamed(w.kept[0].Groups()[0].Name, w.kept[0].Cells[0].Words)
-	now := w.kept[1].resultNamed(earlier.Name, earlier.Cells[0].Words)
+	earlier := w.kept[0].resultNamed(w.kept[0].Groups()[0].Name, w.kept[0].Cells[0].Args)
+	now := w.kept[1].resultNamed(earlier.Name, earlier.Cells[0].Args)
 	if earlier.canBeJudgedLike(now) {
 		t.Error("summaries with another SLO can be judged again")
 	}

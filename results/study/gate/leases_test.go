@@ -23,7 +23,7 @@ func TestSteadyLeasesRestartOnlyTheirConfigurations(t *testing.T) {
 				s.request.Measures = []string{"p99"}
 				s.run = func(_ int, r *archive.Record) {
 					r.Plan.LoadVersion = night.version
-					r.Plan.Words.Workload = workload
+					r.Plan.Args.Workload = workload
 				}
 			}))
 		}

@@ -17,7 +17,7 @@ type lineage struct {
 }
 
 func newLineage(head *result) *lineage {
-	return &lineage{head: head, system: head.Cells[0].Words.System, later: head.night}
+	return &lineage{head: head, system: head.Cells[0].Args.System, later: head.night}
 }
 
 // step returns the configuration's result in n, or nil. The nights must come in order, the newest first. older
@@ -71,8 +71,8 @@ func (n *night) versionsOf(r *result) (systems []string) {
 	whole := n.withAllShards()
 	var tried []string
 	for _, cell := range whole.Cells {
-		system := cell.Words.System
-		if store(system) != store(r.Cells[0].Words.System) || slices.Contains(tried, system) {
+		system := cell.Args.System
+		if store(system) != store(r.Cells[0].Args.System) || slices.Contains(tried, system) {
 			continue
 		}
 		tried = append(tried, system)

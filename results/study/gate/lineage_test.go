@@ -14,7 +14,7 @@ func versions(names string) func(*settings) {
 	return func(s *settings) {
 		s.systems = "etcd@" + strings.Join(strings.Split(names, ""), ", etcd@")
 		inRuns(func(r *archive.Record) {
-			if r.Plan.Words.System > "etcd@m" {
+			if r.Plan.Args.System > "etcd@m" {
 				setOutage(r, 3*r.Summary.Unavailability.LongestGap)
 			}
 		})(s)
@@ -97,7 +97,7 @@ func TestShardsPairTheVersionsOfTheirWholeFile(t *testing.T) {
 					}
 				})
 			}
-			want := tc.want[x.Cells[0].Words.System]
+			want := tc.want[x.Cells[0].Args.System]
 			var got index.Change
 			if len(x.Baseline.Changes) > 0 {
 				got = x.Baseline.Changes[0]

@@ -16,10 +16,10 @@ import (
 // matchingResult returns the night's result with that system and otherwise the configuration of a current one, or nil.
 // A result whose flags are written alike wins over one that differs only in spelling out a default.
 func (n *night) matchingResult(now *result, system string) *result {
-	words := now.Cells[0].Words
-	words.System = system
-	candidates := n.results[withoutAliases(words)]
-	usesAlias := func(r *result) bool { return r.Cells[0].Words != words }
+	args := now.Cells[0].Args
+	args.System = system
+	candidates := n.results[withoutAliases(args)]
+	usesAlias := func(r *result) bool { return r.Cells[0].Args != args }
 	if slices.ContainsFunc(candidates, usesAlias) { // a file may have both spellings
 		candidates = append(slices.DeleteFunc(slices.Clone(candidates), usesAlias), candidates...)
 	}
@@ -34,18 +34,18 @@ func (n *night) matchingResult(now *result, system string) *result {
 }
 
 // withoutAliases returns the arguments with the registered names of the topology and the faults.
-func withoutAliases(words plan.Words) plan.Words {
-	if topology, _ := reckon.Topologies.Lookup(words.Topology); slices.Contains(topology.Aliases, words.Topology) {
-		words.Topology = topology.Name
+func withoutAliases(args plan.Args) plan.Args {
+	if topology, _ := reckon.Topologies.Lookup(args.Topology); slices.Contains(topology.Aliases, args.Topology) {
+		args.Topology = topology.Name
 	}
-	faults := strings.Split(words.Fault, ",")
+	faults := strings.Split(args.Fault, ",")
 	for i, name := range faults {
 		if fault, _ := reckon.Faults.Lookup(name); slices.Contains(fault.Aliases, name) {
 			faults[i] = fault.Name
 		}
 	}
-	words.Fault = strings.Join(faults, ",")
-	return words
+	args.Fault = strings.Join(faults, ",")
+	return args
 }
 
 // assignAxes sets the axes of each result. A flag that only one fault has is no axis, unless it has several values.

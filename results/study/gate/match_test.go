@@ -59,7 +59,7 @@ func TestWhichEditsKeepTheHistory(t *testing.T) {
 		var got []int
 		for _, g := range now.Groups() {
 			number := 0
-			if r := newLineage(now.resultNamed(g.Name, g.Cells[0].Words)).step(earlier, nil); r != nil {
+			if r := newLineage(now.resultNamed(g.Name, g.Cells[0].Args)).step(earlier, nil); r != nil {
 				number = r.Cells[0].Number
 			}
 			got = append(got, number)

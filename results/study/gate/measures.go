@@ -135,7 +135,7 @@ func (c *comparer) gatedMeasures(
 	return named, defaults
 }
 
-func hasFault(cell *matrix.Cell) bool { return cell.Words.Fault != "none" }
+func hasFault(cell *matrix.Cell) bool { return cell.Args.Fault != "none" }
 
 // newTest returns the test of a measure, with its margins.
 func (c *comparer) newTest(m measure.Measure, from origin, defaults []string, cell *matrix.Cell) test {

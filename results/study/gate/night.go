@@ -20,17 +20,17 @@ import (
 type night struct {
 	*index.Index
 	dir      string
-	shownDir string                   // dir, or what it will be renamed to
-	path     string                   // of an earlier night, below the directory of --baseline
-	results  map[plan.Words][]*result // by withoutAliases
-	whole    *night                   // see withAllShards
+	shownDir string                  // dir, or what it will be renamed to
+	path     string                  // of an earlier night, below the directory of --baseline
+	results  map[plan.Args][]*result // by withoutAliases
+	whole    *night                  // see withAllShards
 }
 
 func newNight(dir string, x *index.Index) *night {
-	n := &night{Index: x, dir: dir, shownDir: dir, results: map[plan.Words][]*result{}}
+	n := &night{Index: x, dir: dir, shownDir: dir, results: map[plan.Args][]*result{}}
 	for _, g := range x.Groups() {
-		words := withoutAliases(g.Cells[0].Words)
-		n.results[words] = append(n.results[words], &result{Group: g, night: n})
+		args := withoutAliases(g.Cells[0].Args)
+		n.results[args] = append(n.results[args], &result{Group: g, night: n})
 	}
 	n.assignAxes()
 	n.assignChanges()
@@ -78,14 +78,14 @@ func (n *night) assignChanges() {
 // resultsInOrder returns the night's results in the order of its file.
 func (n *night) resultsInOrder() (all []*result) {
 	for _, g := range n.Groups() {
-		all = append(all, n.resultNamed(g.Name, g.Cells[0].Words))
+		all = append(all, n.resultNamed(g.Name, g.Cells[0].Args))
 	}
 	return all
 }
 
 // resultNamed returns the result of one of the night's own configurations.
-func (n *night) resultNamed(name string, words plan.Words) *result {
-	all := n.results[withoutAliases(words)]
+func (n *night) resultNamed(name string, args plan.Args) *result {
+	all := n.results[withoutAliases(args)]
 	return all[slices.IndexFunc(all, func(r *result) bool { return r.Name == name })]
 }
 

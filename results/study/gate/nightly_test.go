@@ -178,9 +178,9 @@ func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 	n := newNight(filepath.Join(w.root, x.Tag), x)
 	n.path = x.Tag
 	for _, cell := range x.Cells {
-		r := n.resultNamed(cell.Configuration(x.Dimensions), cell.Words)
+		r := n.resultNamed(cell.Configuration(x.Dimensions), cell.Args)
 		r.loaded = true
-		isTarget := cell.Words.Fault == s.targetFault() && cell.Flags["rate"][0] == "200"
+		isTarget := cell.Args.Fault == s.targetFault() && cell.Flags["rate"][0] == "200"
 		if (s.targetInconclusive && isTarget) || cell.Repeat <= s.unfinishedRuns {
 			continue
 		}
@@ -247,7 +247,7 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	rate, err := strconv.ParseFloat(cell.Flags["rate"][0], 64)
 	w.must(err)
 	r.Plan = archive.Plan{
-		Format: results.CurrentFormat, Words: cell.Words, Seed: s.seed<<32 + cell.Seed,
+		Format: results.CurrentFormat, Args: cell.Args, Seed: s.seed<<32 + cell.Seed,
 		Flags:   plan.Flags{"failure-timeout": {fmt.Sprint(s.timeout, "s")}},
 		Machine: map[string]string{"processor": s.processor},
 	}
@@ -261,7 +261,7 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 		r.Summary.Findings.Doubts = []results.Doubt{results.DoubtDisturbed}
 	}
 	draw := s.numbers
-	if s.loop != "" && cell.Words.Fault == "none" {
+	if s.loop != "" && cell.Args.Fault == "none" {
 		draw = s.calmNumbers
 	}
 	rng := rand.New(rand.NewPCG(w.seed, r.Plan.Seed))
@@ -281,7 +281,7 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	o.Answers.All = &results.AnswerStats{Sent: sent, Unanswered: int(v.errorPercent / 100 * sent)}
 	o.Answers.After = &results.AnswerStats{Sent: int(10 * rate)}
 	o.Throughput.Offered, o.Throughput.After = rate, new(rate+v.backlog)
-	if cell.Words.Fault == "partial-partition" {
+	if cell.Args.Fault == "partial-partition" {
 		o.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Length: 1e4, Outages: [][2]float64{{10, 20}}}}}
 	}
 	if s.run != nil {

@@ -16,7 +16,7 @@ import (
 
 // setKill makes the record that of a run in which kill-n drew the victim. Nodes count from 0.
 func setKill(r *archive.Record, leader, victim int) {
-	r.Plan.Words.Fault = "kill-n"
+	r.Plan.Args.Fault = "kill-n"
 	r.Summary.Setup.Nodes = 5
 	r.Summary.Setup.FirstLeader = fmt.Sprint("n", leader+1)
 	killed := &results.Deed{Did: results.Killed, Hosts: []string{fmt.Sprint("n", victim+1)}}
@@ -136,7 +136,7 @@ func TestKillsOfThePinnedNodeHideNoLongerFailover(t *testing.T) {
 				s.request.Measures = []string{"outage"}
 				s.run = func(repeat int, r *archive.Record) {
 					setKill(r, repeat%3, repeat%3)
-					r.Plan.Words.Fault = "leader"
+					r.Plan.Args.Fault = "leader"
 					r.Summary.Injections[0].Fault = "leader"
 					r.Summary.Setup.NodesDiffer = true
 					r.Summary.Setup.Balance = "pinned"

@@ -23,11 +23,11 @@ func recoveryTimes(b *testing.B) []float64 {
 	must, all := (&nightly{TB: b}).must, make([]float64, testenv.Sized(500, 5))
 	ttr, err := measure.Find("ttr")
 	must(err)
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
 	flags := plan.Flags{"duration": {"9s"}, "failure-timeout": {"1s"}}
 	for i := range all {
 		flags["seed"] = []string{fmt.Sprint(1000 + i)}
-		p, err := plan.Simulated(words, flags)
+		p, err := plan.Simulated(args, flags)
 		must(err)
 		s, err := sim.New(p)
 		must(err)

@@ -72,8 +72,8 @@ func (r *result) beganHistoryAfter(previous *result) bool {
 	if r.night.Baseline == nil || len(r.changes) > 0 {
 		return false
 	}
-	isEdited := a.Words != b.Words || !maps.EqualFunc(a.Flags, b.Flags, slices.Equal)
-	return a.Words.System != b.Words.System || (isEdited && r.night.Baseline.WithoutHistory == 0)
+	isEdited := a.Args != b.Args || !maps.EqualFunc(a.Flags, b.Flags, slices.Equal)
+	return a.Args.System != b.Args.System || (isEdited && r.night.Baseline.WithoutHistory == 0)
 }
 
 // leftUngated reports whether the result's own gate had the default measures of its release, and these lacked the

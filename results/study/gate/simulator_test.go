@@ -29,7 +29,7 @@ func TestSingleKeepAlivesRestartOnlyTheirConfigurations(t *testing.T) {
 				s.request.Measures = []string{"p99"}
 				s.run = func(_ int, r *archive.Record) {
 					r.Plan.Versions = map[string]string{"system": results.Simulated, "simulator": version}
-					r.Plan.Words.Workload = tc.workload
+					r.Plan.Args.Workload = tc.workload
 				}
 			}))
 		}

@@ -28,7 +28,7 @@ func slowFailovers(n int) func(*settings) {
 func inTarget(change func(*archive.Summary)) func(*settings) {
 	return func(s *settings) {
 		s.run = func(_ int, r *archive.Record) {
-			if r.Plan.Words.Fault == "leader" {
+			if r.Plan.Args.Fault == "leader" {
 				change(&r.Summary)
 			}
 		}

@@ -21,7 +21,7 @@ type Try struct {
 	Area      string     `yaml:"-"`
 	Simulated bool       `yaml:"-"`
 	Number    uint64     `yaml:"run"` // and its seed
-	Words     [3]string  `yaml:"words,flow"`
+	Args      [3]string  `yaml:"words,flow"`
 	Flags     plan.Flags `yaml:"flags,flow"`
 	Faults    []Fault    `yaml:"faults,flow"`
 }
@@ -48,31 +48,31 @@ func (f Fault) String() string {
 // fixed returns the time that the fault's entry has for the key, or else the one that was drawn.
 func (f Fault) fixed(key string, drawn time.Duration) time.Duration {
 	_, rest, _ := strings.Cut(f.Entry, " "+key+"=")
-	if d, err := time.ParseDuration(word(rest)); err == nil {
+	if d, err := time.ParseDuration(faultName(rest)); err == nil {
 		return d
 	}
 	return drawn
 }
 
-// word returns the fault's word of an entry.
-func word(entry string) string {
+// faultName returns the fault's word of an entry.
+func faultName(entry string) string {
 	w, _, _ := strings.Cut(entry, " ")
 	return w
 }
 
 func (t Try) asCase() simplify.Case {
 	c := simplify.Case{Flags: plan.Flags{"seed": {strconv.FormatUint(t.Number, 10)}}}
-	c.Words = plan.Words{System: t.Words[0], Topology: t.Words[1], Workload: t.Words[2], Fault: "none"}
+	c.Args = plan.Args{System: t.Args[0], Topology: t.Args[1], Workload: t.Args[2], Fault: "none"}
 	maps.Copy(c.Flags, t.Flags)
 	if !t.Simulated {
-		c.Flags = plan.WithEtcdVerifyAll(c.Words.System, c.Flags)
+		c.Flags = plan.WithEtcdVerifyAll(c.Args.System, c.Flags)
 	}
 	var entries []string
 	for _, f := range t.Faults {
 		entries = append(entries, f.String())
 	}
 	if len(entries) > 0 {
-		c.Words.Fault, c.Flags["faults"] = "timeline", []string{strings.Join(entries, "; ")}
+		c.Args.Fault, c.Flags["faults"] = "timeline", []string{strings.Join(entries, "; ")}
 	}
 	return c
 }
@@ -89,9 +89,9 @@ func (t Try) Arguments() []string {
 func (t Try) Plan() (*plan.Plan, error) {
 	c := t.asCase()
 	if t.Simulated {
-		return plan.Simulated(c.Words, c.Flags)
+		return plan.Simulated(c.Args, c.Flags)
 	}
-	return plan.New(c.Words, c.Flags)
+	return plan.New(c.Args, c.Flags)
 }
 
 // attempts is how often a part of a try is drawn before it counts as not fitting the rest.
@@ -121,7 +121,7 @@ func weighted(rng *rand.Rand, n int, weight func(i int) float64) (at int) {
 // entry returns one of the area's faults; the fewer runs had it, the more likely. A run without a result counts little.
 func (d drawing) entry() string {
 	return d.Faults[weighted(d.rng, len(d.Faults), func(i int) float64 {
-		t := d.tried(word(d.Faults[i]))
+		t := d.tried(faultName(d.Faults[i]))
 		return math.Pow(1+0.1*float64(t.Runs)+0.9*float64(t.Valid+t.Invalid), -3)
 	})]
 }
@@ -147,7 +147,7 @@ func (d drawing) fresh(number uint64) (t Try, err error) {
 func (d drawing) around(entry string, number uint64) (t Try, err error) {
 	for range attempts {
 		t = Try{Area: d.Name, Simulated: d.Simulated, Number: number, Flags: plan.Flags{}}
-		t.Words = [3]string{pick(d.rng, d.Systems), pick(d.rng, d.Topologies), pick(d.rng, d.Workloads)}
+		t.Args = [3]string{pick(d.rng, d.Systems), pick(d.rng, d.Topologies), pick(d.rng, d.Workloads)}
 		for _, name := range slices.Sorted(maps.Keys(d.Flags)) {
 			d.flag(t, name)
 		}
@@ -245,7 +245,7 @@ func (d drawing) has(t Try) bool {
 			return false
 		}
 	}
-	return slices.Contains(d.Systems, t.Words[0]) && slices.Contains(d.Topologies, t.Words[1]) && slices.Contains(d.Workloads, t.Words[2])
+	return slices.Contains(d.Systems, t.Args[0]) && slices.Contains(d.Topologies, t.Args[1]) && slices.Contains(d.Workloads, t.Args[2])
 }
 
 // Samples returns a plan for each fault, word and value of a flag of the area, or an error for one that fits none of its runs.

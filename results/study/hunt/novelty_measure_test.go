@@ -61,7 +61,7 @@ func (p planted) Simulate(s reckon.Setting, _ *invariant.Checker) (node.System, 
 func simulate(t *testing.T, d etcdmodel.Defect, try NovelTry) (traits []string, found bool) {
 	given := plan.Flags{"duration": {"6s"}, "churn-slot": {"1200ms"}, "failure-timeout": {"200ms"}, "rate": {"100"}}
 	maps.Copy(given, try.Flags())
-	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "churn"}, given)
+	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "churn"}, given)
 	if err != nil {
 		t.Fatalf("%v: %v", try, err)
 	}

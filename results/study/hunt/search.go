@@ -79,7 +79,7 @@ func (s *State) Add(t Try, o Outcome, known []matrix.Known) (fresh []string, fai
 		failure = s.failed(t, o, known)
 	}
 	a.count(o.Summary.Verdict)
-	for _, w := range t.words() {
+	for _, w := range t.faultNames() {
 		tally := a.Faults[w]
 		tally.count(o.Summary.Verdict)
 		a.Faults[w] = tally
@@ -97,10 +97,10 @@ func (s *State) Add(t Try, o Outcome, known []matrix.Known) (fresh []string, fai
 	return fresh, failure
 }
 
-// words returns those of the try's faults, each once.
-func (t Try) words() (all []string) {
+// faultNames returns those of the try's faults, each once.
+func (t Try) faultNames() (all []string) {
 	for _, f := range t.Faults {
-		all = append(all, word(f.Entry))
+		all = append(all, faultName(f.Entry))
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
@@ -135,7 +135,7 @@ const slowSettling = 8
 // nearMisses returns in what a run came close to failing, as traits: each is new once for an area and a fault.
 func nearMisses(t Try, s results.Summary) (all []string) {
 	add := func(is bool, what string) {
-		for _, w := range t.words() {
+		for _, w := range t.faultNames() {
 			if is {
 				all = append(all, "near miss: "+what+", with "+w+" in "+t.Area)
 			}
@@ -170,7 +170,7 @@ func (s *State) failed(t Try, o Outcome, known []matrix.Known) *Failure {
 		if g.Area != f.Area || g.Explained(known) != is {
 			return false
 		}
-		return is != "" || word(g.Evidence) == word(f.Evidence) && simplify.Alike(g.Evidence, f.Evidence)
+		return is != "" || faultName(g.Evidence) == faultName(f.Evidence) && simplify.Alike(g.Evidence, f.Evidence)
 	})
 	if i < 0 {
 		i, s.Failures = len(s.Failures), append(s.Failures, f)

@@ -73,7 +73,7 @@ func play(t *testing.T, s *State, runs int, shows func(Try) Outcome) (all []Try)
 // newIn has the runs with the fault show something new each.
 func newIn(fault string) func(Try) Outcome {
 	return func(t Try) Outcome {
-		if slices.Contains(t.words(), fault) {
+		if slices.Contains(t.faultNames(), fault) {
 			return valid(fmt.Sprint("log: line ", t.Number))
 		}
 		return valid()
@@ -89,7 +89,7 @@ func TestRunsFitTheirArea(t *testing.T) {
 			t.Errorf("%v: %v", try.Arguments(), err)
 		}
 		for _, f := range try.Faults {
-			with[word(f.Entry)]++
+			with[faultName(f.Entry)]++
 			if f.At < time.Second || f.At+f.For > 9*time.Second || strings.Count(f.String(), "target=") > 1 {
 				t.Errorf("%v: fault %v", try.Arguments(), f)
 			}
@@ -141,7 +141,7 @@ func TestPrefersWhatShowedSomethingNew(t *testing.T) {
 		return float64(len(slices.DeleteFunc(play(t, parsed(t, nil), runs, shows), func(t Try) bool { return !is(t) }))) / runs
 	}
 	inB := func(t Try) bool { return t.Area == "b" }
-	paused := func(t Try) bool { return slices.Contains(t.words(), "pause") }
+	paused := func(t Try) bool { return slices.Contains(t.faultNames(), "pause") }
 	if blind, led := share(newIn(""), inB), share(newIn("compact"), inB); blind > 0.6 || led < 0.7 {
 		t.Errorf("area b has %.2f of the runs where nothing is new, and %.2f where all of its own is", blind, led)
 	}

@@ -64,7 +64,7 @@ func (s *State) ByFault(areas []matrix.Area) [][]string {
 	for i, area := range areas {
 		head = append(head, area.Name)
 		for _, entry := range slices.Concat(area.Faults, area.Always) {
-			w := word(entry)
+			w := faultName(entry)
 			if cells[w] == nil {
 				cells[w] = make([]string, len(areas))
 			}

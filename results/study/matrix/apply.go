@@ -13,7 +13,7 @@ import (
 
 // flagFilter applies each flag of a file only to the cells that take it, such as mtbf to intermittent faults.
 type flagFilter struct {
-	declared map[plan.Words]map[string]bool
+	declared map[plan.Args]map[string]bool
 	taken    map[string]bool // the flags that some cell takes
 	stripped []strippedCell
 }
@@ -25,17 +25,17 @@ type strippedCell struct {
 }
 
 func newFlagFilter() *flagFilter {
-	return &flagFilter{declared: map[plan.Words]map[string]bool{}, taken: map[string]bool{}}
+	return &flagFilter{declared: map[plan.Args]map[string]bool{}, taken: map[string]bool{}}
 }
 
 // strip removes the flags that the cell does not take, and returns them.
 func (f *flagFilter) strip(c *Cell) plan.Flags {
-	if f.declared[c.Words] == nil {
-		f.declared[c.Words] = declaredFlags(c.Words)
+	if f.declared[c.Args] == nil {
+		f.declared[c.Args] = declaredFlags(c.Args)
 	}
 	removed, takesTarget := plan.Flags{}, c.takesTarget()
 	for name, values := range c.Flags {
-		if f.declared[c.Words][name] && (name != targetFlag || takesTarget) {
+		if f.declared[c.Args][name] && (name != targetFlag || takesTarget) {
 			f.taken[name] = true
 			continue
 		}
@@ -60,7 +60,7 @@ func (f *flagFilter) restoreUntaken() {
 }
 
 // declaredFlags returns the names of the flags that a run with these arguments takes.
-func declaredFlags(w plan.Words) map[string]bool {
+func declaredFlags(w plan.Args) map[string]bool {
 	names := map[string]bool{}
 	for _, name := range plan.FormerFlags() { // of a stored file
 		names[name] = true
@@ -75,7 +75,7 @@ const targetFlag = "fault-target"
 
 // takesTarget reports whether one of the cell's faults takes --fault-target.
 func (c *Cell) takesTarget() bool {
-	return slices.ContainsFunc(strings.Split(c.Words.Fault, ","), func(fault string) bool {
+	return slices.ContainsFunc(strings.Split(c.Args.Fault, ","), func(fault string) bool {
 		return trait.TakesTarget(fault, c.Flags)
 	})
 }

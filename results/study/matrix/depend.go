@@ -36,7 +36,7 @@ func (c *Cell) depend() {
 		case ok:
 		case !placed:
 			text = defaultNodes()
-		case declaredFlags(c.Words)[regionsFlag]:
+		case declaredFlags(c.Args)[regionsFlag]:
 			text = strconv.Itoa(listed(list))
 		default: // the regions are those of the file's other cells
 			text = defaultNodes()
@@ -80,7 +80,7 @@ func (c *Cell) checkComputedZeros() error {
 	return nil
 }
 
-func defaultNodes() string { return reckon.Topologies.Words()[0].Flags().Lookup(nodesFlag).DefValue }
+func defaultNodes() string { return reckon.Topologies.All()[0].Flags().Lookup(nodesFlag).DefValue }
 
 // namingDimensions returns the dimensions by which the cells' directories are named. A number of nodes that differs
 // only because a cell takes no regions is none, so that names are the same in every release.
@@ -112,7 +112,7 @@ func listed(regions string) int { return strings.Count(regions, ",") + 1 }
 // wantsNumber reports whether the flag of a fault takes a whole number: for others, "all" is a value
 // of their own.
 func wantsNumber(name string) bool {
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		if f := w.Flags().Lookup(name); f != nil {
 			return f.Value.Type() == "int"
 		}

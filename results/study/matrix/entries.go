@@ -30,7 +30,7 @@ func (f *File) excludesDuplicate(w where, c *Cell, removed plan.Flags) bool {
 	if !slices.ContainsFunc(w.terms, sparesValue) {
 		return false
 	}
-	whole := Cell{Words: c.Words, Flags: maps.Clone(c.Flags)}
+	whole := Cell{Args: c.Args, Flags: maps.Clone(c.Flags)}
 	maps.Copy(whole.Flags, removed)
 	return w.matches(&whole)
 }
@@ -50,7 +50,7 @@ func (f *File) checkEntries(entries []entryRuns) error {
 		b, flags := f.products[i], strings.Join(sortedKeys(e.duplicate.removed), " or ")
 		return fmt.Errorf("%s:%d: include: %s adds no run, because %s does not take %s and is in the matrix already; "+
 			"remove the entry, or name arguments that take %[5]s",
-			f.Name, b.line, cmp.Or(b.label, "the entry"), e.duplicate.cell.Words, flags)
+			f.Name, b.line, cmp.Or(b.label, "the entry"), e.duplicate.cell.Args, flags)
 	}
 	return nil
 }

@@ -31,13 +31,13 @@ type inert struct{}
 func (inert) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike { return nil }
 
 // faultsOf returns the fault words of the cells, each once, in order.
-func faultsOf(cells []*Cell) (words []string) {
+func faultsOf(cells []*Cell) (faults []string) {
 	for _, c := range cells {
-		if !slices.Contains(words, c.Words.Fault) {
-			words = append(words, c.Words.Fault)
+		if !slices.Contains(faults, c.Args.Fault) {
+			faults = append(faults, c.Args.Fault)
 		}
 	}
-	return words
+	return faults
 }
 
 // `all` is every registered word with which a run can be planned, and what it leaves out is noted
@@ -46,8 +46,8 @@ func TestAllFaults(t *testing.T) {
 	f, cells := parsed(t, "{system: etcd, topology: simple, workload: uniform, fault: all, flags: {number-nodes: 3, duration: 9s}}")
 	var want, left []string
 	for _, w := range reckon.RealFaults() {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: w.Name}
-		if _, err := plan.New(words, plan.Flags{"number-nodes": {"3"}, "duration": {"9s"}}); err != nil {
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: w.Name}
+		if _, err := plan.New(args, plan.Flags{"number-nodes": {"3"}, "duration": {"9s"}}); err != nil {
 			left = append(left, fmt.Sprintf("m.yaml:1: fault: all leaves out %s: %v", w.Name, err))
 		} else {
 			want = append(want, w.Name)
@@ -67,7 +67,7 @@ func TestEachCellGetsTheFaultsThatFit(t *testing.T) {
 	must(t, f.Plan(cells))
 	got := map[string]int{}
 	for _, c := range cells {
-		got[c.Words.Topology+" "+c.Words.Fault]++
+		got[c.Args.Topology+" "+c.Args.Fault]++
 	}
 	for name, want := range map[string]int{
 		"simple cut-region": 0, "wan cut-region": 2, "simple ring": 1, "wan leader": 2, "wan intermittent-full": 4,
@@ -112,7 +112,7 @@ func TestAllLeavesTheSpikeOutOfCellsThatRefuseIt(t *testing.T) {
 		"workload: uniform, flags: {arrival-process: closed}": 0,
 	} {
 		f, cells := parsed(t, "{system: etcd, topology: simple, fault: all, repeats: 2, "+axes+"}")
-		cells = slices.DeleteFunc(cells, func(c *Cell) bool { return c.Words.Fault != "load-spike" })
+		cells = slices.DeleteFunc(cells, func(c *Cell) bool { return c.Args.Fault != "load-spike" })
 		if err := f.Plan(cells); err != nil || len(cells) != want {
 			t.Errorf("%s: got %d cells with a spike (%v), want %d", axes, len(cells), err, want)
 		}
@@ -160,7 +160,7 @@ thresholds: [{where: {fault: pause}, max_ttr_ms: 5}]
 expect: {invalid: [{fault: new-fault}]}
 `)
 	for _, c := range cells {
-		w := c.Words.Fault
+		w := c.Args.Fault
 		if w == "corrupt-data" || w == "leader" || (len(c.Limits()) == 1) != (w == "pause") || c.MustFail != (w == newFault) {
 			t.Errorf("%s: limits %v, must fail %t", c.Name, c.Limits(), c.MustFail)
 		}
@@ -190,17 +190,17 @@ include:
 	had := faultsOf(plain)
 	tried := map[string]int{}
 	for _, c := range cells {
-		if slices.Contains(had, c.Words.Fault) {
+		if slices.Contains(had, c.Args.Fault) {
 			continue
 		}
-		tried[c.Words.Fault]++
-		w, err := reckon.Faults.Lookup(c.Words.Fault)
+		tried[c.Args.Fault]++
+		w, err := reckon.Faults.Lookup(c.Args.Fault)
 		must(t, err)
 		trial := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).(reckon.Trialer).Trial()
 		want := plan.Flags{"number-nodes": {"3"}, "failure-timeout": {"500ms"}, "duration": {"9s"}}
 		maps.Copy(want, trial.Flags)
-		if load := cmp.Or(trial.Workload, "uniform"); c.Words.Workload != load || !maps.EqualFunc(c.Flags, want, slices.Equal) || c.MustFail != trial.Invalid {
-			t.Errorf("%s under %s with %v, must fail %t; want %s, %v, %t", c.Words.Fault, c.Words.Workload, c.Flags, c.MustFail, load, want, trial.Invalid)
+		if load := cmp.Or(trial.Workload, "uniform"); c.Args.Workload != load || !maps.EqualFunc(c.Flags, want, slices.Equal) || c.MustFail != trial.Invalid {
+			t.Errorf("%s under %s with %v, must fail %t; want %s, %v, %t", c.Args.Fault, c.Args.Workload, c.Flags, c.MustFail, load, want, trial.Invalid)
 		}
 	}
 	want := map[string]int{"add-learner": 2, "change-keys": 2, "churn": 2, "constrained": 2, "corrupt-data": 2, "cut": 2, "cut-region": 2, "downgrade": 2, "drop-replies": 2, "drop-requests": 2, "expire-certificate": 2, "kill-worker": 2, "lose-quorum": 2, "lose-region": 2, "no-quorum-leader": 2, "quorum-loss": 2, "reconfigure": 2, "replace-member": 2, "revoke-leases": 2, "rewrite-keys": 2, "ring": 2, "rotate-ca": 2, "shape": 2, "timeline": 1, "upgrade": 2, "watch-gap": 2}
@@ -229,7 +229,7 @@ func TestAllIsRefused(t *testing.T) {
 			t.Errorf("%s\ngave %v\nwant %s", tc.text, err, tc.want)
 		}
 	}
-	for _, name := range []string{allWords, otherWords} {
+	for _, name := range []string{allFaults, otherFaults} {
 		if _, err := reckon.Faults.Lookup(name); err == nil {
 			t.Errorf("the fault %s cannot be named in a matrix file", name)
 		}
@@ -256,7 +256,7 @@ func checkTakesNewFault(t *testing.T, file string, want ...string) {
 	named := f.namedFaults()
 	arguments := func(cells []*Cell) (all []string) {
 		for _, c := range cells {
-			if _, err := reckon.Faults.Lookup(c.Words.Fault); err != nil || named[c.Words.Fault] { // in a list with others, or named
+			if _, err := reckon.Faults.Lookup(c.Args.Fault); err != nil || named[c.Args.Fault] { // in a list with others, or named
 				all = append(all, strings.Join(c.Arguments(), " "))
 			}
 		}
@@ -267,8 +267,8 @@ func checkTakesNewFault(t *testing.T, file string, want ...string) {
 	}
 	var got []string
 	for _, c := range with {
-		if c.Words.Fault == newFault {
-			got = append(got, c.Words.String())
+		if c.Args.Fault == newFault {
+			got = append(got, c.Args.String())
 		}
 	}
 	for i := range want {

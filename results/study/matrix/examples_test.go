@@ -18,7 +18,7 @@ func TestMainStudyHasTheConfigurationsOfItsExample(t *testing.T) {
 		must(t, err)
 		all := map[string]bool{}
 		for _, c := range cells {
-			all[fmt.Sprint(c.Words, c.Flags)] = true
+			all[fmt.Sprint(c.Args, c.Flags)] = true
 		}
 		return all
 	}

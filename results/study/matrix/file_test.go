@@ -240,7 +240,7 @@ thresholds:
 `)
 	for _, c := range cells {
 		want := 100.0
-		if c.Words.System == "memory" {
+		if c.Args.System == "memory" {
 			want = map[string]float64{"1": 200, "3": 50}[c.Flags["number-nodes"][0]]
 		}
 		if got := c.Limits(); len(got) != 2 || got[1].Limit != want || got[0].Limit != 90 {
@@ -259,7 +259,7 @@ fault: [none, kill-n]
 flags: {duration: 5s, pcap: yes, wan-regions: "tokyo,london,madrid,dallas,sydney", kill-n: majority}
 exclude: {fault: none}
 `)
-	if len(cells) != 1 || cells[0].Words.Fault != "kill-n" {
+	if len(cells) != 1 || cells[0].Args.Fault != "kill-n" {
 		t.Fatalf("%d cells, want the one that is not excluded", len(cells))
 	}
 	if p := cells[0].Plan(); !p.Options.Pcap || len(p.Members) != 5 || p.Flags["kill-n"][0] != "3" {

@@ -61,7 +61,7 @@ func flagsIn(fs *pflag.FlagSet) (all []*pflag.Flag) {
 }
 
 func flagsOf[T any](c *reckon.Catalogue[T]) (all []*pflag.Flag) {
-	for _, w := range c.Words() {
+	for _, w := range c.All() {
 		all = append(all, flagsIn(w.Flags())...)
 	}
 	return all

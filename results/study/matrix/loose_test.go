@@ -9,7 +9,7 @@ func TestLooseYAMLIsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if cells, err := f.Cells(); err != nil || len(cells) != 1 || cells[0].Words.Fault != "leader" {
+	if cells, err := f.Cells(); err != nil || len(cells) != 1 || cells[0].Args.Fault != "leader" {
 		t.Errorf("got %v and %v, want one cell with the fault leader", cells, err)
 	}
 }

@@ -100,7 +100,7 @@ type product struct {
 type axis struct {
 	name   string
 	values []value
-	set    string // allWords or otherWords: registered words that come after the values; "" for none
+	set    string // allFaults or otherFaults: registered words that come after the values; "" for none
 	line   int
 }
 
@@ -109,8 +109,8 @@ type value []string
 
 func (v value) String() string { return strings.Join(v, " ") }
 
-// isWord reports whether the axis is one of the four words.
-func isWord(name string) bool { return slices.Contains(kinds, name) }
+// isArgAxis reports whether the axis is one of the four words.
+func isArgAxis(name string) bool { return slices.Contains(kinds, name) }
 
 // axis returns the product's axis of that name.
 func (b product) axis(name string) (axis, bool) {

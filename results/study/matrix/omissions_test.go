@@ -49,7 +49,7 @@ func TestEntriesApplyAFlagOnlyToCellsThatTakeIt(t *testing.T) {
 		f, cells := plannedFile(t, "topology: star, "+tc.keys)
 		var faults []string
 		for _, c := range cells {
-			faults = append(faults, c.Words.Fault)
+			faults = append(faults, c.Args.Fault)
 		}
 		if got := strings.Join(faults, " "); got != tc.want || len(f.Notes()) > 0 {
 			t.Errorf("%s: got %q and the notes %q, want %q and none", tc.keys, got, f.Notes(), tc.want)
@@ -82,7 +82,7 @@ func TestAFlagDoesNotShrinkAll(t *testing.T) {
 	for _, want := range all {
 		var got []string
 		for _, c := range cells {
-			if mtbf, _ := c.Value("mtbf"); c.Words == want.Words {
+			if mtbf, _ := c.Value("mtbf"); c.Args == want.Args {
 				got = append(got, mtbf)
 			}
 		}
@@ -91,7 +91,7 @@ func TestAFlagDoesNotShrinkAll(t *testing.T) {
 			values = []string{"1s", "2s"}
 		}
 		if !slices.Equal(got, values) {
-			t.Errorf("%s: got cells with mtbf %q, want %q", want.Words, got, values)
+			t.Errorf("%s: got cells with mtbf %q, want %q", want.Args, got, values)
 		}
 	}
 }
@@ -134,7 +134,7 @@ func TestCellsOfRandomFilesHaveThePlansOfTheirCommandLines(t *testing.T) {
 				name, value, _ := strings.Cut(strings.TrimPrefix(argument, "--"), "=")
 				flags[name] = append(flags[name], value)
 			}
-			p, err := plan.Simulated(c.Words, flags)
+			p, err := plan.Simulated(c.Args, flags)
 			if err != nil {
 				t.Fatalf("%s: %s: %v", keys, c.Name, err)
 			}

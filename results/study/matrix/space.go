@@ -136,8 +136,8 @@ func (p *parser) areaOf(n *yaml.Node, b product, a Area) Area {
 		}
 	}
 	for _, entry := range slices.Concat(a.Faults, a.Always) {
-		word, _, _ := strings.Cut(entry, " ")
-		if _, err := reckon.Faults.Lookup(word); err != nil {
+		arg, _, _ := strings.Cut(entry, " ")
+		if _, err := reckon.Faults.Lookup(arg); err != nil {
 			p.fail(n, "%v", err)
 		}
 	}
@@ -147,7 +147,7 @@ func (p *parser) areaOf(n *yaml.Node, b product, a Area) Area {
 			p.fail(n, "flags: a search draws the timeline itself; list its entries under fault")
 		}
 		for _, v := range x.values {
-			if !isWord(x.name) {
+			if !isArgAxis(x.name) {
 				a.Flags[x.name] = append(a.Flags[x.name], v)
 			}
 		}

@@ -50,7 +50,7 @@ var withoutControl = map[string]string{
 var textTypes = []string{"bool", "string", "FILE", "HOSTS", "LINE", "name=value"}
 
 func TestEveryNumericFlagSweepsFromZero(t *testing.T) {
-	for _, w := range reckon.Faults.Words() {
+	for _, w := range reckon.Faults.All() {
 		w.Flags().VisitAll(func(f *pflag.Flag) {
 			sizes, isSwept := sweptSizes[f.Name]
 			if !isSwept {

@@ -91,7 +91,7 @@ func (p *parser) limits(n *yaml.Node) (all []threshold) {
 
 // IsControl reports whether the cell has no fault, and has thresholds in a matrix with faults.
 func (c *Cell) IsControl() bool {
-	return c.Words.Fault == "none" && len(c.limits) > 0 && c.limits[0].Calm
+	return c.Args.Fault == "none" && len(c.limits) > 0 && c.limits[0].Calm
 }
 
 // formerRule returns the threshold that an older key stands for.

@@ -52,8 +52,8 @@ func describeSchedule(p *plan.Plan) string {
 func TestLineFileAndMatrixGiveTheSamePlan(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "faults")
 	ofFlag := func(value string) *plan.Plan {
-		words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"}
-		p, err := plan.New(words, plan.Flags{"faults": {value}})
+		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"}
+		p, err := plan.New(args, plan.Flags{"faults": {value}})
 		must(t, err)
 		return p
 	}
@@ -110,7 +110,7 @@ func TestEndlessTimelineIsRefused(t *testing.T) {
 func TestFaultAliasesNameTheSameCell(t *testing.T) {
 	cells, err := planFile("workload: uniform, fault: [kill, pause], exclude: {fault: pause}", false)
 	must(t, err)
-	if got := cells[0].Words.Fault; got != "leader" {
+	if got := cells[0].Args.Fault; got != "leader" {
 		t.Errorf("got the fault %s, want leader", got)
 	}
 }
@@ -127,7 +127,7 @@ func TestFaultsImplyTheFaultTimeline(t *testing.T) {
 		_, cells := parsed(t, "system: etcd\ntopology: simple\nworkload: uniform\n"+tc.text)
 		var got []string
 		for _, c := range cells {
-			got = append(got, c.Words.Fault)
+			got = append(got, c.Args.Fault)
 		}
 		if strings.Join(got, " ") != tc.want {
 			t.Errorf("%q: got the faults %q, want %s", tc.text, got, tc.want)

@@ -40,7 +40,7 @@ func Dimensions(all []*Cell) (dims []Dimension) {
 			}
 		}
 		for _, v := range d.Values {
-			if 4*have[v] > usually*len(all) && have[""] == 0 && !isWord(name) {
+			if 4*have[v] > usually*len(all) && have[""] == 0 && !isArgAxis(name) {
 				d.Usual = v
 			}
 		}
@@ -57,14 +57,14 @@ func (d Dimension) Label(c *Cell) string {
 	switch {
 	case !ok || v == d.Usual:
 		return ""
-	case isWord(d.Name):
+	case isArgAxis(d.Name):
 		return v
 	}
 	return d.ShownName() + "=" + v
 }
 
 // IsArgument reports whether the dimension is one of the four arguments, and not a flag.
-func (d Dimension) IsArgument() bool { return isWord(d.Name) }
+func (d Dimension) IsArgument() bool { return isArgAxis(d.Name) }
 
 // ShownName returns the alias, or else the name.
 func (d Dimension) ShownName() string { return cmp.Or(d.Alias, d.Name) }
@@ -79,9 +79,9 @@ func (c *Cell) Configuration(dims []Dimension) string {
 	if c.Label != "" {
 		return c.Label
 	}
-	parts := c.Words.List()
+	parts := c.Args.List()
 	for _, d := range dims {
-		if l := d.Label(c); l != "" && !isWord(d.Name) {
+		if l := d.Label(c); l != "" && !isArgAxis(d.Name) {
 			parts = append(parts, l)
 		}
 	}

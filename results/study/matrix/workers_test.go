@@ -34,7 +34,7 @@ func TestRowsShareTheNodesOfTheirWorkers(t *testing.T) {
 		must(t, f.Plan(cells))
 		repeatOfSeed := map[uint64]int{}
 		for _, c := range cells {
-			p, err := plan.New(c.Words, plan.Flags{"seed": {fmt.Sprint(c.Seed)}, plan.BlockFlag: {c.Block}})
+			p, err := plan.New(c.Args, plan.Flags{"seed": {fmt.Sprint(c.Seed)}, plan.BlockFlag: {c.Block}})
 			must(t, err)
 			seed := cmp.Or(p.Setting.WorkerSeed, p.Setting.Seed)
 			if other, ok := repeatOfSeed[seed]; ok && other != c.Repeat {

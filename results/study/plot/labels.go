@@ -157,7 +157,7 @@ func (l *layout) seriesLabel(axis, value string) string {
 	}
 	q := quantityOf(axis)
 	switch {
-	case isWord(axis), axis == conditions.TimelineFlag, axis == nodeAxis && l.HasNodePanel():
+	case isArgAxis(axis), axis == conditions.TimelineFlag, axis == nodeAxis && l.HasNodePanel():
 		return value
 	case q.series == "":
 		return q.name + " " + value

@@ -216,7 +216,7 @@ func groups(runs []compare.Run, axes []string) (all []*group) {
 		var parts []string
 		for _, name := range axes {
 			if v := valueOf(r, name); v != "" {
-				if !isWord(name) {
+				if !isArgAxis(name) {
 					v = name + " " + v
 				}
 				parts = append(parts, v)
@@ -233,7 +233,7 @@ func groups(runs []compare.Run, axes []string) (all []*group) {
 	return all
 }
 
-func isWord(axis string) bool {
+func isArgAxis(axis string) bool {
 	return slices.Contains([]string{"system", "topology", "workload", "fault", compare.VersionAxis}, axis) ||
 		axis == plotspec.NameAxis
 }

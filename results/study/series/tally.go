@@ -21,7 +21,7 @@ func Conclusive(runs []results.Summary) (conclusive []results.Summary, verdicts 
 	order := []results.Status{results.StatusValid, results.StatusInvalid, results.StatusUnknown, results.StatusHarness}
 	for _, v := range order {
 		if by[v] > 0 || v == results.StatusValid {
-			counts = append(counts, fmt.Sprintf("%d %s", by[v], v.Word()))
+			counts = append(counts, fmt.Sprintf("%d %s", by[v], v.Label()))
 		}
 	}
 	verdicts = strings.Join(counts, ", ")

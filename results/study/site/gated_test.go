@@ -34,7 +34,7 @@ func twoNights(t *testing.T, changes ...index.Change) *archive.Index {
 		for _, cell := range strings.Fields("a1 a2 b1 b2 c1 c2 d1 d2 e1 e2") {
 			x.Runs = append(x.Runs, &archive.Run{
 				Path: path.Join(m.Path, index.CellsDir, cell), Matrix: m.Path, Started: m.Started,
-				Seed: uint64(len(x.Runs)), Words: []string{"etcd", cell[:1]},
+				Seed: uint64(len(x.Runs)), Args: []string{"etcd", cell[:1]},
 				Verdict: results.StatusValid, Outcome: results.StatusValid,
 				Values: slices.Repeat([]float64{100}, len(measure.All())),
 			})

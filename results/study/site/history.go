@@ -31,7 +31,7 @@ func (h histories) follow(runs []*archive.Run) (followed []*archive.Run) {
 		run, place := *r, h.places[r.Path]
 		if i := slices.IndexFunc(place.Latest, func(path string) bool { return h.runs[path] != nil }); i >= 0 {
 			latest := h.runs[place.Latest[i]]
-			run.Words = latest.Words
+			run.Args = latest.Args
 			run.Flags = latest.Flags
 			run.Written = latest.Written
 		}
@@ -47,7 +47,7 @@ func (h histories) follow(runs []*archive.Run) (followed []*archive.Run) {
 func (h histories) edits(one *archive.Series) (all []change) {
 	flagsAt := func(i int) []string {
 		run := h.runs[one.Points[i].Runs[0].Path]
-		return slices.Concat(run.Words, run.NamedFlags())
+		return slices.Concat(run.Args, run.NamedFlags())
 	}
 	for i := 1; i < len(one.Points); i++ {
 		before, after := onlyIn(flagsAt(i-1), flagsAt(i)), onlyIn(flagsAt(i), flagsAt(i-1))

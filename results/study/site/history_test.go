@@ -10,7 +10,7 @@ func TestATrendNamesAReplacedVersion(t *testing.T) {
 	h, one := histories{runs: map[string]*archive.Run{}}, new(archive.Series)
 	for _, night := range [][2]string{{"1", "etcd@a"}, {"2", "etcd@a"}, {"3", "etcd@b"}} {
 		run := &archive.Run{Path: night[0]}
-		run.Words = []string{night[1], "simple", "uniform", "leader"}
+		run.Args = []string{night[1], "simple", "uniform", "leader"}
 		h.runs[run.Path] = run
 		one.Points = append(one.Points, archive.Point{Runs: []*archive.Run{run}})
 	}

@@ -305,7 +305,7 @@ func TestChangesByRank(t *testing.T) {
 			}
 			values := make([]float64, len(measure.All()))
 			values[at] = of[i%len(of)]
-			r := &archive.Run{Started: time.Date(2026, 1, 1+i, 0, 0, 0, 0, time.UTC), Words: []string{"etcd"}, Verdict: results.StatusValid, Values: values}
+			r := &archive.Run{Started: time.Date(2026, 1, 1+i, 0, 0, 0, 0, time.UTC), Args: []string{"etcd"}, Verdict: results.StatusValid, Values: values}
 			all = slices.Insert(all, 0, r)
 		}
 		series := archive.SeriesOf(all, m)

@@ -84,7 +84,7 @@ func faultNames(entries []string) (names []string) {
 
 func TestNoNetworkFaultIsLeftOut(t *testing.T) {
 	want := []string{"leader"}
-	for _, w := range cli.AllWords() {
+	for _, w := range cli.AllRegistrations() {
 		if w.Group().Name == "network" {
 			want = append(want, w.Name)
 		}

@@ -46,7 +46,7 @@ func TestNamesOfFaultsAreFound(t *testing.T) {
 		`switch k.Fault { case "leader", "x": }`: {"leader"},
 		`_ = []string{"kill-n", "clock-skew"}`:   {"kill-n", "clock-skew"},
 		`_ = role == "leader"`:                   nil,
-		`_ = c.Words.Fault == "none"`:            nil,
+		`_ = c.Args.Fault == "none"`:             nil,
 	} {
 		if got := faultNamesIn(t, "x.go", "package x\nfunc _() {"+code+"}"); !slices.Equal(got, want) {
 			t.Errorf("%s: got %v, want %v", code, got, want)
@@ -105,5 +105,5 @@ func isInjectionsFault(e ast.Expr) bool {
 	if !ok || !slices.Contains([]string{"Fault", "Subject", "Word"}, field.Sel.Name) {
 		return false
 	}
-	return !regexp.MustCompile(`(?i)words$|^control$`).MatchString(types.ExprString(field.X))
+	return !regexp.MustCompile(`(?i)args$|^control$`).MatchString(types.ExprString(field.X))
 }

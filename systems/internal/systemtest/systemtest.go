@@ -21,8 +21,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
-// Word makes the system of that name with the flags given as "--name=value".
-func Word(t testing.TB, name string, flags ...string) reckon.System {
+// New makes the system of that name with the flags given as "--name=value".
+func New(t testing.TB, name string, flags ...string) reckon.System {
 	t.Helper()
 	w, err := reckon.Systems.Lookup(name)
 	if err != nil {

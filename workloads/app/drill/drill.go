@@ -56,7 +56,7 @@ type Config struct {
 	Flags  plan.Flags // of every run
 	Only   []string   // the scenarios to run, or Quick; all if it is empty
 	// Allowed returns an error if a run cannot be made on this machine, or with these flags.
-	Allowed func(plan.Words, plan.Flags) error
+	Allowed func(plan.Args, plan.Flags) error
 }
 
 // ErrUnsupported is wrapped by an error of Config.Allowed that another machine would not give.
@@ -107,7 +107,7 @@ func parse(text []byte) (*Drill, error) {
 
 // A Run is a run of a drill that is not in its matrix.
 type Run struct {
-	Words   plan.Words `json:"words"`
+	Args    plan.Args  `json:"words"`
 	Flags   plan.Flags `json:"flags"`
 	Seconds int        `json:"seconds"` // of its load
 }
@@ -145,7 +145,7 @@ func (d *Drill) NeedsControl(events []history.Event) bool {
 }
 
 // Survey returns the arguments and flags of the run without a fault.
-func (c Config) Survey() (plan.Words, plan.Flags) {
+func (c Config) Survey() (plan.Args, plan.Flags) {
 	flags := plan.Flags{"app-rules": {"true"}, "app-restart": {"true"}, "duration": seconds(surveyLoad)}
 	flags["app-drill"] = []string{string(apprecord.Survey)}
 	flags["link-latency"] = seconds(0) // the kernel then carries the packets, which leaves the CPU to the application
@@ -153,7 +153,7 @@ func (c Config) Survey() (plan.Words, plan.Flags) {
 		flags["number-clients"] = []string{"2"}
 	}
 	maps.Copy(flags, c.Flags)
-	return plan.Words{System: c.System, Topology: "simple", Workload: "app", Fault: "none"}, flags
+	return plan.Args{System: c.System, Topology: "simple", Workload: "app", Fault: "none"}, flags
 }
 
 func seconds(n int) []string { return []string{fmt.Sprintf("%ds", n)} }
@@ -214,18 +214,18 @@ func New(c Config, survey *plan.Plan, seen Observation) (*Drill, error) {
 	if err := d.checkJudgeable(seen.App); err != nil {
 		return nil, err
 	}
-	words, common := c.Survey()
+	args, common := c.Survey()
 	common["app-drill"], common["duration"] = []string{d.Expected.String()}, seconds(baselineLoad)
 	common["number-clients"] = []string{strconv.Itoa(len(survey.Setting.Clients) + 1)} // one more for the light load
 	file := matrixFile{
-		System: words.System, Topology: words.Topology, Workload: words.Workload,
-		Top: matrixBlock{baseline, words.Fault, yamlFlags(common)},
+		System: args.System, Topology: args.Topology, Workload: args.Workload,
+		Top: matrixBlock{baseline, args.Fault, yamlFlags(common)},
 	}
 	a := newApplication(survey, seen)
 	if !d.includes(c, scenario{name: baseline}, a) {
-		file.Exclude = map[string]string{"fault": words.Fault}
+		file.Exclude = map[string]string{"fault": args.Fault}
 	}
-	words.Fault = "timeline"
+	args.Fault = "timeline"
 	longest := runLength(common)
 	for _, s := range scenarios {
 		if !d.includes(c, s, a) {
@@ -233,13 +233,13 @@ func New(c Config, survey *plan.Plan, seen Observation) (*Drill, error) {
 		}
 		own, all := s.flags(a, common), maps.Clone(common)
 		maps.Copy(all, own)
-		if err := c.Allowed(words, all); err != nil {
+		if err := c.Allowed(args, all); err != nil {
 			d.Skipped[s.name] = err.Error()
 			if errors.Is(err, ErrUnsupported) {
 				d.Unsupported = append(d.Unsupported, s.name)
 			}
 		} else {
-			file.Include = append(file.Include, matrixBlock{s.name, words.Fault, yamlFlags(own)})
+			file.Include = append(file.Include, matrixBlock{s.name, args.Fault, yamlFlags(own)})
 			longest = max(longest, a.roundLength(s.requestFault)+runLength(all)-maxDelay)
 		}
 	}
@@ -251,8 +251,8 @@ func New(c Config, survey *plan.Plan, seen Observation) (*Drill, error) {
 		return nil, fmt.Errorf("--only %s: does not apply to the application: %s", c.Only[0], why)
 	}
 	if len(d.Expected.Holdings)+len(d.Expected.Routines) > 0 {
-		words.Fault, common["duration"] = "none", seconds(longest+settling)
-		d.Control = &Run{words, common, longest + settling}
+		args.Fault, common["duration"] = "none", seconds(longest+settling)
+		d.Control = &Run{args, common, longest + settling}
 	}
 	var text bytes.Buffer
 	encoder := yaml.NewEncoder(&text)

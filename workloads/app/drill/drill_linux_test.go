@@ -73,7 +73,7 @@ func planObserved(t *testing.T, c Config, seen Observation) (*Drill, map[string]
 	}
 	c.System, c.Flags["app"] = "etcd", []string{"sh -c 'x: [y] # {host}'"}
 	if c.Allowed == nil {
-		c.Allowed = func(plan.Words, plan.Flags) error { return nil }
+		c.Allowed = func(plan.Args, plan.Flags) error { return nil }
 	}
 	c.Flags["number-clients"] = []string{strconv.Itoa(len(seen.App.Observed.Connected))}
 	survey, err := plan.New(c.Survey())
@@ -136,7 +136,7 @@ func TestTimeToRecoverGrowsWithTheOutage(t *testing.T) {
 		if got, want := end-p.Injections[0].To, time.Duration(30+ttl+ttl+60)*time.Second+warmUp; got < want {
 			t.Errorf("TTL %d: %v to recover, want %v", ttl, got, want)
 		}
-		control, err := plan.New(d.Control.Words, d.Control.Flags)
+		control, err := plan.New(d.Control.Args, d.Control.Flags)
 		if err != nil || control.Options.Duration < end || len(control.Injections) > 0 {
 			t.Errorf("TTL %d: the control %+v does not match a run of %v: %v", ttl, d.Control, end, err)
 		}
@@ -315,7 +315,7 @@ func TestSkippedScenariosAreReported(t *testing.T) {
 	app.Observed.Registrations = nil
 	d, plans := planDrill(t, Config{
 		Flags: plan.Flags{}, Only: []string{"lease-revoked", "compacted", "cut-off"},
-		Allowed: func(_ plan.Words, f plan.Flags) error {
+		Allowed: func(_ plan.Args, f plan.Flags) error {
 			if strings.Contains(f["faults"][0], "reset") {
 				return errors.New("no resets here")
 			}

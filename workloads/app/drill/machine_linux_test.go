@@ -19,7 +19,7 @@ func TestOnlyTheMachineMakesAScenarioUnsupported(t *testing.T) {
 		{[]string{"cut-off", "compacted"}, errors.New("not with these flags"), nil},
 		{[]string{"compacted"}, ErrUnsupported, nil},
 	} {
-		allowed := func(_ plan.Words, f plan.Flags) error {
+		allowed := func(_ plan.Args, f plan.Flags) error {
 			if strings.Contains(f["faults"][0], "reset") {
 				return c.refusal
 			}

@@ -29,7 +29,7 @@ func crashedDrill(t *testing.T) (dir string, x *index.Index) {
 	const instance = "app on c1"
 	probe := apprecord.Probe{Return: time.Second}
 	err = errors.Join(
-		run.WritePlan(results.PlanFile{Words: plan.Words{Workload: "app"}}), run.WriteSummary(s),
+		run.WritePlan(results.PlanFile{Args: plan.Args{Workload: "app"}}), run.WriteSummary(s),
 		run.Event(apprecord.NewProbe(apprecord.Probed, instance, probe, "503; "+plan.SeeLog("app-c1-probe"))),
 		run.Event(apprecord.WithCrash(apprecord.NewExit(instance, "exit status 2", plan.SeeLog("app-c1")), true).
 			When(time.Second)),

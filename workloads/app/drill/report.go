@@ -51,7 +51,7 @@ func outcome(verdict results.Status) string {
 	case results.StatusInvalid:
 		return "failed"
 	}
-	return verdict.Word()
+	return verdict.Label()
 }
 
 // Outcome returns the row's mark in words.

@@ -30,7 +30,7 @@ func scenarioFaults(t *testing.T, expected string, ttl time.Duration, kind appre
 		}
 	}
 	c := Config{System: "etcd", Flags: plan.Flags{"app": {"sleep 9"}}}
-	c.Allowed = func(plan.Words, plan.Flags) error { return nil }
+	c.Allowed = func(plan.Args, plan.Flags) error { return nil }
 	survey, err := plan.New(c.Survey())
 	must(err)
 	d, err := New(c, survey, seen)

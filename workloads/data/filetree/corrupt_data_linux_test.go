@@ -50,12 +50,12 @@ func (w *resting) AtRest(_ context.Context, do func(string) (string, error)) (er
 // corrupt returns the strike of corrupt-data that does damage of this kind.
 func corrupt(t *testing.T, kind string, number uint64) reckon.Strike {
 	t.Helper()
-	word, err := reckon.Faults.Lookup("corrupt-data")
+	reg, err := reckon.Faults.Lookup("corrupt-data")
 	if err != nil {
 		t.Fatal(err)
 	}
 	fs := pflag.NewFlagSet("corrupt-data", pflag.ContinueOnError)
-	fault := word.New(fs)
+	fault := reg.New(fs)
 	if err := fs.Set("corrupt", kind); err != nil {
 		t.Fatal(err)
 	}

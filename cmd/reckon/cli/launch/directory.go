@@ -27,16 +27,16 @@ func Place(location, name string) string {
 }
 
 // InPath returns the arguments in a form that suits a directory name.
-func InPath(words string) string {
-	return strings.NewReplacer(" ", "-", ",", "+", "/", "_").Replace(words)
+func InPath(args string) string {
+	return strings.NewReplacer(" ", "-", ",", "+", "/", "_").Replace(args)
 }
 
 // ShortSystem shortens the path in a system argument NAME@PATH to its last element.
-func ShortSystem(word string) string {
-	if name, argument, ok := strings.Cut(word, "@"); ok {
+func ShortSystem(system string) string {
+	if name, argument, ok := strings.Cut(system, "@"); ok {
 		return name + "@" + filepath.Base(argument)
 	}
-	return word
+	return system
 }
 
 // Create makes the run's directory: the location, or runs/TIME-ARGUMENTS if that is empty, with a
@@ -45,7 +45,7 @@ func Create(p *plan.Plan, location string) (*results.Dir, error) {
 	if location != "" {
 		return results.Create(location)
 	}
-	short := p.Words
+	short := p.Args
 	short.System = ShortSystem(short.System)
 	base := Place("", InPath(short.String()))
 	path := base

@@ -91,7 +91,7 @@ func Run(dir *results.Dir, follow bool, interrupts <-chan os.Signal) error {
 // programs could leave files on the disk that the user cannot remove.
 func runIsolated(cmd *exec.Cmd, dir *results.Dir, interrupts <-chan os.Signal) error {
 	p, err := dir.ReadPlan() // the runner reports an error
-	hasContainers := err == nil && p.Prepared != nil && p.Prepared.Front != nil && p.Prepared.Front.Word == "app"
+	hasContainers := err == nil && p.Prepared != nil && p.Prepared.Front != nil && p.Prepared.Front.Arg == "app"
 	return host.Isolation{OtherUsers: hasContainers, Interrupts: interrupts}.Run(cmd)
 }
 

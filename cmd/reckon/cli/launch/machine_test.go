@@ -19,7 +19,7 @@ import (
 // started, and says which flag or which entry of a timeline does.
 func TestPlansAreRefusedByName(t *testing.T) {
 	planned := func(fault string, flags plan.Flags) *plan.Plan {
-		p, err := plan.New(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
+		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
 		if err != nil {
 			t.Fatal(err)
 		}

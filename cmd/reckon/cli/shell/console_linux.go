@@ -167,7 +167,7 @@ func (c *console) serve(ctx context.Context, session *runner.Session) (failed bo
 	p := s.Prompt(live.Run)
 	c.load.session, p.Commands = session, append([]cli.PromptCommand{c.load.command(s)}, p.Commands...)
 	if cli.Watched() {
-		fmt.Fprintf(os.Stderr, "%s is ready. Type help for help, exit to end it; n1 ping n2 runs ping on n1.\n", c.plan.Words.System)
+		fmt.Fprintf(os.Stderr, "%s is ready. Type help for help, exit to end it; n1 ping n2 runs ping on n1.\n", c.plan.Args.System)
 	}
 	for _, n := range session.Notes {
 		fmt.Fprintln(os.Stderr, "reckon:", n)

@@ -88,7 +88,7 @@ func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 		return err
 	}
 	if f.Flags["rate"] == nil {
-		return fmt.Errorf("the workload %s has no rate", f.Words.Workload)
+		return fmt.Errorf("the workload %s has no rate", f.Args.Workload)
 	}
 	flags, given := maps.Clone(f.Flags), slices.Clone(f.Given)
 	for name, value := range map[string]string{"rate": rate, "duration": maxLoadDuration} {
@@ -98,7 +98,7 @@ func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 		}
 	}
 	slices.Sort(given)
-	p, err := plan.Again(f.Words, flags, given, false)
+	p, err := plan.Again(f.Args, flags, given, false)
 	if err != nil {
 		return err
 	}

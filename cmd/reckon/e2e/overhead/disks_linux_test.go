@@ -31,11 +31,11 @@ func BenchmarkDisks(b *testing.B) {
 	if err := volume.BlockAvailable(); err != nil {
 		testenv.Skip(b, err)
 	}
-	word, err := reckon.Systems.Lookup("etcd")
+	reg, err := reckon.Systems.Lookup("etcd")
 	if err != nil {
 		b.Fatal(err)
 	}
-	system := word.New(pflag.NewFlagSet("etcd", pflag.ContinueOnError))
+	system := reg.New(pflag.NewFlagSet("etcd", pflag.ContinueOnError))
 	h, err := host.New("n1")
 	if err != nil {
 		b.Fatal(err)

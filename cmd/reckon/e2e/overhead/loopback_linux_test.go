@@ -57,11 +57,11 @@ type cluster struct {
 
 // start starts a cluster of so many members.
 func start(b *testing.B, n int) *cluster {
-	word, err := reckon.Systems.Lookup("etcd")
+	reg, err := reckon.Systems.Lookup("etcd")
 	if err != nil {
 		b.Fatal(err)
 	}
-	system := word.New(pflag.NewFlagSet("", pflag.ContinueOnError))
+	system := reg.New(pflag.NewFlagSet("", pflag.ContinueOnError))
 	dir := b.TempDir()
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {

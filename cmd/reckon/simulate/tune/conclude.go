@@ -103,7 +103,7 @@ func (t *tuner) confirmWithRealRuns(progress io.Writer, all []Point) (map[Setup]
 						return err
 					case r.Summary.Verdict != results.StatusValid:
 						fmt.Fprintf(progress, "%v: a real run was %s: %s\n",
-							s, r.Summary.Verdict.Word(), r.Summary.Reason)
+							s, r.Summary.Verdict.Label(), r.Summary.Reason)
 					case killLeader:
 						p.Outages = append(p.Outages, r.Summary.Unavailability.LongestGap)
 					default:
@@ -131,6 +131,6 @@ func (t *tuner) realPlan(s Setup, killLeader bool, seed uint64) series.Plan {
 	w, f := t.runSpec(s, killLeader, seed, duration)
 	return series.Plan{
 		Name: fmt.Sprintf("real-%v-%v-%t-%s-%d", s.Election, s.Heartbeat, s.PreVote, kind, seed),
-		Args: simplify.Case{Words: w, Flags: f}.Arguments(),
+		Args: simplify.Case{Args: w, Flags: f}.Arguments(),
 	}
 }

@@ -37,8 +37,8 @@ func TestTheSearchGoesOnAfterASettingWithoutALeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
-	p, err := plan.Approximated(words, plan.Flags{"link-latency": {"1ms"}, "max-key": {"9"}})
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
+	p, err := plan.Approximated(args, plan.Flags{"link-latency": {"1ms"}, "max-key": {"9"}})
 	if err != nil {
 		t.Fatal(err)
 	}

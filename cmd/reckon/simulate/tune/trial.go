@@ -70,8 +70,8 @@ func (t *tuner) trials() (all []trial) {
 }
 
 // runSpec returns the arguments and flags of a run, simulated or real.
-func (t *tuner) runSpec(s Setup, killLeader bool, seed uint64, duration time.Duration) (plan.Words, plan.Flags) {
-	w, f := t.words, maps.Clone(t.given)
+func (t *tuner) runSpec(s Setup, killLeader bool, seed uint64, duration time.Duration) (plan.Args, plan.Flags) {
+	w, f := t.args, maps.Clone(t.given)
 	if !s.PreVote {
 		w.System = strings.Replace(w.System, "etcd", "etcd-no-pre-vote", 1)
 	}
@@ -120,7 +120,7 @@ func (t *tuner) warnings(s Setup) (texts []string, err error) {
 	sum, err := t.summarise(context.Background(), trial{Setup: s, killLeader: true, seed: 1})
 	for _, w := range sum.Findings.SimulatorWarnings() {
 		if w != results.DoubtSimulatedLatency { // the study shows no latency
-			texts = append(texts, "Warning: "+w.Words()+".")
+			texts = append(texts, "Warning: "+w.Text()+".")
 		}
 	}
 	return texts, err

@@ -69,7 +69,7 @@ func (o *Options) Bind(fs *pflag.FlagSet) {
 // A tuner runs one study.
 type tuner struct {
 	Options
-	words    plan.Words
+	args     plan.Args
 	given    plan.Flags // the user's flags, which describe links and load
 	notes    []string   // on how the user's files were read
 	location string
@@ -89,7 +89,7 @@ var ReservedFlags = []string{
 
 // Run runs the study, or resumes the one in location.
 func (o *Options) Run(out, progress io.Writer, p *plan.Plan, location string) error {
-	t := &tuner{Options: *o, words: p.Words, given: plan.Flags{}, location: location, fullCalm: map[Setup]bool{}}
+	t := &tuner{Options: *o, args: p.Args, given: plan.Flags{}, location: location, fullCalm: map[Setup]bool{}}
 	if err := t.plan(p); err != nil {
 		return err
 	}
@@ -175,13 +175,13 @@ const minRoundTrips = 10
 
 // plan validates the command line, copies the user's flags from p, and chooses the setups.
 func (t *tuner) plan(p *plan.Plan) error {
-	t.words.System = p.Import.GivenSystem(t.words.System)
-	system, _, _ := strings.Cut(t.words.System, "@")
+	t.args.System = p.Import.GivenSystem(t.args.System)
+	system, _, _ := strings.Cut(t.args.System, "@")
 	switch {
 	case system != "etcd":
-		return fmt.Errorf("system %s: tune varies the settings of etcd: want etcd", t.words.System)
-	case t.words.Fault != "leader":
-		return fmt.Errorf("fault %s: tune kills the leader: want leader", t.words.Fault)
+		return fmt.Errorf("system %s: tune varies the settings of etcd: want etcd", t.args.System)
+	case t.args.Fault != "leader":
+		return fmt.Errorf("fault %s: tune kills the leader: want leader", t.args.Fault)
 	case t.runs < 5:
 		return fmt.Errorf("--runs %d: must be at least 5", t.runs)
 	case t.calm < calmRunDuration:
@@ -275,7 +275,7 @@ func byElection(a, b Setup) int { return cmp.Compare(a.Election, b.Election) }
 
 // form returns the study's title and the columns of its record.
 func (t *tuner) form() simulate.StudyForm {
-	args := []string{"reckon tune", t.words.String()}
+	args := []string{"reckon tune", t.args.String()}
 	for _, name := range slices.Sorted(maps.Keys(t.given)) {
 		for _, v := range t.given[name] {
 			args = append(args, "--"+name+"="+v)

@@ -106,7 +106,7 @@ func TestWhatIsTried(t *testing.T) {
 		{nil, 100 * time.Millisecond, 40, 40 * (50 + 60)},
 		{[]string{"--quick"}, 300 * time.Millisecond, 2, 2 * (50 + 6)},
 	} {
-		u := &tuner{words: p.Words, given: plan.Flags{}}
+		u := &tuner{args: p.Args, given: plan.Flags{}}
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		u.Bind(fs)
 		if err := errors.Join(fs.Parse(c.args), u.plan(p)); err != nil {
@@ -122,8 +122,8 @@ func TestWhatIsTried(t *testing.T) {
 // planOf returns the plan of a study on links of that latency.
 func planOf(t *testing.T, latency string) *plan.Plan {
 	t.Helper()
-	words := plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
-	p, err := plan.Simulated(words, plan.Flags{"link-latency": {latency}})
+	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
+	p, err := plan.Simulated(args, plan.Flags{"link-latency": {latency}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,7 +192,7 @@ func TestStudy(t *testing.T) {
 // A disk that is fast but for one fsync in a hundred costs healthy leaders, unless the election timeout is longer than
 // that fsync.
 func TestRareLongFsyncs(t *testing.T) {
-	tuner := &tuner{words: planOf(t, "2ms").Words, given: plan.Flags{"link-latency": {"2ms"}}}
+	tuner := &tuner{args: planOf(t, "2ms").Args, given: plan.Flags{"link-latency": {"2ms"}}}
 	if err := tuner.fsyncs.Set("1ms-2ms:99,400ms-500ms:1"); err != nil {
 		t.Fatal(err)
 	}

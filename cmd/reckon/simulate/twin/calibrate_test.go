@@ -17,7 +17,7 @@ import (
 
 // Named regions have their own latencies, which refuse that of a flag also where it has its default.
 func TestNamedRegions(t *testing.T) {
-	p, err := plan.New(plan.Words{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"},
+	p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"},
 		plan.Flags{"duration": {"6s"}, "wan-regions": {"frankfurt,london,madrid"}, "seed": {"1"}})
 	if err != nil {
 		t.Fatal(err)
@@ -35,7 +35,7 @@ func TestNamedRegions(t *testing.T) {
 
 // A machine that made some runs is found again from what they show before the fault.
 func TestCalibrate(t *testing.T) {
-	p, err := plan.Simulated(plan.Words{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"},
+	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"},
 		plan.Flags{"duration": {"6s"}, "rate": {"50"}, "seed": {"1"}})
 	if err != nil {
 		t.Fatal(err)

@@ -83,7 +83,7 @@ func (o *Options) Run(p *plan.Plan) error {
 		return err
 	}
 	s.Close()
-	o.Location = launch.Place(o.Location, "twin-"+launch.InPath(p.Words.String()))
+	o.Location = launch.Place(o.Location, "twin-"+launch.InPath(p.Args.String()))
 	runs := &series.Series{Location: o.Location, Jobs: o.jobs, Repeats: series.Usual, Lab: o.lab}
 	if o.dryRun {
 		return o.printDryRun(p, runs.Missing(launch.Seeds(nil, p.Options.Seed, o.repeats, shard)))
@@ -91,7 +91,7 @@ func (o *Options) Run(p *plan.Plan) error {
 	if err := launch.ReadyForJobs(p, o.lab, o.jobs); err != nil {
 		return err
 	}
-	args := simplify.Given(p.Words, p.Flags, p.Given).Arguments()
+	args := simplify.Given(p.Args, p.Flags, p.Given).Arguments()
 	unlock, err := launch.Claim(o.Location, runs.Command(args), shard)
 	if err != nil {
 		return err
@@ -166,7 +166,7 @@ func (o *Options) conclude(p *plan.Plan, simulated, measured []results.Summary, 
 	measured, realTally := series.Conclusive(measured)
 	fmt.Printf("%s\n  real       %s\n  simulated  %s; a flush takes %v and a message waits %v for a CPU, "+
 		"as in the real runs before the fault\n\n",
-		p.Words, realTally, simulatedTally, m.Flush.Round(10*time.Microsecond), m.Wait.Round(10*time.Microsecond))
+		p.Args, realTally, simulatedTally, m.Flush.Round(10*time.Microsecond), m.Wait.Round(10*time.Microsecond))
 	rows, together := compare(simulated, measured, float64(p.Setting.ElectionTimeout.Milliseconds())/10)
 	printAgreement(os.Stdout, rows)
 	if err := o.writeTSV(rows); err != nil {

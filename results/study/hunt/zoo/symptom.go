@@ -34,7 +34,7 @@ func (b Bug) Resembles(s results.Summary) bool {
 
 // Notes returns a note for each known bug that an invalid run of real etcd resembles.
 func Notes(p *plan.Plan, s results.Summary) (notes []string) {
-	if s.Verdict != results.StatusInvalid || p.Simulated || !strings.HasPrefix(p.Words.System, "etcd") {
+	if s.Verdict != results.StatusInvalid || p.Simulated || !strings.HasPrefix(p.Args.System, "etcd") {
 		return nil
 	}
 	for _, b := range All() {

@@ -35,7 +35,7 @@ func TestKnownBugNotes(t *testing.T) {
 		"another store":     {"program", pausedLeader, earlyExpiry(), false},
 	} {
 		var p plan.Plan
-		p.Words.System = c.system
+		p.Args.System = c.system
 		notes := Notes(&p, results.Summary{
 			Verdict: results.StatusInvalid, Injections: []results.Injection{c.fault}, Checks: []check.Result{c.found},
 		})

@@ -134,22 +134,22 @@ func (b Bug) FixedIn() string {
 	return "not in the changelog"
 }
 
-// Words returns the words of a run that provokes the bug in the system: "etcd@v3.5.2".
-func (b Bug) Words(system string) plan.Words {
+// Args returns the words of a run that provokes the bug in the system: "etcd@v3.5.2".
+func (b Bug) Args(system string) plan.Args {
 	w := strings.Fields(b.Run)
-	return plan.Words{System: system, Topology: w[0], Workload: w[1], Fault: w[2]}
+	return plan.Args{System: system, Topology: w[0], Workload: w[1], Fault: w[2]}
 }
 
 // Controlled returns the words of the run that must not show the bug: that of the mended version, or
 // of an open bug its control.
-func (b Bug) Controlled() plan.Words {
+func (b Bug) Controlled() plan.Args {
 	if b.Mended != "" {
-		return b.Words(b.Mended)
+		return b.Args(b.Mended)
 	}
 	if b.Regressed() {
-		return b.Words(b.Control)
+		return b.Args(b.Control)
 	}
-	w := b.Words(b.Affected)
+	w := b.Args(b.Affected)
 	w.Fault = b.Control
 	return w
 }
@@ -158,7 +158,7 @@ func (b Bug) Controlled() plan.Words {
 func (b Bug) Regressed() bool { return strings.HasPrefix(b.Control, "etcd@") }
 
 // With returns the bug with the flags that a run of the words takes: a control without faults has no timeline.
-func (b Bug) With(w plan.Words) Bug {
+func (b Bug) With(w plan.Args) Bug {
 	if w.Fault == b.Control {
 		b.Flags = maps.Clone(b.Flags)
 		delete(b.Flags, "faults")

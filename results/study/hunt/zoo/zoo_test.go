@@ -48,7 +48,7 @@ func TestBugs(t *testing.T) {
 			case b.Clear < 1:
 				t.Error("no run of its control")
 			}
-			p, err := plan.New(b.Words(b.Affected), b.Given())
+			p, err := plan.New(b.Args(b.Affected), b.Given())
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -374,7 +374,7 @@ func TestMergeKnowsTheElectionTimeout(t *testing.T) {
 	const text = "{system: memory, topology: simple, workload: uniform, fault: leader, flags: {failure-timeout: [800ms, 300ms]}, thresholds: [ttr < 2 elections]}"
 	d, _ := run(t, text, Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
 		s := ran(results.StatusValid, 100, new(1500.0))
-		s.Words, s.Seed = c.Words.List(), c.Seed
+		s.Args, s.Seed = c.Args.List(), c.Seed
 		return &s
 	})
 	joined, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()})

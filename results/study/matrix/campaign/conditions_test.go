@@ -18,7 +18,7 @@ import (
 func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, *results.Summary)) string {
 	t.Helper()
 	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
-		s, file := invented(c), results.PlanFile{Words: c.Words, Seed: c.Seed, Flags: c.Plan().Flags}
+		s, file := invented(c), results.PlanFile{Args: c.Args, Seed: c.Seed, Flags: c.Plan().Flags}
 		s.Verdict, s.Harness, s.LoadEnd, s.Throughput.Offered = results.StatusValid, nil, 9, 100
 		file.Versions = results.ThisVersions()
 		file.PlanVersion = results.PlanVersion

@@ -54,14 +54,14 @@ func parsed(tb testing.TB, text string) (*matrix.File, []*matrix.Cell) {
 // cell's seed.
 func invented(c *index.Cell) results.Summary {
 	rng := seed.Stream(c.Seed, "invented")
-	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: results.StatusValid, Reason: "All checks passed, and every planned fault was injected, observed and healed.", Seed: c.Seed, Words: c.Words.List(), Duration: 9}
+	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: results.StatusValid, Reason: "All checks passed, and every planned fault was injected, observed and healed.", Seed: c.Seed, Args: c.Args.List(), Duration: 9}
 	s.Checks = []check.Result{{Name: "durable", Verdict: check.Valid, Detail: "as recorded"}, {Name: "linearizable", Verdict: check.Valid, Detail: "100 keys"}}
 	s.Ops = results.Ops{Offered: 900, OK: 880, Failed: 5, Unknown: 15}
 	p50 := 2 + rng.Float64()
 	q := &results.Quantiles{N: 880, P50: p50, P90: 2 * p50, P99: 20 * p50 * (1 + rng.ExpFloat64()), P999: 500, Max: 900}
 	s.Latency = results.Latency{All: q, Before: q, During: q, After: q}
 	s.Unavailability.LongestGap = 20 + 10*rng.Float64()
-	if c.Words.Fault == "leader" {
+	if c.Args.Fault == "leader" {
 		ttr := 900 + 700*rng.Float64()
 		s.Injections = []results.Injection{{Fault: "leader", InEffect: new(3.0), Healed: new(6.0), Verified: true}}
 		s.Unavailability.LongestGap, s.Unavailability.TTR, s.Unavailability.Censored = ttr, []*float64{&ttr}, []bool{false}
@@ -85,7 +85,7 @@ func record(tb testing.TB, d *Dir, c *index.Cell, s results.Summary) {
 	tb.Helper()
 	run, err := results.Create(d.Path(index.CellsDir, c.Name))
 	must(tb, err)
-	plan := results.PlanFile{Words: c.Words, Seed: c.Seed, Versions: results.ThisVersions()}
+	plan := results.PlanFile{Args: c.Args, Seed: c.Seed, Versions: results.ThisVersions()}
 	plan.PlanVersion = results.PlanVersion
 	plan.Origin.Inputs = conditions.NamedInputs(c.Flags)
 	if p := c.Plan(); p != nil {

@@ -189,7 +189,7 @@ func (d *Dir) byRun(c *index.Cell) bool {
 	}
 	was := c.Outcome
 	if o.Verdict != was.Verdict {
-		d.Index.Note("%s: the index has it as %s; by its run it is %s", c.Name, was.Verdict.Word(), o.Verdict.Word())
+		d.Index.Note("%s: the index has it as %s; by its run it is %s", c.Name, was.Verdict.Label(), o.Verdict.Label())
 	}
 	o.Attempts, o.Started, o.Took = was.Attempts, was.Started, was.Took
 	c.Outcome = o
@@ -222,9 +222,9 @@ func (m *merging) index(cells []*matrix.Cell) (*index.Index, error) {
 		}
 	}
 	m.noteIncompleteShards(&x)
-	for _, word := range slices.Sorted(maps.Keys(m.versions)) {
-		if v := m.versions[word]; len(v) > 1 {
-			x.Note("%s was a different version in different shards: %s", word, strings.Join(v, ", "))
+	for _, system := range slices.Sorted(maps.Keys(m.versions)) {
+		if v := m.versions[system]; len(v) > 1 {
+			x.Note("%s was a different version in different shards: %s", system, strings.Join(v, ", "))
 		}
 	}
 	x.Cells = index.Cells(cells)
@@ -301,8 +301,8 @@ func (d *Dir) lastingNotes() (all []string) {
 // cell takes in a cell of a shard.
 func (m *merging) cell(s *Dir, c *index.Cell) error {
 	m.exact[c.Name] = cmp.Or(m.exact[c.Name], c.System)
-	if word := c.Words.System; c.System != "" && !slices.Contains(m.versions[word], c.System) {
-		m.versions[word] = append(m.versions[word], c.System)
+	if system := c.Args.System; c.System != "" && !slices.Contains(m.versions[system], c.System) {
+		m.versions[system] = append(m.versions[system], c.System)
 	}
 	if c.State != index.Finished {
 		return nil

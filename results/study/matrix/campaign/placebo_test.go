@@ -31,7 +31,7 @@ func planOfCommand(t *testing.T, c *matrix.Cell) *plan.Plan {
 	if c.Simulated {
 		newPlan = plan.Simulated
 	}
-	p, err := newPlan(c.Words, flags)
+	p, err := newPlan(c.Args, flags)
 	must(t, err)
 	return p
 }
@@ -62,7 +62,7 @@ func faultsWithAChoice(t *testing.T, simulated bool) (names []string) {
 	_, cells := placeboCells(t, simulated, "topology: simple, fault: all, trials: true, repeats: 3", "leader: n1")
 	byFault := map[string]map[int][]string{}
 	for _, c := range cells {
-		fault := c.Words.Fault
+		fault := c.Args.Fault
 		hits := predictedHits(t, c)
 		if byFault[fault] == nil {
 			byFault[fault] = map[int][]string{}
@@ -99,7 +99,7 @@ func TestRowsOfOtherFaultsAndSizesShareTheirTargets(t *testing.T) {
 		_, cells := placeboCells(t, true, "topology: simple, repeats: 5, fault: "+tc.fault, tc.flags)
 		fewer := map[int][]string{}
 		for _, c := range cells {
-			hits := strings.Join(predictedHits(t, c)[:1+strings.Count(c.Words.Fault, ",")], " ")
+			hits := strings.Join(predictedHits(t, c)[:1+strings.Count(c.Args.Fault, ",")], " ")
 			isSpared := func(node string) bool { return !strings.Contains(hits, node) }
 			if slices.ContainsFunc(fewer[c.Repeat], isSpared) {
 				t.Errorf("%+v: %s: got %q, want it to hit %v", tc, c.Name, hits, fewer[c.Repeat])

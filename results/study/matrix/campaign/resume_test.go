@@ -120,17 +120,17 @@ func TestExactSystem(t *testing.T) {
 	}
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
 	must(t, err)
-	for i, word := range []string{"etcd@v3.5.2", "etcd@v3.5.3"} {
+	for i, system := range []string{"etcd@v3.5.2", "etcd@v3.5.3"} {
 		s := invented(d.Index.Cells[i])
-		s.Words = append([]string{word}, s.Words[1:]...)
+		s.Args = append([]string{system}, s.Args[1:]...)
 		record(t, d, d.Index.Cells[i], s)
 	}
 	again, err := Resume(d.Path())
 	must(t, err)
 	for i, want := range []index.State{index.Finished, index.Waiting, index.Waiting} {
 		c := again.Index.Cells[i]
-		if c.State != want || c.Words.System != "etcd@v3.5" || c.Arguments()[0] != "etcd@v3.5.2" || c.Plan().Words.System != "etcd@v3.5.2" {
-			t.Errorf("%s is %s, of %s, planned as %s, run as %q", c.Name, c.State, c.System, c.Plan().Words, c.Arguments())
+		if c.State != want || c.Args.System != "etcd@v3.5" || c.Arguments()[0] != "etcd@v3.5.2" || c.Plan().Args.System != "etcd@v3.5.2" {
+			t.Errorf("%s is %s, of %s, planned as %s, run as %q", c.Name, c.State, c.System, c.Plan().Args, c.Arguments())
 		}
 	}
 	joined, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()})

@@ -70,7 +70,7 @@ func (s *randomStudy) revise() {
 func (s *randomStudy) makeRun(c *index.Cell, dir string, isInterrupted bool) {
 	flags := maps.Clone(c.Flags)
 	flags["seed"] = []string{fmt.Sprint(c.Seed)}
-	p, err := plan.New(c.Words, flags)
+	p, err := plan.New(c.Args, flags)
 	must(s, err)
 	p.Origin.Inputs = conditions.NamedInputs(c.Flags)
 	run, err := results.Create(dir)

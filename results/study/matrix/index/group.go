@@ -21,7 +21,7 @@ func (x *Index) Groups() (all []*Group) {
 		name := c.Configuration(x.Dimensions)
 		g := by[name]
 		if g == nil {
-			g = &Group{Name: name, Flags: strings.TrimSpace(strings.TrimPrefix(name, c.Words.String()))}
+			g = &Group{Name: name, Flags: strings.TrimSpace(strings.TrimPrefix(name, c.Args.String()))}
 			by[name], all = g, append(all, g)
 		}
 		g.Cells = append(g.Cells, c)

@@ -72,17 +72,17 @@ func (c *Cell) Passed() bool {
 	return c.Verdict() == results.StatusValid && (c.Outcome.Thresholds == "" || c.Outcome.Thresholds == ThresholdsKept)
 }
 
-// Word returns the cell's status, as the scorecard of a run would: "failed" if it only missed a threshold.
-func (c *Cell) Word() string {
+// StatusLabel returns the cell's status, as the scorecard of a run would: "failed" if it only missed a threshold.
+func (c *Cell) StatusLabel() string {
 	if c.Expected() {
 		return results.StatusInvalid.String() + ", as expected"
 	}
 	status := headline.StatusWith(c.Verdict(), c.Worst())
-	word := strings.ToLower(string(status))
+	label := strings.ToLower(string(status))
 	if c.Missed() && status != headline.Failed {
-		word += ", threshold missed"
+		label += ", threshold missed"
 	}
-	return word
+	return label
 }
 
 // Worst returns the cell's verdict with its thresholds. A missed threshold counts as invalid, and one that was not

@@ -14,20 +14,20 @@ import (
 // arguments that vary, and the flags that tell it from the configurations with the same arguments. It changes when
 // the file gains a configuration, so it identifies nothing.
 func (x *Index) ShortNames() map[string]string {
-	siblings := map[plan.Words][]*matrix.Cell{} // one cell of each configuration, in all shards
+	siblings := map[plan.Args][]*matrix.Cell{} // one cell of each configuration, in all shards
 	names := map[string]string{}
 	for _, c := range x.allCells() {
 		name := c.Configuration(x.Dimensions)
 		if names[name] == "" {
 			names[name] = name
-			siblings[c.Words] = append(siblings[c.Words], c)
+			siblings[c.Args] = append(siblings[c.Args], c)
 		}
 	}
 	arguments := slices.DeleteFunc(slices.Clone(x.Dimensions), func(d matrix.Dimension) bool { return !d.IsArgument() })
 	for _, cells := range siblings {
 		dims := slices.Concat(arguments, x.distinguishingFlags(cells))
 		for _, c := range cells {
-			names[c.Configuration(x.Dimensions)] = cmp.Or(c.Label, joinLabels(c, dims), c.Words.String())
+			names[c.Configuration(x.Dimensions)] = cmp.Or(c.Label, joinLabels(c, dims), c.Args.String())
 		}
 	}
 	return names

@@ -11,7 +11,7 @@ import (
 func TestShortNames(t *testing.T) {
 	cell := func(topology, fault string, flags ...string) *matrix.Cell {
 		c := &matrix.Cell{
-			Words: plan.Words{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault},
+			Args:  plan.Args{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault},
 			Flags: plan.Flags{"duration": {"9s"}},
 		}
 		for pair := range slices.Chunk(flags, 2) {

@@ -11,7 +11,7 @@ import (
 
 // A StatusCount is the number of cells with one status, as people read it.
 type StatusCount struct {
-	Word    string
+	Label   string
 	Outcome results.Status // decides the colour
 	N       int
 }
@@ -26,16 +26,16 @@ func CountStatuses(cells []*Cell) []StatusCount {
 		{string(NotRun), results.StatusUnknown, 0},
 	}
 	for _, c := range cells {
-		word := strings.ToLower(string(headline.StatusWith(c.Verdict(), c.Worst())))
+		label := strings.ToLower(string(headline.StatusWith(c.Verdict(), c.Worst())))
 		switch {
 		case c.State == NotRun:
-			word = string(NotRun)
+			label = string(NotRun)
 		case c.State != Finished:
-			word = unfinished
+			label = unfinished
 		case c.Expected():
-			word = expected
+			label = expected
 		}
-		counts[slices.IndexFunc(counts, func(s StatusCount) bool { return s.Word == word })].N++
+		counts[slices.IndexFunc(counts, func(s StatusCount) bool { return s.Label == label })].N++
 	}
 	return slices.DeleteFunc(counts, func(s StatusCount) bool { return s.N == 0 })
 }
@@ -44,7 +44,7 @@ func CountStatuses(cells []*Cell) []StatusCount {
 func tally(cells []*Cell) string {
 	var items, reasons []string
 	for _, s := range CountStatuses(cells) {
-		items = append(items, fmt.Sprintf("%d %s", s.N, s.Word))
+		items = append(items, fmt.Sprintf("%d %s", s.N, s.Label))
 	}
 	for _, c := range cells {
 		if c.State == NotRun && !slices.Contains(reasons, c.NotRun) {

@@ -212,7 +212,7 @@ func (ch *chooser) addColumn(m Measure) {
 	if m.IsSliced() {
 		m.sliced = map[runMeasure]float64{}
 		for c, outcome := range ch.readOutcomes() {
-			whole, _ := plotspec.WholeRun(m.Measure, c.Words.Fault)
+			whole, _ := plotspec.WholeRun(m.Measure, c.Args.Fault)
 			m.sliced[runMeasure{c, m.Name}], _ = m.Of(*outcome)
 			m.sliced[runMeasure{c, whole.Name}], _ = whole.Of(*outcome)
 		}
@@ -221,7 +221,7 @@ func (ch *chooser) addColumn(m Measure) {
 		m.omitted = map[runMeasure]float64{}
 		for c, outcome := range ch.readOutcomes() {
 			if outcome.Answers.All != nil { // else the run could not be read
-				whole, _ := plotspec.WholeRun(m.Measure, c.Words.Fault)
+				whole, _ := plotspec.WholeRun(m.Measure, c.Args.Fault)
 				m.omitted[runMeasure{c, m.Name}] = 100 * m.UnansweredShare(*outcome)
 				m.omitted[runMeasure{c, whole.Name}] = 100 * whole.UnansweredShare(*outcome)
 			}

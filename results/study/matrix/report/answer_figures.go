@@ -54,7 +54,7 @@ func variedValues(c *index.Cell, dims []matrix.Dimension) string {
 			labels = append(labels, strings.TrimSuffix(label, value)+shownSetting(d.Name, value))
 		}
 	}
-	return cmp.Or(strings.Join(labels, " "), c.Words.Fault)
+	return cmp.Or(strings.Join(labels, " "), c.Args.Fault)
 }
 
 // ReadFigureCells is FigureCells for a directory. It returns nil unless that has the index of a matrix.

@@ -65,7 +65,7 @@ func (m Measure) Value(c *index.Cell) float64 { return m.shownFor(c).ownValue(c)
 // shownFor returns the measure that is shown for the run: m itself, or without a fault, that of the whole run.
 func (m Measure) shownFor(c *index.Cell) Measure {
 	if m.faulted && math.IsNaN(m.ownValue(c)) {
-		m.Measure, _ = plotspec.WholeRun(m.Measure, c.Words.Fault)
+		m.Measure, _ = plotspec.WholeRun(m.Measure, c.Args.Fault)
 	}
 	return m
 }

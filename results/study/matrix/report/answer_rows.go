@@ -80,7 +80,7 @@ func (t *Table) addRows() {
 			row.Configuration = i
 			t.Rows = append(t.Rows, row)
 		}
-		if name := g.Cells[0].Words.Topology; !slices.Contains(topologies, name) {
+		if name := g.Cells[0].Args.Topology; !slices.Contains(topologies, name) {
 			topologies = append(topologies, name)
 		}
 	}
@@ -89,7 +89,7 @@ func (t *Table) addRows() {
 		return
 	}
 	for i, row := range t.Rows {
-		t.Rows[i].Section.Topology = row.Cells[0].Words.Topology
+		t.Rows[i].Section.Topology = row.Cells[0].Args.Topology
 	}
 	slices.SortStableFunc(t.Rows, func(a, b Row) int {
 		return slices.Index(topologies, a.Section.Topology) - slices.Index(topologies, b.Section.Topology)

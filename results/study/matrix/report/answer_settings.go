@@ -32,7 +32,7 @@ func (t *Table) addSettings(dims []matrix.Dimension) {
 			flags[name] = true
 		}
 	}
-	var words, varying []Column
+	var argColumns, varying []Column
 	var scoped, inSections []string
 	for _, name := range slices.Concat(matrix.Kinds(), slices.Sorted(maps.Keys(flags))) {
 		c := t.settingColumn(name)
@@ -59,7 +59,7 @@ func (t *Table) addSettings(dims []matrix.Dimension) {
 		case flags[name]:
 			varying = append(varying, c)
 		default:
-			words = append(words, c)
+			argColumns = append(argColumns, c)
 		}
 	}
 	dims = withoutDimensions(dims, scoped)
@@ -74,7 +74,7 @@ func (t *Table) addSettings(dims []matrix.Dimension) {
 		slices.SortStableFunc(varying, func(a, b Column) int { return b.exceptions() - a.exceptions() })
 		varying = append(varying[:maxFlagColumns-1], t.otherFlags(varying[maxFlagColumns-1:], dims))
 	}
-	t.Columns = slices.Concat(t.Columns, words, varying)
+	t.Columns = slices.Concat(t.Columns, argColumns, varying)
 }
 
 func withoutDimensions(dims []matrix.Dimension, names []string) []matrix.Dimension {
@@ -108,9 +108,9 @@ func (t *Table) labelRows(dims []matrix.Dimension) {
 // other name, kill.
 func shownCell(g *index.Group) *index.Cell {
 	c := *g.Cells[0].Cell
-	kind := trait.KindName(c.Words.Fault)
-	if c.Flags["fault-target"] != nil && trait.CanonicalNames(kind) == c.Words.Fault {
-		c.Words.Fault = kind
+	kind := trait.KindName(c.Args.Fault)
+	if c.Flags["fault-target"] != nil && trait.CanonicalNames(kind) == c.Args.Fault {
+		c.Args.Fault = kind
 	}
 	return &index.Cell{Cell: &c}
 }
@@ -140,13 +140,13 @@ func (t *Table) scopeOf(flag Column) string {
 	for _, kind := range slices.Backward(matrix.Kinds()) {
 		var with, without []string
 		for i, g := range t.Rows {
-			if word, _ := shownCell(g.Group).Value(kind); flag.Entries[i].Text == "" {
-				without = append(without, word)
-			} else if !slices.Contains(with, word) {
-				with = append(with, word)
+			if arg, _ := shownCell(g.Group).Value(kind); flag.Entries[i].Text == "" {
+				without = append(without, arg)
+			} else if !slices.Contains(with, arg) {
+				with = append(with, arg)
 			}
 		}
-		if !slices.ContainsFunc(with, func(word string) bool { return slices.Contains(without, word) }) {
+		if !slices.ContainsFunc(with, func(arg string) bool { return slices.Contains(without, arg) }) {
 			return strings.Join(with, ", ")
 		}
 	}

@@ -95,7 +95,7 @@ func applySLO(runs []*index.Cell, shown []Measure, ms float64, dir string) error
 			}
 			values := map[string]float64{measure.SLO: ms}
 			for _, m := range shown {
-				whole, _ := plotspec.WholeRun(m.Measure, c.Words.Fault)
+				whole, _ := plotspec.WholeRun(m.Measure, c.Args.Fault)
 				values[m.Name], _ = m.Of(outcome)
 				values[whole.Name], _ = whole.Of(outcome)
 			}

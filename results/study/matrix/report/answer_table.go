@@ -98,7 +98,7 @@ func NewTable(x *index.Index, figures []plotspec.Spec, dir string) *Table {
 	case verdicts.isConstant():
 		t.Shared = slices.Insert(t.Shared, 0, verdicts.Entries[0].Text)
 	case len(statuses) == 1 && len(t.Rows) > len(t.Configurations): // the column of hits counts the runs
-		t.Shared = slices.Insert(t.Shared, 0, "all runs "+statuses[0].Word)
+		t.Shared = slices.Insert(t.Shared, 0, "all runs "+statuses[0].Label)
 	default:
 		t.Columns = append(t.Columns, verdicts)
 	}
@@ -112,7 +112,7 @@ func NewTable(x *index.Index, figures []plotspec.Spec, dir string) *Table {
 func (t *Table) addMeasures(x *index.Index, figures []plotspec.Spec, dir string) {
 	var chosen []Measure
 	chosen, t.SLO = chooseMeasures(x, figures, dir)
-	faulted := slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c.Words.Fault != "none" })
+	faulted := slices.ContainsFunc(x.Cells, func(c *index.Cell) bool { return c.Args.Fault != "none" })
 	var outcomes []Column
 	anyVaries := false
 	latencyVaries := false

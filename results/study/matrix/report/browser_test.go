@@ -26,7 +26,7 @@ func varied() *index.Index {
 			for r := range 4 {
 				n := len(cells) + 1
 				cells = append(cells, &matrix.Cell{Number: n, Order: n, Name: fmt.Sprintf("%02d", n), Repeat: r + 1, Seed: uint64(n),
-					Words: plan.Words{System: system, Topology: "simple", Workload: "uniform", Fault: fault},
+					Args:  plan.Args{System: system, Topology: "simple", Workload: "uniform", Fault: fault},
 					Flags: plan.Flags{"etcd-flag": {strings.Repeat("snapshot-catchup-entries=100,", 5) + system}}})
 			}
 		}

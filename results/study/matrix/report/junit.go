@@ -47,7 +47,7 @@ func NewSuite(x *index.Index) JUnitSuite {
 // newTestCase returns the test case of a cell.
 func newTestCase(c *index.Cell, dims []matrix.Dimension) JUnitCase {
 	t := JUnitCase{
-		Class: "reckon." + strings.Join([]string{c.Words.System, c.Words.Topology, c.Words.Workload}, "."),
+		Class: "reckon." + strings.Join([]string{c.Args.System, c.Args.Topology, c.Args.Workload}, "."),
 		Name:  c.Title(dims), Took: "0",
 	}
 	if c.State == index.NotRun {
@@ -87,7 +87,7 @@ func newTestCase(c *index.Cell, dims []matrix.Dimension) JUnitCase {
 func withWarnings(headline string, f results.Findings) string {
 	for _, d := range results.ShownWarnings(f.Doubts) {
 		if d != results.DoubtHarness { // the headline says so
-			headline += "\nwarning: " + d.Words()
+			headline += "\nwarning: " + d.Text()
 		}
 	}
 	return headline

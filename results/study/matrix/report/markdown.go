@@ -112,7 +112,7 @@ func troubles(b *bytes.Buffer, x *index.Index) {
 	table := human.NewMarkdownTable("cell", "verdict", "why")
 	title := x.ShortTitles()
 	for _, c := range all[:min(len(all), SummaryTroubles)] {
-		table.AddRow(human.MarkdownText(title(c)), "**"+c.Word()+"**", human.MarkdownText(c.Outcome.Cause()))
+		table.AddRow(human.MarkdownText(title(c)), "**"+c.StatusLabel()+"**", human.MarkdownText(c.Outcome.Cause()))
 	}
 	fmt.Fprintf(b, "\n### Not passed\n\n%s", table)
 	if more := len(all) - SummaryTroubles; more > 0 {

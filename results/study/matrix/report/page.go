@@ -104,8 +104,8 @@ type tile struct{ Name, Value, Class string }
 
 // A line is a cell in a list.
 type line struct {
-	Title, Link, Class, Word, Why, Found string
-	Cell                                 *index.Cell
+	Title, Link, Class, Label, Why, Found string
+	Cell                                  *index.Cell
 }
 
 // A wall is a panel of verdicts: a square for each run.
@@ -178,7 +178,7 @@ var pageMeanings = map[results.Status]string{
 func pageTiles(x *index.Index) []tile {
 	tiles := []tile{{"cells", fmt.Sprint(len(x.Cells)), ""}}
 	for _, s := range index.CountStatuses(x.Cells) {
-		tiles = append(tiles, tile{s.Word, fmt.Sprint(s.N), s.Outcome.String()})
+		tiles = append(tiles, tile{s.Label, fmt.Sprint(s.N), s.Outcome.String()})
 	}
 	return append(tiles, tile{"took", took(x.Took).String(), ""})
 }
@@ -204,7 +204,7 @@ func walls(ps []*panel, titleOf func(*index.Cell) string) (all []wall) {
 
 func newSquare(c *index.Cell, titleOf func(*index.Cell) string) square {
 	l := newLine(c, titleOf)
-	q := square{Class: l.Class, Link: l.Link, Title: l.Title + ": " + l.Word, Sign: signs[l.Class]}
+	q := square{Class: l.Class, Link: l.Link, Title: l.Title + ": " + l.Label, Sign: signs[l.Class]}
 	if l.Why != "" && l.Class != "valid" {
 		q.Title += ": " + index.Shorten(l.Why)
 	}
@@ -222,24 +222,24 @@ func newLines(cells []*index.Cell, titleOf func(*index.Cell) string) (all []line
 func newLine(c *index.Cell, titleOf func(*index.Cell) string) line {
 	l := line{Title: titleOf(c), Cell: c}
 	if c.State != index.Finished {
-		l.Class, l.Word = "open", "not run yet"
+		l.Class, l.Label = "open", "not run yet"
 		if c.State == index.Interrupted {
-			l.Word = "interrupted"
+			l.Label = "interrupted"
 			l.Link = index.CellsDir + "/" + c.Name + "/"
 		} else if c.State == index.NotRun {
-			l.Word, l.Why = string(c.State), c.NotRun+": "+c.Refusal
+			l.Label, l.Why = string(c.State), c.NotRun+": "+c.Refusal
 		}
 		return l
 	}
 	o := c.Outcome
-	l.Word, l.Why, l.Link, l.Found = c.Word(), o.Cause(), link(c), c.Findings().Brief()
+	l.Label, l.Why, l.Link, l.Found = c.StatusLabel(), o.Cause(), link(c), c.Findings().Brief()
 	status := headline.StatusWith(c.Verdict(), c.Worst())
 	l.Class = status.Outcome().String()
 	if status == headline.Failed {
 		l.Class = "missed"
 	}
 	if c.MustFail {
-		l.Word += " (must fail)"
+		l.Label += " (must fail)"
 	}
 	if n := len(o.Attempts); n > 0 {
 		l.Why = strings.TrimSpace(l.Why + fmt.Sprintf(" It took %d attempts.", n+1))

@@ -65,7 +65,7 @@ func panels(x *index.Index, groups []*index.Group) (all []*panel) {
 		p.rows = append(p.rows, panelRow{label, g})
 	}
 	if len(all) == 1 && len(all[0].Title) == 0 && row != byName {
-		all[0].Title = slices.DeleteFunc(x.Cells[0].Words.List(), func(w string) bool { return w == all[0].rows[0].label })
+		all[0].Title = slices.DeleteFunc(x.Cells[0].Args.List(), func(w string) bool { return w == all[0].rows[0].label })
 	}
 	return all
 }

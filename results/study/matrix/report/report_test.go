@@ -222,16 +222,16 @@ func TestStatusOfCells(t *testing.T) {
 			Cell: &matrix.Cell{Name: "a"}, State: index.Finished,
 			Outcome: &index.Outcome{Run: c.verdict, Verdict: c.verdict, Thresholds: c.thresholds},
 		}
-		if l := newLine(cell, func(*index.Cell) string { return "" }); l.Word != c.word || l.Class != c.class {
+		if l := newLine(cell, func(*index.Cell) string { return "" }); l.Label != c.word || l.Class != c.class {
 			t.Errorf("%s, thresholds %q: %q in class %q, want %q in %q",
-				c.verdict, c.thresholds, l.Word, l.Class, c.word, c.class)
+				c.verdict, c.thresholds, l.Label, l.Class, c.word, c.class)
 		}
 	}
 }
 
 func TestNamedCellsShareOnePanel(t *testing.T) {
 	cells := []*matrix.Cell{{}, {Label: "short"}, {Label: "long"}}
-	cells[0].Words.Fault, cells[1].Words.Fault, cells[2].Words.Fault = "none", "pause", "isolate"
+	cells[0].Args.Fault, cells[1].Args.Fault, cells[2].Args.Fault = "none", "pause", "isolate"
 	cells[2].Flags = map[string][]string{"fault-for": {"9s"}}
 	x := &index.Index{Cells: index.Cells(cells), Dimensions: matrix.Dimensions(cells)}
 	var got []string

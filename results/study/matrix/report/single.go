@@ -12,10 +12,10 @@ import (
 // SingleJUnit returns junit.xml for a run without a matrix: a test case for the run itself, for each of
 // its checks, and for each threshold. As for a matrix, what is not known is an error.
 func SingleJUnit(s results.Summary, started time.Time) ([]byte, error) {
-	words := strings.Join(s.Words, " ")
-	u := JUnitSuite{Name: "reckon " + words, Started: started, Took: s.LoadEnd}
+	args := strings.Join(s.Args, " ")
+	u := JUnitSuite{Name: "reckon " + args, Started: started, Took: s.LoadEnd}
 	add := func(name string, v check.Verdict, why string) {
-		t := JUnitCase{Class: "reckon." + strings.Join(s.Words, "."), Name: name, Took: "0"}
+		t := JUnitCase{Class: "reckon." + strings.Join(s.Args, "."), Name: name, Took: "0"}
 		if name == "run" {
 			t.Took = jUnitSeconds(u.Took)
 			t.Output = &JUnitOutput{Text: history.Printable(withWarnings(s.Answer, s.Findings))}

@@ -93,7 +93,7 @@ func row(c *index.Cell, flags []string) []string {
 
 // service returns the fields of a cell up to its thresholds.
 func service(c *index.Cell, flags []string) []string {
-	r := append([]string{strconv.Itoa(c.Number), c.Name}, c.Words.List()...)
+	r := append([]string{strconv.Itoa(c.Number), c.Name}, c.Args.List()...)
 	for _, f := range flags {
 		v, _ := c.Value(f)
 		r = append(r, v)

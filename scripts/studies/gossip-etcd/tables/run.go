@@ -62,8 +62,8 @@ func readRun(path string) (run, error) {
 	}
 	flag := func(name string) string { return strings.Join(plan.Flags[name], ",") }
 	r = run{
-		topology:  plan.Words.Topology,
-		fault:     plan.Words.Fault,
+		topology:  plan.Args.Topology,
+		fault:     plan.Args.Fault,
 		nodes:     flag("number-nodes"),
 		loss:      flag("link-loss"),
 		rate:      flag("rate"),
@@ -75,7 +75,7 @@ func readRun(path string) (run, error) {
 		catchUps:  check.CatchUps(h),
 	}
 	r.store = "etcd, " + flag("reads")
-	if plan.Words.System == "gossip" {
+	if plan.Args.System == "gossip" {
 		r.store = "gossip, ack " + flag("ack")
 	}
 	r.unseen, r.writes = check.Unseen(h)

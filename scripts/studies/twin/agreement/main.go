@@ -111,7 +111,7 @@ func simulateLine(l line, measured *sample) (result, error) {
 	for pair := range slices.Chunk(args[4:], 2) {
 		flags[strings.TrimPrefix(pair[0], "--")] = pair[1:]
 	}
-	p, err := plan.Simulated(plan.Words{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, flags)
+	p, err := plan.Simulated(plan.Args{System: args[0], Topology: args[1], Workload: args[2], Fault: args[3]}, flags)
 	if err != nil {
 		return r, err
 	}
