@@ -19,7 +19,7 @@ func TestEventsLoseAPlainWordUnlessItIsReckons(t *testing.T) {
 		event history.Event
 		keeps bool
 	}{
-		{history.NewHarness(`what it prints is no frame: "login with election\n"`), false},
+		{history.NewInconclusive(`what it prints is no frame: "login with election\n"`), false},
 		{history.Event{Kind: history.Unsettled, Finding: "./status: exit status 1: bad election"}, false},
 		{apprecord.New(apprecord.ProblemFound, "c1", `{"rule":"election"}`), true},
 		{history.Event{Kind: history.Injected, Detail: "killed n1 in an election"}, true},

@@ -12,8 +12,8 @@ import (
 // every other view of a run present some or all of them. Fields, and the entries of each list, are ordered with the
 // most severe first.
 type Findings struct {
-	// Doubts lists the warnings: reasons why the other findings may be wrong, or not caused by the store.
-	Doubts []Doubt `json:"doubts"`
+	// WarningKinds lists the warnings: reasons why the other findings may be wrong, or not caused by the store.
+	WarningKinds []WarningKind `json:"doubts"`
 	// Violated names the checks that found a violated guarantee.
 	Violated []string `json:"violated"`
 	// Lost counts the acknowledged writes that the store lost. It is null if that is unknown.

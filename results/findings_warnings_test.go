@@ -3,9 +3,9 @@ package results
 import "testing"
 
 func TestADisturbedRunCountsOnceWhateverItsKinds(t *testing.T) {
-	runs := Doubts{}
-	for _, stored := range [][]Doubt{
-		{DoubtStarved, DoubtBusy}, {DoubtDisturbed, DoubtBusy, DoubtGenerator}, {DoubtBusy}, {DoubtStarved}, nil,
+	runs := WarningCounts{}
+	for _, stored := range [][]WarningKind{
+		{WarnStarved, WarnBusy}, {WarnDisturbed, WarnBusy, WarnLateGenerator}, {WarnBusy}, {WarnStarved}, nil,
 	} {
 		runs.Add(stored)
 	}

@@ -15,8 +15,8 @@ func TestWarningsAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, w := range warningTexts {
-		if !strings.Contains(string(page), "`"+string(w.Doubt)+"`") {
-			t.Errorf("the table of warnings in docs/results.md lacks %s", w.Doubt)
+		if !strings.Contains(string(page), "`"+string(w.WarningKind)+"`") {
+			t.Errorf("the table of warnings in docs/results.md lacks %s", w.WarningKind)
 		}
 	}
 }

@@ -77,7 +77,7 @@ func TestTerminalShowsTheLinesBeforeAFailure(t *testing.T) {
 		events []history.Event
 		want   string
 	}{
-		"a failed start":      {[]history.Event{history.NewHarness(see)}, strings.Repeat("b", 8) + "cd"},
+		"a failed start":      {[]history.Event{history.NewInconclusive(see)}, strings.Repeat("b", 8) + "cd"},
 		"a restart":           {[]history.Event{ready, exit("exit status 1"), restart}, strings.Repeat("b", 9) + "c"},
 		"an exit with 0":      {[]history.Event{ready, exit("exit status 0")}, strings.Repeat("b", 8) + "cd"},
 		"a job":               {[]history.Event{exit("exit status 0")}, ""},
@@ -112,7 +112,7 @@ func TestOutputOfAStoreLosesInheritedSecrets(t *testing.T) {
 		}
 		_, err = io.WriteString(log, secret)
 		op := history.Op{Kind: history.Read, Outcome: history.Failed, Error: secret}
-		err = errors.Join(err, dir.Ops(op.AppendJSON(nil)), dir.Event(history.NewHarness(secret)))
+		err = errors.Join(err, dir.Ops(op.AppendJSON(nil)), dir.Event(history.NewInconclusive(secret)))
 		if err := errors.Join(err, log.Close(), dir.Close()); err != nil {
 			t.Fatal(err)
 		}

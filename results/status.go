@@ -8,15 +8,15 @@ const (
 	StatusValid Status = "valid"
 	// StatusUnknown: a check could not decide, nothing was checked, or the run was cut short.
 	StatusUnknown Status = "unknown"
-	// StatusHarness: the harness or the machine failed, so the run is inconclusive.
-	StatusHarness Status = "harness"
+	// StatusInconclusive: the harness or the machine failed, so the run is inconclusive.
+	StatusInconclusive Status = "harness"
 	// StatusInvalid: the system violated a guarantee.
 	StatusInvalid Status = "invalid"
 )
 
 // Label returns the status as people read it: files call an inconclusive run "harness".
 func (s Status) Label() string {
-	if s == StatusHarness {
+	if s == StatusInconclusive {
 		return "inconclusive"
 	}
 	return s.String()
@@ -27,7 +27,7 @@ func (s Status) rank() int {
 	switch s {
 	case StatusValid:
 		return 0
-	case StatusHarness:
+	case StatusInconclusive:
 		return 2
 	case StatusInvalid:
 		return 3
@@ -51,7 +51,7 @@ func (s Status) Exit() int {
 		return 0
 	case StatusInvalid:
 		return 1
-	case StatusHarness:
+	case StatusInconclusive:
 		return 3
 	}
 	return 4

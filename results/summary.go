@@ -27,8 +27,8 @@ type Summary struct {
 	Warmup float64 `json:"warmup_s,omitempty"`
 	Setup  *Setup  `json:"setup,omitempty"` // absent in the summaries of earlier releases
 
-	Checks  []check.Result `json:"checks"`
-	Harness []string       `json:"harness"` // the failed validity checks; if there are any, the numbers do not count
+	Checks       []check.Result `json:"checks"`
+	Inconclusive []string       `json:"harness"` // the failed validity checks; if there are any, the numbers do not count
 	// StoreFindings repeats the entries of Harness that only the store can cause. They do not make a run inconclusive.
 	StoreFindings []string `json:"store_findings,omitempty"`
 	// Defects has what the comparison of the record with its plan found. It is kept for a later check that cannot

@@ -61,7 +61,7 @@ func newWorkerHandle(g *workerGroup, name string) *workerHandle {
 		Exited: h.recordExit,
 		// Only the end of a kill starts a worker again.
 		Backoff: func(supervisor.Exit) (time.Duration, bool) { return math.MaxInt64, true },
-		Failed:  func(err error) { g.env.Event(history.NewHarness(err.Error())) },
+		Failed:  func(err error) { g.env.Event(history.NewInconclusive(err.Error())) },
 	})
 	return h
 }

@@ -31,7 +31,7 @@ func membersUndisturbed(events []history.Event, from, to time.Duration) bool {
 				return false
 			}
 		case e.Kind == history.Typed, e.Kind == history.Ended, e.Kind == history.Missed, e.Kind == history.Salvaged,
-			e.Kind == history.Harness, e.Kind == history.Interrupted:
+			e.Kind == history.Inconclusive, e.Kind == history.Interrupted:
 			return false // the effect, its target and its time are unknown
 		}
 	}

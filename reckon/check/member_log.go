@@ -84,7 +84,7 @@ func whyIncomplete(events []history.Event, member string, changes int, f finalRe
 		case history.Collected:
 			anyCollected = true
 			collected = collected || (e.Subject == member && e.Changes() == changes)
-		case history.Harness, history.Interrupted, history.Ended, history.Unsettled:
+		case history.Inconclusive, history.Interrupted, history.Ended, history.Unsettled:
 			failed = true
 		case history.Phase:
 			counts, done := e.Done()

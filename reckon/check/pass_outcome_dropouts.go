@@ -44,7 +44,7 @@ func calmUntil(h *history.History) time.Duration {
 		case history.Defragmented:
 			d, _ := e.Defragmentation()
 			until = min(until, d.From)
-		case history.Missed, history.Typed, history.Ended, history.Harness, history.Interrupted:
+		case history.Missed, history.Typed, history.Ended, history.Inconclusive, history.Interrupted:
 			return 0 // the record does not say when the trouble began
 		}
 	}

@@ -49,7 +49,7 @@ func passes(h *history.History) Result {
 	case len(h.Passes) == 0:
 		return Result{Detail: "no pass was recorded"}
 	case len(p.undecided) > 0:
-		return Result{Detail: joinReasons(p.undecided), Finding: p.firstDoubt()}
+		return Result{Detail: joinReasons(p.undecided), Finding: p.firstUnknownReason()}
 	case p.verified == 0:
 		return Result{Detail: "no tree that had been acknowledged was verified"}
 	}
@@ -95,7 +95,7 @@ func (p *passChecker) addEvent(e history.Event) {
 		p.unsettled = true
 	case history.Ended:
 		p.stopReason = cmp.Or(p.stopReason, e.Subject+" had ended by itself")
-	case history.Harness, history.Missed:
+	case history.Inconclusive, history.Missed:
 		p.stopReason = cmp.Or(p.stopReason, "the harness failed ("+e.Detail+")")
 	case history.Worked:
 		switch e.Step {
@@ -112,8 +112,8 @@ func (p *passChecker) addEvent(e history.Event) {
 
 func workerExit(worker, how string) string { return "worker " + worker + " ended by itself: " + how }
 
-// firstDoubt returns the first reason why the verdict is Unknown, without what a worker printed.
-func (p *passChecker) firstDoubt() string {
+// firstUnknownReason returns the first reason why the verdict is Unknown, without what a worker printed.
+func (p *passChecker) firstUnknownReason() string {
 	if len(p.exits) > 0 { // events are added before passes
 		return workerExit(p.exits[0].Subject, p.exits[0].Found())
 	}

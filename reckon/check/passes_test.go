@@ -76,7 +76,7 @@ func TestPasses(t *testing.T) {
 		}, want: Valid, detail: "1 incomplete, 1 failed"},
 		"does not end": {change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Invalid, detail: "verify 1 (2) did not end"},
 		"cut short":    {events: []history.Event{cut}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown, detail: "verify 1 (2) was not seen to end, and the run was cut short"},
-		"the harness failed": {events: []history.Event{{Kind: history.Harness, Detail: "the links ended by themselves"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
+		"the harness failed": {events: []history.Event{{Kind: history.Inconclusive, Detail: "the links ended by themselves"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
 			detail: "verify 1 (2) was not seen to end, and the harness failed (the links ended by themselves)"},
 		"a strike was not undone": {events: []history.Event{{Kind: history.Missed, Detail: "heal: stuck"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
 			detail: "verify 1 (2) was not seen to end, and the harness failed (heal: stuck)"},

@@ -136,13 +136,13 @@ func lastVainWait(h *history.History) *history.Event {
 // judgeUnsettled returns the result for a run whose cluster did not settle within the bound.
 func judgeUnsettled(h *history.History, unsettled *history.Event) Result {
 	var r Result
-	typed, harness, missed := eventOf(h, history.Typed), eventOf(h, history.Harness), eventOf(h, history.Missed)
+	typed, inconclusive, missed := eventOf(h, history.Typed), eventOf(h, history.Inconclusive), eventOf(h, history.Missed)
 	switch stalled := SettlingStall(h); {
 	case typed != nil:
 		r.Detail = fmt.Sprintf("%s, but a command on a host may still have an effect, such as %q on %s",
 			unsettled.Detail, typed.Detail, typed.Subject)
-	case harness != nil:
-		r.Detail = fmt.Sprintf("%s, but the harness failed: %s", unsettled.Detail, harness.Detail)
+	case inconclusive != nil:
+		r.Detail = fmt.Sprintf("%s, but the harness failed: %s", unsettled.Detail, inconclusive.Detail)
 	case missed != nil:
 		r.Detail = fmt.Sprintf("%s, but a fault was not injected or healed as planned: %s",
 			unsettled.Detail, missed.Detail)

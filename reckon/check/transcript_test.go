@@ -43,7 +43,7 @@ func TestTranscripts(t *testing.T) {
 				h.Events = append(h.Events, history.Event{Kind: history.Phase, Subject: "done"})
 			}
 			if d.HasArg("failed") {
-				h.Events = append(h.Events, history.Event{Kind: history.Harness, Detail: "collect the changes from n1: deadline exceeded"})
+				h.Events = append(h.Events, history.Event{Kind: history.Inconclusive, Detail: "collect the changes from n1: deadline exceeded"})
 			}
 			if d.HasArg("ended") {
 				h.Events = append(h.Events, history.Event{Kind: history.Ended, Subject: "n1"})

@@ -179,8 +179,8 @@ const (
 	// command. It had taken Data["took_s"] seconds, and ended with exit status ["status"], which is
 	// 128 and the signal's number where a signal ended it, as in a shell.
 	Typed EventKind = "typed"
-	// Harness: something that makes the run inconclusive; Detail says what.
-	Harness EventKind = "harness"
+	// Inconclusive: something that makes the run inconclusive; Detail says what.
+	Inconclusive EventKind = "harness"
 	// Interrupted: the run was cut short; Detail is the cause.
 	Interrupted EventKind = "interrupted"
 )

@@ -220,8 +220,8 @@ func (e Event) Typed() (took time.Duration, status int) {
 	return max(0, seconds(e.Data["took_s"])), int(e.Data["status"])
 }
 
-// NewHarness records that something makes the run inconclusive.
-func NewHarness(why string) Event { return Event{Kind: Harness, Detail: why} }
+// NewInconclusive records that something makes the run inconclusive.
+func NewInconclusive(why string) Event { return Event{Kind: Inconclusive, Detail: why} }
 
 // NewInterrupted records that the run was cut short.
 func NewInterrupted(how string) Event { return Event{Kind: Interrupted, Detail: how} }

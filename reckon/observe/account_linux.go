@@ -84,7 +84,7 @@ func (a *account) take(s *Stay, n history.Notice) {
 	}
 	if n.Compacted > 0 && !a.hasHole && !a.sealed {
 		a.hasHole = true
-		s.journal.Event(history.NewHarness(fmt.Sprintf(
+		s.journal.Event(history.NewInconclusive(fmt.Sprintf(
 			"the store was compacted up to revision %d before reckon had collected its history", n.Compacted)))
 	}
 	before := a.newest

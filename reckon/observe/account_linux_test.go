@@ -56,9 +56,9 @@ func TestAccountEndsAtAHole(t *testing.T) {
 		event     history.EventKind
 	}{
 		"moved":        {[]history.Notice{changed(2), lost, changed(9)}, []int64{2, 9}, history.Collected},
-		"compacted":    {[]history.Notice{changed(2), compacted, changed(9)}, []int64{2}, history.Harness},
-		"twice":        {[]history.Notice{changed(2), compacted, changed(9), compacted}, []int64{2}, history.Harness},
-		"at its start": {[]history.Notice{compacted, changed(9)}, nil, history.Harness},
+		"compacted":    {[]history.Notice{changed(2), compacted, changed(9)}, []int64{2}, history.Inconclusive},
+		"twice":        {[]history.Notice{changed(2), compacted, changed(9), compacted}, []int64{2}, history.Inconclusive},
+		"at its start": {[]history.Notice{compacted, changed(9)}, nil, history.Inconclusive},
 	} {
 		r := &memoryRecord{}
 		s := recordedStay(r)
@@ -73,7 +73,7 @@ func TestAccountEndsAtAHole(t *testing.T) {
 			continue
 		}
 		why := r.events[0].Detail
-		if tc.event == history.Harness && !strings.Contains(why, "compacted up to revision 8") {
+		if tc.event == history.Inconclusive && !strings.Contains(why, "compacted up to revision 8") {
 			t.Errorf("%s: got the reason %q, want one that names the compaction", name, why)
 		}
 	}

@@ -178,7 +178,7 @@ func holds(t testing.TB, check string, runs int, run func(n int) (results.Summar
 		s, dir := run(n)
 		r, violated := summary.Violated(s, check)
 		// What checks found in an incomplete record may come of what is missing from it.
-		sound := s.Verdict != results.StatusHarness && (s.Verdict != results.StatusUnknown || !s.Interrupted)
+		sound := s.Verdict != results.StatusInconclusive && (s.Verdict != results.StatusUnknown || !s.Interrupted)
 		switch {
 		case sound && violated:
 			t.Errorf("run %d violates %s: %s\nreport: %s", n, check, r.Detail, dir.Path(results.ReportFile))
@@ -226,7 +226,7 @@ func conclusive(t testing.TB, later int, run func() (results.Summary, *results.D
 	for range series.Usual {
 		began := time.Now()
 		s, dir := run()
-		if s.Verdict != results.StatusHarness || s.Interrupted || timeLeft(t) < time.Since(began)*time.Duration(1+later) {
+		if s.Verdict != results.StatusInconclusive || s.Interrupted || timeLeft(t) < time.Since(began)*time.Duration(1+later) {
 			return s, dir
 		}
 		t.Logf("an inconclusive run is repeated: %s", s.Reason)

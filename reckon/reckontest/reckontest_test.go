@@ -139,7 +139,7 @@ func TestWhatHoldsCounts(t *testing.T) {
 		{"another is not decided", results.StatusUnknown, false, []check.Result{undecided, kept}, "", 2},
 		{"not decided", results.StatusInvalid, false, []check.Result{other, open}, none, 2},
 		{"not there", results.StatusInvalid, false, []check.Result{other}, none, 2},
-		{"operations vanished", results.StatusHarness, false, []check.Result{lost}, none, 2},
+		{"operations vanished", results.StatusInconclusive, false, []check.Result{lost}, none, 2},
 		{"interrupted", results.StatusUnknown, true, []check.Result{kept}, "run 1: because", 1},
 		{"interrupted, with a torn record", results.StatusUnknown, true, []check.Result{lost}, "run 1: because", 1},
 		{"interrupted after a violation", results.StatusInvalid, true, []check.Result{lost}, "run 1 violates durable", 1},
@@ -199,8 +199,8 @@ func TestTimeForARun(t *testing.T) {
 // An inconclusive run is repeated, twice at most, unless it was interrupted or the time is up. Of the runs only the last
 // is kept.
 func TestInconclusiveRunsAreRepeated(t *testing.T) {
-	busy, valid := results.Summary{Verdict: results.StatusHarness}, results.Summary{Verdict: results.StatusValid}
-	cut := results.Summary{Verdict: results.StatusHarness, Interrupted: true}
+	busy, valid := results.Summary{Verdict: results.StatusInconclusive}, results.Summary{Verdict: results.StatusValid}
+	cut := results.Summary{Verdict: results.StatusInconclusive, Interrupted: true}
 	for _, c := range []struct {
 		runs []results.Summary
 		made int

@@ -293,7 +293,7 @@ func (r *run) preload(ctx context.Context) error {
 func (r *run) recordLinks(ctx context.Context) {
 	// In an aborted run, the error is only a consequence.
 	if err := r.bed.RecordLinks(ctx); err != nil && r.aborter.Err() == nil {
-		r.journal.Event(history.NewHarness(err.Error()))
+		r.journal.Event(history.NewInconclusive(err.Error()))
 	}
 }
 

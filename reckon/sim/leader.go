@@ -25,7 +25,7 @@ func (s *Simulation) placeLeader() error {
 			if !isRequired && s.Loop.Failure() == nil {
 				break
 			}
-			return s.endWith(history.NewHarness(
+			return s.endWith(history.NewInconclusive(
 				fmt.Sprintf("%s did not become the leader within %v", wanted.Name, s.plan.Bounds.Ready)))
 		}
 		if leader, ok := world.Member(s.Leader()).(*etcdmodel.Server); ok && s.Leader() != wanted {

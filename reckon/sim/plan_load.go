@@ -85,7 +85,7 @@ func (s *Simulation) preload() error {
 			Pause: func(until time.Duration) { _ = s.Run(loop.Stop{Time: until}) }, // a failure is the loop's
 		}
 		if err := p.Run(); err != nil {
-			return s.endWith(history.NewHarness(err.Error()))
+			return s.endWith(history.NewInconclusive(err.Error()))
 		}
 		s.Clients[i].SetTimeout(s.OpTimeout)
 	}

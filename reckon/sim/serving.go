@@ -141,7 +141,7 @@ func (s *Simulation) settle() error {
 	})
 	switch {
 	case err != nil:
-		return s.endWith(history.NewHarness(err.Error()))
+		return s.endWith(history.NewInconclusive(err.Error()))
 	case len(s.checked) == 0:
 		return errEnded
 	case state.Settled:

@@ -184,7 +184,7 @@ func (s *Simulation) start() error {
 
 func (s *Simulation) ready() error {
 	if !s.Ready(s.plan.Bounds.Ready) {
-		return s.endWith(history.NewHarness("not ready within " + s.plan.Bounds.Ready.String()))
+		return s.endWith(history.NewInconclusive("not ready within " + s.plan.Bounds.Ready.String()))
 	}
 	s.look() // a fault may come at once
 	return nil

@@ -102,7 +102,7 @@ func checkInjected(t *testing.T, p *plan.Plan) {
 	counts := map[history.EventKind]int{}
 	for _, e := range s.History.Events {
 		counts[e.Kind]++
-		if e.Kind == history.Missed || e.Kind == history.Harness {
+		if e.Kind == history.Missed || e.Kind == history.Inconclusive {
 			t.Errorf("%s: %s", e.Kind, e.Detail)
 		}
 	}

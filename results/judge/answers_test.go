@@ -56,8 +56,8 @@ func TestWrongAnswersToWorkersAndToReckon(t *testing.T) {
 			t.Errorf("%s: the workers' answers were checked: got %t, want %t", name, got, want)
 		}
 		// Nothing else may be blamed, such as a write that an incomplete history lacks.
-		if found := len(s.Harness) + len(s.Findings.Violated); s.Verdict != results.StatusValid && found != 1 {
-			t.Errorf("%s: got %q and the failed checks %v, want one cause", name, s.Harness, s.Findings.Violated)
+		if found := len(s.Inconclusive) + len(s.Findings.Violated); s.Verdict != results.StatusValid && found != 1 {
+			t.Errorf("%s: got %q and the failed checks %v, want one cause", name, s.Inconclusive, s.Findings.Violated)
 		}
 		r, checks, err := stream(dir, partSize)
 		if err != nil {
@@ -76,15 +76,15 @@ func TestAStalledWatchIsInconclusiveOnlyIfADisturbanceCoversTheStall(t *testing.
 		from, to    float64
 		want        results.Status
 	}{
-		{"the whole run", starvedNoise, -99, 99, results.StatusHarness},
-		{"only the stall", otherWrites, 5, 99, results.StatusHarness},
+		{"the whole run", starvedNoise, -99, 99, results.StatusInconclusive},
+		{"only the stall", otherWrites, 5, 99, results.StatusInconclusive},
 		{"only the load", starvedNoise, -99, 5, results.StatusUnknown},
 		{"a part of the stall", starvedNoise, 20, 99, results.StatusUnknown},
 		{"unknown writes", diskNoise, -99, 99, results.StatusUnknown},
 	} {
 		dir := copied(t, bugRecords+"history-watch-stalls")
 		replaceNoise(t, dir, tc.noise, tc.from, tc.to)
-		s, excused := summariseDir(t, dir, nil), tc.want == results.StatusHarness
+		s, excused := summariseDir(t, dir, nil), tc.want == results.StatusInconclusive
 		if s.Verdict != tc.want || s.TooBusy != excused || (len(s.StoreFindings) == 0) != excused {
 			t.Errorf("%s: got %s, with the findings %q; want %s", tc.name, s.Answer, s.StoreFindings, tc.want)
 		}
@@ -137,8 +137,8 @@ func TestAMajorityThatElectsNobodyGetsAWarning(t *testing.T) {
 		{"no majority", "elects-nobody", add(time.Second, history.NewHeld(0, "n2", history.Paused)), false},
 	} {
 		s := summariseDir(t, copied(t, bugRecords+tc.record), tc.edit)
-		if got := slices.Contains(s.Findings.Doubts, results.DoubtNoElection); got != tc.want {
-			t.Errorf("%s: got the warnings %v, want %s: %t", tc.name, s.Findings.Doubts, results.DoubtNoElection, tc.want)
+		if got := slices.Contains(s.Findings.WarningKinds, results.WarnNoElection); got != tc.want {
+			t.Errorf("%s: got the warnings %v, want %s: %t", tc.name, s.Findings.WarningKinds, results.WarnNoElection, tc.want)
 		}
 		if tc.edit == nil && s.Verdict != results.StatusValid {
 			t.Errorf("%s: got %s, want valid", tc.name, s.Answer)

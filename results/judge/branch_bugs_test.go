@@ -19,8 +19,8 @@ func TestWrongConditionsAndSilentWatches(t *testing.T) {
 		"watch-stalls-after-election":    `^UNKNOWN  n2 served, but its watch delivered nothing for 14\.2 s\. Longest`,
 	} {
 		s := summariseDir(t, copied(t, bugRecords+name), nil)
-		if !regexp.MustCompile(want).MatchString(s.Answer) || len(s.Harness) > 0 {
-			t.Errorf("%s: got %q with the defects %q, want %s", name, s.Answer, s.Harness, want)
+		if !regexp.MustCompile(want).MatchString(s.Answer) || len(s.Inconclusive) > 0 {
+			t.Errorf("%s: got %q with the defects %q, want %s", name, s.Answer, s.Inconclusive, want)
 		}
 	}
 }

@@ -118,9 +118,9 @@ func clone[T any](x T) *T {
 // premises that it violates.
 func (s subject) verdict(t *testing.T, h *history.History) (v results.Status, why string, violated []validity.Defect) {
 	in, packed := summary.InfoOfPlan(s.p, s.file, nil), h.Packed()
-	in.Premises = validity.Violated(s.p, packed)
-	if len(in.Premises) > 0 { // it cannot be valid, whatever the checks find: TestPlantedDefects
-		return results.StatusHarness, in.Premises[0].String(), in.Premises
+	in.FailedChecks = validity.Violated(s.p, packed)
+	if len(in.FailedChecks) > 0 { // it cannot be valid, whatever the checks find: TestPlantedDefects
+		return results.StatusInconclusive, in.FailedChecks[0].String(), in.FailedChecks
 	}
 	var checks []check.Result
 	for _, c := range s.p.Checks() {
@@ -266,7 +266,7 @@ func judged(t *testing.T, lies []*telling, used map[string]bool, violated map[va
 		}
 		r.told++
 		for _, d := range x.violated {
-			violated[d.Premise] = true
+			violated[d.Check] = true
 		}
 		if x.caught {
 			r.caught++

@@ -46,7 +46,7 @@ func TestVerdictsOfObservedRuns(t *testing.T) {
 		if got := s.Findings.Lost; (got != nil) != hung {
 			t.Errorf("%s: got the lost writes %+v, want a count: %v", tc.record, got, hung)
 		}
-		if got := slices.Contains(s.Findings.Doubts, results.DoubtFaultCmd); got != hung {
+		if got := slices.Contains(s.Findings.WarningKinds, results.WarnFaultCmd); got != hung {
 			t.Errorf("%s: got a warning about the command: %v, want %v", tc.record, got, hung)
 		}
 	}

@@ -40,8 +40,8 @@ func TestPlantedInLongRecord(t *testing.T) {
 				t.Fatal("no read could be stale")
 			}
 		}, results.StatusInvalid},
-		"an operation is missing": {func(h *history.History) { h.Ops = slices.Delete(h.Ops, 30_000, 30_001) }, results.StatusHarness},
-		"a change is missing":     {func(h *history.History) { h.Changes = slices.Delete(h.Changes, 15_000, 15_001) }, results.StatusHarness},
+		"an operation is missing": {func(h *history.History) { h.Ops = slices.Delete(h.Ops, 30_000, 30_001) }, results.StatusInconclusive},
+		"a change is missing":     {func(h *history.History) { h.Changes = slices.Delete(h.Changes, 15_000, 15_001) }, results.StatusInconclusive},
 	} {
 		h := s.history(t)
 		c.plant(h)

@@ -235,11 +235,11 @@ func TestPlantedDefects(t *testing.T) {
 			adapt(h)
 			tried[c.name]++
 			found := validity.Violated(s.p, h)
-			if !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Premise == c.want }) {
+			if !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Check == c.want }) {
 				t.Errorf("%s, %s: want the premise %s violated, found %v", s.name, c.name, c.want, found)
 			}
 			in := summary.InfoOfPlan(s.p, s.file, nil)
-			in.Premises = found
+			in.FailedChecks = found
 			if sum := summary.Of(h, in, nil); sum.Verdict == results.StatusValid {
 				t.Errorf("%s, %s: valid in spite of %v", s.name, c.name, found)
 			}
@@ -309,7 +309,7 @@ func TestExitBeforeItsSilence(t *testing.T) {
 		}
 		tried++
 		twice := func() bool {
-			return slices.ContainsFunc(validity.Violated(s.p, h), func(d validity.Defect) bool { return d.Premise == validity.Leaders })
+			return slices.ContainsFunc(validity.Violated(s.p, h), func(d validity.Defect) bool { return d.Check == validity.Leaders })
 		}
 		down := h.Events[i]
 		if h.Events = slices.Insert(h.Events, i, down); !twice() && !s.p.Simulated {

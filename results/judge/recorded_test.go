@@ -88,7 +88,7 @@ func TestOldRecordsAreNotReadInto(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Verdict != results.StatusHarness || s.Injections[0].Verified {
+	if s.Verdict != results.StatusInconclusive || s.Injections[0].Verified {
 		t.Errorf("%s, verified %v: nobody saw the strike", s.Verdict, s.Injections[0].Verified)
 	}
 }

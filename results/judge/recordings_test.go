@@ -338,7 +338,7 @@ func TestStreamedDefects(t *testing.T) {
 		if err := dir.WriteFile(results.EventsFile, lines); err != nil {
 			t.Fatal(err)
 		}
-		if s, err := testJudge.Stream(dir); err != nil || len(s.Harness) == 0 {
+		if s, err := testJudge.Stream(dir); err != nil || len(s.Inconclusive) == 0 {
 			t.Errorf("%s: no defect, %v", c.name, err)
 		}
 		if err := os.Remove(dir.Path(results.SummaryFile)); err != nil { // it would be kept for the next record
@@ -353,8 +353,8 @@ func TestStreamedDefects(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, err := testJudge.Stream(dir)
-	if err != nil || !strings.Contains(strings.Join(s.Harness, "\n"), results.ChangesFile+" is not what was recorded: it holds 0 lines") {
-		t.Errorf("without the store's own account: %v, %v", s.Harness, err)
+	if err != nil || !strings.Contains(strings.Join(s.Inconclusive, "\n"), results.ChangesFile+" is not what was recorded: it holds 0 lines") {
+		t.Errorf("without the store's own account: %v, %v", s.Inconclusive, err)
 	}
 }
 

@@ -51,7 +51,7 @@ func TestRunsWhoseFlagsChangedTheirMeaningKeepTheirResults(t *testing.T) {
 				t.Fatal(err)
 			}
 			resultsOf := func(s results.Summary) []any {
-				return []any{s.Verdict, s.Harness, verdictsOf(s.Checks), s.Ops, s.Latency, s.Throughput, s.Setup, s.Injections}
+				return []any{s.Verdict, s.Inconclusive, verdictsOf(s.Checks), s.Ops, s.Latency, s.Throughput, s.Setup, s.Injections}
 			}
 			if diff := cmp.Diff(resultsOf(stored), resultsOf(got)); diff != "" {
 				t.Errorf("(-stored, +judged again):\n%s", diff)
@@ -91,7 +91,7 @@ func TestChecksOfChangedFaultsKeepTheirResultsOrAreUnknown(t *testing.T) {
 		t.Errorf("with passed checks: got %s and the notes %q, want valid and a note", got.Verdict, got.Notes)
 	}
 	stored.Defects = []results.Defect{{Check: "effects", Why: "fault 1 did nothing"}}
-	if got := judge(&stored); got.Verdict != results.StatusHarness {
+	if got := judge(&stored); got.Verdict != results.StatusInconclusive {
 		t.Errorf("with a failed check: got %s, want inconclusive", got.Verdict)
 	}
 	first := judge(nil)

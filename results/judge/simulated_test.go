@@ -33,7 +33,7 @@ func TestSimulatedRecord(t *testing.T) {
 		c.do(h)
 		adapt(h)
 		v, why, found := s.verdict(t, h)
-		if v == results.StatusValid || !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Premise == c.want }) {
+		if v == results.StatusValid || !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Check == c.want }) {
 			t.Errorf("%s: %s, %s; want the premise %s violated, found %v", c.name, v, why, c.want, found)
 		}
 	}

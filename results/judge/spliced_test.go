@@ -34,8 +34,8 @@ func TestASplicedHistoryAccusesOnlyTheNodeThatDiffers(t *testing.T) {
 	}
 	const want = "INVALID  Agreement of replicas violated: the data of n2 differs from that of n1 and n3"
 	for way, s := range map[string]results.Summary{"in memory": inMemory, "streamed": streamed} {
-		if !strings.HasPrefix(s.Answer, want) || len(s.Harness) > 0 {
-			t.Errorf("%s: got %q with the defects %q, want %s", way, s.Answer, s.Harness, want)
+		if !strings.HasPrefix(s.Answer, want) || len(s.Inconclusive) > 0 {
+			t.Errorf("%s: got %q with the defects %q, want %s", way, s.Answer, s.Inconclusive, want)
 		}
 		for _, c := range s.Checks {
 			citesLog := strings.Contains(c.Detail, "n1's") || strings.Contains(c.Detail, "own account")

@@ -151,10 +151,10 @@ func TestARunThatStarvesItselfFailsOnABusyMachineToo(t *testing.T) {
 		want   results.Status
 	}{
 		{"the fault starve", inject(results.Injection{Fault: "starve", InEffect: new(1.0)}), results.StatusValid},
-		{"starve was not injected", inject(results.Injection{Fault: "starve"}), results.StatusHarness},
+		{"starve was not injected", inject(results.Injection{Fault: "starve"}), results.StatusInconclusive},
 		{"the nodes burn a core", useCores(1), results.StatusValid},
-		{"the nodes use little", useCores(0.15), results.StatusHarness},
-		{"the nodes report nothing", func(s *results.Summary) { s.Resources = nil }, results.StatusHarness},
+		{"the nodes use little", useCores(0.15), results.StatusInconclusive},
+		{"the nodes report nothing", func(s *results.Summary) { s.Resources = nil }, results.StatusInconclusive},
 	} {
 		r, err := readRecord(recordedWith(t, `"busy_pct":100,"psi_cpu_pct":96,"other_cpu_pct":48`))
 		if err != nil {
@@ -190,7 +190,7 @@ func TestAStarvedRunStaysInconclusive(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, s := range map[string]results.Summary{"returned": returned, "written": written, "redrawn": redrawn} {
-		got := fmt.Sprint(s.Verdict, " ", s.Thresholds[0].Verdict, " ", s.Findings.Doubts[:2])
+		got := fmt.Sprint(s.Verdict, " ", s.Thresholds[0].Verdict, " ", s.Findings.WarningKinds[:2])
 		if want := "harness unknown [inconclusive starved]"; got != want || s.Answer != returned.Answer {
 			t.Errorf("%s: got %s and %q, want %s and %q", name, got, s.Answer, want, returned.Answer)
 		}

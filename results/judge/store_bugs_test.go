@@ -58,7 +58,7 @@ func TestBugsOfTheStoreAreReportedAsItsOwn(t *testing.T) {
 				t.Errorf("%s: the result has %q:\n%s", name, wrong, text)
 			}
 		}
-		if sum.Verdict == results.StatusUnknown && len(sum.Harness) == 0 {
+		if sum.Verdict == results.StatusUnknown && len(sum.Inconclusive) == 0 {
 			t.Errorf("%s: the key harness is empty, so a gate would use the numbers", name)
 		}
 	}
@@ -82,11 +82,11 @@ func TestOtherDefectsBesideABug(t *testing.T) {
 		want           results.Status
 		wantFindings   bool
 	}{
-		{"skips-puts", "a driver died", driverDied, results.StatusHarness, false},
+		{"skips-puts", "a driver died", driverDied, results.StatusInconclusive, false},
 		{"skips-puts", "a late heal", healedLate, results.StatusInvalid, true},
 		{"skips-puts", "a frozen machine", frozen, results.StatusInvalid, true},
-		{"commits-with-a-minority", "a driver died", driverDied, results.StatusHarness, false},
-		{"commits-with-a-minority", "a late heal", healedLate, results.StatusHarness, true},
+		{"commits-with-a-minority", "a driver died", driverDied, results.StatusInconclusive, false},
+		{"commits-with-a-minority", "a late heal", healedLate, results.StatusInconclusive, true},
 	} {
 		s := subjectAt(t, bugRecords+tc.record)
 		h := s.history(t)
@@ -109,8 +109,8 @@ func TestSummarisingAgainKeepsTheStoresFindings(t *testing.T) {
 	}
 	got, err := summary.Again(dir)
 	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
-		!slices.Equal(got.Harness, want.Harness) {
-		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Reason, got.Harness, err, want.Reason)
+		!slices.Equal(got.Inconclusive, want.Inconclusive) {
+		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Reason, got.Inconclusive, err, want.Reason)
 	}
 }
 
@@ -123,8 +123,8 @@ func TestStreamingKeepsTheStoresFindings(t *testing.T) {
 	}
 	got, err := testJudge.Stream(dir)
 	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
-		!slices.Equal(got.Harness, want.Harness) || !strings.HasPrefix(got.Answer, "UNKNOWN") {
-		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Answer, got.Harness, err, want.Reason)
+		!slices.Equal(got.Inconclusive, want.Inconclusive) || !strings.HasPrefix(got.Answer, "UNKNOWN") {
+		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Answer, got.Inconclusive, err, want.Reason)
 	}
 }
 

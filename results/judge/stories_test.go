@@ -478,7 +478,7 @@ func TestStories(t *testing.T) {
 			}
 			adapt(h)
 			told[story.name]++
-			found := slices.ContainsFunc(validity.Violated(s.p, h), func(d validity.Defect) bool { return string(d.Premise) == story.want })
+			found := slices.ContainsFunc(validity.Violated(s.p, h), func(d validity.Defect) bool { return string(d.Check) == story.want })
 			for _, c := range s.p.Checks() {
 				name, undecided := strings.CutSuffix(story.want, " is unknown")
 				if c.Name[strings.LastIndexByte(c.Name, ' ')+1:] == name {

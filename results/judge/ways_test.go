@@ -68,7 +68,7 @@ func resultOf(s results.Summary) []string {
 	for _, t := range s.Thresholds {
 		all = append(all, fmt.Sprint(t.Name, " ", t.Verdict, " ", t.Detail))
 	}
-	return append(all, s.Harness...)
+	return append(all, s.Inconclusive...)
 }
 
 // replaceIn returns an edit that replaces all matches in a file of the record.

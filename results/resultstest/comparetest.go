@@ -54,8 +54,8 @@ func (m ComparedRun) Write(t testing.TB, dir string) {
 		put(t, filepath.Join(dir, results.LabName), map[string]uint64{"seed": m.Lab})
 	}
 	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: results.Status(or(string(m.Verdict), "valid")), Interrupted: m.Interrupted}
-	if m.Verdict == results.StatusHarness {
-		s.Harness = []string{"the generator lagged"}
+	if m.Verdict == results.StatusInconclusive {
+		s.Inconclusive = []string{"the generator lagged"}
 	}
 	for _, v := range m.TTR {
 		s.Unavailability.Censored = append(s.Unavailability.Censored, math.IsNaN(v))

@@ -61,9 +61,9 @@ func (c *recount) findings() {
 		reported[e.Subject] = reported[e.Subject] || e.Kind == history.Driver
 	}
 	partial := slices.ContainsFunc(c.load, func(o *history.Op) bool { return !reported[o.Client] })
-	doubted := slices.Contains(f.Doubts, results.DoubtHarness) || slices.Contains(f.Doubts, results.DoubtRecord)
-	if early := partial || !done && len(f.Violated) > 0; early != doubted && c.s.Verdict != results.StatusHarness {
-		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the doubts are %q", early, f.Doubts))
+	hasWarning := slices.Contains(f.WarningKinds, results.WarnInconclusive) || slices.Contains(f.WarningKinds, results.WarnShortRecord)
+	if early := partial || !done && len(f.Violated) > 0; early != hasWarning && c.s.Verdict != results.StatusInconclusive {
+		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the doubts are %q", early, f.WarningKinds))
 	}
 }
 

@@ -125,7 +125,7 @@ func (s Scene) Vanished() (*history.History, summary.Info) {
 			h.Events[i].Data["offered"] += 10
 		}
 	}
-	h.Events = append(h.Events, history.Event{At: h.Events[len(h.Events)-1].At, Kind: history.Harness, Subject: "n1",
+	h.Events = append(h.Events, history.Event{At: h.Events[len(h.Events)-1].At, Kind: history.Inconclusive, Subject: "n1",
 		Detail: "n1 ended by itself (exit status 2); it last printed:\n    panic: Detail of <b>a failure</b>"})
 	info.Notes = []string{"ops.jsonl ends in half a line, which was left out: the recorder was cut off"}
 	return h, info

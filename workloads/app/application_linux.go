@@ -165,7 +165,7 @@ func (a *Application) Stop() {
 		for _, in := range slices.Backward(a.instances) {
 			in.supervisor.Stop()
 			if err := in.log.finish(); err != nil {
-				a.env.Event(history.NewHarness(fmt.Sprintf("write the log of %s: %v", in.name, err)))
+				a.env.Event(history.NewInconclusive(fmt.Sprintf("write the log of %s: %v", in.name, err)))
 			}
 		}
 	})

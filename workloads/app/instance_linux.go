@@ -68,7 +68,7 @@ func newInstance(s *Service, host string, env worker.Env) (*instance, error) {
 	}
 	config := supervisor.Config{
 		Name: in.name, Start: in.startProcess, Exited: in.recordExit, Backoff: s.backoff,
-		Failed: func(err error) { env.Event(history.NewHarness(err.Error())) },
+		Failed: func(err error) { env.Event(history.NewInconclusive(err.Error())) },
 	}
 	if s.DockerRestarts {
 		config.ResetAfter = dockerResetAfter

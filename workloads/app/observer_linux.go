@@ -131,7 +131,7 @@ func (o *observer) endRecord() {
 		return
 	}
 	if err := cmp.Or(o.recorder.Close(), o.recordFile.Close()); err != nil {
-		o.env.Event(history.NewHarness(fmt.Sprintf("record the application: %v", err)))
+		o.env.Event(history.NewInconclusive(fmt.Sprintf("record the application: %v", err)))
 	}
 	o.recorder = nil
 }

@@ -126,7 +126,7 @@ func (r *prober) logOutput(failure error) string {
 			_, err = io.WriteString(log, answer.output+"\n")
 		}
 		if err != nil {
-			in.env.Event(history.NewHarness(fmt.Sprintf("write the log of the probe of %s: %v", in.name, err)))
+			in.env.Event(history.NewInconclusive(fmt.Sprintf("write the log of the probe of %s: %v", in.name, err)))
 		}
 	}
 	return "; " + plan.SeeLog(apprecord.ProbeLogSource(in.name))

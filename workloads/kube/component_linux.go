@@ -75,7 +75,7 @@ func (c *component) withSupervisor() *component {
 	c.Supervisor = supervisor.New(supervisor.Config{
 		Name: c.String(), Start: c.startProcess, Watch: c.probe, Exited: c.recordExit,
 		Backoff: func(e supervisor.Exit) (time.Duration, bool) { return restartDelay(e.Earlier), true },
-		Failed:  func(err error) { c.env.Event(history.NewHarness(err.Error())) },
+		Failed:  func(err error) { c.env.Event(history.NewInconclusive(err.Error())) },
 	})
 	return c
 }

@@ -39,7 +39,7 @@ func (p *Plane) NotifyHold(e history.Event) {
 			apply = c.Hold
 		}
 		if _, err := apply(state); err != nil {
-			p.env.Event(history.NewHarness(err.Error()))
+			p.env.Event(history.NewInconclusive(err.Error()))
 		}
 	}
 }

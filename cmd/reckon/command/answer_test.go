@@ -50,14 +50,14 @@ func TestOneAnswer(t *testing.T) {
 	if err != nil || s.Findings.Away() == nil || s.Verdict != results.StatusValid {
 		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
 	}
-	const found, doubt = "225 writes lost, 113 reads stale", "the run was disturbed"
+	const found, warning = "225 writes lost, 113 reads stale", "the run was disturbed"
 	outage, shown := human.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
 	headline := scorecard.Of(s).Headline
-	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, doubt}, []string{found, outage, doubt}
+	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, warning}, []string{found, outage, warning}
 	for place, want := range map[string][]string{
 		"terminal": whole, "report": whole, "junit.xml of a run": {s.Answer}, index.JUnitFile: {s.Answer},
 		"runs": listed, "serve": listed, "site": listed, index.PageFile: listed, index.SummaryFile: listed,
-		"runs --json": {found, string(results.DoubtBusy)}, "compare": listed,
+		"runs --json": {found, string(results.WarnBusy)}, "compare": listed,
 	} {
 		for _, w := range want {
 			if !strings.Contains(html.UnescapeString(shown[place]), w) {

@@ -56,7 +56,7 @@ func TestEarlierRunsKeepTheirVerdicts(t *testing.T) {
 			reckon(status, "check", run)
 			now := clitest.SummaryIn(t, filepath.Join(dir, run))
 			if now.Verdict != then.Verdict || now.Verdict.Exit() != status || now.Ops != then.Ops {
-				t.Errorf("%s of %s: %s with %+v, and then %s with %+v: %q", run, release, now.Verdict, now.Ops, then.Verdict, then.Ops, now.Harness)
+				t.Errorf("%s of %s: %s with %+v, and then %s with %+v: %q", run, release, now.Verdict, now.Ops, then.Verdict, then.Ops, now.Inconclusive)
 			}
 			verdicts := map[string]string{}
 			for _, c := range now.Checks {

@@ -227,7 +227,7 @@ func printMedians(out io.Writer, conclusive []results.Summary) error {
 		var values []float64
 		for _, s := range conclusive {
 			// A run with a violation is conclusive despite harness defects, but its times are not reliable.
-			if v, _ := m.Of(measure.From(s)); !math.IsNaN(v) && len(s.Harness) == 0 {
+			if v, _ := m.Of(measure.From(s)); !math.IsNaN(v) && len(s.Inconclusive) == 0 {
 				values = append(values, v)
 			}
 		}

@@ -51,7 +51,7 @@ func TestRetryRemembersAFailedCheck(t *testing.T) {
 		a, made := &attempts{}, 0
 		err := a.retryInconclusive(location, 2, func() error {
 			a.dir = cmp.Or(location, filepath.Join(parent, fmt.Sprint("run-", made)))
-			s := results.Summary{Verdict: results.StatusHarness}
+			s := results.Summary{Verdict: results.StatusInconclusive}
 			if made == 0 {
 				s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid}}
 			}
@@ -97,7 +97,7 @@ func TestRepeatsHaveMedians(t *testing.T) {
 		}
 	}
 	said(0, "etcd simple uniform leader, seeds 3 to 9: 7 valid", "time to recover 1.30 s 1.10 s to 1.60 s", "outage 1.40 s 1.20 s to 1.70 s")
-	all = append(all, took(9000, results.StatusHarness))
+	all = append(all, took(9000, results.StatusInconclusive))
 	said(3, "7 valid, 1 inconclusive (left out)", "time to recover 1.30 s")
 	all[0].Thresholds = []check.Result{{Name: "ttr < 1s", Verdict: check.Invalid}}
 	said(1, "Thresholds missed: 1.")

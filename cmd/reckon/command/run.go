@@ -153,7 +153,7 @@ func printNotes(notes []string) {
 // decided. An inconclusive run needs a failed check of the store. So does a run with an application, whose values
 // are in the data.
 func dataIsEvidence(s results.Summary, hasApp bool) bool {
-	if s.Verdict != results.StatusHarness && !hasApp {
+	if s.Verdict != results.StatusInconclusive && !hasApp {
 		return s.Verdict != results.StatusValid
 	}
 	return results.StoreViolated(s)
@@ -191,7 +191,7 @@ func earlyEndError(dir *results.Dir) error {
 		switch e.Kind {
 		case history.Interrupted:
 			return cli.ErrInterrupted
-		case history.Harness:
+		case history.Inconclusive:
 			return cli.HarnessError(errors.New(strings.TrimSpace(e.Subject + " " + e.Detail)))
 		}
 	}

@@ -27,8 +27,8 @@ func TestWhatIsEvidence(t *testing.T) {
 		{results.Summary{Verdict: results.StatusInvalid, Checks: append(appDown, broken...), App: &results.App{}}, true},
 		{results.Summary{Verdict: results.StatusUnknown}, true},
 		{results.Summary{Verdict: results.StatusUnknown, Checks: undecided, App: &results.App{}}, false},
-		{results.Summary{Verdict: results.StatusHarness}, false},
-		{results.Summary{Verdict: results.StatusHarness, Checks: broken}, true},
+		{results.Summary{Verdict: results.StatusInconclusive}, false},
+		{results.Summary{Verdict: results.StatusInconclusive, Checks: broken}, true},
 	} {
 		if got := dataIsEvidence(c.s, c.s.App != nil); got != c.want {
 			t.Errorf("%s, %v: %v", c.s.Verdict, c.s.Checks, got)
@@ -45,7 +45,7 @@ func TestRecordOnlySaysHowTheRunEnded(t *testing.T) {
 	}{
 		{nil, history.NewPhase("done"), 0},
 		{errors.New("write ops.jsonl: no space left on device"), history.NewPhase("load"), 3},
-		{nil, history.NewHarness("n1 did not start"), 3},
+		{nil, history.NewInconclusive("n1 did not start"), 3},
 		{nil, history.NewInterrupted("by a signal"), 4},
 	} {
 		dir, err := results.Create(filepath.Join(t.TempDir(), "run"))

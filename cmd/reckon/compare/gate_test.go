@@ -36,7 +36,9 @@ func TestGate(t *testing.T) {
 func TestAnInvalidRunOfBFailsTheCommandThatMadeIt(t *testing.T) {
 	invalid := func(s *results.Summary) { s.Verdict = results.StatusInvalid }
 	uncounted := func(s *results.Summary) { s.Verdict, s.Interrupted = results.StatusInvalid, true }
-	inconclusive := func(s *results.Summary) { s.Verdict, s.Harness = results.StatusHarness, []string{"late timers"} }
+	inconclusive := func(s *results.Summary) {
+		s.Verdict, s.Inconclusive = results.StatusInconclusive, []string{"late timers"}
+	}
 	side := func(edited int, edit func(*results.Summary)) []string {
 		return []string{resultstest.ComparedSide(t, t.TempDir(), "runs", 2, func(i int) resultstest.ComparedRun {
 			run := resultstest.ComparedRun{TTR: []float64{1000 + float64(i)}}
@@ -69,7 +71,7 @@ func TestGateOnUndecidedRuns(t *testing.T) {
 		return []string{resultstest.ComparedSide(t, t.TempDir(), "runs", 6, func(i int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{TTR: []float64{1000 + float64(i)}, Edit: func(s *results.Summary) {
 				if i < undecided {
-					s.Verdict, s.Harness = results.StatusUnknown, findings
+					s.Verdict, s.Inconclusive = results.StatusUnknown, findings
 				}
 			}}
 		})}

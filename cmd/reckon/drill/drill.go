@@ -86,7 +86,7 @@ func (c *call) bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&c.keepData, "keep-data", false,
 		"keep each scenario's private data: that of etcd, and the lines in which views differ")
 	fs.IntVar(&c.options.Jobs, "jobs", 1, "how many scenarios to run at a time; their instances must share no files")
-	fs.IntVar(&c.options.RetryHarness, "retry-harness", 2, "how often to repeat a scenario whose run was inconclusive")
+	fs.IntVar(&c.options.RetryInconclusive, "retry-harness", 2, "how often to repeat a scenario whose run was inconclusive")
 }
 
 // withDrillDefault returns the flag with the default that it has in a drill, for the help.
@@ -134,8 +134,8 @@ func (c *call) validate(args []string, given plan.Flags) error {
 		return fmt.Errorf("--fail-on %s: want warning", c.failOn)
 	case c.options.Jobs < 1:
 		return fmt.Errorf("--jobs %d: must be at least 1", c.options.Jobs)
-	case c.options.RetryHarness < 0:
-		return fmt.Errorf("--retry-harness %d: must not be negative", c.options.RetryHarness)
+	case c.options.RetryInconclusive < 0:
+		return fmt.Errorf("--retry-harness %d: must not be negative", c.options.RetryInconclusive)
 	case c.resume != "" && (describesDrill || c.keepData):
 		return errors.New("--resume: a drill continues as it was begun; " +
 			"only --jobs, --retry-harness and --fail-on may be added")

@@ -117,7 +117,7 @@ func (p *progress) announceProblems(scenario, run string) {
 	r := &drill.Result{Scenario: scenario, Name: scenario, Verdict: s.Verdict, Reason: s.Reason}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if s.Verdict == results.StatusHarness {
+	if s.Verdict == results.StatusInconclusive {
 		fmt.Fprintf(p.out, "%s: %s\n", scenario, s.Reason)
 	}
 	if err != nil || s.Verdict != results.StatusInvalid || drill.ReadRun(r, run) != nil {

@@ -116,7 +116,7 @@ func wantAppVerdict(t *testing.T, s results.Summary, want check.Verdict) {
 		wantStatus = results.StatusInvalid
 	}
 	if s.Verdict != wantStatus || s.App == nil {
-		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, wantStatus, s.Reason, s.Harness, s.Checks)
+		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, wantStatus, s.Reason, s.Inconclusive, s.Checks)
 	}
 	for _, c := range s.Checks {
 		if c.Name == apprecord.RulesCheckName && want == check.Invalid { // an instance that is down breaks them too

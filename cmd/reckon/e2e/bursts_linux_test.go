@@ -115,7 +115,7 @@ func TestAloneABurstBesideAHealthyRunIsRetried(t *testing.T) {
 		t.Run(string(cause), func(t *testing.T) {
 			args := slices.Concat([]string{"etcd"}, tightRun, []string{"--retry-harness=2"})
 			status, attempts := runBeside(t, loadBegins, work, args...)
-			first := attempts[results.StatusHarness]
+			first := attempts[results.StatusInconclusive]
 			isCause := func(d results.Disturbance) bool { return d.Cause == cause && d.Excuses }
 			if status != 0 || !first.TooBusy || !slices.ContainsFunc(first.Disturbances, isCause) {
 				t.Errorf("got status %d after the attempt %q, want 0 after one that was disturbed", status, first.Answer)
@@ -128,9 +128,9 @@ func TestAloneALaterBurstDoesNotExcuseARegression(t *testing.T) {
 	needWholeMachine(t)
 	status, attempts := runBeside(t, `"kind":"healed"`, cpuBurst(t), "etcd", "simple", "uniform", "leader",
 		"--failure-timeout=2s", "--fault-at=1s", "--fault-for=5s", "--duration=11s", "--threshold=part outage < 1.5s")
-	got := attempts[results.StatusValid].Findings.Doubts
-	if status != 1 || !slices.Contains(got, results.DoubtDisturbed) {
-		t.Errorf("got status %d and the warnings %q, want 1 and %q", status, got, results.DoubtDisturbed)
+	got := attempts[results.StatusValid].Findings.WarningKinds
+	if status != 1 || !slices.Contains(got, results.WarnDisturbed) {
+		t.Errorf("got status %d and the warnings %q, want 1 and %q", status, got, results.WarnDisturbed)
 	}
 }
 

@@ -202,8 +202,8 @@ func TestRulesOnlyWarnIfTheyAreTurnedOff(t *testing.T) {
 		t.Errorf("%+v", o.Rules)
 	}
 	if !strings.Contains(s.Answer, "broke the rule registrations") ||
-		!slices.Contains(s.Findings.Doubts, results.DoubtAppRule) {
-		t.Errorf("no warning: %s %v", s.Answer, s.Findings.Doubts)
+		!slices.Contains(s.Findings.WarningKinds, results.WarnAppRule) {
+		t.Errorf("no warning: %s %v", s.Answer, s.Findings.WarningKinds)
 	}
 }
 

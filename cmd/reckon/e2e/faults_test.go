@@ -341,7 +341,7 @@ func runFault(t *testing.T, b faultRun) {
 		want = results.StatusInvalid
 	}
 	if s.Verdict != want {
-		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, want, s.Reason, s.Harness, s.Checks)
+		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, want, s.Reason, s.Inconclusive, s.Checks)
 	}
 	if u := s.Unsettled; b.args == "etcd restore-empty" {
 		if u == nil || s.Rejoin == nil || !s.Rejoin.Censored || !slices.Equal(u.NotChecked, []string{s.Rejoin.Node}) {
@@ -441,11 +441,11 @@ func recordedIn(t *testing.T, dir string, commandOn func(slow int) []string) (s 
 		recount(t, dir, s, out.String()) // which must be right whatever the machine did
 		// So slow a machine shows nothing of a fault's effect.
 		if before := s.Latency.Before; before != nil && before.P90 > timeout {
-			return results.StatusHarness.Exit()
+			return results.StatusInconclusive.Exit()
 		}
 		return run.ProcessState.ExitCode()
 	})
-	if s.Verdict != results.StatusHarness {
+	if s.Verdict != results.StatusInconclusive {
 		servedAsRecorded(t, dir, s)
 	}
 	return s

@@ -31,7 +31,7 @@ func TestFaultsOnWorkers(t *testing.T) {
 		// Files enough that a pass takes its time.
 		s := workerRun(t, "kibishii", "kill-worker", "--kibishii-files", "50", "--kibishii-length", "65536", "--kibishii-lease", "2s")
 		if s.Verdict != results.StatusValid {
-			t.Fatalf("%s: %s %v %v", s.Verdict, s.Reason, s.Harness, s.Checks)
+			t.Fatalf("%s: %s %v %v", s.Verdict, s.Reason, s.Inconclusive, s.Checks)
 		}
 		if len(s.Injections) != 1 || !s.Injections[0].Verified {
 			t.Fatalf("strikes: %+v", s.Injections)
@@ -60,7 +60,7 @@ func workerRun(t *testing.T, workload string, fault ...string) results.Summary {
 // strike damaged; of a file tree also where wrong bytes come from.
 func damaged(t *testing.T, workload, kind string, s results.Summary) {
 	if s.Verdict != results.StatusInvalid || len(s.Injections) != 1 || !s.Injections[0].Verified || s.Kibishii == nil {
-		t.Fatalf("%s: %s %v %+v %v", s.Verdict, s.Reason, s.Harness, s.Injections, s.Checks)
+		t.Fatalf("%s: %s %v %+v %v", s.Verdict, s.Reason, s.Inconclusive, s.Injections, s.Checks)
 	}
 	did := s.Injections[0].Detail
 	t.Log(did)
@@ -108,8 +108,8 @@ func TestWorkerAsTarget(t *testing.T) {
 				"--" + workload + "-lease", "3s", "--result-location",
 			})
 		})
-		if s.Verdict != want || len(s.Harness) > 0 {
-			t.Fatalf("%s, want %s: %s %v", s.Verdict, want, s.Reason, s.Harness)
+		if s.Verdict != want || len(s.Inconclusive) > 0 {
+			t.Fatalf("%s, want %s: %s %v", s.Verdict, want, s.Reason, s.Inconclusive)
 		}
 		k := s.Kibishii
 		if wantDamage := want == results.StatusInvalid; (len(k.Damaged) > 0) != wantDamage || (k.Outcomes.Damaged > 0) != wantDamage {

@@ -16,7 +16,7 @@ func TestMainJob(t *testing.T) {
 	s := recorded(t, strings.Fields("etcd simple uniform,kibishii leader --number-clients 2 --rate 20 "+
 		"--failure-timeout 3s --link-latency 40ms --duration 20s --fault-at 4s --fault-for 12s --result-location"))
 	if s.Verdict != results.StatusValid {
-		t.Fatalf("%s: %s %q", s.Verdict, s.Reason, s.Harness)
+		t.Fatalf("%s: %s %q", s.Verdict, s.Reason, s.Inconclusive)
 	}
 	if len(s.Injections) != 1 || !s.Injections[0].Verified || s.Kibishii == nil {
 		t.Errorf("faults %+v, workers %+v; want a verified kill and the workers' result", s.Injections, s.Kibishii)

@@ -216,7 +216,7 @@ func TestObservedNodeIsStopped(t *testing.T) {
 		sum, _ := s.recorded(run)
 		staysDown := heal == "true"
 		if sum.Rejoin == nil || sum.Rejoin.Censored != staysDown || sum.Writes == nil ||
-			(sum.Verdict == results.StatusHarness && !sum.TooBusy) {
+			(sum.Verdict == results.StatusInconclusive && !sum.TooBusy) {
 			t.Errorf("%s: got rejoin %+v, want one that is unbounded: %v, and the lost writes:\n%s",
 				heal, sum.Rejoin, staysDown, out)
 		}

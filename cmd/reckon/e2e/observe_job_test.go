@@ -163,8 +163,8 @@ func TestObserveJob(t *testing.T) {
 		if slices.ContainsFunc(a.Outages, cut) || !slices.ContainsFunc(b.Outages, cut) {
 			t.Errorf("zone-b alone was cut off, from %v to %v: %+v", from.Sub(both.From), to.Sub(both.From), both.Parts)
 		}
-		if math.Abs(b.Ahead-float64(ahead.Milliseconds())) > b.Doubt+50 { // wall clocks are slewed
-			t.Errorf("a clock that is ahead by %v is said to be by %v ms, give or take %v", ahead, b.Ahead, b.Doubt)
+		if math.Abs(b.Ahead-float64(ahead.Milliseconds())) > b.Uncertainty+50 { // wall clocks are slewed
+			t.Errorf("a clock that is ahead by %v is said to be by %v ms, give or take %v", ahead, b.Ahead, b.Uncertainty)
 		}
 		c.says(both.Answer, "Outage ", " for zone-b", ". 0 of ", " acknowledged writes lost")
 	}
@@ -193,7 +193,7 @@ func (c *containers) cutsOff(jobs []job, zones []string, slow int) (from, to tim
 			c.t.Fatal(err)
 		}
 		if sum, h := c.recorded(zone); inLoad(h, to) > sum.Duration { // Docker was too slow for the load
-			status = results.StatusHarness.Exit()
+			status = results.StatusInconclusive.Exit()
 		}
 	}
 	return from, to, status

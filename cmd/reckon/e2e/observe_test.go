@@ -487,7 +487,7 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 		}
 	}
 	_ = cmd.Wait() // its status is below
-	if status := cmd.ProcessState.ExitCode(); status != results.StatusHarness.Exit() || !strings.Contains(out.String(), "the run's keys disappeared before the run ended") {
+	if status := cmd.ProcessState.ExitCode(); status != results.StatusInconclusive.Exit() || !strings.Contains(out.String(), "the run's keys disappeared before the run ended") {
 		t.Errorf("exit status %d, want 3 and the lease: %s", status, out)
 	}
 	if gone, err := s.owner.Delete(s.soon(), stranger); err != nil || gone.Deleted != 1 {

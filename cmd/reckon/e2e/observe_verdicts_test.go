@@ -204,9 +204,9 @@ func TestObserveReportsAFaultCommandThatDoesNotEnd(t *testing.T) {
 		cmd.Stdin, cmd.SysProcAttr = newTerminal(t), &syscall.SysProcAttr{Setsid: true, Setctty: true}
 		out, _ := cmd.CombinedOutput() // its record is below
 		sum, _ := n.recorded(run)
-		inconclusive := sum.Verdict == results.StatusHarness && !sum.TooBusy
+		inconclusive := sum.Verdict == results.StatusInconclusive && !sum.TooBusy
 		saysWhy := strings.Contains(sum.Reason, "stopped to read the terminal")
-		if warns := slices.Contains(sum.Findings.Doubts, results.DoubtFaultCmd); inconclusive != prompts ||
+		if warns := slices.Contains(sum.Findings.WarningKinds, results.WarnFaultCmd); inconclusive != prompts ||
 			saysWhy != prompts || warns == prompts {
 			t.Errorf("%s: want an inconclusive run: %v, and otherwise a warning; got:\n%s", command, prompts, out)
 		}

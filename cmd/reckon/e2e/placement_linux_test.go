@@ -75,7 +75,7 @@ func runWatched(t *testing.T, args string, watch func(pid string)) *results.Dir 
 	for ; len(ended) == 0; time.Sleep(100 * time.Millisecond) {
 		watch(strconv.Itoa(cmd.Process.Pid))
 	}
-	if err := <-ended; err != nil && cmd.ProcessState.ExitCode() != results.StatusHarness.Exit() {
+	if err := <-ended; err != nil && cmd.ProcessState.ExitCode() != results.StatusInconclusive.Exit() {
 		t.Fatalf("%v\n%s", err, &out)
 	}
 	dir, err := results.Open(path)

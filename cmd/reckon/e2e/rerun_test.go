@@ -32,7 +32,7 @@ func TestEarlierRunsRunAgain(t *testing.T) {
 			t.Fatalf("%s: %v\n%s", release, err, out)
 		}
 		if s := clitest.SummaryIn(t, again); s.Verdict != results.StatusValid {
-			t.Errorf("%s: %s: %q\n%s", release, s.Verdict, s.Harness, out)
+			t.Errorf("%s: %s: %q\n%s", release, s.Verdict, s.Inconclusive, out)
 		}
 	}
 }

@@ -177,8 +177,8 @@ func (b storeBug) runAll(t *testing.T, server string) (row string) {
 		s, acted := b.run(t, append([]string{"etcd@" + server}, args...))
 		t.Logf("%s (acted: %v)\n%s", command, acted, s.Answer)
 		switch {
-		case s.Verdict == results.StatusHarness:
-			t.Errorf("%s: got %s, want a verdict on the store: %q", command, s.Verdict.Label(), s.Harness)
+		case s.Verdict == results.StatusInconclusive:
+			t.Errorf("%s: got %s, want a verdict on the store: %q", command, s.Verdict.Label(), s.Inconclusive)
 		case (b.correct || !acted) && s.Verdict != results.StatusValid:
 			t.Errorf("%s: no bug acted: got %s, want valid", command, s.Verdict)
 		case ((acted && b.always) || command == b.provenBy) && s.Verdict != results.StatusInvalid:
@@ -194,7 +194,7 @@ func (b storeBug) runAll(t *testing.T, server string) (row string) {
 		t.Errorf("the bug acted in %d runs, and none noticed it", counted)
 	}
 	return fmt.Sprintf("| %s | %d | %d | %d | %d | %d |",
-		b.name, counted, invalid, unknown, counts[results.StatusValid], counts[results.StatusHarness])
+		b.name, counted, invalid, unknown, counts[results.StatusValid], counts[results.StatusInconclusive])
 }
 
 // run makes one run, which is repeated only if the machine was too busy. It reports whether the bug acted in it.

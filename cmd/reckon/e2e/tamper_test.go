@@ -72,7 +72,7 @@ func TestTampering(t *testing.T) {
 				_ = syscall.Kill(pid, c.then)
 			}
 			err := cmd.Wait()
-			want := results.StatusHarness
+			want := results.StatusInconclusive
 			if c.broken {
 				want = results.StatusInvalid
 			}
@@ -87,7 +87,7 @@ func TestTampering(t *testing.T) {
 			if err := json.Unmarshal(b, &s); err != nil {
 				t.Fatal(err)
 			}
-			why := strings.Join(s.Harness, "; ")
+			why := strings.Join(s.Inconclusive, "; ")
 			if c.broken {
 				why = fmt.Sprint(s.Checks)
 			}
@@ -122,7 +122,7 @@ func TestDriverDiesDuringAFault(t *testing.T) {
 		t.Fatal(err)
 	}
 	said, _ := io.ReadAll(out) // until it ends
-	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != results.StatusHarness.Exit() {
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != results.StatusInconclusive.Exit() {
 		t.Errorf("%v\n%s", err, said)
 	}
 	dir, err := results.Open(path)
@@ -142,7 +142,7 @@ func TestDriverDiesDuringAFault(t *testing.T) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		t.Fatal(err)
 	}
-	if why := strings.Join(s.Harness, "; "); s.Verdict != results.StatusHarness || !strings.Contains(why, "ended by itself (signal: killed)") {
+	if why := strings.Join(s.Inconclusive, "; "); s.Verdict != results.StatusInconclusive || !strings.Contains(why, "ended by itself (signal: killed)") {
 		t.Errorf("%s: %q", s.Verdict, why)
 	}
 	if len(s.Injections) != 1 || s.Injections[0].Healed == nil || *s.Injections[0].Healed > 20 {
@@ -231,7 +231,7 @@ func TestEditedRecords(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if why := strings.Join(s.Harness, "; "); s.Verdict != results.StatusHarness || !strings.Contains(why, c.want) {
+			if why := strings.Join(s.Inconclusive, "; "); s.Verdict != results.StatusInconclusive || !strings.Contains(why, c.want) {
 				t.Errorf("%s: %q; want harness: %q", s.Verdict, why, c.want)
 			}
 		})

@@ -82,7 +82,7 @@ func TestBudgetEnds(t *testing.T) {
 
 // An inconclusive run says nothing of how often the given plan fails.
 func TestInconclusiveRunsAreRepeated(t *testing.T) {
-	verdicts := []results.Status{results.StatusHarness, results.StatusHarness, results.StatusInvalid}
+	verdicts := []results.Status{results.StatusInconclusive, results.StatusInconclusive, results.StatusInvalid}
 	h := newShrinker("durable", false)
 	h.Location = t.TempDir()
 	h.start = func(_ context.Context, path string) series.Exit {

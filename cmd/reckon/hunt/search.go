@@ -260,7 +260,7 @@ func (s *searcher) recordRun(t hunt.Try, r series.Run, err error) error {
 		return cli.HarnessError(discard(r.Dir))
 	case errors.As(err, &none) && s.broken < maxBrokenRuns:
 		s.broken++
-		o.Summary = results.Summary{Verdict: results.StatusHarness, Reason: none.Error()}
+		o.Summary = results.Summary{Verdict: results.StatusInconclusive, Reason: none.Error()}
 	case err != nil:
 		return err
 	default:
@@ -276,8 +276,8 @@ func (s *searcher) recordRun(t hunt.Try, r series.Run, err error) error {
 	switch {
 	case failure != nil && !suspect:
 		line += ", as is known: " + failure.Explained(s.Known)
-	case o.Summary.Verdict == results.StatusHarness && len(o.Summary.Harness) > 0:
-		line += ": " + o.Summary.Harness[0] + "."
+	case o.Summary.Verdict == results.StatusInconclusive && len(o.Summary.Inconclusive) > 0:
+		line += ": " + o.Summary.Inconclusive[0] + "."
 	case o.Summary.Verdict != results.StatusValid:
 		line += ": " + o.Summary.Reason
 	}

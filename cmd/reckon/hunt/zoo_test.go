@@ -69,7 +69,7 @@ func TestContinue(t *testing.T) {
 		}
 		defer dir.Close()
 		f := results.PlanFile{Format: results.CurrentFormat, Args: now.args, Prepared: &found}
-		s := results.Summary{Verdict: results.StatusHarness, Args: now.args.List(), Checks: []check.Result{{Name: b.Check, Verdict: verdicts[made]}}}
+		s := results.Summary{Verdict: results.StatusInconclusive, Args: now.args.List(), Checks: []check.Result{{Name: b.Check, Verdict: verdicts[made]}}}
 		if err := dir.WritePlan(f); err != nil {
 			t.Fatal(err)
 		}

@@ -53,7 +53,7 @@ func TestDrillCannotPassWithoutAnUnsupportedScenario(t *testing.T) {
 		{results.StatusValid, nil, 0}, // cut-off does not apply
 		{results.StatusValid, []string{"cut-off"}, 4},
 		{results.StatusInvalid, []string{"cut-off"}, 1},
-		{results.StatusHarness, []string{"cut-off"}, 3},
+		{results.StatusInconclusive, []string{"cut-off"}, 3},
 	} {
 		dir := finishedDrill(t, c.verdict, c.unsupported)
 		var out strings.Builder

@@ -31,8 +31,8 @@ type JointPart struct {
 	Verdict results.Status `json:"verdict"`
 	Writes  results.Writes `json:"acknowledged_writes"`
 	// Ahead is how much its machine's clock was ahead of the first one's, and Doubt by how much that may be wrong.
-	Ahead float64 `json:"clock_ahead_ms"`
-	Doubt float64 `json:"clock_doubt_ms"`
+	Ahead       float64 `json:"clock_ahead_ms"`
+	Uncertainty float64 `json:"clock_doubt_ms"`
 	JointService
 }
 
@@ -208,7 +208,7 @@ func judgeJoint(runs []*run) (*Joint, error) {
 	j.From = runs[0].epoch().Add(w.Begin)
 	for _, r := range runs {
 		machine := r.epoch().Sub(runs[0].epoch()) + r.ahead.By // a run's own clock begins with it
-		p := JointPart{Name: r.name, Verdict: r.sum.Verdict, Ahead: human.Millis(machine), Doubt: human.Millis(r.ahead.Doubt)}
+		p := JointPart{Name: r.name, Verdict: r.sum.Verdict, Ahead: human.Millis(machine), Uncertainty: human.Millis(r.ahead.Uncertainty)}
 		if r.sum.Writes != nil {
 			p.Writes = *r.sum.Writes
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // An clockOffset is by how much the clock of one run is ahead of another's, and by how much that may be wrong.
-type clockOffset struct{ By, Doubt time.Duration }
+type clockOffset struct{ By, Uncertainty time.Duration }
 
 // drift is how far two clocks may go apart in the course of a run.
 const drift = 50 * time.Millisecond
@@ -64,5 +64,5 @@ func ahead(of, other *history.History) (clockOffset, error) {
 		return clockOffset{}, fmt.Errorf("their clocks drifted apart by %s, or they observed different clusters",
 			human.Duration(least-most))
 	}
-	return clockOffset{By: (least + most) / 2, Doubt: max(most-least, least-most) / 2}, nil
+	return clockOffset{By: (least + most) / 2, Uncertainty: max(most-least, least-most) / 2}, nil
 }

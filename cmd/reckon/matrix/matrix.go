@@ -120,7 +120,7 @@ The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or
 	fs.BoolVar(&call.safeCells, "safe-cells", false,
 		"put an apostrophe before text in CSV files that a spreadsheet would take for a formula")
 	fs.BoolVar(&call.FailFast, "fail-fast", false, "start no further cells once one is not valid")
-	fs.IntVar(&call.RetryHarness, "retry-harness", 0, "how often to repeat a cell whose run was inconclusive, "+
+	fs.IntVar(&call.RetryInconclusive, "retry-harness", 0, "how often to repeat a cell whose run was inconclusive, "+
 		"also with --resume; earlier attempts are kept and recorded")
 	fs.DurationVar(&call.Within, "within", 0, "begin no cell that would probably end later than this; --resume goes on (default no limit)")
 	fs.StringVar(&call.submit.Scheduler, "submit", "",
@@ -138,8 +138,8 @@ var errSimulatedData = errors.New("--keep-data: simulated nodes leave no data; i
 
 // forwardedFlags returns the flags to pass on to the jobs of a scheduler.
 func (m *matrixCall) forwardedFlags() (given []string) {
-	if m.RetryHarness > 0 {
-		given = append(given, fmt.Sprintf("--retry-harness=%d", m.RetryHarness))
+	if m.RetryInconclusive > 0 {
+		given = append(given, fmt.Sprintf("--retry-harness=%d", m.RetryInconclusive))
 	}
 	if m.simulate {
 		given = append(given, "--simulate")
@@ -177,8 +177,8 @@ func (m *matrixCall) validateFlags() (err error) {
 		return fmt.Errorf("--tag %q: want at most 100 letters, digits and characters of ._+/@-", m.tag)
 	case m.Jobs < 1:
 		return fmt.Errorf("--jobs %d: must be at least 1", m.Jobs)
-	case m.RetryHarness < 0:
-		return fmt.Errorf("--retry-harness %d: must not be negative", m.RetryHarness)
+	case m.RetryInconclusive < 0:
+		return fmt.Errorf("--retry-harness %d: must not be negative", m.RetryInconclusive)
 	case m.simulate && m.runner.KeepData:
 		return errSimulatedData
 	case m.runner.WorkDir != "" && m.submit.Scheduler != "":

@@ -159,7 +159,7 @@ func printTable(out io.Writer, t *report.Table) {
 func retriesToRepeat(x *index.Index) (retries int) {
 	for _, c := range x.Cells {
 		// Retrying workers that failed on the planned links would only select a lucky run.
-		if c.Verdict() == results.StatusHarness && !c.Findings().WorkersFailed {
+		if c.Verdict() == results.StatusInconclusive && !c.Findings().WorkersFailed {
 			retries = max(retries, len(c.Outcome.Attempts)+2)
 		}
 	}

@@ -182,7 +182,7 @@ func (s *screen) totalsLine() string {
 		left += max(0, u.cell.Estimate()-time.Since(u.began))
 	}
 	parts := []string{fmt.Sprintf("%d of %d cells", len(s.ended), s.total)}
-	for _, v := range []results.Status{results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown} {
+	for _, v := range []results.Status{results.StatusValid, results.StatusInvalid, results.StatusInconclusive, results.StatusUnknown} {
 		if n := s.counts[v]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, v.Label()))
 		}

@@ -58,7 +58,7 @@ func TestCellsRunAgainAreCountedOnce(t *testing.T) {
 	defer out.Close()
 	dir := &campaign.Dir{Index: &index.Index{}}
 	for i := range 6 {
-		dir.Index.Cells = append(dir.Index.Cells, &index.Cell{Cell: &matrix.Cell{Name: fmt.Sprint("cell-", i)}, State: index.Finished, Outcome: &index.Outcome{Verdict: results.StatusHarness}})
+		dir.Index.Cells = append(dir.Index.Cells, &index.Cell{Cell: &matrix.Cell{Name: fmt.Sprint("cell-", i)}, State: index.Finished, Outcome: &index.Outcome{Verdict: results.StatusInconclusive}})
 	}
 	s := newScreen(out, dir, 1)
 	defer s.Close()

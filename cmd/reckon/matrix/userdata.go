@@ -16,7 +16,7 @@ func removeUserData(dir *campaign.Dir) error {
 	var errs []error
 	for _, c := range dir.Index.Cells {
 		// A run that reached a verdict has such data only on request, which an older index does not record.
-		if c.State != index.Finished || c.Outcome.Verdict == results.StatusHarness {
+		if c.State != index.Finished || c.Outcome.Verdict == results.StatusInconclusive {
 			errs = append(errs, results.RemovePrivate(dir.Path(index.CellsDir, c.Name)))
 		}
 		if left := notedScratchRun(dir.Path(index.LogsDir), c.Name, dir.Path(index.CellsDir, c.Name)); left != nil {

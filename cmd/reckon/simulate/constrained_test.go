@@ -23,10 +23,10 @@ func TestConstrainedWaitsForAWrite(t *testing.T) {
 			_, _, s := simulated(t, "etcd simple uniform constrained", seed+1, flags...)
 			second := s.Injections[1]
 			waited := *second.Acted - second.Planned[0]
-			warns := slices.Contains(s.Findings.Doubts, results.DoubtNoEffect)
+			warns := slices.Contains(s.Findings.WarningKinds, results.WarnNoEffect)
 			if s.Verdict != results.StatusValid || warns == c.hasWrite || waited > 3.001 {
 				t.Errorf("%v, seed %d: %s after a wait of %.3f s, warnings %v", c.flags, seed+1, s.Verdict, waited,
-					s.Findings.Doubts)
+					s.Findings.WarningKinds)
 			}
 			if leader := s.Leaders.Leading(*second.Healed - 1); (leader == "") != c.hasWrite {
 				t.Errorf("%v, seed %d: got the leader %q before the heal", c.flags, seed+1, leader)

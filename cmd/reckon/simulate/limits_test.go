@@ -74,7 +74,7 @@ func TestDelayedFlushesAreWarnedOf(t *testing.T) {
 		"stalled-disk at=0s for=100ms":                          false,
 	} {
 		_, _, s := simulated(t, "etcd simple uniform timeline", 1, "duration=2s", "faults="+faults)
-		if got := slices.Contains(s.Findings.SimulatorWarnings(), results.DoubtSimulatedFlushes); got != want {
+		if got := slices.Contains(s.Findings.SimulatorWarnings(), results.WarnSimulatedFlushes); got != want {
 			t.Errorf("%s: got the warning: %t, want %t", faults, got, want)
 		}
 	}

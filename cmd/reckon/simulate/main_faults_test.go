@@ -179,8 +179,8 @@ func TestOnlyAnUnplannedLackOfBaselineGetsAWarning(t *testing.T) {
 		{"leader-only", "fault-at=0s", false}, {"clock-skew", "fault-for=3s", false}, {"lossy", "fault-at=0s", false},
 	} {
 		_, _, s := simulated(t, "etcd simple uniform "+c.fault, 1, "duration=9s", c.flag)
-		if slices.Contains(s.Findings.Doubts, results.DoubtNoBefore) != c.want {
-			t.Errorf("%+v: warnings %v", c, s.Findings.Doubts)
+		if slices.Contains(s.Findings.WarningKinds, results.WarnNoBaseline) != c.want {
+			t.Errorf("%+v: warnings %v", c, s.Findings.WarningKinds)
 		}
 	}
 }

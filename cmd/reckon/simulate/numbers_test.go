@@ -303,7 +303,7 @@ func mustFind(t *testing.T, name string) measure.Measure {
 // checkLostMajority expects an outage of all clients in each span of two seconds or more, and returns their number.
 func checkLostMajority(t *testing.T, s results.Summary, spans [][2]float64) (checked int32) {
 	t.Helper()
-	if s.Verdict == results.StatusHarness { // one fault took the other's target
+	if s.Verdict == results.StatusInconclusive { // one fault took the other's target
 		return 0
 	}
 	for _, at := range spans {

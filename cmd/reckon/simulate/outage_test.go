@@ -54,7 +54,7 @@ func simulated(t *testing.T, args string, seed int, flags ...string) (*history.H
 	_ = s.Carry() // what it found is in the record
 	file := results.PlanFile{Backend: results.Simulated}
 	info := summary.InfoOfPlan(p, file, nil)
-	info.Premises = validity.Violated(p, &s.History)
+	info.FailedChecks = validity.Violated(p, &s.History)
 	return &s.History, info, summary.Of(&s.History, info, s.Verdicts(t.Context()))
 }
 
@@ -182,7 +182,7 @@ func TestTwinsFloodNobody(t *testing.T) {
 	if s.Links.Packets > 50_000 || s.Verdict != results.StatusInvalid {
 		t.Errorf("%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
 	}
-	if !slices.Contains(s.Findings.Doubts, results.DoubtShort) { // as the twin panics
+	if !slices.Contains(s.Findings.WarningKinds, results.WarnShortLoad) { // as the twin panics
 		t.Error(s.Answer)
 	}
 }

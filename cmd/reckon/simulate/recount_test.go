@@ -69,7 +69,7 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 				t.Parallel()
 				h, info, s := simulated(t, load.args+" random", seed, "duration=30s")
 				// Nothing misbehaves in virtual time, and etcd withstands all random faults. Gossip may lose a write's only copy.
-				if s.Verdict == results.StatusHarness || s.Verdict == results.StatusInvalid && strings.HasPrefix(load.args, "etcd") {
+				if s.Verdict == results.StatusInconclusive || s.Verdict == results.StatusInvalid && strings.HasPrefix(load.args, "etcd") {
 					t.Errorf("%s, seed %d: %s", load.args, seed, s.Reason)
 				}
 				if load.callers > 0 {

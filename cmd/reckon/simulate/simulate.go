@@ -210,7 +210,7 @@ type outcome struct {
 	values   map[string]float64 // see talliedValues
 	virtual  time.Duration
 	digest   uint64
-	warnings []results.Doubt // about the simulator
+	warnings []results.WarningKind // about the simulator
 }
 
 // Seeded returns the plan of a simulated run with the seed. It has the flags that were given: some refuse others, also

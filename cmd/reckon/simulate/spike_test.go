@@ -100,10 +100,10 @@ func TestSpikeThatWasNotSentAsPlannedIsInconclusive(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := judge.Of(p, results.PlanFile{Backend: results.Simulated}, &run.History, run.Verdicts(t.Context()))
-		differs := strings.Contains(strings.Join(s.Harness, "\n"), "its plan has")
-		if s.Verdict != results.StatusHarness || !differs || s.Injections[0].Verified != c.observed {
+		differs := strings.Contains(strings.Join(s.Inconclusive, "\n"), "its plan has")
+		if s.Verdict != results.StatusInconclusive || !differs || s.Injections[0].Verified != c.observed {
 			t.Errorf("%s: got %s for %q, verified: %v; want operations that differ from the plan, verified: %v",
-				name, s.Verdict, s.Harness, s.Injections[0].Verified, c.observed)
+				name, s.Verdict, s.Inconclusive, s.Injections[0].Verified, c.observed)
 		}
 	}
 }

@@ -59,7 +59,7 @@ func judgeBothWays(t *testing.T, p *plan.Plan) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if one.Verdict != many.Verdict || one.Verdict == results.StatusHarness {
+	if one.Verdict != many.Verdict || one.Verdict == results.StatusInconclusive {
 		t.Errorf("one run is %s (%s); with --runs it is %s (%s)", one.Verdict, one.Reason, many.Verdict, many.Reason)
 	}
 }
@@ -194,7 +194,7 @@ func TestUnrecordedReset(t *testing.T) {
 		return e.Kind == history.Verified && e.Subject == ""
 	})
 	sum := judge.Of(p, results.PlanFile{Backend: results.Simulated}, h, s.Verdicts(t.Context()))
-	if sum.Verdict != results.StatusHarness {
+	if sum.Verdict != results.StatusInconclusive {
 		t.Errorf("without its resets the run is %s", sum.Verdict)
 	}
 	for i, e := range h.Events {

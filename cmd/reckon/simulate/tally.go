@@ -32,14 +32,14 @@ type tally struct {
 	wrong    []outcome
 	values   map[string][]float64 // by the name of the measure
 	virtual  time.Duration
-	warnings results.Doubts
+	warnings results.WarningCounts
 }
 
 func newTally(out io.Writer, want uint64) *tally {
 	now := time.Now()
 	return &tally{
 		out: out, want: want, began: now, said: now, by: map[results.Status]int{}, values: map[string][]float64{},
-		warnings: results.Doubts{},
+		warnings: results.WarningCounts{},
 	}
 }
 
@@ -93,7 +93,7 @@ func (t *tally) add(o outcome) {
 
 // fail counts a seed that could not be simulated to its end.
 func (t *tally) fail(seed uint64, err error) {
-	t.add(outcome{seed: seed, status: results.StatusHarness, reason: firstLine(err.Error())})
+	t.add(outcome{seed: seed, status: results.StatusInconclusive, reason: firstLine(err.Error())})
 }
 
 func firstLine(s string) string {
@@ -132,7 +132,7 @@ const tallyRow = "  %-26s  %s\n"
 func (t *tally) print(out io.Writer, p *plan.Plan) {
 	took := time.Since(t.began)
 	fmt.Fprintf(out, "%d runs of %s from seed %d: %d valid, %d invalid, %d unknown, %d inconclusive\n",
-		t.runs, p.Args, p.Options.Seed, t.by[results.StatusValid], t.by[results.StatusInvalid], t.by[results.StatusUnknown], t.by[results.StatusHarness])
+		t.runs, p.Args, p.Options.Seed, t.by[results.StatusValid], t.by[results.StatusInvalid], t.by[results.StatusUnknown], t.by[results.StatusInconclusive])
 	fmt.Fprintf(out, "  simulated %v in %v: %.1f runs a second, %.0f times real time\n",
 		t.virtual.Round(time.Second), took.Round(time.Millisecond), float64(t.runs)/took.Seconds(), t.virtual.Seconds()/took.Seconds())
 	if t.limits.Given() {

@@ -33,7 +33,7 @@ func TestQuantilesCountThoseThatDidNotRecover(t *testing.T) {
 
 // The run to look into is the first that is invalid, and an inconclusive one only where none is.
 func TestFirst(t *testing.T) {
-	c := tally{wrong: []outcome{{seed: 5, status: results.StatusHarness}}}
+	c := tally{wrong: []outcome{{seed: 5, status: results.StatusInconclusive}}}
 	if got := c.first(); got != 5 {
 		t.Errorf("seed %d, want 5", got)
 	}

@@ -14,27 +14,27 @@ func TestSimulatorWarnings(t *testing.T) {
 	for _, c := range testenv.Few(3, []struct {
 		fault string
 		flags []string
-		want  results.Doubt
+		want  results.WarningKind
 	}{
 		{"leader", []string{"duration=9s"}, ""},
 		{"none", []string{"link-loss=2"}, ""},
 		{"none", []string{"congestion-control=host"}, ""},
 		{"none", []string{"rate=800"}, ""},
-		{"none", []string{"rate=800", "number-nodes=5"}, results.DoubtSimulatedCPU},
-		{"load-spike", []string{"spike-rate=2000"}, results.DoubtSimulatedCPU},
-		{"none", []string{"payload-size=200000", "max-key=2", "link-latency=5ms"}, results.DoubtSimulatedCPU},
+		{"none", []string{"rate=800", "number-nodes=5"}, results.WarnSimulatedCPU},
+		{"load-spike", []string{"spike-rate=2000"}, results.WarnSimulatedCPU},
+		{"none", []string{"payload-size=200000", "max-key=2", "link-latency=5ms"}, results.WarnSimulatedCPU},
 		{"none", []string{"link-latency=1ms"}, ""},
-		{"none", []string{"link-latency=200us"}, results.DoubtSimulatedLatency},
-		{"none", []string{"link-loss=2", "payload-size=8000", "write-ratio=1"}, results.DoubtSimulatedBacklog},
+		{"none", []string{"link-latency=200us"}, results.WarnSimulatedLatency},
+		{"none", []string{"link-loss=2", "payload-size=8000", "write-ratio=1"}, results.WarnSimulatedBacklog},
 		{"none", []string{"link-rate=1mbit", "payload-size=2000", "write-ratio=1"}, ""}, // all are answered
-		{"none", []string{"link-rate=1mbit", "payload-size=3000", "write-ratio=1"}, results.DoubtSimulatedBacklog},
-		{"none", []string{"link-rate=1mbit", "payload-size=20000", "write-ratio=1"}, results.DoubtSimulatedBacklog},
-		{"pause", []string{"duration=9s"}, results.DoubtSimulatedPause},
+		{"none", []string{"link-rate=1mbit", "payload-size=3000", "write-ratio=1"}, results.WarnSimulatedBacklog},
+		{"none", []string{"link-rate=1mbit", "payload-size=20000", "write-ratio=1"}, results.WarnSimulatedBacklog},
+		{"pause", []string{"duration=9s"}, results.WarnSimulatedPause},
 		{"pause", []string{"fault-for=200ms"}, ""},
 		{"pause", []string{"duration=9s", "fault-target=follower"}, ""},
 	}) {
 		_, _, s := simulated(t, "etcd simple uniform "+c.fault, 1, append([]string{"duration=3s"}, c.flags...)...)
-		var want []results.Doubt
+		var want []results.WarningKind
 		if c.want != "" {
 			want = append(want, c.want)
 		}
@@ -50,7 +50,7 @@ func TestOldSimulatedRunsLackTheirCongestionControl(t *testing.T) {
 		h, info, _ := simulated(t, "etcd simple uniform none", 1, "duration=1s", "link-loss="+loss)
 		info.CongestionControl = conditions.NoCongestionControl
 		got := summary.Of(h, info, nil).Findings.SimulatorWarnings()
-		if slices.Contains(got, results.DoubtSimulatedCongestionControl) != want {
+		if slices.Contains(got, results.WarnSimulatedCongestionControl) != want {
 			t.Errorf("with a loss of %s%%: got the warnings %v", loss, got)
 		}
 	}
@@ -60,7 +60,7 @@ func TestOldSimulatedRunsLackTheirCongestionControl(t *testing.T) {
 func TestSimulatedRunsLackOtherCongestionControls(t *testing.T) {
 	h, info, _ := simulated(t, "etcd simple uniform none", 1, "duration=1s")
 	info.OtherCongestionControl = true
-	want := []results.Doubt{results.DoubtSimulatedCongestionControl}
+	want := []results.WarningKind{results.WarnSimulatedCongestionControl}
 	if got := summary.Of(h, info, nil).Findings.SimulatorWarnings(); !slices.Equal(got, want) {
 		t.Errorf("got the warnings %v, want %v", got, want)
 	}

@@ -124,7 +124,7 @@ func (t *Tracker) expectHeld() {
 
 // findExpected returns the holdings that fulfil a scenario's expectations, and those that the application lacks.
 // doubt is for how long after the warm-up a better match may come: one with the survey's name, or one that is optional.
-func (t *Tracker) findExpected() (found, absent []expectedHolding, doubt time.Duration) {
+func (t *Tracker) findExpected() (found, absent []expectedHolding, uncertainty time.Duration) {
 	var wanted []expectedHolding
 	for _, x := range t.Config.Expected.Holdings {
 		if !t.Config.IgnoresKey(x.Pattern) {
@@ -136,16 +136,16 @@ func (t *Tracker) findExpected() (found, absent []expectedHolding, doubt time.Du
 		switch e := wanted[i]; {
 		case n != nil:
 			if e.tenure = *n; !matches(e.pattern, n.keys.Key) {
-				e.pattern, doubt = t.classOf(n.kind, n.keys.Key).pattern, max(doubt, minLasting)
+				e.pattern, uncertainty = t.classOf(n.kind, n.keys.Key).pattern, max(uncertainty, minLasting)
 			}
 			found = append(found, e)
 		case t.mayBeUnlisted(e.kind), t.Config.Ignores(e.kind.Rule()):
-			doubt = drillLasting
+			uncertainty = drillLasting
 		default:
 			absent = append(absent, e)
 		}
 	}
-	return found, absent, doubt
+	return found, absent, uncertainty
 }
 
 // noteAbsent notes the holdings and polls of the survey that the application lacks at the baseline. If requests have

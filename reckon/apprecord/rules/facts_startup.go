@@ -117,8 +117,8 @@ func (t *Tracker) HasAcquired() bool {
 // LacksHoldings reports whether a scenario lacks one of the survey's holdings, before its baseline. Other names than
 // the survey's count only when those would have come, given that the application has been undisturbed since that time.
 func (t *Tracker) LacksHoldings(since time.Duration) bool {
-	_, absent, doubt := t.findExpected()
-	return len(absent) > 0 || (doubt > 0 && t.Now <= since+t.Config.Expected.WarmUp+doubt)
+	_, absent, uncertainty := t.findExpected()
+	return len(absent) > 0 || (uncertainty > 0 && t.Now <= since+t.Config.Expected.WarmUp+uncertainty)
 }
 
 func isAwaited(n tenure) bool { return n.ttl <= maxAwaitedTTL }

@@ -115,21 +115,21 @@ func TestLateAnswerOfAKilledNode(t *testing.T) {
 func TestStoppedByAnother(t *testing.T) {
 	b := newBed(t, "n1")
 	n1 := b.find("n1")
-	harness := func() bool {
+	isInconclusive := func() bool {
 		n1.recordStatus(reckon.Status{}, errors.New("deadline exceeded"))
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		return strings.Contains(strings.Join(b.events, "\n"), "harness")
 	}
 	release := b.hold(t, 0, reckon.Paused)
-	if harness() {
+	if isInconclusive() {
 		t.Error("a paused node counts as stopped by another")
 	}
 	release()
 	if err := n1.process.Pause(); err != nil { // behind the cluster's back
 		t.Fatal(err)
 	}
-	if !harness() {
+	if !isInconclusive() {
 		t.Errorf("nobody noticed: %q", b.events)
 	}
 }

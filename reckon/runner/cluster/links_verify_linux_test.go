@@ -151,18 +151,18 @@ func (l *linkLab) inject(i int, overlay link.Matrix) (heal func()) {
 }
 
 // verdict returns what the record amounts to once everything has been looked at, and why.
-func (l *linkLab) verdict() (harness []string, injections []results.Injection) {
+func (l *linkLab) verdict() (defects []string, injections []results.Injection) {
 	l.verifier.Wait()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.h.Events = append(l.h.Events, history.Event{Kind: history.Phase, Subject: "load"}, history.Event{Kind: history.Phase, Subject: "done"})
 	s := summary.Of(&l.h, summary.Info{Backend: "userspace", ElectionTimeout: 10 * labSlack, LagBound: labSlack, LateBound: labSlack}, nil)
-	for _, why := range s.Harness {
+	for _, why := range s.Inconclusive {
 		if strings.Contains(why, "path") || strings.Contains(why, "probe") || strings.Contains(why, "fault") {
-			harness = append(harness, why)
+			defects = append(defects, why)
 		}
 	}
-	return harness, s.Injections
+	return defects, s.Injections
 }
 
 var labPlan = link.Matrix{

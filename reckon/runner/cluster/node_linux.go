@@ -203,11 +203,11 @@ func (n *node) recordStatus(st reckon.Status, err error) {
 	c := n.cluster
 	if err != nil && len(n.holds.By(reckon.Paused)) == 0 && n.allThreadsStopped() {
 		err := fmt.Errorf("%s was stopped (SIGSTOP) by someone else", n.Name())
-		c.Fatal(history.NewHarness(err.Error()), err)
+		c.Fatal(history.NewInconclusive(err.Error()), err)
 	}
 	if st.Full != "" && c.Filled.Load() == 0 {
 		err := fmt.Errorf("%s takes no more writes: %s", n.Name(), st.Full)
-		c.Fatal(history.NewHarness(err.Error()), err)
+		c.Fatal(history.NewInconclusive(err.Error()), err)
 	}
 	c.record(c.Monitor.Saw(c.Clock.Now(), n.Name(), st, err))
 }

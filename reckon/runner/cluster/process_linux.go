@@ -101,7 +101,7 @@ func (n *node) recordExit(p *host.Process, groups resources.Cgroup) {
 		return
 	}
 	err := fmt.Errorf("%s ended by itself (%v)%s", n.Name(), p.State(), n.log.Quote())
-	e := history.NewHarness(err.Error())
+	e := history.NewInconclusive(err.Error())
 	switch {
 	case endedExternally(p.State()) || n.log.Lacks() != "": // the machine is at fault, not the store
 	case c.Monitor.Started():

@@ -105,9 +105,9 @@ func (r *Run) recordOutcome(ctx context.Context, err error) error {
 		}
 		return nil
 	case errors.As(err, new(reckon.InputError)): // the command prints it
-		r.Journal.QuietEvent(history.NewHarness(err.Error()))
+		r.Journal.QuietEvent(history.NewInconclusive(err.Error()))
 	case err != nil && r.Aborter.Err() == nil:
-		r.Journal.Event(history.NewHarness(err.Error()))
+		r.Journal.Event(history.NewInconclusive(err.Error()))
 	}
 	return err
 }

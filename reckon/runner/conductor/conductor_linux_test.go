@@ -42,10 +42,10 @@ func TestInterruptionsAreNoHarnessErrors(t *testing.T) {
 		want   history.EventKind
 	}{
 		{"a signal while workers gather", false, nil, signalled, few, history.Interrupted},
-		{"no signal", false, nil, t.Context(), few, history.Harness},
-		{"a signal after the load, and an error by itself", true, nil, signalled, few, history.Harness},
-		{"a signal and a part of the run that has ended", false, broken, signalled, few, history.Harness},
-		{"a part of the run that has ended", false, broken, aborted, few, history.Harness},
+		{"no signal", false, nil, t.Context(), few, history.Inconclusive},
+		{"a signal after the load, and an error by itself", true, nil, signalled, few, history.Inconclusive},
+		{"a signal and a part of the run that has ended", false, broken, signalled, few, history.Inconclusive},
+		{"a part of the run that has ended", false, broken, aborted, few, history.Inconclusive},
 		{"an error that is one of the signal", false, nil, signalled, context.Canceled, history.Interrupted},
 	} {
 		rec := &events{}

@@ -21,7 +21,7 @@ type Aborter struct {
 // Fatal records that reckon itself has failed in a way that invalidates the rest of the run, and aborts the load. Only
 // the first cause is recorded.
 func (a *Aborter) Fatal(why error) {
-	a.FatalAs(history.NewHarness(why.Error()), why)
+	a.FatalAs(history.NewInconclusive(why.Error()), why)
 }
 
 // FatalAs is like Fatal but records e. An event that reports a failure of the store is recorded on every call.
@@ -33,7 +33,7 @@ func (a *Aborter) FatalAs(e history.Event, why error) {
 		a.why = why
 	}
 	a.mu.Unlock()
-	if first || e.Kind != history.Harness {
+	if first || e.Kind != history.Inconclusive {
 		a.Journal.Event(e)
 	}
 	if first {

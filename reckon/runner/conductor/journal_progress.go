@@ -129,7 +129,7 @@ func (p *progress) applyEvent(e history.Event) {
 		p.note(e.At, "%s is seen to serve clients, %.2f s after the heal", e.Subject, e.After().Seconds())
 	case history.Ended:
 		p.note(e.At, "%s ended by itself: %s", e.Subject, e.Detail)
-	case history.Harness:
+	case history.Inconclusive:
 		p.note(e.At, "harness: %s", e.Detail)
 	case apprecord.Kind:
 		if e.Step == apprecord.Advised {

@@ -150,9 +150,9 @@ func firstReason(s *results.Summary) string {
 		if c := firstViolation(s); c != nil {
 			return verdict.Violation(*s, *c)
 		}
-	case results.StatusHarness:
-		if len(s.Harness) > 0 {
-			return "Reason: " + strings.TrimSuffix(s.Harness[0], ".") + "."
+	case results.StatusInconclusive:
+		if len(s.Inconclusive) > 0 {
+			return "Reason: " + strings.TrimSuffix(s.Inconclusive[0], ".") + "."
 		}
 	}
 	return s.Reason

@@ -36,7 +36,7 @@ func StatusWith(verdict, outcome results.Status) Status {
 		return Invalid
 	case outcome == results.StatusInvalid:
 		return Failed
-	case outcome == results.StatusHarness:
+	case outcome == results.StatusInconclusive:
 		return Inconclusive
 	case outcome == results.StatusValid:
 		return Valid
@@ -52,7 +52,7 @@ func (s Status) Outcome() results.Status {
 	case Invalid, Failed:
 		return results.StatusInvalid
 	case Inconclusive:
-		return results.StatusHarness
+		return results.StatusInconclusive
 	}
 	return results.StatusUnknown
 }

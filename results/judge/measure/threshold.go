@@ -260,8 +260,8 @@ func Hold(all []Threshold, s results.Summary, election time.Duration) (held []ch
 		h.Detail = fmt.Sprintf("the run's verdict is %s, so its measurements do not count", s.Verdict.Label())
 		switch {
 		case s.Verdict != results.StatusValid && s.Verdict != results.StatusInvalid:
-		case len(s.Harness) > 0: // a violation stays one
-			h.Detail = "a validity check failed, so the run's measurements do not count: " + s.Harness[0]
+		case len(s.Inconclusive) > 0: // a violation stays one
+			h.Detail = "a validity check failed, so the run's measurements do not count: " + s.Inconclusive[0]
 		case s.Interrupted && s.Verdict == results.StatusInvalid:
 			h.Detail = "the run was interrupted, so its measurements do not count"
 		case s.Definitions > 0 && !t.Measure.UnchangedSince(s.Definitions, From(s)):

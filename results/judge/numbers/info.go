@@ -56,8 +56,8 @@ type Info struct {
 	Notes    []string  // notes from reading the record
 	Warnings []string  // as in results.Summary
 	Defects  []string  // why the record is incomplete, from sources outside it
-	// Premises are the validity checks that failed when the record was compared with the plan.
-	Premises []validity.Defect
+	// FailedChecks are the validity checks that failed when the record was compared with the plan.
+	FailedChecks []validity.Defect
 	// Lines has the line count, by file name, of each file of the record that the history holds only in part.
 	Lines map[string]int
 	// ReadFullOps is set if the history has only a brief form of the operations. It passes each to yield with all its

@@ -58,7 +58,7 @@ func collectFindings(s *results.Summary, r reading) results.Findings {
 	if !slices.ContainsFunc(f.Outages, func(d results.Downtime) bool { return d.Scope == results.OfAll }) {
 		f.Served = "" // it describes an outage of all clients
 	}
-	f.Doubts = warnings(s, r, f)
+	f.WarningKinds = warnings(s, r, f)
 	f.Degraded = degradedService(s, r, f)
 	f.End = loadEnd(s, r, f)
 	return f

@@ -94,5 +94,5 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 func clusterVanished(s *results.Summary, f results.Findings) bool {
 	outage := f.Away()
 	downAtEnd := outage != nil && outage.Lasted && s.Stages.Final.OK == 0
-	return downAtEnd && s.Verdict == results.StatusHarness && slices.Contains(s.Args, plan.ObservedTopology)
+	return downAtEnd && s.Verdict == results.StatusInconclusive && slices.Contains(s.Args, plan.ObservedTopology)
 }

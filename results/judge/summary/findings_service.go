@@ -31,7 +31,7 @@ func degradedService(s *results.Summary, r reading, f results.Findings) *results
 	if service.During == nil && service.After == nil {
 		return nil
 	}
-	if before := d.Good.Before; before != nil && !slices.Contains(f.Doubts, results.DoubtTrouble) { // see Shown
+	if before := d.Good.Before; before != nil && !slices.Contains(f.WarningKinds, results.WarnDownBeforeFault) { // see Shown
 		service.Before = &before.Ratio
 	}
 	return service
@@ -68,7 +68,7 @@ func addDegradedAfter(service *results.DegradedService, s *results.Summary, r re
 	service.After, service.Until = &after.Ratio, *d.To
 	missesAtEnd, _ := r.BadSince(min(*d.To, s.LoadEnd-history.MinOutageMillis/1e3), d.Limit)
 	service.Lasted = *d.To > s.LoadEnd-1 && missesAtEnd > 0
-	if slices.Contains(f.Doubts, results.DoubtShort) { // the last operations had no time to miss the SLO
+	if slices.Contains(f.WarningKinds, results.WarnShortLoad) { // the last operations had no time to miss the SLO
 		service.Lasted = *d.To > s.LoadEnd-1-d.Limit/1e3
 	}
 	service.Failed = notableShare(d.Unanswered, after.Offered)

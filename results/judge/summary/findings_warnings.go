@@ -12,43 +12,43 @@ import (
 const minBaselineOps = 20
 
 // warnings returns the reasons why the other findings may be wrong, or not caused by the store.
-func warnings(s *results.Summary, r reading, f results.Findings) []results.Doubt {
-	all := []results.Doubt{}
-	add := func(d results.Doubt, applies bool) {
+func warnings(s *results.Summary, r reading, f results.Findings) []results.WarningKind {
+	all := []results.WarningKind{}
+	add := func(d results.WarningKind, applies bool) {
 		if applies {
 			all = append(all, d)
 		}
 	}
-	isInconclusive := s.Verdict == results.StatusHarness
+	isInconclusive := s.Verdict == results.StatusInconclusive
 	warnsOfRecord := !isInconclusive && isRecordIncomplete(s, r, f)
-	add(results.DoubtHarness, isInconclusive)
-	add(results.DoubtRecord, warnsOfRecord)
-	add(results.DoubtShort, !warnsOfRecord && loadEndedEarly(s))
+	add(results.WarnInconclusive, isInconclusive)
+	add(results.WarnShortRecord, warnsOfRecord)
+	add(results.WarnShortLoad, !warnsOfRecord && loadEndedEarly(s))
 	if s.App != nil && s.App.Observed != nil {
 		o := s.App.Observed
 		brokeRule := slices.ContainsFunc(o.Rules, results.AppRule.IsBroken)
 		misusesStore := o.Watchers.Leaks || o.Leases.Leaks || o.Storm
-		add(results.DoubtAppUnused, o.NeverConnected())
-		add(results.DoubtAppRule, brokeRule && s.Verdict == results.StatusValid)
-		add(results.DoubtAppUsage, misusesStore)
+		add(results.WarnAppUnused, o.NeverConnected())
+		add(results.WarnAppRule, brokeRule && s.Verdict == results.StatusValid)
+		add(results.WarnAppUsage, misusesStore)
 	}
 	overload := verdict.Overload(s)
-	for _, d := range []results.Doubt{
-		results.DoubtStarved, results.DoubtDisturbed, results.DoubtBusy, results.DoubtGenerator,
+	for _, d := range []results.WarningKind{
+		results.WarnStarved, results.WarnDisturbed, results.WarnBusy, results.WarnLateGenerator,
 	} {
 		add(d, overload[d] != "")
 	}
 	all = append(all, simulatorWarnings(s, r)...)
 	isIneffective := func(k results.Injection) bool { return k.Ineffective }
 	isFaultCmdRunning := func(e history.Event) bool { return e.Kind == history.FaultCmdRunningKind }
-	add(results.DoubtNoEffect, slices.ContainsFunc(s.Injections, isIneffective))
-	add(results.DoubtFaultCmd, slices.ContainsFunc(r.H.Events, isFaultCmdRunning))
-	add(results.DoubtRare, f.Gap != nil && f.Gap.Unclear == results.UnclearRare)
+	add(results.WarnNoEffect, slices.ContainsFunc(s.Injections, isIneffective))
+	add(results.WarnFaultCmd, slices.ContainsFunc(r.H.Events, isFaultCmdRunning))
+	add(results.WarnFewOps, f.Gap != nil && f.Gap.Unclear == results.UnclearRare)
 	hasFaultUnderLoad := s.FaultFrom != nil && s.Ops.Offered > 0
 	if hasFaultUnderLoad {
-		add(results.DoubtTrouble, hasOutageBefore(f.Outages, *s.FaultFrom))
-		add(results.DoubtNoElection, failedToElect(r, f.Outages))
-		add(results.DoubtNoBefore, lacksBaseline(s))
+		add(results.WarnDownBeforeFault, hasOutageBefore(f.Outages, *s.FaultFrom))
+		add(results.WarnNoElection, failedToElect(r, f.Outages))
+		add(results.WarnNoBaseline, lacksBaseline(s))
 	}
 	return all
 }

@@ -58,7 +58,7 @@ func killedAt(at time.Duration) func(h *history.History, info *summary.Info) {
 const early = "warning: the record ends early"
 
 // A record that may lack operations accuses nobody, and does not show that service was there all the time.
-func TestDoubtsComeFirst(t *testing.T) {
+func TestWarningsComeFirst(t *testing.T) {
 	wrong := []check.Result{
 		{Name: "linearizable", Verdict: check.Invalid, Detail: "c1 read 7, which nobody ever wrote"},
 		{Name: "replicas", Verdict: check.Invalid},
@@ -78,7 +78,7 @@ func TestDoubtsComeFirst(t *testing.T) {
 		"killed during an outage": {nil, killedAt(at(21.2)), results.StatusUnknown, early},
 		"killed after the load":   {nil, killedAt(at(35.5)), results.StatusUnknown, "up to then. Longest outage 2.00 s"},
 		"a violation before that": {wrong, killedAt(at(35.5)), results.StatusUnknown, early},
-		"a load driver that died": {wrong, lostDriver, results.StatusHarness, "was not observed. Longest outage 2.00 s"},
+		"a load driver that died": {wrong, lostDriver, results.StatusInconclusive, "was not observed. Longest outage 2.00 s"},
 		"a whole record":          {wrong[:1], nil, results.StatusInvalid, "linearizable: invalid, c1 read 7, "},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -297,8 +297,8 @@ func TestDownBeforeTheFault(t *testing.T) {
 	if s.Degradation.Good.Before == nil || scorecard.Degradation(s).Good.Before != nil {
 		t.Errorf("the share before is to be kept, and not shown: %+v", s.Degradation.Good)
 	}
-	if !slices.Contains(s.Findings.Doubts, results.DoubtTrouble) || s.Findings.Measured() {
-		t.Errorf("the doubts are %q", s.Findings.Doubts)
+	if !slices.Contains(s.Findings.WarningKinds, results.WarnDownBeforeFault) || s.Findings.Measured() {
+		t.Errorf("the doubts are %q", s.Findings.WarningKinds)
 	}
 }
 

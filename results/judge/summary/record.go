@@ -24,7 +24,7 @@ func OfRecord(r *Record, checks []check.Result, hold Hold) (results.Summary, Inf
 	}
 	defects, notes := r.Defects()
 	in := InfoOf(r.Dir, r.Plan, r.File, slices.Concat(r.Notes, notes))
-	in.Premises = defects
+	in.FailedChecks = defects
 	in.Lines = map[string]int{}
 	if n, ok := r.Lines[answers.File]; ok { // no history holds that file
 		in.Lines[answers.File] = n

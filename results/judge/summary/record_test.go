@@ -81,10 +81,10 @@ func TestTheVerdictOfARecord(t *testing.T) {
 		{"violated", intact, violated, results.StatusInvalid, false},
 		{"undecided", intact, []check.Result{{Name: "durable"}}, results.StatusUnknown, false},
 		{"unchecked", intact, nil, results.StatusUnknown, false},
-		{"a late heal", lateHeal, passed, results.StatusHarness, true},
+		{"a late heal", lateHeal, passed, results.StatusInconclusive, true},
 		{"a late heal hides no violation", lateHeal, violated, results.StatusInvalid, true},
-		{"lost answers of workers", lostAnswers, passed, results.StatusHarness, false},
-		{"a lost operation may explain a violation", lostLine, violated, results.StatusHarness, false},
+		{"lost answers of workers", lostAnswers, passed, results.StatusInconclusive, false},
+		{"a lost operation may explain a violation", lostLine, violated, results.StatusInconclusive, false},
 	} {
 		r := readRecord(t, failoverRecord)
 		tc.edit(r)
@@ -147,13 +147,13 @@ func TestAgainRecomputesNumbersOnlyFromAWholeRecord(t *testing.T) {
 }
 
 func TestAgainKeepsOnlyAStarvedRunStarved(t *testing.T) {
-	for _, doubts := range [][]results.Doubt{nil, {results.DoubtStarved}} {
+	for _, warnings := range [][]results.WarningKind{nil, {results.WarnStarved}} {
 		r := readRecord(t, failoverRecord)
 		stored, _ := OfRecord(r, violated, nil)
-		stored.Findings.Doubts = doubts
+		stored.Findings.WarningKinds = warnings
 		must(t, r.Dir.WriteSummary(stored))
-		if got, err := Again(r.Dir); err != nil || got.Findings.Starved() != (doubts != nil) {
-			t.Errorf("stored with %v: got %v and %v, want the same starvation", doubts, got.Findings.Doubts, err)
+		if got, err := Again(r.Dir); err != nil || got.Findings.Starved() != (warnings != nil) {
+			t.Errorf("stored with %v: got %v and %v, want the same starvation", warnings, got.Findings.WarningKinds, err)
 		}
 	}
 }
@@ -173,9 +173,9 @@ func TestOnlyOurOwnRaftClusterIsExpectedToElect(t *testing.T) {
 		h, in, err := Read(readRecord(t, tc.record).Dir)
 		must(t, err)
 		tc.edit(&in)
-		warnings := Of(h, in, passed).Findings.Doubts
-		if got := slices.Contains(warnings, results.DoubtNoElection); got != tc.want {
-			t.Errorf("%s: got the warnings %v, want %s: %t", tc.name, warnings, results.DoubtNoElection, tc.want)
+		warnings := Of(h, in, passed).Findings.WarningKinds
+		if got := slices.Contains(warnings, results.WarnNoElection); got != tc.want {
+			t.Errorf("%s: got the warnings %v, want %s: %t", tc.name, warnings, results.WarnNoElection, tc.want)
 		}
 	}
 }
@@ -184,12 +184,12 @@ func TestOnlyASimulatedRunHasTheSimulatorsWarnings(t *testing.T) {
 	for _, tc := range []struct {
 		name, record string
 		edit         func(*Info)
-		want         []results.Doubt
+		want         []results.WarningKind
 	}{
 		{"within its limits", failoverRecord, func(*Info) {}, nil},
 		{
 			"another congestion control", failoverRecord, func(in *Info) { in.OtherCongestionControl = true },
-			[]results.Doubt{results.DoubtSimulatedCongestionControl},
+			[]results.WarningKind{results.WarnSimulatedCongestionControl},
 		},
 		{"a real run", noElectionRecord, func(in *Info) { in.OtherCongestionControl = true }, nil},
 	} {

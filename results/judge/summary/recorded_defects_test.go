@@ -39,11 +39,11 @@ func keptDefects(t *testing.T, s results.Summary) []validity.Defect {
 func TestStoredDefectsDoNotDependOnText(t *testing.T) {
 	for _, want := range [][]validity.Defect{
 		nil,
-		{{Premise: validity.Final, Why: "key 3 was not read"}},
-		{{Premise: validity.Answers, Why: "too early: by 1 s", Finding: "n1: an impossible answer"}},
-		{{Premise: validity.Clients, Why: "c2 sent nothing"}, {Premise: validity.Injections, Why: "late"}},
+		{{Check: validity.Final, Why: "key 3 was not read"}},
+		{{Check: validity.Answers, Why: "too early: by 1 s", Finding: "n1: an impossible answer"}},
+		{{Check: validity.Clients, Why: "c2 sent nothing"}, {Check: validity.Injections, Why: "late"}},
 	} {
-		s := results.Summary{Defects: encodeDefects(want), Harness: []string{"probes: text for people"}}
+		s := results.Summary{Defects: encodeDefects(want), Inconclusive: []string{"probes: text for people"}}
 		if diff := cmp.Diff(want, keptDefects(t, s)); diff != "" {
 			t.Errorf("(-stored, +read):\n%s", diff)
 		}
@@ -52,10 +52,10 @@ func TestStoredDefectsDoNotDependOnText(t *testing.T) {
 
 // An unfinished copy of a run is inconclusive. That must not excuse a violation which the whole record shows.
 func TestStoredDamageOverridesOnlyAViolationThatItOverrodeBefore(t *testing.T) {
-	damage := validity.Defect{Premise: validity.Clients, Why: "c1 sent nothing", Record: true}
+	damage := validity.Defect{Check: validity.Clients, Why: "c1 sent nothing", Record: true}
 	for stored, want := range map[check.Verdict]bool{check.Invalid: true, check.Unknown: false, check.Valid: false} {
 		got := keptDefects(t, results.Summary{
-			Verdict: results.StatusHarness, Defects: encodeDefects([]validity.Defect{damage}),
+			Verdict: results.StatusInconclusive, Defects: encodeDefects([]validity.Defect{damage}),
 			Checks: []check.Result{{Name: "durable", Verdict: stored}},
 		})
 		if len(got) != 1 || got[0].Record != want {
@@ -72,21 +72,21 @@ func TestOlderSummariesKeepTheirDefects(t *testing.T) {
 		summary results.Summary
 		want    []validity.Defect
 	}{
-		{"none", results.Summary{Harness: []string{"the load generator lagged: by 1 s"}}, nil},
+		{"none", results.Summary{Inconclusive: []string{"the load generator lagged: by 1 s"}}, nil},
 		{
 			"beside a violation",
-			results.Summary{Verdict: results.StatusInvalid, Checks: violated, Harness: []string{late}},
-			[]validity.Defect{{Premise: validity.Injections, Why: "fault 1 was late: by 6 s"}},
+			results.Summary{Verdict: results.StatusInvalid, Checks: violated, Inconclusive: []string{late}},
+			[]validity.Defect{{Check: validity.Injections, Why: "fault 1 was late: by 6 s"}},
 		},
 		{
 			"one that overrode a violation",
-			results.Summary{Verdict: results.StatusHarness, Checks: violated, Harness: []string{"final: key 3"}},
-			[]validity.Defect{{Premise: validity.Final, Why: "key 3", Record: true}},
+			results.Summary{Verdict: results.StatusInconclusive, Checks: violated, Inconclusive: []string{"final: key 3"}},
+			[]validity.Defect{{Check: validity.Final, Why: "key 3", Record: true}},
 		},
 		{
 			"a finding",
-			results.Summary{Harness: []string{finding}, StoreFindings: []string{finding}},
-			[]validity.Defect{{Premise: validity.Leaders, Finding: "two nodes led in term 3", Why: "n1 and n2"}},
+			results.Summary{Inconclusive: []string{finding}, StoreFindings: []string{finding}},
+			[]validity.Defect{{Check: validity.Leaders, Finding: "two nodes led in term 3", Why: "n1 and n2"}},
 		},
 	} {
 		if diff := cmp.Diff(tc.want, keptDefects(t, tc.summary)); diff != "" {
@@ -111,9 +111,9 @@ func TestAStoredDefectReplacesOnlyTodaysOfItsName(t *testing.T) {
 	if len(today) == 0 {
 		t.Fatal("a late heal is no defect")
 	}
-	stored := validity.Defect{Premise: today[0].Premise, Why: "stored"}
+	stored := validity.Defect{Check: today[0].Check, Why: "stored"}
 	r.Stored.Defects = encodeDefects([]validity.Defect{stored})
-	others := slices.DeleteFunc(today, func(d validity.Defect) bool { return d.Premise == stored.Premise })
+	others := slices.DeleteFunc(today, func(d validity.Defect) bool { return d.Check == stored.Check })
 	got, _ := r.Defects()
 	if diff := cmp.Diff(append([]validity.Defect{stored}, others...), got); diff != "" {
 		t.Errorf("(-want, +got):\n%s", diff)

@@ -82,7 +82,7 @@ func TestSession(t *testing.T) {
 		"nothing checked":          {func(*history.History, *summary.Info) {}, nil, results.StatusUnknown},
 		"a planned run":            {func(_ *history.History, in *summary.Info) { in.Session = false }, kept, results.StatusUnknown},
 		"an end that never came":   {func(h *history.History, _ *summary.Info) { h.Events = h.Events[:len(h.Events)-1] }, kept, results.StatusUnknown},
-		"operations that are gone": {func(h *history.History, _ *summary.Info) { h.Ops = h.Ops[:800] }, kept, results.StatusHarness},
+		"operations that are gone": {func(h *history.History, _ *summary.Info) { h.Ops = h.Ops[:800] }, kept, results.StatusInconclusive},
 	} {
 		h, in := session()
 		c.lie(h, &in)

@@ -23,32 +23,32 @@ const (
 )
 
 // simulatorWarnings returns the reasons why a real run would differ from this one, if it is simulated.
-func simulatorWarnings(s *results.Summary, r reading) (all []results.Doubt) {
+func simulatorWarnings(s *results.Summary, r reading) (all []results.WarningKind) {
 	if r.Info.Backend != results.Simulated {
 		return nil
 	}
 	lacksIt := r.Info.CongestionControl == conditions.NoCongestionControl && s.Setup.LossOrRateLimit
 	if lacksIt || r.Info.OtherCongestionControl {
-		all = append(all, results.DoubtSimulatedCongestionControl)
+		all = append(all, results.WarnSimulatedCongestionControl)
 	}
 	rate := s.Throughput.OK
 	if during := s.Throughput.During; during != nil { // a spike
 		rate = max(rate, *during)
 	}
 	if rate*float64(len(r.Info.Nodes)) >= maxSimulatedWork || peakTraffic(link.ReadTraffic(r.H)) >= maxSimulatedTraffic {
-		all = append(all, results.DoubtSimulatedCPU)
+		all = append(all, results.WarnSimulatedCPU)
 	}
 	if b := s.Bottlenecks.Backlog; b != nil && b.Full && s.Ops.OK < s.Ops.Offered {
-		all = append(all, results.DoubtSimulatedBacklog)
+		all = append(all, results.WarnSimulatedBacklog)
 	}
 	if l := s.Latency.All; l != nil && l.P50 < minSimulatedLatency {
-		all = append(all, results.DoubtSimulatedLatency)
+		all = append(all, results.WarnSimulatedLatency)
 	}
 	if s.Leaders.Changes > 0 && slices.ContainsFunc(s.Injections, pausedLeader) {
-		all = append(all, results.DoubtSimulatedPause)
+		all = append(all, results.WarnSimulatedPause)
 	}
 	if slices.ContainsFunc(r.H.Events, delaysFlushes) {
-		all = append(all, results.DoubtSimulatedFlushes)
+		all = append(all, results.WarnSimulatedFlushes)
 	}
 	return all
 }

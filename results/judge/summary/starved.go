@@ -54,11 +54,11 @@ func excuseStarved(dir *results.Dir, s *results.Summary) {
 		return
 	}
 	why := x.describe(firstExcused)
-	s.Harness = []string{why}
+	s.Inconclusive = []string{why}
 	s.TooBusy = true
-	s.Verdict = results.StatusHarness
+	s.Verdict = results.StatusInconclusive
 	s.Reason = "Inconclusive: " + why + "."
-	s.Findings.Doubts = slices.Concat([]results.Doubt{results.DoubtHarness}, s.Findings.Doubts)
+	s.Findings.WarningKinds = slices.Concat([]results.WarningKind{results.WarnInconclusive}, s.Findings.WarningKinds)
 }
 
 // excuses are the disturbances of a run that may explain a missed threshold.
@@ -95,7 +95,7 @@ func (x excuses) isMetByRest(t measure.Threshold) bool {
 
 // describe returns why a run that missed the threshold is inconclusive.
 func (x excuses) describe(threshold string) string {
-	disturbed := results.DoubtDisturbed.Text()
+	disturbed := results.WarnDisturbed.Text()
 	switch {
 	case x.isStarved:
 		return disturbed + " for most of its load, so missing " + threshold + " says nothing about the store"

@@ -15,17 +15,17 @@ import (
 
 func TestStarvationExcusesOnlyLimitsOnSpeed(t *testing.T) {
 	for limit, want := range map[string]results.Status{
-		"p99 < 100ms":     results.StatusHarness,
+		"p99 < 100ms":     results.StatusInconclusive,
 		"lost writes < 1": results.StatusValid, // with a missed threshold
 	} {
 		s := results.Summary{
 			Verdict: results.StatusValid, Setup: &results.Setup{ElectionTimeout: 1000},
-			Findings:   results.Findings{Doubts: []results.Doubt{results.DoubtStarved}},
+			Findings:   results.Findings{WarningKinds: []results.WarningKind{results.WarnStarved}},
 			Thresholds: []check.Result{{Name: limit, Verdict: check.Invalid}},
 		}
 		excuseStarved(nil, &s)
 		isExcused := s.Thresholds[0].Verdict == check.Unknown
-		if s.Verdict != want || isExcused != (want == results.StatusHarness) {
+		if s.Verdict != want || isExcused != (want == results.StatusInconclusive) {
 			t.Errorf("%s: got %s with %v, want %s", limit, s.Verdict, s.Thresholds, want)
 		}
 	}
@@ -43,7 +43,7 @@ func TestADisturbanceExcusesOnlyWhatTheRestOfTheRunMeets(t *testing.T) {
 		want       results.Status
 		wantHeld   string
 	}{
-		{"during the outage", during, true, passed, []string{outage}, results.StatusHarness, outage + " unknown"},
+		{"during the outage", during, true, passed, []string{outage}, results.StatusInconclusive, outage + " unknown"},
 		{"before it", before, true, passed, []string{outage}, results.StatusValid, outage + " invalid"},
 		{"perhaps the store's", during, false, passed, []string{outage}, results.StatusValid, outage + " invalid"},
 		{"a violation", during, true, violated, []string{outage}, results.StatusInvalid, outage + " invalid"},

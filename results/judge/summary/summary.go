@@ -25,7 +25,7 @@ func Of(h *history.History, info Info, checks []check.Result) results.Summary {
 	s := r.Numbers()
 	addClosedLoop(&s, info)
 	s.Checks = append([]check.Result{}, checks...) // [] in JSON, not null
-	s.Defects = encodeDefects(info.Premises)
+	s.Defects = encodeDefects(info.FailedChecks)
 	s.Notes = append([]string{}, info.Notes...)
 	s.Notes = append(s.Notes, r.silenceNotes(faultQualifier(&s), s.Outages.LockWait > 0)...)
 	s.Notes = append(s.Notes, shortGraceNotes(info.Planned, h.Events)...)

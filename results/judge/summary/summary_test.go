@@ -174,7 +174,7 @@ func show(t *testing.T, d *datadriven.TestData, s results.Summary) string {
 	var out strings.Builder
 	for _, k := range arg.Vals {
 		if k == "harness" {
-			for _, why := range s.Harness {
+			for _, why := range s.Inconclusive {
 				fmt.Fprintf(&out, "harness: %s\n", why)
 			}
 			continue

@@ -45,8 +45,8 @@ func TestTheReasonSaysWhyNoPassSucceeded(t *testing.T) {
 			}
 		}
 		s := summary.Of(h, info, resultstest.Checks)
-		got := strings.Join(s.Harness, "; ")
-		if s.Verdict != results.StatusHarness || !strings.Contains(got, tc.want) {
+		got := strings.Join(s.Inconclusive, "; ")
+		if s.Verdict != results.StatusInconclusive || !strings.Contains(got, tc.want) {
 			t.Errorf("got %s: %q, want inconclusive: %q", s.Verdict, got, tc.want)
 		}
 		if s.Findings.WorkersFailed != tc.failed {

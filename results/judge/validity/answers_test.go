@@ -121,7 +121,7 @@ func TestAnsweredWithoutAMajority(t *testing.T) {
 		for _, m := range x.dead {
 			events = append(events, history.NewHeld(0, m, history.Dead).When(time.Second))
 		}
-		doubted := func(took time.Duration, alone bool) bool {
+		isInconclusive := func(took time.Duration, alone bool) bool {
 			r := asked(events, history.Op{
 				Client: "c1", Member: "n1", Outcome: history.OK, Serializable: alone,
 				Call: 2 * time.Second, Return: 2*time.Second + took,
@@ -135,10 +135,10 @@ func TestAnsweredWithoutAMajority(t *testing.T) {
 			r.checkResponses()
 			return len(r.violations) > 0
 		}
-		if x.least == 0 && (!doubted(time.Second, false) || doubted(20*ms, true)) {
+		if x.least == 0 && (!isInconclusive(time.Second, false) || isInconclusive(20*ms, true)) {
 			t.Errorf("%s: want only what the member may answer alone to pass", x.name)
 		}
-		if x.least > 0 && (doubted(x.least, false) || !doubted(x.least-2*ms, false)) {
+		if x.least > 0 && (isInconclusive(x.least, false) || !isInconclusive(x.least-2*ms, false)) {
 			t.Errorf("%s: want %v to pass, and nothing quicker", x.name, x.least)
 		}
 	}

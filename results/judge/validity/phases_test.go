@@ -175,7 +175,7 @@ func TestOnlyCompleteRecordsAreChecked(t *testing.T) {
 			t.Errorf("%s: got %v, want %d defects", tc.name, got, tc.want)
 		}
 		if got := Violated(x.Plan, &x.History); slices.ContainsFunc(got,
-			func(d Defect) bool { return d.Premise == Injections }) {
+			func(d Defect) bool { return d.Check == Injections }) {
 			t.Errorf("%s: got %v, want no check of the faults", tc.name, got)
 		}
 	}

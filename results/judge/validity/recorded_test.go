@@ -75,7 +75,7 @@ func TestKilledBeforeItsReport(t *testing.T) {
 		t.Fatal("no worker finished a part in this recording")
 	}
 	violated := func() bool {
-		return slices.ContainsFunc(validity.Violated(p, h), func(d validity.Defect) bool { return d.Premise == validity.Passes })
+		return slices.ContainsFunc(validity.Violated(p, h), func(d validity.Defect) bool { return d.Check == validity.Passes })
 	}
 	report := h.Events[ended]
 	h.Events[ended] = history.NewVerified(0, history.EndInjected, "c99", "another worker is gone").When(report.At)
@@ -92,7 +92,7 @@ func TestKilledBeforeItsReport(t *testing.T) {
 func TestStreamOpenedTooEarly(t *testing.T) {
 	p, h := read(t, "../testdata/kinds/lease")
 	h.Notices[0].At = -time.Hour
-	if !slices.ContainsFunc(validity.Violated(p, h), func(d validity.Defect) bool { return d.Premise == validity.Watches }) {
+	if !slices.ContainsFunc(validity.Violated(p, h), func(d validity.Defect) bool { return d.Check == validity.Watches }) {
 		t.Error("no premise is violated")
 	}
 }
@@ -120,7 +120,7 @@ func TestNeverKilled(t *testing.T) {
 		}
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
 		found := validity.Violated(p, h)
-		violated := slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Premise == validity.Observed })
+		violated := slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Check == validity.Observed })
 		if violated != c.violated {
 			t.Errorf("%s: %v", c.name, found)
 		}
@@ -146,7 +146,7 @@ func TestSingleEdits(t *testing.T) {
 		p, h := read(t, "../testdata/recorded/timeline")
 		tc.edit(h)
 		found := validity.Violated(p, h)
-		if got := slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Premise == tc.of }); got != tc.want {
+		if got := slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Check == tc.of }); got != tc.want {
 			t.Errorf("%s: got %v, want a defect of %s: %t", tc.name, found, tc.of, tc.want)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 // the run found nothing or has another verdict.
 func FoundByAttempt(s results.Summary) string {
 	switch failed := CheckNames(s.Checks, check.Invalid); {
-	case s.Verdict != results.StatusHarness:
+	case s.Verdict != results.StatusInconclusive:
 	case len(failed) > 0:
 		return "failed " + checkTitles(failed)
 	case len(s.StoreFindings) > 0:

@@ -39,9 +39,9 @@ func (r reading) defects(s *results.Summary) []defect {
 	d = append(d, r.loadDefects(s)...)
 	d = append(d, r.linkDefects(s)...)
 	d = append(d, r.settlingDefects()...)
-	for _, x := range r.Info.Premises {
+	for _, x := range r.Info.FailedChecks {
 		d = append(d, defect{
-			why: x.String(), finding: x.Finding, inRecord: x.Record, ofLoad: slices.Contains(loadPremises, x.Premise),
+			why: x.String(), finding: x.Finding, inRecord: x.Record, ofLoad: slices.Contains(loadChecks, x.Check),
 		})
 	}
 	return d
@@ -65,7 +65,7 @@ func splitFindings(all []defect) (findings, others []defect) {
 func (r reading) reportedDefects() []defect {
 	var d []defect
 	for _, e := range r.H.Events {
-		if e.Kind != history.Harness {
+		if e.Kind != history.Inconclusive {
 			continue
 		}
 		why := e.Detail
@@ -305,7 +305,7 @@ func (r reading) wasInterrupted() bool {
 		return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == k })
 	}
 	_, done := r.H.PhaseStart("done")
-	return has(history.Interrupted) || (!done && !has(history.Harness))
+	return has(history.Interrupted) || (!done && !has(history.Inconclusive))
 }
 
 // LacksDriverReport reports whether a load driver ended without reporting what it sent. Its last operations may then

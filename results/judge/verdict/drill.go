@@ -86,8 +86,8 @@ func withoutLoadChecks(all []check.Result) []check.Result {
 	return slices.DeleteFunc(slices.Clone(all), isOfLoad)
 }
 
-// loadPremises are the validity checks of these operations.
-var loadPremises = []validity.Name{
+// loadChecks are the validity checks of these operations.
+var loadChecks = []validity.Name{
 	validity.Clients, validity.Preload, validity.Final, validity.Times, validity.Process, validity.Answers, validity.Serving,
 }
 

@@ -33,7 +33,7 @@ func soundScenario() (*results.Summary, *history.History) {
 }
 
 func TestDrillJudgesOnlyTheApplication(t *testing.T) {
-	const valid, invalid, inconclusive = results.StatusValid, results.StatusInvalid, results.StatusHarness
+	const valid, invalid, inconclusive = results.StatusValid, results.StatusInvalid, results.StatusInconclusive
 	for changes, want := range map[string]results.Status{ // the name of a check makes it fail
 		"":                           valid,
 		"lag":                        valid,

@@ -12,22 +12,22 @@ import (
 )
 
 // Overload returns the warnings about a machine or a load generator that was too busy, each with its evidence.
-func Overload(s *results.Summary) map[results.Doubt]string {
-	evidence := map[results.Doubt]string{}
+func Overload(s *results.Summary) map[results.WarningKind]string {
+	evidence := map[results.WarningKind]string{}
 	switch {
 	case numbers.DisturbanceCover(s.Disturbances, history.SpanSeconds{To: s.LoadEnd}):
-		evidence[results.DoubtStarved] = numbers.DisturbanceDescribe(s.Disturbances)
+		evidence[results.WarnStarved] = numbers.DisturbanceDescribe(s.Disturbances)
 	case s.Findings.Starved(): // an earlier release judged it by the mean
-		evidence[results.DoubtStarved] = fmt.Sprintf("other work took %.0f %% of the CPU time",
+		evidence[results.WarnStarved] = fmt.Sprintf("other work took %.0f %% of the CPU time",
 			s.Host["other_cpu_pct"].Mean)
 	case len(s.Disturbances) > 0:
-		evidence[results.DoubtDisturbed] = numbers.DisturbanceDescribe(s.Disturbances)
+		evidence[results.WarnDisturbed] = numbers.DisturbanceDescribe(s.Disturbances)
 	}
 	if why := overloadSigns(s); len(why) > 0 {
-		evidence[results.DoubtBusy] = strings.Join(why, ", ")
+		evidence[results.WarnBusy] = strings.Join(why, ", ")
 	}
 	if generatorLagged(s) {
-		evidence[results.DoubtGenerator] = human.Length(s.Load.Lag.P99/1e3) + " at p99, which is part of every latency"
+		evidence[results.WarnLateGenerator] = human.Length(s.Load.Lag.P99/1e3) + " at p99, which is part of every latency"
 	}
 	return evidence
 }

@@ -38,8 +38,8 @@ func TestAQuotaIsNotMistakenForOtherWork(t *testing.T) {
 		}
 		s.Disturbances = numbers.DisturbanceFind(late, 0, nil)
 		evidence := Overload(s)
-		quota := strings.Contains(evidence[results.DoubtBusy], "CPU quota of 0.34 cores")
-		if starved := evidence[results.DoubtStarved] != ""; quota != tc.wantQuota || starved != tc.wantStarved {
+		quota := strings.Contains(evidence[results.WarnBusy], "CPU quota of 0.34 cores")
+		if starved := evidence[results.WarnStarved] != ""; quota != tc.wantQuota || starved != tc.wantStarved {
 			t.Errorf("%s: got %q, want quota %v and starved %v", tc.name, evidence, tc.wantQuota, tc.wantStarved)
 		}
 	}

@@ -22,7 +22,7 @@ func TestFailedRecoveryNeedsASoundRun(t *testing.T) {
 	unhealed := results.Summary{Injections: []results.Injection{{InEffect: new(1.0), Missed: "heal: stuck"}}}
 	uninjected := results.Summary{Injections: []results.Injection{{Missed: "no leader found"}}}
 	crash := []history.Event{history.NewEnded("n1", "panic")}
-	const invalid, inconclusive = results.StatusInvalid, results.StatusHarness
+	const invalid, inconclusive = results.StatusInvalid, results.StatusInconclusive
 	for name, c := range map[string]struct {
 		run    results.Summary
 		failed []string
@@ -52,7 +52,7 @@ func TestStallWhileSettlingIsInconclusive(t *testing.T) {
 	var s results.Summary
 	decide(&s, history.NewPhase("settle"), history.NewNoise(nil).When(time.Second),
 		history.NewUnsettled(time.Minute, "no node leads").When(time.Minute))
-	if s.Verdict != results.StatusHarness || !s.TooBusy {
+	if s.Verdict != results.StatusInconclusive || !s.TooBusy {
 		t.Errorf("%s, too busy: %v", s.Reason, s.TooBusy)
 	}
 }

@@ -94,18 +94,18 @@ func (r reading) evidenceOf(s *results.Summary, defects []defect) evidence {
 
 // listDefects writes the defects and then the findings into the summary.
 func listDefects(s *results.Summary, e evidence) {
-	s.Harness = []string{}
+	s.Inconclusive = []string{}
 	for _, d := range e.defects {
 		if quota := ExhaustedQuota(s); d.tooBusy && quota != "" {
 			d.why = quota + " was used up, and " + d.why
 		}
-		s.Harness = append(s.Harness, d.why)
+		s.Inconclusive = append(s.Inconclusive, d.why)
 	}
 	s.StoreFindings = nil
 	for _, d := range e.findings {
 		s.StoreFindings = append(s.StoreFindings, d.why)
 	}
-	s.Harness = append(s.Harness, s.StoreFindings...)
+	s.Inconclusive = append(s.Inconclusive, s.StoreFindings...)
 }
 
 // A basis is the part of the evidence that decides a verdict.
@@ -148,7 +148,7 @@ func (b basis) status() results.Status {
 	case basisViolation:
 		return results.StatusInvalid
 	case basisDefect:
-		return results.StatusHarness
+		return results.StatusInconclusive
 	case basisChecksPassed:
 		return results.StatusValid
 	}
@@ -162,9 +162,9 @@ func (r reading) reasonFor(b basis, s *results.Summary, e evidence) string {
 		return violations(*s)
 	case basisDefect:
 		if more := len(e.defects) - 1; more > 0 {
-			return fmt.Sprintf("Inconclusive: %s, and %d more.", s.Harness[0], more)
+			return fmt.Sprintf("Inconclusive: %s, and %d more.", s.Inconclusive[0], more)
 		}
-		return "Inconclusive: " + s.Harness[0] + "."
+		return "Inconclusive: " + s.Inconclusive[0] + "."
 	case basisViolationInIncompleteRecord:
 		return fmt.Sprintf("The run was cut short%s, and its record with it: "+
 			"what %s found may come of operations that are missing from it.",

@@ -42,9 +42,9 @@ func TestShutdownWithinTheLoadCountsAsFault(t *testing.T) {
 }
 
 func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
-	store := validity.Defect{Premise: validity.Leaders, Finding: "n1 and n2 both led term 3"}
-	harness := validity.Defect{Premise: validity.Injections, Why: "a late heal"}
-	record := validity.Defect{Premise: validity.Clients, Why: "an operation is missing", Record: true}
+	store := validity.Defect{Check: validity.Leaders, Finding: "n1 and n2 both led term 3"}
+	defect := validity.Defect{Check: validity.Injections, Why: "a late heal"}
+	record := validity.Defect{Check: validity.Clients, Why: "an operation is missing", Record: true}
 	for _, tc := range []struct {
 		defects  []validity.Defect
 		check    check.Verdict
@@ -55,9 +55,9 @@ func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
 		{[]validity.Defect{store}, check.Valid, results.StatusUnknown, store.Finding, 1},
 		{[]validity.Defect{store}, check.Unknown, results.StatusUnknown, store.Finding, 1},
 		{[]validity.Defect{store}, check.Invalid, results.StatusInvalid, "Durability", 1},
-		{[]validity.Defect{store, harness}, check.Valid, results.StatusHarness, "Inconclusive: strikes", 1},
-		{[]validity.Defect{store, harness}, check.Invalid, results.StatusInvalid, "Durability", 1},
-		{[]validity.Defect{record, store}, check.Invalid, results.StatusHarness, "Inconclusive: clients", 0},
+		{[]validity.Defect{store, defect}, check.Valid, results.StatusInconclusive, "Inconclusive: strikes", 1},
+		{[]validity.Defect{store, defect}, check.Invalid, results.StatusInvalid, "Durability", 1},
+		{[]validity.Defect{record, store}, check.Invalid, results.StatusInconclusive, "Inconclusive: clients", 0},
 	} {
 		h := &history.History{
 			Ops: []history.Op{{Client: "c1", Outcome: history.OK, Return: time.Millisecond}},
@@ -67,13 +67,13 @@ func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
 				history.NewPhase("done").When(time.Second),
 			},
 		}
-		r := numbers.NewReading(h, numbers.Info{Duration: time.Second, Clients: []string{"c1"}, Premises: tc.defects})
+		r := numbers.NewReading(h, numbers.Info{Duration: time.Second, Clients: []string{"c1"}, FailedChecks: tc.defects})
 		s := r.Numbers()
 		s.Checks = []check.Result{{Name: "durable", Verdict: tc.check}}
 		Decide(&s, r)
-		listsAll := len(s.Harness) == len(tc.defects) && len(s.StoreFindings) == tc.findings
+		listsAll := len(s.Inconclusive) == len(tc.defects) && len(s.StoreFindings) == tc.findings
 		if s.Verdict != tc.want || !strings.HasPrefix(s.Reason, tc.reason) || !listsAll {
-			t.Errorf("%v, %s: got %s, %q, %q; want %s, %q", tc.defects, tc.check, s.Verdict, s.Reason, s.Harness,
+			t.Errorf("%v, %s: got %s, %q, %q; want %s, %q", tc.defects, tc.check, s.Verdict, s.Reason, s.Inconclusive,
 				tc.want, tc.reason)
 		}
 	}
@@ -82,12 +82,12 @@ func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
 func TestAnInconclusiveRunSaysWhyItWasCutShort(t *testing.T) {
 	const why = "n3: further writes could use more than 80 % of its quota"
 	h := &history.History{Events: []history.Event{
-		history.NewPhase("load"), {Kind: history.Interrupted, Detail: why}, history.NewHarness("a driver died"),
+		history.NewPhase("load"), {Kind: history.Interrupted, Detail: why}, history.NewInconclusive("a driver died"),
 	}}
 	r := numbers.NewReading(h, numbers.Info{Duration: time.Second})
 	s := r.Numbers()
 	Decide(&s, r)
-	if s.Verdict != results.StatusHarness || !strings.Contains(strings.Join(s.Notes, "\n"), why) {
+	if s.Verdict != results.StatusInconclusive || !strings.Contains(strings.Join(s.Notes, "\n"), why) {
 		t.Errorf("got %s with the notes %q, want an inconclusive run that names the quota", s.Verdict, s.Notes)
 	}
 }
@@ -103,7 +103,7 @@ func TestPrecedenceOfEvidence(t *testing.T) {
 		{"a violation before a defect", evidence{invalid: name, defects: one}, basisViolation, results.StatusInvalid},
 		{
 			"a defect of the record before a violation", evidence{invalid: name, defects: one, isIncomplete: true},
-			basisDefect, results.StatusHarness,
+			basisDefect, results.StatusInconclusive,
 		},
 		{
 			"a violation in a truncated record", evidence{invalid: name, isIncomplete: true, isCutShort: true},

@@ -90,13 +90,13 @@ func TestPassesAlone(t *testing.T) {
 	}
 	s, h, info := alone(resultstest.Worked())
 	if s.Verdict != results.StatusValid || s.Unavailability.LongestGap != 0 || s.Unavailability.TTR[0] != nil || s.Unavailability.Censored[0] {
-		t.Errorf("%s %v, unavailability %+v", s.Verdict, s.Harness, s.Unavailability)
+		t.Errorf("%s %v, unavailability %+v", s.Verdict, s.Inconclusive, s.Unavailability)
 	}
 	d := render(t, pictureDir(t, "passes-alone"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
 	must(t, err)
 	checkPage(t, d, string(page), []string{"No operation was sent", "Passes over time"})
-	if s, _, _ := alone(resultstest.Worked()[5:]); s.Verdict != results.StatusHarness {
+	if s, _, _ := alone(resultstest.Worked()[5:]); s.Verdict != results.StatusInconclusive {
 		t.Errorf("no pass succeeded before the strike, and the run is %s", s.Verdict)
 	}
 }

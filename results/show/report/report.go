@@ -123,7 +123,7 @@ var verdictMeanings = map[results.Status]string{
 	results.StatusInvalid: "The system violated a guarantee. " +
 		"The checks below say which, and show the operations that prove it. " +
 		"The verdict is about data and recovery, not about outages during a fault.",
-	results.StatusHarness: "The run failed a validity check, so it neither passes nor fails the system. " +
+	results.StatusInconclusive: "The run failed a validity check, so it neither passes nor fails the system. " +
 		"What follows may help to find out why.",
 	results.StatusUnknown: "Not a pass: no violation was found, but a check is undecided, " +
 		"or the store did something that the checks cannot explain.",

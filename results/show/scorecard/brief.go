@@ -35,7 +35,7 @@ func repeatedLabels(r run, c Card) map[string]bool {
 	filesAreIntact := checkPassed(r, check.KindKibishii) || checkPassed(r, check.KindFiletree)
 	return map[string]bool{
 		labelOf(measure.Unanswered):    inHeadline[headline.UnansweredSlot] && suspectNode(r) == nil,
-		labelOf(measure.MissedSLO):     inTable && !slices.Contains(r.Findings.Doubts, results.DoubtTrouble),
+		labelOf(measure.MissedSLO):     inTable && !slices.Contains(r.Findings.WarningKinds, results.WarnDownBeforeFault),
 		labelOf(measure.LeaderChanges): leaderChangesAreExpected(r),
 		labelOf("lost writes"):         hasLostWrites && lateAcks(r) == 0,
 		labelOf("stale reads"):         checkPassed(r, check.KindLinearizable) && !hasStaleReads(r),

@@ -33,10 +33,12 @@ func TestBriefCardShowsWhatIsNews(t *testing.T) {
 		},
 		"a higher p99": {func(s *summary) { s.Answers.Before.P99 = new(1100.0) }, "p99 all"},
 		"a busy machine": {
-			func(s *summary) { s.Findings.Doubts = []results.Doubt{results.DoubtBusy} }, "warning",
+			func(s *summary) { s.Findings.WarningKinds = []results.WarningKind{results.WarnBusy} }, "warning",
 		},
 		"a starved and busy machine": {
-			func(s *summary) { s.Findings.Doubts = []results.Doubt{results.DoubtStarved, results.DoubtBusy} }, "warning",
+			func(s *summary) {
+				s.Findings.WarningKinds = []results.WarningKind{results.WarnStarved, results.WarnBusy}
+			}, "warning",
 		},
 	} {
 		s := resultstest.MainJob()

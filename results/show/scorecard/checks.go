@@ -88,7 +88,7 @@ func checkRow(name string, c check.Result) Row {
 
 // inconclusiveRows shows the validity checks that the run failed, or why its verdict is unknown.
 func inconclusiveRows(r run) (rows []Row) {
-	for _, why := range r.Harness {
+	for _, why := range r.Inconclusive {
 		label := "inconclusive"
 		if slices.Contains(r.StoreFindings, why) {
 			label = "store"
@@ -112,10 +112,10 @@ func inconclusiveRows(r run) (rows []Row) {
 func warningRows(r run) (rows []Row) {
 	warn := func(text string) { rows = append(rows, Row{Label: "warning", Detail: text, Level: Warning}) }
 	evidence := verdict.Overload(r.Summary)
-	evidence[results.DoubtDisturbed] = disturbanceDetails(r, evidence)
-	for _, d := range results.ShownWarnings(r.Findings.Doubts) {
+	evidence[results.WarnDisturbed] = disturbanceDetails(r, evidence)
+	for _, d := range results.ShownWarnings(r.Findings.WarningKinds) {
 		switch {
-		case d == results.DoubtHarness, d == results.DoubtGenerator && r.TooBusy: // the status and its reason say so
+		case d == results.WarnInconclusive, d == results.WarnLateGenerator && r.TooBusy: // the status and its reason say so
 		case evidence[d] != "":
 			warn(d.Text() + ": " + evidence[d])
 		default:

@@ -20,9 +20,9 @@ func disturbanceMark(r run, at [2]float64) string {
 
 // disturbanceDetails joins the evidence that the run was disturbed. Beside a disturbance, a brief card leaves out the
 // machine's mean load, which adds nothing. An exhausted CPU quota is a cause of its own.
-func disturbanceDetails(r run, evidence map[results.Doubt]string) string {
-	disturbances := cmp.Or(evidence[results.DoubtStarved], evidence[results.DoubtDisturbed])
-	load := evidence[results.DoubtBusy]
+func disturbanceDetails(r run, evidence map[results.WarningKind]string) string {
+	disturbances := cmp.Or(evidence[results.WarnStarved], evidence[results.WarnDisturbed])
+	load := evidence[results.WarnBusy]
 	omitsLoad := r.brief && verdict.ExhaustedQuota(r.Summary) == ""
 	if disturbances == "" || load == "" || omitsLoad {
 		return cmp.Or(disturbances, load)

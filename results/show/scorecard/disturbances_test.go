@@ -24,7 +24,7 @@ func TestRowsThatOverlapADisturbanceAreMarked(t *testing.T) {
 		}
 		s.Unavailability.LongestGap, s.Kibishii.StallFrom = 1200, new(13.0)
 		s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: at}}
-		s.Findings.Doubts = []results.Doubt{results.DoubtDisturbed, results.DoubtBusy}
+		s.Findings.WarningKinds = []results.WarningKind{results.WarnDisturbed, results.WarnBusy}
 		var got []string
 		warnings := 0
 		for _, row := range Brief(s).Rows {
@@ -46,7 +46,7 @@ func TestADisturbedRunHasOneWarningWithItsDetails(t *testing.T) {
 	s := resultstest.MainJob()
 	s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: [2]float64{2, 4}, Percent: 85}}
 	s.Host = map[string]results.Level{"busy_pct": {Mean: 98}}
-	s.Findings.Doubts = []results.Doubt{results.DoubtDisturbed, results.DoubtBusy}
+	s.Findings.WarningKinds = []results.WarningKind{results.WarnDisturbed, results.WarnBusy}
 	for details, card := range map[string]Card{burst: Brief(s), burst + "; " + load: Of(s)} {
 		var got []string
 		for _, row := range card.Rows {

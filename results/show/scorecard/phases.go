@@ -135,7 +135,7 @@ func addRow[T any](t *Table, label, note string, byPhase results.ByPhase[*T], fo
 // the fault sets no baseline, so its share for that phase is left out.
 func Degradation(s results.Summary) results.Degradation {
 	d := *s.Degradation
-	if slices.Contains(s.Findings.Doubts, results.DoubtTrouble) {
+	if slices.Contains(s.Findings.WarningKinds, results.WarnDownBeforeFault) {
 		d.Good.Before = nil
 	}
 	return d

@@ -42,7 +42,7 @@ func TestStatusAgreesWithTheExitStatus(t *testing.T) {
 		{results.StatusValid, check.Invalid, "FAILED 1"},
 		{results.StatusValid, check.Unknown, "UNKNOWN 4"},
 		{results.StatusInvalid, check.Valid, "INVALID 1"},
-		{results.StatusHarness, check.Invalid, "INCONCLUSIVE 3"},
+		{results.StatusInconclusive, check.Invalid, "INCONCLUSIVE 3"},
 		{results.StatusUnknown, check.Invalid, "UNKNOWN 4"},
 	} {
 		status := headline.StatusOf(c.verdict, []check.Result{{Verdict: c.threshold}})

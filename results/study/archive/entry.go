@@ -24,7 +24,7 @@ func runOf(r Record) *Run {
 		Started: p.Started, Args: p.Args.List(), Seed: p.Seed,
 		Verdict: results.Status(r.Summary.Verdict.String()), Reason: index.Shorten(r.Summary.Reason),
 	}
-	run.Uncounted = r.Summary.Interrupted || len(r.Summary.Harness) > 0
+	run.Uncounted = r.Summary.Interrupted || len(r.Summary.Inconclusive) > 0
 	run.Version = results.SystemVersion(p.Versions["system"])
 	for _, name := range p.Given {
 		if name != "seed" {
@@ -45,7 +45,7 @@ func runOf(r Record) *Run {
 	run.ElectionTimeout, _ = time.ParseDuration(strings.Join(p.Flags["failure-timeout"], "")) // 0 if not recorded
 	run.Outcome = headline.StatusOf(r.Summary.Verdict, r.Summary.Thresholds).Outcome()
 	run.Worse, run.Found = whoseOutage(r.Summary), index.Shorten(briefFindings(r.Summary))
-	run.Longest, run.Doubts = r.Summary.Findings.Listed(), r.Summary.Findings.Doubts
+	run.Longest, run.WarningKinds = r.Summary.Findings.Listed(), r.Summary.Findings.WarningKinds
 	run.HadNoOutage = r.Summary.Findings.HadNoOutage()
 	if r.Outdated != nil {
 		run.Outdated = index.Shorten(fmt.Sprintf("numbers by definitions %d, which could not be recomputed: %v", r.Summary.Definitions, r.Outdated))

@@ -97,7 +97,7 @@ func (q Query) Select(all []*Run) (some []*Run) {
 	if q.Sort == "" {
 		return some
 	}
-	worst := map[results.Status]float64{results.StatusInvalid: 0, results.StatusHarness: 1, results.StatusUnknown: 2, results.StatusValid: 3}
+	worst := map[results.Status]float64{results.StatusInvalid: 0, results.StatusInconclusive: 1, results.StatusUnknown: 2, results.StatusValid: 3}
 	rank := func(r *Run) float64 { return worst[r.Verdict] }
 	if m, err := measure.Find(q.Sort); err == nil && q.Sort != "verdict" {
 		i := indexOf(m.Name)

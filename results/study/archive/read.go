@@ -55,13 +55,13 @@ type Plan struct {
 
 // A Summary is the part of summary.json that is read.
 type Summary struct {
-	Definitions int              `json:"definitions"`
-	Verdict     results.Status   `json:"verdict"`
-	Reason      string           `json:"reason"`
-	Interrupted bool             `json:"interrupted"`
-	Harness     []string         `json:"harness"`
-	Findings    results.Findings `json:"findings"`
-	Thresholds  []check.Result   `json:"thresholds"`
+	Definitions  int              `json:"definitions"`
+	Verdict      results.Status   `json:"verdict"`
+	Reason       string           `json:"reason"`
+	Interrupted  bool             `json:"interrupted"`
+	Inconclusive []string         `json:"harness"`
+	Findings     results.Findings `json:"findings"`
+	Thresholds   []check.Result   `json:"thresholds"`
 	// Disturbances are as in results.Summary.
 	Disturbances []results.Disturbance `json:"disturbances,omitempty"`
 	// Slowed reports that other work filled the CPUs during the load, and that the nodes alone would not have.
@@ -114,7 +114,7 @@ func Read(dir string) (r Record, err error) {
 	}
 	r.Summary = Summary{
 		Definitions: recordedBy, Verdict: s.Verdict, Reason: s.Reason, Interrupted: s.Interrupted,
-		Harness: s.Harness, Thresholds: s.Thresholds,
+		Inconclusive: s.Inconclusive, Thresholds: s.Thresholds,
 	}
 	r.Summary.Links.Backend = s.Links.Backend
 	r.Summary.Outcome = measure.From(s)

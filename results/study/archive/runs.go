@@ -28,21 +28,21 @@ import (
 
 // A Run is what a list says of a recorded run.
 type Run struct {
-	Path    string // of its directory below that of the index, with slashes
-	Matrix  string // the path of the matrix that it is a cell of; "" for none
-	Started time.Time
-	Args    []string // system, topology, workload, fault
-	Version string   // of the system: "etcd 3.7.3"
-	Flags   []string // that were given, but for the seed: "rate=1000"
-	Seed    uint64
-	Verdict results.Status
-	Reason  string
-	Values  []float64 // of measure.All; NaN where a measure has none
-	File    Stamp     // of its summary
-	Worse   string    // who had the longest outage: "all clients", "writes" or "c2"; "" if there was none
-	Found   string    // damaged files, what was lost, stale or late, and missed thresholds; "" for nothing
-	Longest string    // the longest outage, or that there was none; "" without findings
-	Doubts  []results.Doubt
+	Path         string // of its directory below that of the index, with slashes
+	Matrix       string // the path of the matrix that it is a cell of; "" for none
+	Started      time.Time
+	Args         []string // system, topology, workload, fault
+	Version      string   // of the system: "etcd 3.7.3"
+	Flags        []string // that were given, but for the seed: "rate=1000"
+	Seed         uint64
+	Verdict      results.Status
+	Reason       string
+	Values       []float64 // of measure.All; NaN where a measure has none
+	File         Stamp     // of its summary
+	Worse        string    // who had the longest outage: "all clients", "writes" or "c2"; "" if there was none
+	Found        string    // damaged files, what was lost, stale or late, and missed thresholds; "" for nothing
+	Longest      string    // the longest outage, or that there was none; "" without findings
+	WarningKinds []results.WarningKind
 	// HadNoOutage reports that operations were sent, and their clients certainly had no outage.
 	HadNoOutage bool
 	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed anew.
@@ -284,13 +284,13 @@ func (r *Run) Shown() Shown {
 	}
 }
 
-// Doubtful says of how many of the runs each doubt is; "" for none.
-func Doubtful(all []*Run) string {
-	doubts := results.Doubts{}
+// WarningSummary says of how many of the runs each doubt is; "" for none.
+func WarningSummary(all []*Run) string {
+	warnings := results.WarningCounts{}
 	for _, r := range all {
-		doubts.Add(r.Doubts)
+		warnings.Add(r.WarningKinds)
 	}
-	return doubts.String()
+	return warnings.String()
 }
 
 // Has reports whether the path is a run, a matrix, or something in one, but not the data of nodes.

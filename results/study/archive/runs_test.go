@@ -255,7 +255,7 @@ func TestSpoiledTimesAreInNoSeries(t *testing.T) {
 	for i := range 4 {
 		r := resultstest.ComparedRun{Started: day0.AddDate(0, 0, i), Verdict: results.StatusInvalid, TTR: []float64{1000}, Interrupted: i == 3}
 		if i == 1 {
-			r.Edit = func(s *results.Summary) { s.Harness = []string{"the generator lagged"} }
+			r.Edit = func(s *results.Summary) { s.Inconclusive = []string{"the generator lagged"} }
 		}
 		r.Write(t, filepath.Join(root, fmt.Sprint(i)))
 	}
@@ -272,7 +272,7 @@ func TestSpoiledTimesAreInNoSeries(t *testing.T) {
 func TestUndecidedRunsAreInTheirSeries(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	root := t.TempDir()
-	for i, verdict := range []results.Status{results.StatusValid, results.StatusUnknown, results.StatusHarness} {
+	for i, verdict := range []results.Status{results.StatusValid, results.StatusUnknown, results.StatusInconclusive} {
 		r := resultstest.ComparedRun{Started: day0.AddDate(0, 0, i), Verdict: verdict, TTR: []float64{1000}}
 		r.Write(t, filepath.Join(root, fmt.Sprint(i)))
 	}

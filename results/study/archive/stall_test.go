@@ -66,10 +66,10 @@ func TestAnOldStallIsLeftOutOnlyIfItMayBeShort(t *testing.T) {
 
 func TestRecomputingKeepsARunStarved(t *testing.T) {
 	dir := workersRun(t, time.Second, time.Second, func(s *results.Summary) {
-		s.Definitions, s.Findings.Doubts = 14, []results.Doubt{results.DoubtStarved}
+		s.Definitions, s.Findings.WarningKinds = 14, []results.WarningKind{results.WarnStarved}
 	})
 	if r, err := Read(dir.Path()); err != nil || r.Outdated != nil || !r.Summary.Findings.Starved() {
-		t.Errorf("got the warnings %q, %v and %v, want starved", r.Summary.Findings.Doubts, r.Outdated, err)
+		t.Errorf("got the warnings %q, %v and %v, want starved", r.Summary.Findings.WarningKinds, r.Outdated, err)
 	}
 }
 
@@ -77,7 +77,7 @@ func TestRecomputingKeepsARunStarved(t *testing.T) {
 func TestEveryReaderGetsTheSameSummary(t *testing.T) {
 	const threshold = "stall < 1ms"
 	for name, tc := range map[string]struct {
-		doubts      []results.Doubt
+		warnings    []results.WarningKind
 		stored      check.Verdict
 		wantVerdict results.Status
 		want        check.Verdict
@@ -85,7 +85,7 @@ func TestEveryReaderGetsTheSameSummary(t *testing.T) {
 		"missed":               {nil, check.Invalid, results.StatusValid, check.Invalid},
 		"met by an old number": {nil, check.Valid, results.StatusValid, check.Invalid},
 		"starved": {
-			[]results.Doubt{results.DoubtStarved}, check.Unknown, results.StatusHarness, check.Unknown,
+			[]results.WarningKind{results.WarnStarved}, check.Unknown, results.StatusInconclusive, check.Unknown,
 		},
 	} {
 		path := t.TempDir()
@@ -95,7 +95,7 @@ func TestEveryReaderGetsTheSameSummary(t *testing.T) {
 		h, info, err := summary.Read(dir)
 		must(t, err)
 		old := summary.Of(h, info, []check.Result{{Name: "kibishii", Verdict: check.Valid}})
-		old.Definitions, old.Verdict, old.Findings.Doubts = 14, tc.wantVerdict, tc.doubts
+		old.Definitions, old.Verdict, old.Findings.WarningKinds = 14, tc.wantVerdict, tc.warnings
 		old.Thresholds = []check.Result{{Name: threshold, Verdict: tc.stored}}
 		must(t, dir.WriteSummary(old))
 

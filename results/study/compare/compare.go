@@ -43,7 +43,7 @@ func Compare(a, b Side, force bool, primary ...measure.Measure) (*Comparison, er
 		c.noteRedefined()
 		c.hideOutages(primary)
 		if c.mostRunsNeeded(Primary) > 0 {
-			c.Doubts = append(c.Doubts, results.DoubtRepeats)
+			c.WarningKinds = append(c.WarningKinds, results.WarnFewRepeats)
 		}
 	}
 	return c, err

@@ -83,7 +83,7 @@ func TestWhatIsLeftOut(t *testing.T) {
 		m := resultstest.ComparedLikeEtcd(rng, "etcd", 0)
 		switch i {
 		case 1:
-			m.Verdict = results.StatusHarness
+			m.Verdict = results.StatusInconclusive
 		case 2:
 			m.Interrupted, m.Verdict = true, results.StatusUnknown
 		case 3:
@@ -109,9 +109,9 @@ func TestWhatIsLeftOut(t *testing.T) {
 	if r := c.Cells[0].Result(measure.TimeToRecover); r.Interval != nil {
 		t.Errorf("an interval of three runs: %v", r.Interval)
 	}
-	harness := resultstest.ComparedSide(t, root, "none", 2, func(int) resultstest.ComparedRun { return resultstest.ComparedRun{Verdict: results.StatusHarness} })
+	inconclusive := resultstest.ComparedSide(t, root, "none", 2, func(int) resultstest.ComparedRun { return resultstest.ComparedRun{Verdict: results.StatusInconclusive} })
 	var none ErrNoResult
-	if _, err := Compare(load(t, harness), load(t, b), false); !errors.As(err, &none) || len(none.Left) != 2 {
+	if _, err := Compare(load(t, inconclusive), load(t, b), false); !errors.As(err, &none) || len(none.Left) != 2 {
 		t.Errorf("error is %v", err)
 	}
 }
@@ -303,7 +303,7 @@ func TestWhatARunMeasures(t *testing.T) {
 func TestInvalidRunsOfABrokenHarnessAreLeftOut(t *testing.T) {
 	dir := t.TempDir()
 	resultstest.ComparedRun{Verdict: results.StatusInvalid, Edit: func(s *results.Summary) {
-		s.Reason, s.Harness = "The system broke a promise: linearizable.", []string{"the generator lagged"}
+		s.Reason, s.Inconclusive = "The system broke a promise: linearizable.", []string{"the generator lagged"}
 	}}.Write(t, dir)
 	if _, why := read(dir); !strings.Contains(why, "linearizable") || !strings.Contains(why, "the generator lagged") {
 		t.Errorf("left out because %q", why)
@@ -414,10 +414,10 @@ func TestFindingsGoUp(t *testing.T) {
 		}))
 	}
 	b := side("b", results.Findings{Lost: &results.LostWrites{N: 225, Of: 951, Allowed: results.QuorumLost}})
-	c := compared(t, side("a", results.Findings{Doubts: []results.Doubt{results.DoubtBusy}}), b)
+	c := compared(t, side("a", results.Findings{WarningKinds: []results.WarningKind{results.WarnBusy}}), b)
 	wantText(t, textOf(c), "note: warning for A, of 3 runs: the run was disturbed (2 runs)\n",
 		"note: lost, stale or late in B, of 3 runs: in 2, such as "+b.Runs[1].Dir+": 225 writes lost\n")
-	if got := fmt.Sprint(c.Doubts); got != "[busy-machine few-repeats]" {
+	if got := fmt.Sprint(c.WarningKinds); got != "[busy-machine few-repeats]" {
 		t.Errorf("the doubts are %s", got)
 	}
 }

@@ -30,11 +30,11 @@ type Comparison struct {
 	Violations []string `json:"violations,omitempty"`
 	// Undecided has a sentence for each cell in which B is undecided more often than A, or a side has no conclusive run.
 	Undecided []string `json:"undecided,omitempty"`
-	// Doubts are those of any run, and whether the repeats are too few to show any difference.
-	Doubts  []results.Doubt `json:"doubts,omitempty"`
-	Notes   []string        `json:"notes"`
-	Level   float64         `json:"level"`
-	Figures []string        `json:"figures,omitempty"` // paths of their SVG files
+	// WarningKinds are those of any run, and whether the repeats are too few to show any difference.
+	WarningKinds []results.WarningKind `json:"doubts,omitempty"`
+	Notes        []string              `json:"notes"`
+	Level        float64               `json:"level"`
+	Figures      []string              `json:"figures,omitempty"` // paths of their SVG files
 
 	aliases axisAliases
 }

@@ -25,17 +25,17 @@ func FigureNotes(runs []Run) (notes []string) {
 		note("Simulated", func(r Run) bool { return !isReal(r) })
 	}
 	note("Invalid", func(r Run) bool { return r.Verdict == results.StatusInvalid })
-	note("Inconclusive, with passes only", func(r Run) bool { return r.Verdict == results.StatusHarness })
+	note("Inconclusive, with passes only", func(r Run) bool { return r.Verdict == results.StatusInconclusive })
 	note("Older summaries, without redefined measures", func(r Run) bool { return len(r.redefined) > 0 })
-	var warnings []results.Doubt
+	var warnings []results.WarningKind
 	for _, r := range runs {
-		warnings = append(warnings, results.ShownWarnings(r.Findings.Doubts)...)
+		warnings = append(warnings, results.ShownWarnings(r.Findings.WarningKinds)...)
 	}
 	slices.Sort(warnings)
 	for _, w := range slices.Compact(warnings) {
-		has := func(r Run) bool { return slices.Contains(results.ShownWarnings(r.Findings.Doubts), w) }
+		has := func(r Run) bool { return slices.Contains(results.ShownWarnings(r.Findings.WarningKinds), w) }
 		text := strings.ReplaceAll(string(w), "-", " ")
-		if w == results.DoubtSimulatedCongestionControl { // a legend may name one that never ran
+		if w == results.WarnSimulatedCongestionControl { // a legend may name one that never ran
 			text = unsimulatedText(runs, has)
 		}
 		note("Warning, "+text, has)

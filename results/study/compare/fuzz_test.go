@@ -28,7 +28,7 @@ func FuzzSummary(f *testing.F) {
 	for i, m := range []resultstest.ComparedRun{
 		{TTR: []float64{1200}, Gap: 1210, P50: 40, Rate: 96, Changes: 1},
 		{TTR: []float64{math.NaN(), 3}, Verdict: results.StatusInvalid, Flags: map[string]string{"rate": "100"}, Version: "none"},
-		{Verdict: results.StatusHarness, Kernel: "6.1\x1b[2J"},
+		{Verdict: results.StatusInconclusive, Kernel: "6.1\x1b[2J"},
 	} {
 		m.Write(f, good)
 		f.Add(content(good, results.PlanName), content(good, results.SummaryFile))
@@ -52,7 +52,7 @@ func FuzzSummary(f *testing.F) {
 		if why != "" {
 			return
 		}
-		if r.Verdict == results.StatusHarness {
+		if r.Verdict == results.StatusInconclusive {
 			t.Fatal("an inconclusive run counts")
 		}
 		for _, m := range measures() {

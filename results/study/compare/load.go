@@ -170,14 +170,14 @@ func runOf(dir string, from archive.Record, err error) (r Run, why string) {
 		return r, err.Error()
 	case out.Interrupted:
 		return r, "it was interrupted"
-	case out.Verdict == results.StatusHarness:
+	case out.Verdict == results.StatusInconclusive:
 		why := "inconclusive"
-		if len(out.Harness) > 0 {
-			why = "inconclusive: " + out.Harness[0]
+		if len(out.Inconclusive) > 0 {
+			why = "inconclusive: " + out.Inconclusive[0]
 		}
 		return r, why
-	case len(out.Harness) > 0: // a violation stays one, but measurements of a harness that misbehaved do not count
-		return r, fmt.Sprintf("%s: %s Its measurements do not count: %s", out.Verdict, out.Reason, out.Harness[0])
+	case len(out.Inconclusive) > 0: // a violation stays one, but measurements of a harness that misbehaved do not count
+		return r, fmt.Sprintf("%s: %s Its measurements do not count: %s", out.Verdict, out.Reason, out.Inconclusive[0])
 	}
 	r = newRun(dir, from)
 	if out.Degradation != nil {

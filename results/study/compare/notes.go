@@ -28,11 +28,11 @@ func (c *Comparison) noteSimulated(a, b []Run) {
 func (c *Comparison) noteFindings(a, b []Run) {
 	for side, runs := range [][]Run{a, b} {
 		of := fmt.Sprintf("%c, of %s", 'A'+side, runCountText(len(runs)))
-		doubts := results.Doubts{}
+		warnings := results.WarningCounts{}
 		var found []Run
 		for _, r := range runs {
-			doubts.Add(r.Findings.Doubts)
-			c.Doubts = append(c.Doubts, r.Findings.Doubts...)
+			warnings.Add(r.Findings.WarningKinds)
+			c.WarningKinds = append(c.WarningKinds, r.Findings.WarningKinds...)
 			for _, w := range series.AttemptWarnings(r.Dir) {
 				c.Notes = append(c.Notes, fmt.Sprintf("warning for %c: %s", 'A'+side, w))
 			}
@@ -44,12 +44,12 @@ func (c *Comparison) noteFindings(a, b []Run) {
 			c.Notes = append(c.Notes, fmt.Sprintf("lost, stale or late in %s: in %d, such as %s: %s",
 				of, len(found), found[0].Dir, found[0].Findings.Brief()))
 		}
-		if say := doubts.String(); say != "" {
+		if say := warnings.String(); say != "" {
 			c.Notes = append(c.Notes, "warning for "+of+": "+say)
 		}
 	}
-	slices.Sort(c.Doubts)
-	c.Doubts = slices.Compact(c.Doubts)
+	slices.Sort(c.WarningKinds)
+	c.WarningKinds = slices.Compact(c.WarningKinds)
 }
 
 // noteVersions notes the versions of the systems where they differ but are no axis, as the systems

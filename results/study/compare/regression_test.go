@@ -152,7 +152,7 @@ func TestViolationsAreWorse(t *testing.T) {
 				r.Verdict = results.StatusInvalid
 				r.Edit = func(s *results.Summary) {
 					if left {
-						s.Harness = []string{"the generator lagged"}
+						s.Inconclusive = []string{"the generator lagged"}
 					}
 				}
 			}
@@ -191,7 +191,7 @@ func TestNothingButViolations(t *testing.T) {
 		return load(t, resultstest.ComparedSide(t, t.TempDir(), "x", 3, func(int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{Verdict: verdict, Edit: func(s *results.Summary) {
 				if spoiled {
-					s.Harness = []string{"the generator lagged"}
+					s.Inconclusive = []string{"the generator lagged"}
 				}
 			}}
 		}))

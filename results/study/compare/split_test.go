@@ -39,7 +39,7 @@ func TestSplit(t *testing.T) {
 			Flags:  map[string]string{"failure-timeout": []string{"500ms", "1s", "1m0s"}[i%3]},
 		}
 		if i == 4 {
-			run.Verdict = results.StatusHarness
+			run.Verdict = results.StatusInconclusive
 		}
 		return run
 	})

@@ -60,7 +60,7 @@ func isInvalid(r Run) bool { return r.Verdict == results.StatusInvalid }
 
 // isUndecided reports whether the run ended, and has an undecided check or a finding about the store.
 func isUndecided(r Run) bool {
-	isDecided := isInvalid(r) || r.Verdict == results.StatusValid || r.Verdict == results.StatusHarness
+	isDecided := isInvalid(r) || r.Verdict == results.StatusValid || r.Verdict == results.StatusInconclusive
 	return !isDecided && !r.unfinished
 }
 

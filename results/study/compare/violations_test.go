@@ -45,12 +45,12 @@ func inRuns(n int, edit func(*results.Summary), faults ...string) plannedSide {
 
 func TestGateOnUndecidedRunsAndChecks(t *testing.T) {
 	undecided := func(s *results.Summary) { s.Verdict = results.StatusUnknown }
-	twoLeaders := func(s *results.Summary) { undecided(s); s.Harness = []string{"two nodes led in term 3"} }
+	twoLeaders := func(s *results.Summary) { undecided(s); s.Inconclusive = []string{"two nodes led in term 3"} }
 	interrupted := func(s *results.Summary) { undecided(s); s.Interrupted = true }
-	inconclusive := func(s *results.Summary) { s.Verdict = results.StatusHarness }
-	fails := func(check string, harness ...string) func(*results.Summary) {
+	inconclusive := func(s *results.Summary) { s.Verdict = results.StatusInconclusive }
+	fails := func(check string, defects ...string) func(*results.Summary) {
 		return func(s *results.Summary) {
-			s.Verdict, s.Findings.Violated, s.Harness = results.StatusInvalid, []string{check}, harness
+			s.Verdict, s.Findings.Violated, s.Inconclusive = results.StatusInvalid, []string{check}, defects
 		}
 	}
 	unnamed := func(s *results.Summary) { s.Verdict = results.StatusInvalid }

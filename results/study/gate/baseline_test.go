@@ -314,11 +314,11 @@ func TestStarvedRunsAndTheGate(t *testing.T) {
 		want   results.Status
 	}{
 		{"no worse", starve, results.StatusValid},
-		{"worse", func(s *settings) { s.starvedRuns, s.timeout = 5, 3 }, results.StatusHarness},
-		{"worse in one other run", func(s *settings) { s.starvedRuns, s.timeout = 4, 3 }, results.StatusHarness},
+		{"worse", func(s *settings) { s.starvedRuns, s.timeout = 5, 3 }, results.StatusInconclusive},
+		{"worse in one other run", func(s *settings) { s.starvedRuns, s.timeout = 4, 3 }, results.StatusInconclusive},
 		{"worse in four other runs", func(s *settings) { s.starvedRuns, s.timeout = 1, 3 }, results.StatusInvalid},
 		{"worse, with a burst in every run", func(s *settings) { s.disturbed, s.timeout = true, 3 }, results.StatusInvalid},
-		{"worse and accepted", func(s *settings) { starve(s); tripleTimeout(s); accept(s) }, results.StatusHarness},
+		{"worse and accepted", func(s *settings) { starve(s); tripleTimeout(s); accept(s) }, results.StatusInconclusive},
 		{
 			"worse without a gate", func(s *settings) { s.starvedRuns, s.timeout, s.request.Gate = 5, 3, false },
 			results.StatusValid,

@@ -106,7 +106,7 @@ func stoppedGate(c index.Change) bool { return c.Regression || c.Unknown }
 func (s *series) isMostlyDisturbed() bool {
 	disturbed := 0
 	for _, run := range s.now.runs {
-		if slices.Contains(run.Findings.Doubts, results.DoubtDisturbed) {
+		if slices.Contains(run.Findings.WarningKinds, results.WarnDisturbed) {
 			disturbed++
 		}
 	}

@@ -255,10 +255,10 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 		s.plan(&r.Plan)
 	}
 	if isTarget && cell.Repeat <= s.starvedRuns {
-		r.Summary.Findings.Doubts = []results.Doubt{results.DoubtStarved}
+		r.Summary.Findings.WarningKinds = []results.WarningKind{results.WarnStarved}
 	}
 	if s.disturbed {
-		r.Summary.Findings.Doubts = []results.Doubt{results.DoubtDisturbed}
+		r.Summary.Findings.WarningKinds = []results.WarningKind{results.WarnDisturbed}
 	}
 	draw := s.numbers
 	if s.loop != "" && cell.Args.Fault == "none" {

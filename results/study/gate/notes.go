@@ -52,11 +52,11 @@ func (c *comparer) noteRemoved() {
 
 // recordNotes sets the notes, with the warnings of the baselines' runs.
 func (c *comparer) recordNotes(all []*series, comparison *compare.Comparison) {
-	warnings, counted := results.Doubts{}, map[string]bool{}
+	warnings, counted := results.WarningCounts{}, map[string]bool{}
 	for _, s := range all {
 		for _, run := range s.cell.Runs[0] {
-			if len(run.Findings.Doubts) > 0 && !counted[run.Dir] {
-				warnings.Add(run.Findings.Doubts)
+			if len(run.Findings.WarningKinds) > 0 && !counted[run.Dir] {
+				warnings.Add(run.Findings.WarningKinds)
 				counted[run.Dir] = true
 			}
 		}

@@ -26,7 +26,7 @@ func thirdOfFailoversTripled(s *settings) {
 
 // addBurst gives the run a burst of other work that begins at that second. Outages begin at 0.
 func addBurst(r *archive.Record, from float64) {
-	r.Summary.Findings.Doubts = []results.Doubt{results.DoubtDisturbed}
+	r.Summary.Findings.WarningKinds = []results.WarningKind{results.WarnDisturbed}
 	r.Summary.Disturbances = []results.Disturbance{
 		{Cause: results.DisturbedByCPU, Span: [2]float64{from, from + 4}, Excuses: true},
 	}
@@ -171,7 +171,7 @@ func BenchmarkNightlyGateWithBursts(b *testing.B) {
 		for night := range 30 {
 			if x := w.next(func(_ int, s *settings) { bursts(rng, s); noisyMedian(w, s) }); night >= goodNights {
 				blamed.count(blamesTheStore(x))
-				inconclusive.count(x.Baseline.Status() == results.StatusHarness)
+				inconclusive.count(x.Baseline.Status() == results.StatusInconclusive)
 			}
 		}
 		for range 5 {

@@ -85,7 +85,7 @@ func (s *State) Add(t Try, o Outcome, known []matrix.Known) (fresh []string, fai
 		a.Faults[w] = tally
 	}
 	// A run that is inconclusive shows new things about the machine; one that fails as is known would lead there again.
-	if o.Summary.Verdict != results.StatusHarness && (failure == nil || failure.Explained(known) == "") {
+	if o.Summary.Verdict != results.StatusInconclusive && (failure == nil || failure.Explained(known) == "") {
 		fresh = s.see(slices.Concat(nearMisses(t, o.Summary), o.Traits))
 	}
 	if a.Yield *= 1 - memory; len(fresh) > 0 {

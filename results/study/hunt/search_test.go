@@ -153,7 +153,7 @@ func TestPrefersWhatShowedSomethingNew(t *testing.T) {
 func TestWhatIsNew(t *testing.T) {
 	s, try := parsed(t, nil), Try{Area: "a", Faults: []Fault{{Entry: "pause"}}}
 	slow, lagging := valid("log: x", "order: pause struck, leader healed", "order: pause struck, nobody leads"), valid("log: y")
-	slow.Summary.Settle, slow.Summary.Findings.Undecided, lagging.Summary.Verdict = new(20.0), []string{"watch"}, results.StatusHarness
+	slow.Summary.Settle, slow.Summary.Findings.Undecided, lagging.Summary.Verdict = new(20.0), []string{"watch"}, results.StatusInconclusive
 	for i, c := range []struct {
 		Outcome
 		want []string
@@ -180,7 +180,7 @@ func TestTables(t *testing.T) {
 		}
 	}
 	add(29, results.StatusValid, "pause", "", "")
-	add(5, results.StatusHarness, "pause", "", "")
+	add(5, results.StatusInconclusive, "pause", "", "")
 	add(2, results.StatusUnknown, "leader", "", "")
 	add(4, results.StatusInvalid, "power-cut", "recovers", "n1 ended: disk full")
 	add(1, results.StatusInvalid, "leader", "recovers", "n1 ended: disk full")

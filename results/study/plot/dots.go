@@ -169,7 +169,7 @@ func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
 		} else {
 			lines[len(lines)-1] = append(lines[len(lines)-1], at)
 		}
-		marks = append(marks, func() { d.mark(c, at, pt.doubtful) })
+		marks = append(marks, func() { d.mark(c, at, pt.hasWarning) })
 		if pt.isGap() {
 			marks = append(marks, func() { drawRing(c, d.color, at) })
 		}

@@ -66,7 +66,7 @@ func pointOf(x string, runs []compare.Run, m measure.Measure) (p point, ok bool)
 			continue
 		}
 		share := r.Unanswered[m.Name]
-		p.doubtful, p.wholeRun = p.doubtful || !r.Findings.Measured(), p.wholeRun || isWholeRun(r, m)
+		p.hasWarning, p.wholeRun = p.hasWarning || !r.Findings.Measured(), p.wholeRun || isWholeRun(r, m)
 		if m.OmitsUnanswered {
 			p.omitted = max(p.omitted, share)
 		}
@@ -156,7 +156,7 @@ func (f *figure) withMarks(rows [][]string) (all [][]string) {
 			unanswered = decimal(100 * slices.Max(p.unanswered))
 		}
 		all = append(all, append(rows[len(all)], decimal(slices.Min(p.values)), decimal(slices.Max(p.values)),
-			strings.Join(values, " "), strconv.FormatBool(p.doubtful), strconv.FormatBool(p.omits()), unanswered,
+			strings.Join(values, " "), strconv.FormatBool(p.hasWarning), strconv.FormatBool(p.omits()), unanswered,
 			strings.Join(sortedDecimals(p.values), " "), strconv.FormatBool(p.wholeRun)))
 	}
 	return all

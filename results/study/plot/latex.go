@@ -18,7 +18,7 @@ var tableMarks = []struct {
 	applies      func(point) bool
 }{
 	{`$^{\S}$`, "Has an invalid run.", func(p point) bool { return p.invalid }},
-	{`$^\ast$`, "Has a warning.", func(p point) bool { return p.doubtful }},
+	{`$^\ast$`, "Has a warning.", func(p point) bool { return p.hasWarning }},
 	{`$^\dagger$`, "Leaves out unanswered operations (over 1%).", point.omits},
 	{`$^\circ$`, "No outage: the longest gap.", point.isGap},
 	{`$^\ddagger$`, "No fault: the whole run.", func(p point) bool { return p.wholeRun }},

@@ -232,7 +232,7 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
 			if n > 1 && s.xMeasure == nil {
 				s.addKey("one run", func(c draw.Canvas, at vg.Point) { drawRun(c, grey.color, at) })
 			}
-			if p.doubtful {
+			if p.hasWarning {
 				s.addKey("has a warning", func(c draw.Canvas, at vg.Point) { grey.mark(c, at, true) })
 			}
 			if p.isGap() {

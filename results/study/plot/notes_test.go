@@ -13,7 +13,7 @@ func TestNotesGoToTheTerminal(t *testing.T) {
 	runs := sweepRuns("a", "b", "c")
 	runs[2].Axes[compare.VersionAxis] = results.Simulated
 	runs[0].Verdict = results.StatusInvalid
-	runs[1].Findings.Doubts = []results.Doubt{results.DoubtBusy}
+	runs[1].Findings.WarningKinds = []results.WarningKind{results.WarnBusy}
 	spec := specOf(t, plotspec.Spec{Name: "f", X: "fault"}, "p99")
 	wantLine := []string{"Partly simulated. Invalid runs. 2 warnings in the caption."}
 	if got := firstSheet(t, runs, spec).chart.Notes; !slices.Equal(got, wantLine) {

@@ -31,7 +31,7 @@ func TestOverviewHasEveryRow(t *testing.T) {
 				s.Verdict = results.StatusInvalid
 				s.Kibishii = &results.Kibishii{Files: 5, Outcomes: results.PassOutcomes{Passed: 7, Damaged: 1}}
 			case 2:
-				s.Verdict = results.StatusHarness
+				s.Verdict = results.StatusInconclusive
 			case 3:
 				continue
 			}
@@ -122,7 +122,7 @@ func TestOverviewHasTheStallAndAHiddenOutageOfAll(t *testing.T) {
 
 func TestOverviewIncludesARunThatDidNotRecover(t *testing.T) {
 	for verdict, want := range map[results.Status]string{
-		results.StatusUnknown: ",p50,ms,20,10 20 900,", results.StatusHarness: ",p50,ms,15,10 20,",
+		results.StatusUnknown: ",p50,ms,20,10 20 900,", results.StatusInconclusive: ",p50,ms,15,10 20,",
 	} {
 		x := &index.Index{Cells: index.Cells([]*study.Cell{{Label: "a"}, {Label: "a"}, {Label: "a"}, {Label: "b"}})}
 		for i, c := range x.Cells {
@@ -146,7 +146,7 @@ func TestOverviewIncludesARunThatDidNotRecover(t *testing.T) {
 			t.Errorf("%s: got the rows\n%s\nwant %q in them", verdict, rows, want)
 		}
 		got := bytes.Contains(caption, []byte("without numbers"))
-		if want := verdict == results.StatusHarness; got != want {
+		if want := verdict == results.StatusInconclusive; got != want {
 			t.Errorf("%s: is named as left out: got %t, want %t", verdict, got, want)
 		}
 	}

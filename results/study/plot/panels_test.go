@@ -110,7 +110,7 @@ func TestAnInconclusiveRunGivesOnlyItsPasses(t *testing.T) {
 	want := sheetWith(t, runs, args...)
 	inconclusive := runs[0]
 	inconclusive.Dir = t.TempDir() // reading its operations would fail
-	inconclusive.Verdict = results.StatusHarness
+	inconclusive.Verdict = results.StatusInconclusive
 	got := sheetWith(t, append(runs, inconclusive), args...)
 	for suffix, wantSame := range map[string]bool{"": true, "-cdf": true, "-passes": false} {
 		if same := slices.EqualFunc(got.tables[suffix], want.tables[suffix], slices.Equal); same != wantSame {

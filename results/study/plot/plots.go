@@ -256,17 +256,17 @@ func runsWith(runs []compare.Run, axis, value string) []compare.Run {
 
 // A point is the runs with one value on x, in one colour.
 type point struct {
-	x         string
-	values    []float64 // in order; +Inf where service did not recover
-	median    float64
-	low, high float64   // of the median's interval; NaN where there are too few runs for one
-	doubtful  bool      // the measurements of some run are
-	invalid   bool      // some run is
-	wholeRun  bool      // its runs had no fault, so their values are of the whole run and not of the measure's phase
-	omitted   float64   // of a latency: the largest share of a run's operations that it leaves out
-	gaps      int       // how many runs had no such outage, so that their value is only a gap
-	none      int       // how many of those its table lists as "none"
-	others    []float64 // the values of the other runs
+	x          string
+	values     []float64 // in order; +Inf where service did not recover
+	median     float64
+	low, high  float64   // of the median's interval; NaN where there are too few runs for one
+	hasWarning bool      // the measurements of some run are
+	invalid    bool      // some run is
+	wholeRun   bool      // its runs had no fault, so their values are of the whole run and not of the measure's phase
+	omitted    float64   // of a latency: the largest share of a run's operations that it leaves out
+	gaps       int       // how many runs had no such outage, so that their value is only a gap
+	none       int       // how many of those its table lists as "none"
+	others     []float64 // the values of the other runs
 
 	// unanswered has the unanswered share of each run whose value is "no answer".
 	unanswered []float64

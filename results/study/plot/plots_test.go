@@ -195,23 +195,23 @@ func TestLinesEndWhereServiceDidNotRecover(t *testing.T) {
 }
 
 // A median is hollow where the machine was busy in one of its runs.
-func TestDoubtfulPointsAreHollow(t *testing.T) {
+func TestPointsWithWarningsAreHollow(t *testing.T) {
 	all := runs(t)
-	all[0].Findings.Doubts = []results.Doubt{results.DoubtBusy}
+	all[0].Findings.WarningKinds = []results.WarningKind{results.WarnBusy}
 	ttr, _ := measure.Find("ttr")
 	const x = "--failure-timeout"
 	f := newFigure(&group{runs: all}, x, "", ttr, map[string][]string{x: {"250ms", "500ms", "1s"}})
 	for _, p := range f.series[0].points {
-		if p.doubtful != (p.x == all[0].Axes[x]) {
-			t.Errorf("%s is doubtful: %v", p.x, p.doubtful)
+		if p.hasWarning != (p.x == all[0].Axes[x]) {
+			t.Errorf("%s is doubtful: %v", p.x, p.hasWarning)
 		}
 		var drawn recorder.Canvas
-		style{color: colours[0]}.mark(draw.NewCanvas(&drawn, 100, 100), vg.Point{X: 50, Y: 50}, p.doubtful)
+		style{color: colours[0]}.mark(draw.NewCanvas(&drawn, 100, 100), vg.Point{X: 50, Y: 50}, p.hasWarning)
 		ring := slices.ContainsFunc(drawn.Actions, func(a recorder.Action) bool {
 			set, is := a.(*recorder.SetColor)
 			return is && set.Color == color.White
 		})
-		if ring != p.doubtful {
+		if ring != p.hasWarning {
 			t.Errorf("%s is drawn as a ring: %v", p.x, ring)
 		}
 	}

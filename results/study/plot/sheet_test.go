@@ -72,7 +72,7 @@ func TestWarningsReachTheFigure(t *testing.T) {
 	if notes := sheetOf(t, all, "ttr").notes; len(notes) > 0 {
 		t.Errorf("runs without warnings have the notes %q", notes)
 	}
-	all[0].Findings.Doubts, all[1].Verdict = []results.Doubt{results.DoubtBusy}, results.StatusInvalid
+	all[0].Findings.WarningKinds, all[1].Verdict = []results.WarningKind{results.WarnBusy}, results.StatusInvalid
 	want := []string{"Invalid: 1 of 48 runs.", "Warning, disturbed: 1 of 48 runs."}
 	if notes := sheetOf(t, all, "ttr").notes; !slices.Equal(notes, want) {
 		t.Errorf("notes %q, want %q", notes, want)
@@ -135,7 +135,7 @@ func TestOneLineStandsForTheNotes(t *testing.T) {
 		r.Axes["--arrival-process"], r.Axes[compare.VersionAxis] = "closed", results.Simulated
 		all[i] = compare.Run{Dir: r.Dir, Axes: r.Axes, Values: r.Values} // its record has an open loop
 	}
-	all[0].Findings.Doubts = []results.Doubt{results.DoubtBusy}
+	all[0].Findings.WarningKinds = []results.WarningKind{results.WarnBusy}
 	s := sheetWith(t, all, "--panel=ttr", "--y-limits=600:900")
 	if want := []string{"Simulated. 1 warning in the caption."}; !slices.Equal(s.chart.Notes, want) {
 		t.Errorf("got the notes %q, want %q", s.chart.Notes, want)
@@ -287,7 +287,7 @@ func TestTableHasTheRangeAndTheRuns(t *testing.T) {
 			Values: map[string]float64{"p99": p99},
 		})
 	}
-	all[0].Findings.Doubts = []results.Doubt{results.DoubtBusy}
+	all[0].Findings.WarningKinds = []results.WarningKind{results.WarnBusy}
 	table := sheetWith(t, all, "--panel=p99", "--columns=system").tables[""]
 	for i, want := range []string{
 		"rate,measure,unit,n,never,median,low,high,system,min,max,values,warning,omits_unanswered,unanswered_percent," +

@@ -24,7 +24,7 @@ func TestLaTeXTableHasTheDrawnMedians(t *testing.T) {
 			})
 			if r := &all[len(all)-1]; loss == "5" {
 				r.Values["throughput"] = 1234.5
-				r.Findings.Doubts = []results.Doubt{results.DoubtBusy}
+				r.Findings.WarningKinds = []results.WarningKind{results.WarnBusy}
 				r.Unanswered = map[string]float64{"p99": 0.5}
 			}
 		}

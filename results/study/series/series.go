@@ -183,7 +183,7 @@ func (s *Series) prepareRepeat(r Run, runErr error) error {
 }
 
 func isInconclusive(r Run, err error) bool {
-	return errors.As(err, new(*Error)) || (err == nil && r.Summary.Verdict == results.StatusHarness)
+	return errors.As(err, new(*Error)) || (err == nil && r.Summary.Verdict == results.StatusInconclusive)
 }
 
 func (s *Series) repeats() int {
@@ -199,7 +199,7 @@ func (s *Series) Made(p Plan) (r Run, ok bool) {
 	r = Run{Plan: p, Dir: filepath.Join(s.Location, s.Runs, p.Name)}
 	var err error
 	r.Summary, err = Summary(r.Dir)
-	needsRepeat := r.Summary.Verdict == results.StatusHarness && s.repeats() != 0
+	needsRepeat := r.Summary.Verdict == results.StatusInconclusive && s.repeats() != 0
 	return r, err == nil && p.counts(r.Summary) && !needsRepeat
 }
 

@@ -89,11 +89,11 @@ func (f *runs) plan(name string, verdicts ...results.Status) Plan {
 // What says nothing about the store is set aside and made again, but not for ever; what is finished is not
 // made again by the next call, and neither is what belongs to another shard.
 func TestOnlyWhatIsMissingIsMade(t *testing.T) {
-	const valid, invalid, harness = results.StatusValid, results.StatusInvalid, results.StatusHarness
+	const valid, invalid, inconclusive = results.StatusValid, results.StatusInvalid, results.StatusInconclusive
 	f := &runs{tried: map[string]int{}}
 	other := f.plan("other", valid)
 	other.Elsewhere = true
-	plans := []Plan{f.plan("valid", valid), f.plan("invalid", invalid), f.plan("busy", harness, valid), f.plan("below/crashed", "", valid), f.plan("always", harness), other}
+	plans := []Plan{f.plan("valid", valid), f.plan("invalid", invalid), f.plan("busy", inconclusive, valid), f.plan("below/crashed", "", valid), f.plan("always", inconclusive), other}
 	s := &Series{Location: t.TempDir(), Jobs: 3, Repeats: 2}
 	var again []string
 	s.Again = func(r Run, err error, aside string) error {

@@ -13,11 +13,11 @@ import (
 func TestAttemptsThatFoundSomethingAreNamed(t *testing.T) {
 	failed := []check.Result{{Name: "uniform durable", Verdict: check.Invalid}}
 	attempts := []results.Summary{
-		{Verdict: results.StatusHarness, Checks: failed},
-		{Verdict: results.StatusHarness},
-		{Verdict: results.StatusHarness, StoreFindings: []string{"n1 and n2 both led term 3"}},
+		{Verdict: results.StatusInconclusive, Checks: failed},
+		{Verdict: results.StatusInconclusive},
+		{Verdict: results.StatusInconclusive, StoreFindings: []string{"n1 and n2 both led term 3"}},
 		{Verdict: results.StatusInvalid, Checks: failed}, // set aside because its input changed
-		{Verdict: results.StatusHarness, Checks: []check.Result{{Verdict: check.Invalid, NotGuaranteed: true}}},
+		{Verdict: results.StatusInconclusive, Checks: []check.Result{{Verdict: check.Invalid, NotGuaranteed: true}}},
 	}
 	// The layouts of repeats, comparisons and matrices.
 	for _, layout := range []struct{ runs, name string }{{"", "seed-1"}, {"", "A/seed-1"}, {"cells", "leader"}} {

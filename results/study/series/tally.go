@@ -13,19 +13,19 @@ func Conclusive(runs []results.Summary) (conclusive []results.Summary, verdicts 
 	by := map[results.Status]int{}
 	for _, s := range runs {
 		by[s.Verdict]++
-		if s.Verdict != results.StatusHarness {
+		if s.Verdict != results.StatusInconclusive {
 			conclusive = append(conclusive, s)
 		}
 	}
 	var counts []string
-	order := []results.Status{results.StatusValid, results.StatusInvalid, results.StatusUnknown, results.StatusHarness}
+	order := []results.Status{results.StatusValid, results.StatusInvalid, results.StatusUnknown, results.StatusInconclusive}
 	for _, v := range order {
 		if by[v] > 0 || v == results.StatusValid {
 			counts = append(counts, fmt.Sprintf("%d %s", by[v], v.Label()))
 		}
 	}
 	verdicts = strings.Join(counts, ", ")
-	if by[results.StatusHarness] > 0 {
+	if by[results.StatusInconclusive] > 0 {
 		verdicts += " (left out)"
 	}
 	return conclusive, verdicts

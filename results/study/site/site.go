@@ -103,7 +103,7 @@ type sheet struct {
 
 	comparison []byte // a whole page, which takes the place of the sheet
 
-	Doubtful string // of the runs in Rows
+	Warnings string // of the runs in Rows
 }
 
 // A row is a run in the list.
@@ -218,7 +218,7 @@ func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 		}
 	}
 	differ := archive.Differences(all)
-	s.Doubtful = archive.Doubtful(all)
+	s.Warnings = archive.WarningSummary(all)
 	if s.Static {
 		for _, m := range measure.All() {
 			name := m.Title() + "|" + m.Unit + "|" + m.Format(math.Inf(1))

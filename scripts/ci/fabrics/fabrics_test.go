@@ -157,7 +157,7 @@ func TestDisagreementIsFound(t *testing.T) {
 		"6 % slower":   {run(results.StatusValid, &results.Quantiles{P50: 106}), false},
 		"6 % faster":   {run(results.StatusValid, &results.Quantiles{P50: 94}), false},
 		"no answers":   {run(results.StatusValid, nil), false},
-		"inconclusive": {run(results.StatusHarness, usual.Latency.Before), false},
+		"inconclusive": {run(results.StatusInconclusive, usual.Latency.Before), false},
 	} {
 		if err := disagreement(tc.other, usual); (err == nil) != tc.agree {
 			t.Errorf("%s: got %v, want agreement %v", name, err, tc.agree)

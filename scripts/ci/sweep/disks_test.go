@@ -39,7 +39,7 @@ func TestHealthyWithDiskFaultsIsValid(t *testing.T) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()
 			if s := simulatedSummary(t, line); s.Verdict != results.StatusValid && !hadNothingToJudge(s) {
-				t.Errorf("%s: got %s %q, want a valid run", line, s.Answer, s.Harness)
+				t.Errorf("%s: got %s %q, want a valid run", line, s.Answer, s.Inconclusive)
 			}
 		})
 	}

@@ -84,7 +84,7 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 		return
 	}
 	if s.Verdict != results.StatusValid {
-		t.Fatalf("got %s\n%q\n%v\nwant a valid run", s.Answer, s.Harness, s.Checks)
+		t.Fatalf("got %s\n%q\n%v\nwant a valid run", s.Answer, s.Inconclusive, s.Checks)
 	}
 	if returned := s.Rejoin != nil && !s.Rejoin.Censored; returned != (s.FaultFrom != nil) {
 		t.Errorf("got rejoin %+v after %d kills", s.Rejoin, len(s.Injections))
@@ -124,8 +124,8 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 func expectOnlyRecoveryUnknown(t *testing.T, s results.Summary) {
 	t.Helper()
 	isOpen := func(c check.Result) bool { return c.Verdict != check.Valid && c.Name != "recovers" }
-	if s.Verdict != results.StatusUnknown || slices.ContainsFunc(s.Checks, isOpen) || len(s.Harness) > 0 {
-		t.Errorf("got %s\n%q\n%v\nwant that only recovers is unknown", s.Answer, s.Harness, s.Checks)
+	if s.Verdict != results.StatusUnknown || slices.ContainsFunc(s.Checks, isOpen) || len(s.Inconclusive) > 0 {
+		t.Errorf("got %s\n%q\n%v\nwant that only recovers is unknown", s.Answer, s.Inconclusive, s.Checks)
 	}
 }
 
@@ -182,7 +182,7 @@ func TestHealthyReal(t *testing.T) {
 			location, s := runReal(t, row{line})
 			if s.TooBusy {
 				starved++
-				t.Skipf("the machine starved the run: %q", s.Harness)
+				t.Skipf("the machine starved the run: %q", s.Inconclusive)
 			}
 			dir, err := results.Open(location)
 			if err != nil {

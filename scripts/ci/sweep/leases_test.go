@@ -19,7 +19,7 @@ func TestLosingFollowersLosesNoLease(t *testing.T) {
 		s := simulatedSummary(t, "lease "+fault+" simple --duration=30s")
 		l := s.Findings.Leases
 		if s.Verdict != results.StatusValid || l == nil || l.N > 0 {
-			t.Errorf("%s: got %s %q and the leases %+v, want a valid run that loses none", fault, s.Answer, s.Harness, l)
+			t.Errorf("%s: got %s %q and the leases %+v, want a valid run that loses none", fault, s.Answer, s.Inconclusive, l)
 		}
 	}
 }
@@ -49,7 +49,7 @@ func TestOnlyUnansweredKeepAlivesAreRepeated(t *testing.T) {
 	}
 	isRetry := func(o history.Op) bool { return o.Stage == history.Retry }
 	h.Ops[slices.IndexFunc(h.Ops, isRetry)].Lease = 1 // it ended long before
-	if got := summarise(t, p, h).Harness; !strings.Contains(strings.Join(got, "\n"), "repeats no unanswered") {
+	if got := summarise(t, p, h).Inconclusive; !strings.Contains(strings.Join(got, "\n"), "repeats no unanswered") {
 		t.Errorf("with a retry of another lease: got %q, want a defect", got)
 	}
 }

@@ -78,8 +78,8 @@ func TestNodeThatDoesNotReturnOnLiftedLinksIsInvalid(t *testing.T) {
 			t.Fatalf("got %s, want an invalid run in which %s did not serve", s.Answer, node)
 		}
 		waited := p.SettleTimeout().Seconds()
-		if u.Timeout != waited || !slices.Equal(u.NotChecked, []string{node}) || len(s.Harness) > 0 {
-			t.Errorf("got %+v and %q, want %v s and only %s unchecked", u, s.Harness, waited, node)
+		if u.Timeout != waited || !slices.Equal(u.NotChecked, []string{node}) || len(s.Inconclusive) > 0 {
+			t.Errorf("got %+v and %q, want %v s and only %s unchecked", u, s.Inconclusive, waited, node)
 		}
 		expectLossesFound(t, p, h)
 	}
@@ -136,7 +136,7 @@ func TestUnfinishedCollectionAccusesNobody(t *testing.T) {
 		"lock leader simple --duration=6s", "lease none simple --duration=15s",
 	}
 	endings := [][]history.Event{
-		nil, {history.NewInterrupted("by a signal")}, {history.NewHarness("collect the changes: timeout")},
+		nil, {history.NewInterrupted("by a signal")}, {history.NewInconclusive("collect the changes: timeout")},
 		{history.NewUnsettled(50*time.Second, "n2 does not serve")},
 	}
 	const cuts = 60
@@ -236,7 +236,7 @@ func TestOwnRequestsOutwaitTheLinks(t *testing.T) {
 	} {
 		s := simulatedSummary(t, "uniform none simple --max-key=9 --duration=10s "+flags)
 		if s.Verdict != results.StatusValid {
-			t.Errorf("%s: got %s %q, want a valid run", flags, s.Answer, s.Harness)
+			t.Errorf("%s: got %s %q, want a valid run", flags, s.Answer, s.Inconclusive)
 		}
 	}
 }

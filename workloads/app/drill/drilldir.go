@@ -86,11 +86,11 @@ func ReportOf(dir string, x *index.Index) *Report {
 // machineWarnings warns of disturbed runs, in which a drill may miss a bug. The drill's rows
 // already have the warnings about the application.
 func machineWarnings(x *index.Index) string {
-	all := results.Doubts{}
+	all := results.WarningCounts{}
 	for _, c := range x.Cells {
-		all.Add(c.Findings().Doubts)
+		all.Add(c.Findings().WarningKinds)
 	}
-	return results.Doubts{results.DoubtDisturbed: all[results.DoubtDisturbed]}.String()
+	return results.WarningCounts{results.WarnDisturbed: all[results.WarnDisturbed]}.String()
 }
 
 // newResult returns what the index knows of the cell.

@@ -11,13 +11,13 @@ import (
 )
 
 func TestHeadlineWarnsOfABusyMachine(t *testing.T) {
-	for warning, want := range map[results.Doubt]string{
-		results.DoubtStarved: "the run was disturbed (1 run).",
-		results.DoubtBusy:    "the run was disturbed (1 run).",
-		results.DoubtAppRule: "",
+	for warning, want := range map[results.WarningKind]string{
+		results.WarnStarved: "the run was disturbed (1 run).",
+		results.WarnBusy:    "the run was disturbed (1 run).",
+		results.WarnAppRule: "",
 	} {
 		c := index.Cells([]*matrix.Cell{{Name: "c", Label: "cut-off", Flags: plan.Flags{"app-drill": {"survey"}}}})[0]
-		s := results.Summary{Verdict: results.StatusValid, Findings: results.Findings{Doubts: []results.Doubt{warning}}}
+		s := results.Summary{Verdict: results.StatusValid, Findings: results.Findings{WarningKinds: []results.WarningKind{warning}}}
 		c.State, c.Outcome = index.Finished, index.Judge(c, s)
 		x := &index.Index{Cells: []*index.Cell{c}, Verdict: results.StatusValid, FailOnWarning: true}
 		r := ReportOf(t.TempDir(), x)

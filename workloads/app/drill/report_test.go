@@ -65,7 +65,7 @@ func TestEachBugIsOneProblem(t *testing.T) {
 		"a warning that fails elsewhere": {
 			[]*Result{ended("x", results.StatusValid, a), failed("y", a)}, "✗ app on c2 lost a in y, x (warning)",
 		},
-		"an inconclusive run":    {[]*Result{ended("x", results.StatusHarness, a)}, ""},
+		"an inconclusive run":    {[]*Result{ended("x", results.StatusInconclusive, a)}, ""},
 		"etcd's own failure":     {[]*Result{ofStore}, "✗ etcd failed the check durable in x"},
 		"a threshold":            {[]*Result{slow}, "✗ the run missed a threshold in x | ! app on c2 lost a in x"},
 		"a run that is not read": {[]*Result{{Name: "x", Verdict: results.StatusInvalid}}, "✗ x failed in x"},
@@ -93,7 +93,7 @@ func TestPrint(t *testing.T) {
 	narrowed.Repeat = []string{"--request", "put e"}
 	all := []*Result{
 		ended("baseline", results.StatusValid), ended("cold-start", results.StatusValid),
-		ended("no-quorum", results.StatusHarness), failed("compacted", narrowed),
+		ended("no-quorum", results.StatusInconclusive), failed("compacted", narrowed),
 		failed("cut-off", lost(c1, "a"), lost(c1, "b"), lost(c1, "c"), lost(c1, "d")),
 	}
 	all[0].Events = []history.Event{exit, covered("requests", "put a", "get b"), covered("watches", "cfg/")}

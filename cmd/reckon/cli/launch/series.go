@@ -214,8 +214,8 @@ func List(s *series.Series, plans []series.Plan, called func(i int) string) (all
 // describeResult returns a run's result in a few words: "valid, recovered in 1.20 s". It reports no recovery for a
 // fault that caused no overall outage, and none at all if the longest outage was that of only some clients.
 func describeResult(s results.Summary) string {
-	if s.Verdict == results.StatusHarness {
-		return "inconclusive, and left out: " + history.Printable(strings.Join(s.Harness, "; "))
+	if s.Verdict == results.StatusInconclusive {
+		return "inconclusive, and left out: " + history.Printable(strings.Join(s.Inconclusive, "; "))
 	}
 	line := s.Verdict.String()
 	if d := s.Findings.Away(); d != nil && d.Scope != results.OfAll {
@@ -235,7 +235,7 @@ func describeResult(s results.Summary) string {
 
 // reportRetry prints why the run is retried.
 func reportRetry(r series.Run, err error, aside string) error {
-	why := strings.Join(r.Summary.Harness, "; ")
+	why := strings.Join(r.Summary.Inconclusive, "; ")
 	if err != nil {
 		why = err.Error()
 	}

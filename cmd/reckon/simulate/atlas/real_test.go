@@ -71,7 +71,7 @@ func TestRealSample(t *testing.T) {
 		if err != nil || len(f) != 5 {
 			t.Fatalf("%s: %q: %v", realFile, line, err)
 		}
-		if f[1] != results.StatusValid.String() && f[1] != results.StatusHarness.String() {
+		if f[1] != results.StatusValid.String() && f[1] != results.StatusInconclusive.String() {
 			t.Errorf("%v: real etcd was %s", g, f[1])
 		}
 		// New leaders while cut, and whether there was none until the heal.

@@ -119,7 +119,7 @@ func (t *tuner) simulateTrial(ctx context.Context, r trial) (string, error) {
 func (t *tuner) warnings(s Setup) (texts []string, err error) {
 	sum, err := t.summarise(context.Background(), trial{Setup: s, killLeader: true, seed: 1})
 	for _, w := range sum.Findings.SimulatorWarnings() {
-		if w != results.DoubtSimulatedLatency { // the study shows no latency
+		if w != results.WarnSimulatedLatency { // the study shows no latency
 			texts = append(texts, "Warning: "+w.Text()+".")
 		}
 	}

@@ -74,7 +74,7 @@ func meanFlushTime(runs []results.Summary) time.Duration {
 func baselineLatency(runs []results.Summary) float64 {
 	var all []float64
 	for _, s := range runs {
-		if before := s.Latency.Before; before != nil && s.Verdict != results.StatusHarness {
+		if before := s.Latency.Before; before != nil && s.Verdict != results.StatusInconclusive {
 			all = append(all, before.P50)
 		}
 	}

@@ -213,7 +213,7 @@ func (b Bug) Judge(s results.Summary) (v check.Verdict, evidence string) {
 		return held.Verdict, held.Detail
 	}
 	for _, r := range s.Checks {
-		if r.Name == b.Check && !(r.Verdict == check.Valid && s.Verdict == results.StatusHarness) {
+		if r.Name == b.Check && !(r.Verdict == check.Valid && s.Verdict == results.StatusInconclusive) {
 			return r.Verdict, r.Detail
 		}
 	}

@@ -79,7 +79,7 @@ func TestJudge(t *testing.T) {
 		"another check finds something": {run(results.StatusInvalid, check.Result{Name: "durable", Verdict: check.Invalid}, check.Result{Name: "watch", Verdict: check.Valid}), check.Valid},
 		"its check does":                {run(results.StatusInvalid, check.Result{Name: "watch", Verdict: check.Invalid}), check.Invalid},
 		"its check was not made":        {run(results.StatusValid, check.Result{Name: "durable", Verdict: check.Valid}), check.Unknown},
-		"the run is inconclusive":       {run(results.StatusHarness, check.Result{Name: "watch", Verdict: check.Valid}), check.Unknown},
+		"the run is inconclusive":       {run(results.StatusInconclusive, check.Result{Name: "watch", Verdict: check.Valid}), check.Unknown},
 	} {
 		if got, _ := b.Judge(tc.s); got != tc.want {
 			t.Errorf("%s: %v, want %v", what, got, tc.want)

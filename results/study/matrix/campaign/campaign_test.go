@@ -67,26 +67,26 @@ func run(t *testing.T, text string, o Options, comes func(*index.Cell, int) *res
 // A run that crashes takes no other along; one that is no result is tried again, and that is on
 // record.
 func TestCrashAndRetry(t *testing.T) {
-	d, s := run(t, small, Options{Jobs: 1, RetryHarness: 1}, func(c *index.Cell, attempt int) *results.Summary {
+	d, s := run(t, small, Options{Jobs: 1, RetryInconclusive: 1}, func(c *index.Cell, attempt int) *results.Summary {
 		out := ran(results.StatusValid, 100, new(1.0))
 		switch {
 		case c.Number == 1:
 			return nil
 		case c.Number == 2 && attempt == 1:
-			out = ran(results.StatusHarness, 100, new(1.0))
+			out = ran(results.StatusInconclusive, 100, new(1.0))
 		}
 		return &out
 	})
 	first, second := d.Index.Cells[0], d.Index.Cells[1]
-	if o := first.Outcome; o.Verdict != results.StatusHarness || !strings.Contains(o.Reason, "panic") || len(o.Attempts) != 1 || s.tried[first.Name] != 2 {
+	if o := first.Outcome; o.Verdict != results.StatusInconclusive || !strings.Contains(o.Reason, "panic") || len(o.Attempts) != 1 || s.tried[first.Name] != 2 {
 		t.Errorf("the crash: %+v", o)
 	}
-	if o := second.Outcome; o.Verdict != results.StatusValid || len(o.Attempts) != 1 || o.Attempts[0].Verdict != results.StatusHarness {
+	if o := second.Outcome; o.Verdict != results.StatusValid || len(o.Attempts) != 1 || o.Attempts[0].Verdict != results.StatusInconclusive {
 		t.Errorf("the retry: %+v", o)
 	} else if _, err := os.Stat(d.Path(o.Attempts[0].Dir, "summary.json")); err != nil {
 		t.Errorf("the earlier attempt was not kept: %v", err)
 	}
-	if x := d.Index; x.Verdict != results.StatusHarness || x.Counts[results.StatusValid] != 7 || x.Unfinished != 0 {
+	if x := d.Index; x.Verdict != results.StatusInconclusive || x.Counts[results.StatusValid] != 7 || x.Unfinished != 0 {
 		t.Errorf("%s: %s", x.Verdict, x.Reason)
 	}
 	// Resumed, nothing that is finished is run again, a crash neither.
@@ -107,9 +107,9 @@ func TestInterruptedRetry(t *testing.T) {
 		must(t, err)
 		ctx, cancel := context.WithCancel(t.Context())
 		tries := 0
-		must(t, d.Run(ctx, Options{Jobs: 1, RetryHarness: 1, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
+		must(t, d.Run(ctx, Options{Jobs: 1, RetryInconclusive: 1, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
 			if tries++; tries == 1 {
-				s := ran(results.StatusHarness, 100, new(1.0))
+				s := ran(results.StatusInconclusive, 100, new(1.0))
 				record(t, d, c, s)
 			} else {
 				cancel()
@@ -143,14 +143,14 @@ func TestJobs(t *testing.T) {
 	s := &starter{t: t, dir: d, tried: map[string]int{}, comes: func(c *index.Cell, attempt int) *results.Summary {
 		s := invented(c)
 		if s.Verdict = results.StatusValid; c.Number%2 == 0 && attempt == 1 {
-			s.Verdict = results.StatusHarness
+			s.Verdict = results.StatusInconclusive
 		}
 		return &s
 	}}
 	var under, most atomic.Int32
 	var once sync.Once
 	two, told := make(chan struct{}), 0
-	must(t, d.Run(t.Context(), Options{Jobs: 2, RetryHarness: 1, Watch: func(*index.Cell) { told++ }, Start: func(ctx context.Context, c *index.Cell, dir, log string) Exit {
+	must(t, d.Run(t.Context(), Options{Jobs: 2, RetryInconclusive: 1, Watch: func(*index.Cell) { told++ }, Start: func(ctx context.Context, c *index.Cell, dir, log string) Exit {
 		n := under.Add(1)
 		defer under.Add(-1)
 		for m := most.Load(); n > m && !most.CompareAndSwap(m, n); m = most.Load() {
@@ -260,7 +260,7 @@ func TestTableIsRectangular(t *testing.T) {
 
 func TestJUnit(t *testing.T) {
 	d, _ := run(t, small+"expect: {invalid: [{system: memory-liar, number-nodes: 3}]}\n", Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
-		s := ran([]results.Status{"", results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown, results.StatusValid, results.StatusValid, results.StatusInvalid, results.StatusInvalid}[c.Number], 100, new(1.0))
+		s := ran([]results.Status{"", results.StatusValid, results.StatusInvalid, results.StatusInconclusive, results.StatusUnknown, results.StatusValid, results.StatusValid, results.StatusInvalid, results.StatusInvalid}[c.Number], 100, new(1.0))
 		if s.Verdict == results.StatusInvalid {
 			s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid, Detail: "lost a <write> of \x00\x1b[31m ]]> it"}}
 		}

@@ -19,7 +19,7 @@ func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, 
 	t.Helper()
 	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
 		s, file := invented(c), results.PlanFile{Args: c.Args, Seed: c.Seed, Flags: c.Plan().Flags}
-		s.Verdict, s.Harness, s.LoadEnd, s.Throughput.Offered = results.StatusValid, nil, 9, 100
+		s.Verdict, s.Inconclusive, s.LoadEnd, s.Throughput.Offered = results.StatusValid, nil, 9, 100
 		file.Versions = results.ThisVersions()
 		file.PlanVersion = results.PlanVersion
 		edit(c, &file, &s)

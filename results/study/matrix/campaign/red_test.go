@@ -51,7 +51,7 @@ func TestAFailedRunCountsWithoutItsReport(t *testing.T) {
 			recordWithoutReport(t, d, c, s)
 			return Exit{Status: -1, Why: "signal: killed"}
 		}
-		must(t, d.Run(t.Context(), Options{Jobs: 1, RetryHarness: 1, Start: start}))
+		must(t, d.Run(t.Context(), Options{Jobs: 1, RetryInconclusive: 1, Start: start}))
 		if counts := attempts == 1 && c.Outcome.Metrics != nil; counts != tc.counts || c.Outcome.Report {
 			t.Errorf("%s: got %d attempts and %+v, want that it counts: %t", tc.name, attempts, c.Outcome, tc.counts)
 		}

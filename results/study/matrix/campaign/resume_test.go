@@ -54,7 +54,7 @@ func TestResumeReadsFinishedRuns(t *testing.T) {
 	c := d.Index.Cells[0]
 	want := *c.Outcome.Metrics.Unavailability
 	c.Outcome.Metrics.Unavailability, c.Outcome.Metrics.Censored = new(1.0), true
-	c.Outcome.Took, c.Outcome.Attempts = 7, []index.Attempt{{Verdict: results.StatusHarness}}
+	c.Outcome.Took, c.Outcome.Attempts = 7, []index.Attempt{{Verdict: results.StatusInconclusive}}
 	must(t, d.writeIndex())
 	again, err := Resume(d.Path())
 	must(t, err)
@@ -202,11 +202,11 @@ func interrupted(t *testing.T) *Dir {
 
 // A cell whose verdict was harness is run again by a later session that allows more attempts, and a
 // session of limited time leaves cells to the next.
-func TestLaterSessionRetriesHarness(t *testing.T) {
+func TestLaterSessionRetriesInconclusiveRuns(t *testing.T) {
 	d, _ := run(t, small, Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
 		out := ran(results.StatusValid, 100, new(1.0))
 		if c.Number <= 2 {
-			out = ran(results.StatusHarness, 100, new(1.0))
+			out = ran(results.StatusInconclusive, 100, new(1.0))
 		}
 		return &out
 	})
@@ -214,7 +214,7 @@ func TestLaterSessionRetriesHarness(t *testing.T) {
 		again, err := Resume(d.Path())
 		must(t, err)
 		s := &starter{t: t, dir: again, comes: func(c *index.Cell, _ int) *results.Summary { s := invented(c); return &s }, tried: map[string]int{}}
-		must(t, again.Run(t.Context(), Options{Jobs: 1, RetryHarness: 1, Within: time.Nanosecond, Start: s.start}))
+		must(t, again.Run(t.Context(), Options{Jobs: 1, RetryInconclusive: 1, Within: time.Nanosecond, Start: s.start}))
 		if len(s.tried) != 1 || again.Index.Unfinished != want {
 			t.Errorf("session %d ran %v and left %d, want one run and %d left", session+1, s.tried, again.Index.Unfinished, want)
 		}
@@ -222,7 +222,7 @@ func TestLaterSessionRetriesHarness(t *testing.T) {
 	last, err := Open(d.Path())
 	must(t, err)
 	for _, c := range last.Index.Cells[:2] {
-		if o := c.Outcome; o.Verdict == results.StatusHarness || len(o.Attempts) != 1 {
+		if o := c.Outcome; o.Verdict == results.StatusInconclusive || len(o.Attempts) != 1 {
 			t.Errorf("%s: %s after %d earlier attempts", c.Name, o.Verdict, len(o.Attempts))
 		}
 	}

@@ -42,7 +42,7 @@ func runMissing(t *testing.T, path string) (d *Dir, made int) {
 	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, log string) Exit {
 		made++
 		s := invented(c)
-		s.Verdict, s.Harness = results.StatusValid, nil
+		s.Verdict, s.Inconclusive = results.StatusValid, nil
 		record(t, d, c, s)
 		must(t, os.WriteFile(filepath.Join(dir, markerFile), []byte(configuration(c.Cell)), 0o666))
 		must(t, os.WriteFile(log, fmt.Append(nil, c.Seed), 0o666))

@@ -16,9 +16,9 @@ import (
 
 // Options are how a session runs cells.
 type Options struct {
-	Jobs         int  // cells at a time
-	FailFast     bool // begin no cell after one that is not valid
-	RetryHarness int  // how often a cell whose verdict is harness is run again, in all sessions
+	Jobs              int  // cells at a time
+	FailFast          bool // begin no cell after one that is not valid
+	RetryInconclusive int  // how often a cell whose verdict is harness is run again, in all sessions
 	// Within limits the session: but for the first, no cell begins that is not estimated to end by
 	// then. 0 means no limit.
 	Within time.Duration
@@ -39,20 +39,20 @@ type Exit = series.Exit
 // Run runs the cells that are not finished, in their shuffled order or the extension's. When ctx is done, those under
 // way are interrupted in order. Its error is about the directory, not about any run.
 func (d *Dir) Run(ctx context.Context, o Options) error {
-	if d.HasWork(o.RetryHarness) {
+	if d.HasWork(o.RetryInconclusive) {
 		if err := d.Plan(); err != nil {
 			return err
 		}
 	}
 	r := &session{Dir: d, Options: o, began: time.Now(), before: d.Index.Took}
 	for _, c := range d.Index.InOrder() {
-		if err := d.reopen(c, o.RetryHarness); err != nil {
+		if err := d.reopen(c, o.RetryInconclusive); err != nil {
 			return err
 		}
 	}
 	d.Index.Jobs = o.Jobs
 	runs := d.series()
-	runs.Jobs, runs.Repeats, runs.Again = o.Jobs, o.RetryHarness, r.again
+	runs.Jobs, runs.Repeats, runs.Again = o.Jobs, o.RetryInconclusive, r.again
 	err := series.All(ctx, runs, r.plans, r.finish)
 	d.Index.Interrupted = ctx.Err() != nil && d.Index.Unfinished > 0
 	if err != nil && !errors.Is(err, series.ErrInterrupted) {
@@ -102,7 +102,7 @@ func (d *Dir) reopen(c *index.Cell, retries int) error {
 
 // mayRetry reports whether the cell is finished and inconclusive, and has a retry left.
 func mayRetry(c *index.Cell, retries int) bool {
-	return c.State == index.Finished && c.Outcome.Verdict == results.StatusHarness && len(c.Outcome.Attempts) < retries
+	return c.State == index.Finished && c.Outcome.Verdict == results.StatusInconclusive && len(c.Outcome.Attempts) < retries
 }
 
 // attempt describes a run that was set aside in where.

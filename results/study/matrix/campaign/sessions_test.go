@@ -76,7 +76,7 @@ func (s *randomStudy) makeRun(c *index.Cell, dir string, isInterrupted bool) {
 	run, err := results.Create(dir)
 	must(s, err)
 	summary := invented(c)
-	summary.Verdict, summary.Harness, summary.Interrupted = results.StatusValid, nil, isInterrupted
+	summary.Verdict, summary.Inconclusive, summary.Interrupted = results.StatusValid, nil, isInterrupted
 	must(s, run.WritePlan(results.NewPlanFile(p, dir)))
 	must(s, run.WriteSummary(summary))
 	must(s, run.WriteFile(results.ReportFile, []byte("<!DOCTYPE html>")))

@@ -162,7 +162,7 @@ func (b *Baseline) Status() results.Status {
 	case b.Fails():
 		return results.StatusInvalid
 	case b.Inconclusive():
-		return results.StatusHarness
+		return results.StatusInconclusive
 	case b != nil && b.Gate && b.hasUnknown():
 		return results.StatusUnknown
 	}

@@ -151,14 +151,14 @@ type Index struct {
 	Took    float64   `json:"took_s"` // of all sessions together
 	Jobs    int       `json:"jobs"`
 
-	Verdict     results.Status         `json:"verdict"`
-	Reason      string                 `json:"reason"`
-	Interrupted bool                   `json:"interrupted"`
-	Counts      map[results.Status]int `json:"counts"`
-	Missed      int                    `json:"thresholds_missed"` // cells that missed one
-	Doubts      results.Doubts         `json:"doubts,omitempty"`  // of how many runs each is
-	Unfinished  int                    `json:"unfinished"`
-	Notes       []string               `json:"notes"`
+	Verdict       results.Status         `json:"verdict"`
+	Reason        string                 `json:"reason"`
+	Interrupted   bool                   `json:"interrupted"`
+	Counts        map[results.Status]int `json:"counts"`
+	Missed        int                    `json:"thresholds_missed"` // cells that missed one
+	WarningCounts results.WarningCounts  `json:"doubts,omitempty"`  // of how many runs each is
+	Unfinished    int                    `json:"unfinished"`
+	Notes         []string               `json:"notes"`
 	// RunNotes are those of Notes that describe the runs of this index together, such as a figure that lacks some.
 	// Whoever changes the set of runs derives them again.
 	RunNotes []string `json:"run_notes,omitempty"`
@@ -242,7 +242,7 @@ type Attempt struct {
 
 // statuses returns all verdicts, the worst first.
 func statuses() []results.Status {
-	return []results.Status{results.StatusInvalid, results.StatusHarness, results.StatusUnknown, results.StatusValid}
+	return []results.Status{results.StatusInvalid, results.StatusInconclusive, results.StatusUnknown, results.StatusValid}
 }
 
 // Settle sets counts, verdict and reason from the cells: the verdict is their worst. A cell that
@@ -291,16 +291,16 @@ func (x *Index) Settle() {
 	if undecided > 0 {
 		x.Reason += fmt.Sprintf(" Thresholds not measured: %d.", undecided)
 	}
-	x.Doubts = results.Doubts{}
-	shown := results.Doubts{}
+	x.WarningCounts = results.WarningCounts{}
+	shown := results.WarningCounts{}
 	for _, c := range x.Cells {
-		shown.Add(c.Findings().Doubts)
-		for _, stored := range c.Findings().Doubts {
-			x.Doubts[stored]++
+		shown.Add(c.Findings().WarningKinds)
+		for _, stored := range c.Findings().WarningKinds {
+			x.WarningCounts[stored]++
 		}
 	}
-	if doubts := shown.String(); doubts != "" {
-		x.Reason += " Warning: " + doubts + "."
+	if warnings := shown.String(); warnings != "" {
+		x.Reason += " Warning: " + warnings + "."
 	}
 	x.Reason += attemptWarnings(x.Cells)
 	x.addHeadline()

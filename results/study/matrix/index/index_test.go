@@ -42,7 +42,7 @@ func parted() results.Summary {
 
 // lagged returns the run with a generator that lagged.
 func lagged(s results.Summary) results.Summary {
-	s.Harness = []string{"the generator lagged"}
+	s.Inconclusive = []string{"the generator lagged"}
 	return s
 }
 
@@ -91,7 +91,7 @@ func parsed(t *testing.T, text string) []*Cell {
 }
 
 func TestThresholdsAndExpectations(t *testing.T) {
-	const valid, invalid, harness, unknown = results.StatusValid, results.StatusInvalid, results.StatusHarness, results.StatusUnknown
+	const valid, invalid, inconclusive, unknown = results.StatusValid, results.StatusInvalid, results.StatusInconclusive, results.StatusUnknown
 	const ttr = "{max_ttr_ms: 1000}"
 	for _, tc := range []struct {
 		name   string
@@ -118,14 +118,14 @@ func TestThresholdsAndExpectations(t *testing.T) {
 		{"good", parted(), "{min_good_ratio_during: 0.7}", false, valid, ThresholdMissed, "Threshold: min_good_ratio_during 0.7: good operations during was 66.7 %, the limit is 70 %."},
 		{"parts not measured", ran(valid, 100, new(1.0)), "{max_client_outage_ms: 1}", false, valid, ThresholdsUnknown, "Threshold: max_client_outage_ms 1: longest outage of a client was not measured."},
 		{"both", ran(invalid, 100, new(2000.0)), ttr, false, invalid, ThresholdMissed, "Said the run. Threshold: max_ttr_ms 1000: time to recover was 2.00 s, the limit is 1.00 s."},
-		{"harness has no numbers", ran(harness, 100, new(2000.0)), ttr, false, harness, ThresholdsUnknown, "Said the run."},
+		{"harness has no numbers", ran(inconclusive, 100, new(2000.0)), ttr, false, inconclusive, ThresholdsUnknown, "Said the run."},
 		{"unknown has none either", ran(unknown, 100, new(2000.0)), ttr, false, unknown, ThresholdsUnknown, "Said the run."},
 		{"invalid, and the harness lagged", lagged(ran(invalid, 100, new(2000.0))), ttr, false, invalid, ThresholdsUnknown, "Said the run."},
 		{"damage found, and the harness lagged", lagged(ran(invalid, 100, new(2000.0))), ttr, true, valid, "", "Invalid, as expected: Said the run."},
 		{"damage found", ran(invalid, 100, new(1.0)), "", true, valid, "", "Invalid, as expected: Said the run."},
 		{"damage found by a threshold", ran(valid, 100, new(2000.0)), ttr, true, valid, ThresholdsKept, "Invalid, as expected: Threshold: max_ttr_ms 1000: time to recover was 2.00 s, the limit is 1.00 s."},
 		{"damage unseen", ran(valid, 100, new(1.0)), "", true, invalid, "", "Expected to be invalid, but the run was valid: the planted damage was not detected."},
-		{"damage and harness", ran(harness, 100, new(1.0)), "", true, harness, "", "Said the run."},
+		{"damage and harness", ran(inconclusive, 100, new(1.0)), "", true, inconclusive, "", "Said the run."},
 		{"damage not decided", ran(unknown, 100, new(1.0)), "", true, unknown, "", "Said the run."},
 	} {
 		o := Judge(planned(t, tc.limits, tc.fail), tc.run)
@@ -202,7 +202,7 @@ func TestMissedThresholdFailsTheMatrix(t *testing.T) {
 		{ran(results.StatusValid, 100, new(2000.0)), 1},
 		{ran(results.StatusValid, 100, new(1.0)), 0},
 		{unasked(results.StatusValid), 4},
-		{ran(results.StatusHarness, 100, new(2000.0)), 3},
+		{ran(results.StatusInconclusive, 100, new(2000.0)), 3},
 	} {
 		c := planned(t, "{max_ttr_ms: 1000}", false)
 		c.State, c.Outcome = Finished, Judge(c, tc.run)

@@ -25,7 +25,7 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 		Run: s.Verdict, Verdict: s.Verdict, Reason: s.Reason, Metrics: metricsOf(s), Answer: s.Answer,
 		Findings: new(s.Findings), Excerpt: excerpt(s), // a pointer into s would keep all of it in memory
 	}
-	o.Uncounted = s.Interrupted || len(s.Harness) > 0
+	o.Uncounted = s.Interrupted || len(s.Inconclusive) > 0
 	for _, r := range s.Checks {
 		o.Checks = append(o.Checks, Check{r.Name, r.Verdict.String(), r.Explanation(), r.NotGuaranteed})
 	}
@@ -98,15 +98,15 @@ func (o *Outcome) reverse() {
 // Crashed returns the outcome of a run that left no usable record: a harness verdict with the
 // reason, and with the last lines that the run printed.
 func Crashed(why string, last []string) *Outcome {
-	return &Outcome{Run: results.StatusHarness, Verdict: results.StatusHarness, Reason: why, Excerpt: bounded(last, excerptLines)}
+	return &Outcome{Run: results.StatusInconclusive, Verdict: results.StatusInconclusive, Reason: why, Excerpt: bounded(last, excerptLines)}
 }
 
 // excerpt returns what a person looks for first in a run that is not valid: what was wrong with the
 // harness, and each check that is not valid with its first operations.
 func excerpt(s results.Summary) (lines []string) {
 	switch s.Verdict {
-	case results.StatusHarness:
-		lines = append(lines, s.Harness...)
+	case results.StatusInconclusive:
+		lines = append(lines, s.Inconclusive...)
 	case results.StatusUnknown:
 		lines = append(lines, s.StoreFindings...)
 	}
@@ -126,7 +126,7 @@ func excerpt(s results.Summary) (lines []string) {
 // decide, on one line.
 func (o *Outcome) Cause() string {
 	for _, c := range o.Checks {
-		if c.Name == ThresholdCheck && o.Verdict == results.StatusHarness { // it only repeats the verdict
+		if c.Name == ThresholdCheck && o.Verdict == results.StatusInconclusive { // it only repeats the verdict
 			continue
 		}
 		if c.Verdict == check.Valid.String() || c.Detail == "" || c.NotGuaranteed {

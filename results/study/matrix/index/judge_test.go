@@ -49,11 +49,11 @@ func TestCauseIsNoCheckWithoutAGuarantee(t *testing.T) {
 func TestACellKeepsTheExcuseOfItsRun(t *testing.T) {
 	s := ran(results.StatusValid, 100, new(5000.0))
 	c := planned(t, "[ttr < 1s]", false)
-	starved := []results.Doubt{results.DoubtStarved}
+	starved := []results.WarningKind{results.WarnStarved}
 	for _, tc := range []struct {
-		stored check.Result
-		doubts []results.Doubt
-		want   Thresholds
+		stored   check.Result
+		warnings []results.WarningKind
+		want     Thresholds
 	}{
 		{check.Result{Name: "ttr < 1s", Verdict: check.Unknown}, starved, ThresholdsUnknown},
 		{check.Result{Name: "ttr < 1s", Verdict: check.Invalid}, starved, ThresholdMissed},
@@ -61,7 +61,7 @@ func TestACellKeepsTheExcuseOfItsRun(t *testing.T) {
 		{check.Result{Name: "ttr < 1s", Verdict: check.Unknown}, nil, ThresholdMissed},
 	} {
 		s.Thresholds = []check.Result{tc.stored}
-		s.Findings.Doubts = tc.doubts
+		s.Findings.WarningKinds = tc.warnings
 		if got := Judge(c, s).Thresholds; got != tc.want {
 			t.Errorf("%+v: got %s", tc, got)
 		}

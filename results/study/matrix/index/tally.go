@@ -21,7 +21,7 @@ func CountStatuses(cells []*Cell) []StatusCount {
 	const expected, unfinished = "invalid as expected", "not finished"
 	counts := []StatusCount{
 		{"invalid", results.StatusInvalid, 0}, {"failed", results.StatusInvalid, 0},
-		{"inconclusive", results.StatusHarness, 0}, {"unknown", results.StatusUnknown, 0},
+		{"inconclusive", results.StatusInconclusive, 0}, {"unknown", results.StatusUnknown, 0},
 		{"valid", results.StatusValid, 0}, {expected, results.StatusValid, 0}, {unfinished, results.StatusUnknown, 0},
 		{string(NotRun), results.StatusUnknown, 0},
 	}

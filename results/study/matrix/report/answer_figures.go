@@ -18,7 +18,7 @@ import (
 // IsDrawn reports whether figures and the table show the run's numbers. Unlike a gate, they also take a run whose
 // verdict is unknown, such as one that did not recover, because leaving it out would flatter the system.
 func IsDrawn(c *index.Cell) bool {
-	return !lacksMetrics(c) && !c.Outcome.Uncounted && c.Outcome.Run != results.StatusHarness
+	return !lacksMetrics(c) && !c.Outcome.Uncounted && c.Outcome.Run != results.StatusInconclusive
 }
 
 // FigureCells returns what figures need to know about the cells of the matrix in dir.

@@ -32,7 +32,7 @@ func TestRowDescribesOneKindOfRun(t *testing.T) {
 			case 'L':
 				addOutage(&s, 1500)
 			case '?':
-				s.Verdict = results.StatusHarness
+				s.Verdict = results.StatusInconclusive
 			}
 			c.State = index.Finished
 			c.Outcome = index.Judge(c, s)

@@ -25,7 +25,7 @@ func TestTableNamesItsSLO(t *testing.T) {
 		want    string
 	}{
 		{"rate: [10, 20]", 1000, results.StatusValid, "SLO: 1.00 s."},
-		{"rate: [10, 20]", 500, results.StatusHarness, "SLO: 1.00 s."},
+		{"rate: [10, 20]", 500, results.StatusInconclusive, "SLO: 1.00 s."},
 		{"slo: [1s, 2s]", 2000, results.StatusValid, own + "the matrix varies it."},
 		{"rate: [10, 20]", 2000, results.StatusValid, own + "the operations of some runs could not be read."},
 	} {

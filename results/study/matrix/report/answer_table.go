@@ -184,8 +184,8 @@ func (c Column) exceptions() int {
 func warningsOf(g *index.Group) Entry {
 	names := map[string]bool{}
 	for _, c := range g.Cells {
-		for _, d := range results.ShownWarnings(c.Findings().Doubts) {
-			if d != results.DoubtHarness {
+		for _, d := range results.ShownWarnings(c.Findings().WarningKinds) {
+			if d != results.WarnInconclusive {
 				names[strings.ReplaceAll(string(d), "-", " ")] = true
 			}
 		}

@@ -46,7 +46,7 @@ func varied() *index.Index {
 			s.Verdict, s.Reason = results.StatusInvalid, "Violated: running."
 			s.Checks = []check.Result{{Name: "running", Verdict: check.Invalid, Detail: "n1 ended by itself: exit status 3, after:\n    panic: <out> of *luck*"}}
 		case 5:
-			s.Verdict, s.Reason = results.StatusHarness, "Inconclusive: the load generator lagged."
+			s.Verdict, s.Reason = results.StatusInconclusive, "Inconclusive: the load generator lagged."
 		case 8:
 			s.Unavailability.TTR, s.Unavailability.Censored = []*float64{nil}, []bool{true}
 		}

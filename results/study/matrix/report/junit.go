@@ -32,7 +32,7 @@ func NewSuite(x *index.Index) JUnitSuite {
 		switch status := b.Status(); status {
 		case results.StatusInvalid:
 			t.Failure = &JUnitTrouble{Message: b.Headline(), Type: "regression", Text: details.String()}
-		case results.StatusHarness, results.StatusUnknown:
+		case results.StatusInconclusive, results.StatusUnknown:
 			t.Error = &JUnitTrouble{Message: b.Headline(), Type: string(status), Text: details.String()}
 		case results.StatusValid:
 			if !b.Compared() {
@@ -85,8 +85,8 @@ func newTestCase(c *index.Cell, dims []matrix.Dimension) JUnitCase {
 
 // withWarnings returns a run's headline, followed by a line for each of its warnings.
 func withWarnings(headline string, f results.Findings) string {
-	for _, d := range results.ShownWarnings(f.Doubts) {
-		if d != results.DoubtHarness { // the headline says so
+	for _, d := range results.ShownWarnings(f.WarningKinds) {
+		if d != results.WarnInconclusive { // the headline says so
 			headline += "\nwarning: " + d.Text()
 		}
 	}

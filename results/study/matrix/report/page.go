@@ -169,7 +169,7 @@ func splitAt[T any](all []T, n int) (first, rest []T) {
 var pageMeanings = map[results.Status]string{
 	results.StatusValid:   "No check found an unexpected violation.",
 	results.StatusInvalid: "In at least one cell a check failed, or planted damage was not detected. Those cells are listed below with their reasons.",
-	results.StatusHarness: "At least one run failed a validity check, and is listed below with the reason. " +
+	results.StatusInconclusive: "At least one run failed a validity check, and is listed below with the reason. " +
 		"No other run was invalid.",
 	results.StatusUnknown: "Not a pass: at least one cell or comparison was undecided or was not run.",
 }

@@ -178,18 +178,18 @@ func TestSummariesNameTheCause(t *testing.T) {
 }
 
 // What makes runs doubtful is said of their matrix.
-func TestDoubtGoesUp(t *testing.T) {
+func TestWarningsPropagate(t *testing.T) {
 	x := &index.Index{Cells: index.Cells([]*matrix.Cell{{Name: "a"}, {Name: "b", Repeat: 2}, {Name: "c", Repeat: 3}})}
 	for i, c := range x.Cells {
 		s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 900, OK: 900}}
 		if s.Unavailability.LongestGap = 100; i > 0 {
-			s.Findings.Doubts = []results.Doubt{results.DoubtBusy}
+			s.Findings.WarningKinds = []results.WarningKind{results.WarnBusy}
 		}
 		c.State, c.Outcome = index.Finished, index.Judge(c, s)
 	}
 	x.Cells[0].Outcome.Thresholds = index.ThresholdMissed
 	x.Settle()
-	if got := x.Doubts[results.DoubtBusy]; got != 2 {
+	if got := x.WarningCounts[results.WarnBusy]; got != 2 {
 		t.Errorf("the index counts %d runs by the stored name, want 2", got)
 	}
 	const want = "3 cells: 1 failed, 2 valid. Thresholds missed: 1. Warning: the run was disturbed (2 runs)."
@@ -215,7 +215,7 @@ func TestStatusOfCells(t *testing.T) {
 		{results.StatusValid, index.ThresholdsUnknown, "unknown", "unknown"},
 		{results.StatusInvalid, index.ThresholdMissed, "invalid, threshold missed", "invalid"},
 		{results.StatusInvalid, index.ThresholdsUnknown, "invalid", "invalid"},
-		{results.StatusHarness, index.ThresholdsUnknown, "inconclusive", "harness"},
+		{results.StatusInconclusive, index.ThresholdsUnknown, "inconclusive", "harness"},
 		{results.StatusUnknown, index.ThresholdsUnknown, "unknown", "unknown"},
 	} {
 		cell := &index.Cell{

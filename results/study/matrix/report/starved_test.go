@@ -13,9 +13,9 @@ import (
 
 func TestJUnitHasTheWarnings(t *testing.T) {
 	const warning = "warning: the run was disturbed"
-	for _, verdict := range []results.Status{results.StatusValid, results.StatusHarness, results.StatusInvalid} {
-		for want, doubts := range [][]results.Doubt{nil, {results.DoubtStarved}} {
-			s := results.Summary{Verdict: verdict, Answer: "A headline.", Findings: results.Findings{Doubts: doubts}}
+	for _, verdict := range []results.Status{results.StatusValid, results.StatusInconclusive, results.StatusInvalid} {
+		for want, warnings := range [][]results.WarningKind{nil, {results.WarnStarved}} {
+			s := results.Summary{Verdict: verdict, Answer: "A headline.", Findings: results.Findings{WarningKinds: warnings}}
 			c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 			c.State, c.Outcome = index.Finished, index.Judge(c, s)
 			ofMatrix, err := jUnit(&index.Index{Cells: []*index.Cell{c}})
@@ -28,7 +28,7 @@ func TestJUnitHasTheWarnings(t *testing.T) {
 			}
 			for _, text := range [][]byte{ofMatrix, ofRun} {
 				if got := min(1, bytes.Count(text, []byte(warning))); got != want {
-					t.Errorf("%s with %v: got %d warnings, want %d:\n%s", verdict, doubts, got, want, text)
+					t.Errorf("%s with %v: got %d warnings, want %d:\n%s", verdict, warnings, got, want, text)
 				}
 			}
 		}

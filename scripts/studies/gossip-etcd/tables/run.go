@@ -53,7 +53,7 @@ func readRun(path string) (run, error) {
 	if err != nil {
 		return r, err
 	}
-	if s.Verdict == results.StatusHarness || s.Interrupted || s.Ops.OK == 0 {
+	if s.Verdict == results.StatusInconclusive || s.Interrupted || s.Ops.OK == 0 {
 		return r, errors.New(s.Reason)
 	}
 	h, _, err := dir.History()

@@ -115,7 +115,7 @@ func simulateLine(l line, measured *sample) (result, error) {
 	if err != nil {
 		return r, err
 	}
-	warnings := results.Doubts{}
+	warnings := results.WarningCounts{}
 	for seed := uint64(1); needsMoreRuns(measured, r.simulated); seed++ {
 		s, _, _, err := simulate.Seed(context.Background(), p, seed, sim.Machine{})
 		if err != nil {

@@ -253,7 +253,7 @@ func totals(all []upgrade, repeated int, machine string) string {
 		if l := u.Findings.Lost; l != nil && u.Verdict == results.StatusValid {
 			passed, writes, lost = passed+1, writes+l.Of, lost+l.N
 		}
-		if slices.Contains(u.Findings.Doubts, results.DoubtBusy) {
+		if slices.Contains(u.Findings.WarningKinds, results.WarnBusy) {
 			busy++
 		}
 	}

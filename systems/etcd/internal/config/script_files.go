@@ -20,7 +20,7 @@ func (s *script) collectSource(c command, argument *syntax.Word) {
 	writes := s.writesTo(file.text)
 	if content, exists := s.existingVersion(file, writes, c.position); exists {
 		at := c.position
-		at.mayBeReplaced = slices.ContainsFunc(writes, func(w write) bool { return !w.appends && w.isDoubtful })
+		at.mayBeReplaced = slices.ContainsFunc(writes, func(w write) bool { return !w.appends && w.isUncertain })
 		s.collectFile(word{content, place{file.text, 1}}, at, at.group > 0)
 	} else if !slices.ContainsFunc(writes, func(w write) bool { return !w.appends && w.precedes(c.position) }) {
 		s.collectExisting(file, argument, c.position, len(writes) > 0 || c.isConditional || s.sourcesAreOptional)
@@ -132,8 +132,8 @@ type write struct {
 	content  []*syntax.Word // a here-document, or the arguments of echo or printf; nil for anything else
 	isFormat bool           // the content is that of printf
 	appends  bool
-	// isDoubtful is set if etcd may get the file on this machine without this write.
-	isDoubtful bool
+	// isUncertain is set if etcd may get the file on this machine without this write.
+	isUncertain bool
 }
 
 var (
@@ -229,7 +229,7 @@ func heredocOf(stmt *syntax.Stmt) []*syntax.Word {
 
 // precedes reports whether the write is not doubtful, and stands under no other conditions than the position does.
 func (w write) precedes(at position) bool {
-	return !w.isDoubtful && len(w.branches) <= len(at.branches) &&
+	return !w.isUncertain && len(w.branches) <= len(at.branches) &&
 		slices.Equal(w.branches, at.branches[:len(w.branches)])
 }
 
@@ -247,7 +247,7 @@ func (s *script) existingVersion(file word, writes []write, at position) (conten
 	content, exists = s.readFile(file, slices.ContainsFunc(writes, mayBeEarlier))
 	s.config.Absent = absent
 	for i, w := range writes {
-		writes[i].isDoubtful = exists && !isSure(w) &&
+		writes[i].isUncertain = exists && !isSure(w) &&
 			strings.TrimSpace(s.contentOf(w).text) != strings.TrimSpace(content)
 	}
 	return content, exists
