@@ -37,7 +37,7 @@ func (backup) Targets() reckon.Targets { return reckon.OneNode }
 var _ reckon.Validator = (*backup)(nil)
 
 func (f backup) Validate(s reckon.Setting) error {
-	return cmp.Or(s.Suffers(f), checkAdminSupport(s), validateTarget(s, f.Targets()))
+	return cmp.Or(s.CheckClusterKind(f), checkAdminSupport(s), validateTarget(s, f.Targets()))
 }
 
 func (backup) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {

@@ -97,7 +97,7 @@ func (*connectionFault) Targets() reckon.Targets { return reckon.AnyNodes | reck
 var _ reckon.Validator = (*connectionFault)(nil)
 
 func (f *connectionFault) Validate(s reckon.Setting) error {
-	if err := s.Suffers(f); err != nil {
+	if err := s.CheckClusterKind(f); err != nil {
 		return err
 	}
 	switch {

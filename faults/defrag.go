@@ -45,7 +45,7 @@ func (*defrag) Targets() reckon.Targets { return reckon.OneNode | reckon.AllTarg
 var _ reckon.Validator = (*defrag)(nil)
 
 func (f *defrag) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), checkAdminSupport(s)}
+	errs := []error{s.CheckClusterKind(f), checkAdminSupport(s)}
 	if isGroup(s.Target) && s.Target != roleAll {
 		errs = append(errs,
 			fmt.Errorf("target %s: want %s, %s, %s, %s or a node's name",

@@ -56,7 +56,7 @@ func (*expireCertificate) Targets() reckon.Targets { return reckon.AnyNodes }
 var _ reckon.Validator = (*expireCertificate)(nil)
 
 func (f *expireCertificate) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), validateTarget(s, f.Targets())}
+	errs := []error{s.CheckClusterKind(f), validateTarget(s, f.Targets())}
 	switch {
 	case !s.Certified.Members:
 		errs = append(errs, errors.New("this run has no certificates that could expire; add --tls all, "+

@@ -174,7 +174,7 @@ func (c *cluster) Administer(_ context.Context, n reckon.Node, s admin.Step) (fu
 	return func(context.Context) error { return c.try("take back "+n.Name(), string(s)) }, nil
 }
 
-func (n node) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
+func (n node) Inject(_ context.Context, h reckon.NodeFault) (func(context.Context) error, error) {
 	if err := n.c.try("harm "+n.name, h.String()); err != nil {
 		return nil, err
 	}

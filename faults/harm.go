@@ -15,7 +15,7 @@ import (
 // nodeFault is a fault that affects more of a node than its process, such as its clock. Only simulated clusters support
 // it, unless another fault wraps it.
 type nodeFault struct {
-	reckon.Harm
+	reckon.NodeFault
 	role   string // the default target
 	plan   string // describes the injection in the plan; WHO stands for its target
 	window func(reckon.Setting) (from, to time.Duration)
@@ -43,7 +43,7 @@ func (*nodeFault) Targets() reckon.Targets { return reckon.AnyNodes }
 var _ reckon.Validator = (*nodeFault)(nil)
 
 func (h *nodeFault) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(h), validateTarget(s, h.Targets())}
+	errs := []error{s.CheckClusterKind(h), validateTarget(s, h.Targets())}
 	if cmp.Or(s.Target, h.role) == roleFollower {
 		errs = append(errs, requireFollower(s))
 	}
@@ -58,7 +58,7 @@ func (h *nodeFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, h.String()+": "+joinNodes(nodes), nodeFaultActions(nodes, h.Harm)...)
+		return inject(ctx, h.String()+": "+joinNodes(nodes), nodeFaultActions(nodes, h.NodeFault)...)
 	}
 	return []reckon.Strike{{From: from, To: to, Name: tgt.describe(h.plan), Inject: apply}}
 }

@@ -47,7 +47,7 @@ var _ reckon.Validator = (*loseQuorum)(nil)
 
 func (f loseQuorum) Validate(s reckon.Setting) error {
 	errs := []error{
-		s.Suffers(f), validateTarget(s, f.Targets()), requireNodes(s, 3, 0, "so that a majority can be lost"),
+		s.CheckClusterKind(f), validateTarget(s, f.Targets()), requireNodes(s, 3, 0, "so that a majority can be lost"),
 		checkAdminSupport(s),
 	}
 	if _, to := middleThird(s); replacementTime(to, len(s.Nodes)-2) >= s.Duration {

@@ -68,7 +68,7 @@ func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		}
 		faulty = nodeNames(nodes)
 		awaitLosses = nil
-		lying := reckon.Harm{Kind: reckon.DiskTrouble, Disk: reckon.DiskFault{Kind: reckon.DiskLying}}
+		lying := reckon.NodeFault{Kind: reckon.FaultyDisk, Disk: reckon.DiskFault{Kind: reckon.DiskLying}}
 		in, err := inject(ctx, "the disk of "+joinNodes(nodes)+" loses flushes", nodeFaultActions(nodes, lying)...)
 		if w, ok := c.(worker.GenerateWatcher); ok && targetsWorker(s) { // only a completed generate must survive
 			for _, host := range faulty {

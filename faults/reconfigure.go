@@ -63,7 +63,7 @@ func (f *reconfigure) Info() reckon.FaultInfo {
 var _ reckon.Validator = (*reconfigure)(nil)
 
 func (f *reconfigure) Validate(s reckon.Setting) error {
-	err := cmp.Or(s.Suffers(f), checkAdminSupport(s), f.rolling.Validate(s))
+	err := cmp.Or(s.CheckClusterKind(f), checkAdminSupport(s), f.rolling.Validate(s))
 	if err == nil && len(f.settings.Assignments) == 0 {
 		return errors.New("no setting is given; add one such as --to-setting " + exampleSetting)
 	}

@@ -64,7 +64,7 @@ func (requestFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reck
 var _ reckon.Validator = (*requestFault)(nil)
 
 func (f requestFault) Validate(s reckon.Setting) error {
-	if err := cmp.Or(s.Suffers(f), requireNoTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
+	if err := cmp.Or(s.CheckClusterKind(f), requireNoTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
 		return err
 	}
 	if !s.Traced && !s.Recorded {

@@ -55,7 +55,7 @@ func (*restoreSnapshot) Info() reckon.FaultInfo {
 var _ reckon.Validator = (*restoreSnapshot)(nil)
 
 func (f *restoreSnapshot) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), requireNoTarget(s), checkAdminSupport(s)}
+	errs := []error{s.CheckClusterKind(f), requireNoTarget(s), checkAdminSupport(s)}
 	if from, _ := middleThird(s); from < minTimeToSnapshot {
 		errs = append(errs,
 			fmt.Errorf("--fault-at %v: must be at least %v, to leave time for saving a snapshot",

@@ -50,7 +50,7 @@ func (*rotateCA) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.
 var _ reckon.Validator = (*rotateCA)(nil)
 
 func (f *rotateCA) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), requireNoTarget(s)}
+	errs := []error{s.CheckClusterKind(f), requireNoTarget(s)}
 	if !s.Certified.Members || !s.Certified.Clients {
 		errs = append(errs, errors.New("it needs TLS for both peers and clients; use --tls all"))
 	}

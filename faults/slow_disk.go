@@ -28,7 +28,7 @@ func init() {
 					"and a simulated one once")
 			flags.SecondsVar(fs, &t.Spread, "disk-spread", 0,
 				"the mean of a random, exponentially distributed delay on top of --disk-delay")
-			measured := &distributionValue{trouble: t, flags: fs}
+			measured := &distributionValue{diskFault: t, flags: fs}
 			fs.Var(measured, "disk-distribution", "in place of --disk-delay, "+flushtime.Usage)
 		},
 		check: func(t reckon.DiskFault) error {
@@ -55,17 +55,17 @@ func init() {
 // distributionValue is the value of --disk-distribution. Setting it clears the default of --disk-delay.
 type distributionValue struct {
 	flushtime.Distribution
-	trouble *reckon.DiskFault
-	flags   *pflag.FlagSet
+	diskFault *reckon.DiskFault
+	flags     *pflag.FlagSet
 }
 
 func (v *distributionValue) Set(s string) error {
 	if err := v.Distribution.Set(s); err != nil {
 		return err
 	}
-	v.trouble.Times = v.String()
+	v.diskFault.Times = v.String()
 	if !v.flags.Changed("disk-delay") {
-		v.trouble.Delay = 0
+		v.diskFault.Delay = 0
 	}
 	return nil
 }

@@ -66,7 +66,7 @@ func (*starve) Targets() reckon.Targets { return reckon.AnyNodes }
 var _ reckon.Validator = (*starve)(nil)
 
 func (f *starve) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f), validateTarget(s, f.Targets())}
+	errs := []error{s.CheckClusterKind(f), validateTarget(s, f.Targets())}
 	switch {
 	case f.Limits == reckon.Limits{}:
 		errs = append(errs, errors.New("no limit is set; set --starve-cpu, --starve-memory or --starve-io above 0"))
@@ -82,7 +82,7 @@ func (f *starve) Validate(s reckon.Setting) error {
 
 func (f *starve) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	h := nodeFault{
-		Harm: reckon.Harm{Kind: reckon.Starved, Only: f.Limits}, role: roleLeader, plan: "starve WHO",
+		NodeFault: reckon.NodeFault{Kind: reckon.Starved, Only: f.Limits}, role: roleLeader, plan: "starve WHO",
 		window: middleThird,
 	}
 	return h.Strikes(s, rng)

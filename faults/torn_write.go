@@ -57,7 +57,7 @@ func (tornWrite) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		acts := nodeFaultActions(nodes, reckon.Harm{Kind: reckon.DiskTrouble, Disk: reckon.DiskFault{Kind: reckon.DiskTearing}})
+		acts := nodeFaultActions(nodes, reckon.NodeFault{Kind: reckon.FaultyDisk, Disk: reckon.DiskFault{Kind: reckon.DiskTearing}})
 		acts = append(acts, holdAll(c, nodes, reckon.PowerOff)...)
 		return inject(ctx, "cut the power of "+joinNodes(nodes)+", with torn writes", acts...)
 	}

@@ -91,15 +91,15 @@ func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		return controlInjections(middleThird(s))
 	}
 	h := nodeFault{
-		Harm: reckon.Harm{Kind: reckon.DiskTrouble, Disk: f.DiskFault}, role: f.role, plan: f.plan, window: middleThird,
+		NodeFault: reckon.NodeFault{Kind: reckon.FaultyDisk, Disk: f.DiskFault}, role: f.role, plan: f.plan, window: middleThird,
 	}
 	return h.Strikes(s, rng)
 }
 
 // nodeFaultActions returns the actions that inject h into each node.
-func nodeFaultActions(nodes []reckon.Node, h reckon.Harm) (acts []action) {
+func nodeFaultActions(nodes []reckon.Node, h reckon.NodeFault) (acts []action) {
 	for _, n := range nodes {
-		acts = append(acts, func(ctx context.Context) (undo, error) { return n.Harm(ctx, h) })
+		acts = append(acts, func(ctx context.Context) (undo, error) { return n.Inject(ctx, h) })
 	}
 	return acts
 }

@@ -18,7 +18,7 @@ func init() {
 		Source: "etcd-io/etcd#22214; a log collector that hangs",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &unreadLog{nodeFault{
-				Harm: reckon.Harm{Kind: reckon.LogUnread}, role: roleLeader,
+				NodeFault: reckon.NodeFault{Kind: reckon.LogUnread}, role: roleLeader,
 				plan: "leave the log of WHO unread", window: middleThird,
 			}}
 		},
@@ -35,7 +35,7 @@ var _ reckon.Validator = (*unreadLog)(nil)
 
 // Validate overrides nodeFault.Validate, which accepts only simulated clusters.
 func (f *unreadLog) Validate(s reckon.Setting) error {
-	return cmp.Or(s.Suffers(f), validateTarget(s, f.Targets()))
+	return cmp.Or(s.CheckClusterKind(f), validateTarget(s, f.Targets()))
 }
 
 var _ reckon.Trialer = (*unreadLog)(nil)

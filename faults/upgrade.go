@@ -62,7 +62,7 @@ func (f *upgrade) Info() reckon.FaultInfo {
 var _ reckon.Validator = (*upgrade)(nil)
 
 func (f *upgrade) Validate(s reckon.Setting) error {
-	errs := []error{s.Suffers(f)}
+	errs := []error{s.CheckClusterKind(f)}
 	if !s.Administered {
 		errs = append(errs, errors.New("this system cannot be upgraded or downgraded; use etcd"))
 	}

@@ -12,7 +12,7 @@ import (
 
 // requireWorkers returns an error for a run without workers. Simulated runs have none.
 func requireWorkers(s reckon.Setting, f reckon.Fault) error {
-	if err := s.Suffers(f); err != nil {
+	if err := s.CheckClusterKind(f); err != nil {
 		return err
 	}
 	if !s.HasWorkers || s.HasApp {

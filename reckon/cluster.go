@@ -51,21 +51,21 @@ type Node interface {
 	Ready(ctx context.Context) error
 	// Hold returns when the node is in the state. Pausing a dead node takes effect when it restarts.
 	Hold(ctx context.Context, s State) (release func(context.Context) error, err error)
-	// Harm returns when the node fault is in effect, and heal undoes it. The node's process may exit meanwhile.
-	Harm(ctx context.Context, h Harm) (heal func(context.Context) error, err error)
+	// Inject returns when the node fault is in effect, and heal undoes it. The node's process may exit meanwhile.
+	Inject(ctx context.Context, h NodeFault) (heal func(context.Context) error, err error)
 }
 
-// A Harm is a node fault. It affects the node's disk, CPU, clock, connections or identity.
-type Harm struct {
-	Kind HarmKind
+// A NodeFault is a node fault. It affects the node's disk, CPU, clock, connections or identity.
+type NodeFault struct {
+	Kind NodeFaultKind
 	By   time.Duration // how much a clock is moved; 0 for other kinds
-	Disk DiskFault     // the disk fault, for DiskTrouble
+	Disk DiskFault     // the disk fault, for FaultyDisk
 	Only Limits        // the resource limits, for Starved
 }
 
-func (h Harm) String() string {
+func (h NodeFault) String() string {
 	switch {
-	case h.Kind == DiskTrouble:
+	case h.Kind == FaultyDisk:
 		return h.Disk.String()
 	case h.Kind == Starved:
 		return h.Only.String()
@@ -75,18 +75,18 @@ func (h Harm) String() string {
 	return fmt.Sprintf("%s %v", h.Kind, h.By)
 }
 
-// HarmKind is a kind of node fault.
-type HarmKind string
+// NodeFaultKind is a kind of node fault.
+type NodeFaultKind string
 
-// The kinds of node faults. Starved and LogUnread need real nodes. Those after DiskTrouble need simulated ones.
+// The kinds of node faults. Starved and LogUnread need real nodes. Those after FaultyDisk need simulated ones.
 const (
-	Starved      HarmKind = LimitsPrefix    // its process gets little of the machine
-	LogUnread    HarmKind = "unread log"    // nobody reads what it writes to its log
-	DiskTrouble  HarmKind = "disk"          // something is wrong with its disk
-	ClockSkew    HarmKind = "clock skew"    // its clock is wrong from the first moment on
-	ClockJump    HarmKind = "clock jump"    // its clock jumps, and back when it is healed
-	FalseMessage HarmKind = "false message" // it gets an order to stand for election at once, which nobody sent
-	Twin         HarmKind = "twin"          // a copy of it, with its identity and a copy of its disk, runs beside it
+	Starved      NodeFaultKind = LimitsPrefix    // its process gets little of the machine
+	LogUnread    NodeFaultKind = "unread log"    // nobody reads what it writes to its log
+	FaultyDisk   NodeFaultKind = "disk"          // something is wrong with its disk
+	ClockSkew    NodeFaultKind = "clock skew"    // its clock is wrong from the first moment on
+	ClockJump    NodeFaultKind = "clock jump"    // its clock jumps, and back when it is healed
+	FalseMessage NodeFaultKind = "false message" // it gets an order to stand for election at once, which nobody sent
+	Twin         NodeFaultKind = "twin"          // a copy of it, with its identity and a copy of its disk, runs beside it
 )
 
 // CutMode is how paths are cut.

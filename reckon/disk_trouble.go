@@ -85,14 +85,14 @@ type DiskRequest string
 
 // The kinds of requests.
 const (
-	DiskReads      DiskRequest = "reads"
-	DiskWrites     DiskRequest = "writes"
-	DiskFlushes    DiskRequest = "flushes"
-	DiskFaultKinds DiskRequest = "all"
+	DiskReads       DiskRequest = "reads"
+	DiskWrites      DiskRequest = "writes"
+	DiskFlushes     DiskRequest = "flushes"
+	DiskAllRequests DiskRequest = "all"
 )
 
 // DiskRequests lists the kinds of requests.
-var DiskRequests = []string{string(DiskReads), string(DiskWrites), string(DiskFlushes), string(DiskFaultKinds)}
+var DiskRequests = []string{string(DiskReads), string(DiskWrites), string(DiskFlushes), string(DiskAllRequests)}
 
 // ErrDiskDamaged is the error for injecting damage that a disk already has. Flipping a bit twice would restore it, and the
 // first repair of a sector would end both faults.

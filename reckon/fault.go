@@ -144,8 +144,8 @@ const (
 	SimulatedOnly ClusterKind = "simulated"
 )
 
-// Suffers returns an error if the fault does not work on the setting's kind of cluster.
-func (s Setting) Suffers(f Fault) error {
+// CheckClusterKind returns an error if the fault does not work on the setting's kind of cluster.
+func (s Setting) CheckClusterKind(f Fault) error {
 	only := FaultInfoOf(f).Only
 	switch {
 	case only == SimulatedOnly && !s.Simulated:

@@ -1,10 +1,10 @@
 package results
 
-// A Deed is the action that an injection took on hosts.
-type Deed struct {
-	Did   Did      `json:"did"`
-	Hosts []string `json:"hosts"`
-	From  []string `json:"from,omitempty"` // the other side of a partition
+// A Action is the action that an injection took on hosts.
+type Action struct {
+	Kind  ActionKind `json:"did"`
+	Hosts []string   `json:"hosts"`
+	From  []string   `json:"from,omitempty"` // the other side of a partition
 	// Region is the region of the hosts, if the fault was aimed at a region, or if there are several hosts and they
 	// include all nodes of that region.
 	Region string `json:"region,omitempty"`
@@ -15,24 +15,24 @@ type Deed struct {
 	Rest string `json:"from_rest,omitempty"`
 }
 
-// Did names an action by its past participle.
-type Did string
+// ActionKind names an action by its past participle.
+type ActionKind string
 
 const (
-	Killed      Did = "killed"
-	Terminated  Did = "terminated" // by SIGTERM
-	PoweredOff  Did = "powered off"
-	Paused      Did = "paused"
-	Partitioned Did = "partitioned"
+	Killed      ActionKind = "killed"
+	Terminated  ActionKind = "terminated" // by SIGTERM
+	PoweredOff  ActionKind = "powered off"
+	Paused      ActionKind = "paused"
+	Partitioned ActionKind = "partitioned"
 )
 
 // Undone returns the verb for the end of the injection, such as "restarted". It returns "healed" for a partition, for
 // an unknown action, and if the end is more than a restart.
-func (d *Deed) Undone() string {
+func (d *Action) Undone() string {
 	switch {
-	case d == nil || d.Did == Partitioned || d.More:
+	case d == nil || d.Kind == Partitioned || d.More:
 		return "healed"
-	case d.Did == Paused:
+	case d.Kind == Paused:
 		return "resumed"
 	}
 	return "restarted"

@@ -59,7 +59,7 @@ func separateWait(e *Election, s Summary) {
 	}
 	node := s.Unavailability.Outages[i].Through
 	hitsNode := func(k Injection) bool {
-		return k.InForce(e.Elected) && k.Did != nil && slices.Contains(k.Did.Hosts, node)
+		return k.InForce(e.Elected) && k.Action != nil && slices.Contains(k.Action.Hosts, node)
 	}
 	for _, m := range s.Outages.Members {
 		j := slices.IndexFunc(m.Unable, hasElection)

@@ -150,7 +150,7 @@ func TestFailoverOfPinnedClients(t *testing.T) {
 		"n2.log": entry(2350, "n2 became pre-candidate at term 2", "") + entry(2470, "n2 became leader at term 3", ""),
 	})
 	var s Summary
-	s.Injections = []Injection{{Acted: new(1.0), Healed: new(5.0), Did: &Deed{Hosts: []string{"n1"}}}}
+	s.Injections = []Injection{{Acted: new(1.0), Healed: new(5.0), Action: &Action{Hosts: []string{"n1"}}}}
 	s.Findings.Outages = []Downtime{{Scope: OfAll, From: 1, Length: 4500}}
 	s.Outages.Members = []Part{
 		{Name: "n1", Unable: [][2]float64{{1, 5.3}}}, {Name: "n3", Unable: [][2]float64{{1, 2.5}}},

@@ -187,11 +187,11 @@ type Injection struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// Skipped is true for the last cut of an intermittent fault, if the load ended before it was injected.
 	Skipped bool `json:"skipped,omitempty"`
-	// Did is its action on hosts. It is absent if there were several actions, or if the record has no structured data
+	// Action is its action on hosts. It is absent if there were several actions, or if the record has no structured data
 	// on them.
-	Did *Deed `json:"did,omitempty"`
-	// Troubled lists the nodes that it gave a disk, clock or process fault without stopping them.
-	Troubled []string `json:"troubled,omitempty"`
+	Action *Action `json:"did,omitempty"`
+	// Impaired lists the nodes that it gave a disk, clock or process fault without stopping them.
+	Impaired []string `json:"troubled,omitempty"`
 	// Marked is true if a user caused the fault in their own cluster and marked it. Fault is then the user's name for
 	// it.
 	Marked bool `json:"marked,omitempty"`
@@ -202,8 +202,8 @@ type Injection struct {
 	// LeaderBack is when the leader that it took had a majority again, because another fault ended. It is absent if
 	// that did not happen before its own heal.
 	LeaderBack *float64 `json:"leader_back_s,omitempty"`
-	// HarmedLeader is true if it gave the leader a disk or process fault without stopping it.
-	HarmedLeader bool `json:"harmed_leader,omitempty"`
+	// ImpairedLeader is true if it gave the leader a disk or process fault without stopping it.
+	ImpairedLeader bool `json:"harmed_leader,omitempty"`
 	// Felled is when a node that it affected exited, leaving the cluster without a majority or a leader.
 	Felled *float64 `json:"exit_s,omitempty"`
 	// Clock is true if it only set a clock.
@@ -254,15 +254,15 @@ func (k Injection) InForce(at float64) bool {
 
 // CutOff reports whether the host was on the smaller side of its partition from all others.
 func (k Injection) CutOff(host string) bool {
-	return k.Did != nil && k.Did.Rest == "all others" && slices.Contains(k.Did.Hosts, host)
+	return k.Action != nil && k.Action.Rest == "all others" && slices.Contains(k.Action.Hosts, host)
 }
 
 // Stops returns the members that the injection killed, terminated, paused or powered off.
 func (k Injection) Stops() []string {
-	if k.Did == nil || k.Did.Did == Partitioned {
+	if k.Action == nil || k.Action.Kind == Partitioned {
 		return nil
 	}
-	return k.Did.Hosts
+	return k.Action.Hosts
 }
 
 // Hit returns the members that the injection stopped or, if it stopped none, those that it affected otherwise.
@@ -270,7 +270,7 @@ func (k Injection) Hit() []string {
 	if stopped := k.Stops(); stopped != nil {
 		return stopped
 	}
-	return k.Troubled
+	return k.Impaired
 }
 
 // A Defragmentation is a period in which a node rewrote its database.

@@ -19,7 +19,7 @@ func (r *run) assembleCluster() {
 		ElectionTimeout: r.plan.Options.FailureTimeout, SlowestElection: r.plan.Setting.SlowestElection,
 		Bound: r.plan.Bounds.Settle, Transfer: r.plan.Timeouts().Transfer, HasUserData: r.plan.HasUserData(),
 		Event: r.recordClusterEvent, Fatal: r.aborter.FatalAs, Log: logs.Open,
-		Disks: r.bed.Disks, Harmer: r.bed, Workers: faultWorkers{&r.workers, r.extension},
+		Disks: r.bed.Disks, NodeInjector: r.bed, Workers: faultWorkers{&r.workers, r.extension},
 		Links: cluster.NewLinks(cluster.LinksConfig{
 			Clock: r.journal.Clock, Net: r.bed.Net, Verifier: r.verifier, Packets: r.bed.Packets,
 			Hosts: r.bed.Hosts, Used: used, Downs: &r.bed.Downs,

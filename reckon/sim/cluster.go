@@ -69,8 +69,8 @@ func (s *Cluster) called(format string, args ...any) (over func()) {
 	return func() { c.To = s.Loop.Now() }
 }
 
-// faces are the test faces that hold a node.
-var faces = map[reckon.State]string{reckon.Dead: "kill", reckon.Paused: "freeze", reckon.Terminated: "kill", reckon.PowerOff: "power-cut lose"}
+// holdHooks are the test faces that hold a node.
+var holdHooks = map[reckon.State]string{reckon.Dead: "kill", reckon.Paused: "freeze", reckon.Terminated: "kill", reckon.PowerOff: "power-cut lose"}
 
 // NewCluster returns that of the world. settling bounds how long a node may take to answer again.
 func NewCluster(w *world.World, settling time.Duration) *Cluster {
@@ -320,7 +320,7 @@ func (n nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 	case reckon.PowerOff:
 		n.node.PowerCut(disk.Lose)
 	}
-	over := n.v.s.called("%s %s", n.Name(), faces[s])
+	over := n.v.s.called("%s %s", n.Name(), holdHooks[s])
 	held := clusterstate.Entered(n.v.injection, n.Name(), s)
 	s = s.Held()
 	n.Add(s, n.v.injection)

@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// trouble has the node's disk suffer what disks of real members can suffer, by the test face that does so.
-func (s *Cluster) trouble(n *node.Node, t reckon.DiskFault) (harm, error) {
+// injectDiskFault has the node's disk suffer what disks of real members can suffer, by the test face that does so.
+func (s *Cluster) injectDiskFault(n *node.Node, t reckon.DiskFault) (activeFault, error) {
 	switch t.Kind {
 	case reckon.DiskSlow:
 		if t.Times != "" {
@@ -39,17 +39,17 @@ func (s *Cluster) trouble(n *node.Node, t reckon.DiskFault) (harm, error) {
 	case reckon.DiskRot:
 		return s.ofLog(n, "rot", "a bit of %s is wrong")
 	}
-	return harm{}, errors.New("simulated disks cannot suffer that")
+	return activeFault{}, errors.New("simulated disks cannot suffer that")
 }
 
 // ofDisk calls a test face of the node's disk.
-func (s *Cluster) ofDisk(n *node.Node, words, seen string) (harm, error) {
+func (s *Cluster) ofDisk(n *node.Node, words, seen string) (activeFault, error) {
 	call, err := world.ParseCall(n.Name + " disk " + words)
 	if err != nil {
-		return harm{}, err
+		return activeFault{}, err
 	}
 	mend, _, err := call.Apply(s.World)
-	return harm{mend, seen, []string{call.String()}}, err
+	return activeFault{mend, seen, []string{call.String()}}, err
 }
 
 // logFile returns the file that stands for the node's log, and the argument by which a fault hook finds it. For the
@@ -72,10 +72,10 @@ func logFile(n *node.Node) (name, argument string) {
 }
 
 // ofLog calls a fault hook for the node's log, and restarts the node, which reads its log only then.
-func (s *Cluster) ofLog(n *node.Node, hook, seen string) (harm, error) {
+func (s *Cluster) ofLog(n *node.Node, hook, seen string) (activeFault, error) {
 	name, argument := logFile(n)
 	if name == "" {
-		return harm{}, errors.New("it has no log on its disk")
+		return activeFault{}, errors.New("it has no log on its disk")
 	}
 	h, err := s.ofDisk(n, hook+" "+argument, fmt.Sprintf(seen, name))
 	if err == nil {

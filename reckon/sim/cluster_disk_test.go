@@ -24,7 +24,7 @@ func TestSlowDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	slow := reckon.DiskFault{Kind: reckon.DiskSlow, Delay: 100 * time.Millisecond}
-	if _, err := c.trouble(n, slow); err != nil {
+	if _, err := c.injectDiskFault(n, slow); err != nil {
 		t.Fatal(err)
 	}
 	for range 100 {
@@ -38,7 +38,7 @@ func TestSlowDisk(t *testing.T) {
 		}
 	}
 	slow.Spread = 50 * time.Millisecond
-	if h, err := c.trouble(n, slow); err != nil || !slices.Equal(h.calls, []string{"n1 disk slow-syncs 100ms 50ms"}) {
+	if h, err := c.injectDiskFault(n, slow); err != nil || !slices.Equal(h.calls, []string{"n1 disk slow-syncs 100ms 50ms"}) {
 		t.Fatalf("%q, %v", h.calls, err)
 	}
 }

@@ -18,8 +18,8 @@ import (
 // This file has what faults do to simulated nodes beyond holding them: it lets them use the test
 // faces of the components.
 
-// A harm is what a node suffers.
-type harm struct {
+// A activeFault is what a node suffers.
+type activeFault struct {
 	mend  func()
 	seen  string   // what shows that it is done
 	calls []string // of test faces that do the same
@@ -27,19 +27,19 @@ type harm struct {
 
 // damage is a trouble that a node's disk has.
 type damage struct {
-	node    string
-	trouble reckon.DiskFault
+	node      string
+	diskFault reckon.DiskFault
 }
 
 // inflict does to the node what h says.
-func (s *Cluster) inflict(n *node.Node, h reckon.Harm) (harm, error) {
-	clock := func(face string, mend func()) (harm, error) {
+func (s *Cluster) inflict(n *node.Node, h reckon.NodeFault) (activeFault, error) {
+	clock := func(hook string, mend func()) (activeFault, error) {
 		seen := fmt.Sprintf("its clock is off by %v", n.Clock.Now()-s.Loop.Now())
-		return harm{mend, seen, []string{fmt.Sprintf("%s clock %s %v", n.Name, face, h.By)}}, nil
+		return activeFault{mend, seen, []string{fmt.Sprintf("%s clock %s %v", n.Name, hook, h.By)}}, nil
 	}
 	switch h.Kind {
-	case reckon.DiskTrouble:
-		return s.trouble(n, h.Disk)
+	case reckon.FaultyDisk:
+		return s.injectDiskFault(n, h.Disk)
 	case reckon.ClockSkew:
 		n.Skew(h.By)
 		return clock("skew", func() { n.Skew(0) })
@@ -49,19 +49,19 @@ func (s *Cluster) inflict(n *node.Node, h reckon.Harm) (harm, error) {
 	case reckon.FalseMessage: // in its neighbour's name, the order to stand for election at once
 		p := link.Path{From: s.Nodes[(n.ID+1)%len(s.Nodes)].Name, To: n.Name}
 		calls := []string{fmt.Sprintf("%s false %s", p, node.OrderToStand)}
-		return harm{func() {}, p.From + " is said to have ordered an election", calls}, s.Forge(node.OrderToStand, p)
+		return activeFault{func() {}, p.From + " is said to have ordered an election", calls}, s.Forge(node.OrderToStand, p)
 	case reckon.Twin:
 		if n.State() != node.Running {
-			return harm{}, errors.New("its program does not run, so there is nothing to copy")
+			return activeFault{}, errors.New("its program does not run, so there is nothing to copy")
 		}
 		apart, err := s.Clone(n)
-		return harm{apart, "another host starts on a copy of its disk", []string{n.Name + " twin"}}, err
+		return activeFault{apart, "another host starts on a copy of its disk", []string{n.Name + " twin"}}, err
 	}
-	return harm{}, errors.New("simulated nodes cannot suffer that")
+	return activeFault{}, errors.New("simulated nodes cannot suffer that")
 }
 
-// Harm harms the node, and records that as a hold.
-func (n nodeView) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
+// Inject harms the node, and records that as a hold.
+func (n nodeView) Inject(_ context.Context, h reckon.NodeFault) (func(context.Context) error, error) {
 	same := damage{n.Name(), h.Disk}
 	if h.Disk.AtRest() && slices.Contains(n.v.s.damaged, same) {
 		return nil, fmt.Errorf("%v of %s: %w", h, n.Name(), reckon.ErrDiskDamaged)

@@ -29,7 +29,7 @@ func TestABadSectorHitsTheLogOfAnyStore(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, err := NewCluster(w, 0).trouble(n, reckon.DiskFault{Kind: reckon.DiskBadSector}); err != nil {
+		if _, err := NewCluster(w, 0).injectDiskFault(n, reckon.DiskFault{Kind: reckon.DiskBadSector}); err != nil {
 			t.Fatalf("%v: %v", sizes, err)
 		}
 		for name := range sizes {

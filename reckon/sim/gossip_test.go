@@ -19,8 +19,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// trouble is what no fault word does: it happens to the hosts while the load lasts.
-type trouble func(s *sim.Simulation)
+// faultKind is what no fault word does: it happens to the hosts while the load lasts.
+type faultKind func(s *sim.Simulation)
 
 // at has f happen at that time of the simulation; the load begins within its first second.
 func at(s *sim.Simulation, t time.Duration, f func()) {
@@ -78,10 +78,10 @@ func rollback(s *sim.Simulation) {
 // gossipDefects has, for each defect that gossip can be built with, a run in which the check of the
 // name finds it, and in which a gossip without it is valid.
 var gossipDefects = map[string]struct {
-	args    string
-	flags   plan.Flags
-	trouble trouble
-	found   string
+	args  string
+	flags plan.Flags
+	fault faultKind
+	found string
 }{
 	"arrival-order":      {"simple sessions leader", nil, nil, "lost-update"},
 	"forget-log":         {"simple set restart-all", nil, nil, "set"},
@@ -124,8 +124,8 @@ func TestGossipDefects(t *testing.T) {
 					t.Fatal(err)
 				}
 				t.Cleanup(s.Close)
-				if c.trouble != nil {
-					c.trouble(s)
+				if c.fault != nil {
+					c.fault(s)
 				}
 				_ = s.Carry() // what it found is among the verdicts
 				var found []string

@@ -77,7 +77,7 @@ func TestStoppedRunsLastLongEnough(t *testing.T) {
 }
 
 // What faults do to disks, clocks and members' identities has a test face that does the same.
-func TestHarmsAreCalls(t *testing.T) {
+func TestNodeFaultsAreCalls(t *testing.T) {
 	for _, fault := range []string{
 		"slow-disk", "stalled-disk", "failing-disk", "full-disk", "bad-sector", "bit-rot", "lost-flush", "torn-write", "clock-skew", "clock-jump", "false-message", "twin-identity",
 	} {

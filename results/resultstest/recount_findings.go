@@ -277,14 +277,14 @@ func (c *recount) stoppedMembers(f results.Findings) {
 		failing := c.failing(d)
 		if d.Scope == results.OfMember && d.Injection != nil && c.injections[*d.Injection] != nil {
 			late := c.seconds(c.injections[*d.Injection].acted) - failing
-			if late > 1e-5 && (late > 0.25 || !slices.Contains(c.s.Injections[*d.Injection].Troubled, d.Of)) {
+			if late > 1e-5 && (late > 0.25 || !slices.Contains(c.s.Injections[*d.Injection].Impaired, d.Of)) {
 				c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing, *d.Injection))
 			}
 		}
 		for _, e := range c.h.Events {
 			i, _ := e.InjectionNumber()
 			held := e.Kind == history.Held && e.Subject == d.Of && (e.State == history.Dead || e.State == history.Paused)
-			if k := c.injections[i]; held && k != nil && i < len(c.s.Injections) && c.s.Injections[i].Did != nil {
+			if k := c.injections[i]; held && k != nil && i < len(c.s.Injections) && c.s.Injections[i].Action != nil {
 				if after := c.seconds(k.acted) - d.From; -1 <= after && after <= 1 && d.From+after < failing-1e-5 {
 					own = append(own, i)
 				}

@@ -110,9 +110,9 @@ func (c *recount) windows() {
 		}
 		return float64(good) / float64(n), n > 0
 	}
-	lowest, trouble := 1.0, c.troubled()
+	lowest, earlyOutages := 1.0, c.outagesBeforeFault()
 	down := func(from, to time.Duration) bool {
-		return slices.ContainsFunc(trouble, func(a away) bool { return a.from < to && a.to > from })
+		return slices.ContainsFunc(earlyOutages, func(a away) bool { return a.from < to && a.to > from })
 	}
 	for to := c.injectedAt; to-time.Second >= c.start; to -= time.Second {
 		if x, any := share(to-time.Second, to); any && !down(to-time.Second, to) {

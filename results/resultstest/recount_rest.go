@@ -27,7 +27,7 @@ func (c *recount) goodLimit() time.Duration {
 // usual returns the latencies that show what is usual: those before the fault or, where nothing precedes it but an
 // outage, those of the preload.
 func (c *recount) usual() (ms []float64) {
-	if ms = c.latencies("before"); len(ms) > 0 && len(c.troubled()) == 0 {
+	if ms = c.latencies("before"); len(ms) > 0 && len(c.outagesBeforeFault()) == 0 {
 		return ms
 	}
 	ms = nil
@@ -39,8 +39,8 @@ func (c *recount) usual() (ms []float64) {
 	return ms
 }
 
-// troubled returns the outages that began before the first fault.
-func (c *recount) troubled() (all []away) {
+// outagesBeforeFault returns the outages that began before the first fault.
+func (c *recount) outagesBeforeFault() (all []away) {
 	found, floor := c.felt(c.served)
 	for _, a := range found {
 		if a.outage && (!c.faulty || a.from < c.injectedAt-floor/2) {

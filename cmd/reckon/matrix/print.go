@@ -85,11 +85,11 @@ func printVerdict(out io.Writer, dir *campaign.Dir) {
 	switch {
 	case x.GateLeads():
 		printChanges(out, dir)
-		if len(x.Notes)+len(x.Troubles()) > 0 {
+		if len(x.Notes)+len(x.NotPassed()) > 0 {
 			fmt.Fprintln(out)
 		}
 		printCells(out, x)
-	case len(x.Troubles()) > 0:
+	case len(x.NotPassed()) > 0:
 		printCells(out, x)
 		printChanges(out, dir)
 	default:

@@ -309,7 +309,7 @@ func checkLostMajority(t *testing.T, s results.Summary, spans [][2]float64) (che
 	for _, at := range spans {
 		// A fault kills only nodes that run, so those that an earlier one has killed return on time.
 		for _, k := range s.Injections {
-			if k.Did != nil && k.Did.Did == results.Killed && k.Planned[0] <= at[0] && at[0] < k.Planned[1] {
+			if k.Action != nil && k.Action.Kind == results.Killed && k.Planned[0] <= at[0] && at[0] < k.Planned[1] {
 				at[1] = min(at[1], k.Planned[1])
 			}
 		}

@@ -40,7 +40,7 @@ func (d *debugger) commands() []cli.PromptCommand {
 		{Name: "state", Doc: "every node, disk, path and client", Run: func(context.Context, []string) error { d.cluster.Describe(d.out); return nil }},
 		{Name: "flight", Doc: "the messages that are under way, or kept", Run: d.flight},
 		{Name: "log", Args: "NODE [LINES]", Doc: "the last lines of what its program logged", Least: 1, Most: 2, Run: d.log},
-		{Name: "faces", Doc: "all fault hooks (faces), each called as SUBJECT FACE ARGUMENTS", Run: d.faces},
+		{Name: "faces", Doc: "all fault hooks (faces), each called as SUBJECT FACE ARGUMENTS", Run: d.listHooks},
 		{Name: "eval", Args: "SUBJECT FACE ARGUMENTS...", Doc: "call a fault hook; eval may be left out", Least: 1, Most: cli.Rest, Run: func(_ context.Context, args []string) error { return d.eval(args[0]) }},
 		{Name: "undo", Args: "[NUMBER]", Doc: "undo the last call of a fault hook, or that one; calls lists them", Most: 1, Run: d.undo},
 		{Name: "calls", Doc: "the calls of fault hooks that are in effect", Run: d.listCalls},
@@ -159,9 +159,9 @@ func (d *debugger) log(_ context.Context, args []string) error {
 	return nil
 }
 
-func (d *debugger) faces(context.Context, []string) error {
+func (d *debugger) listHooks(context.Context, []string) error {
 	w := cli.Table(d.out)
-	for _, f := range world.Faces() {
+	for _, f := range world.Hooks() {
 		fmt.Fprintf(w, "%s %s\t%s\n", f.Subject(), strings.TrimSpace(f.Name+" "+f.Args), f.Doc)
 	}
 	return w.Flush()
@@ -186,7 +186,7 @@ func (d *debugger) complete(others func([]string, string) []string) func([]strin
 		if !d.subjected(before[0]) {
 			return others(before, last)
 		}
-		for _, f := range world.Faces() {
+		for _, f := range world.Hooks() {
 			words := strings.Fields(f.Name)
 			if len(words) >= len(before) && slices.Equal(words[:len(before)-1], before[1:]) {
 				all = append(all, words[len(before)-1])

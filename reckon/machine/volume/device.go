@@ -33,9 +33,9 @@ type medium interface {
 
 // deviceOrders is the configuration of a device: its power, faults and recording.
 type deviceOrders struct {
-	Off      bool         `json:"off,omitempty"` // it has no power, and its cache is lost
-	Troubles []deviceFlaw `json:"troubles,omitempty"`
-	Record   *string      `json:"record,omitempty"` // the file in which requests are recorded from now on; "": none
+	Off    bool         `json:"off,omitempty"` // it has no power, and its cache is lost
+	Flaws  []deviceFlaw `json:"troubles,omitempty"`
+	Record *string      `json:"record,omitempty"` // the file in which requests are recorded from now on; "": none
 	// Log is the location of the store's log. A fault with Times delays only the first flush after a write to the log,
 	// because one fsync takes one or two flushes, and the store syncs other files too.
 	Log []deviceExtent `json:"log,omitempty"`
@@ -92,7 +92,7 @@ func sleep(d time.Duration, ended <-chan struct{}) {
 func (d *device) apply(o deviceOrders) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	measured, err := measuredTimes(o.Troubles)
+	measured, err := measuredTimes(o.Flaws)
 	if err != nil {
 		return err
 	}
@@ -118,8 +118,8 @@ func (d *device) apply(o deviceOrders) error {
 }
 
 // measuredTimes returns the fsync time distributions of the faults that have one.
-func measuredTimes(troubles []deviceFlaw) (all []flushtime.Distribution, err error) {
-	for _, f := range troubles {
+func measuredTimes(flaws []deviceFlaw) (all []flushtime.Distribution, err error) {
+	for _, f := range flaws {
 		if f.Times == "" {
 			continue
 		}
@@ -135,7 +135,7 @@ func measuredTimes(troubles []deviceFlaw) (all []flushtime.Distribution, err err
 // dropCache discards the cache on a power cut. With torn writes, a random subset of its sectors reaches the medium
 // first.
 func (d *device) dropCache() error {
-	torn := slices.ContainsFunc(d.orders.Troubles, func(f deviceFlaw) bool { return f.Kind == reckon.DiskTearing })
+	torn := slices.ContainsFunc(d.orders.Flaws, func(f deviceFlaw) bool { return f.Kind == reckon.DiskTearing })
 	for _, n := range slices.Sorted(maps.Keys(d.cache)) {
 		for at := 0; torn && at < deviceBlock; at += DeviceSector {
 			if d.rng.IntN(2) == 0 {
@@ -155,7 +155,7 @@ func (d *device) admit(kind reckon.DiskRequest) error {
 	for {
 		var wait time.Duration
 		stalled := false
-		for _, f := range d.orders.Troubles {
+		for _, f := range d.orders.Flaws {
 			switch {
 			case f.Kind == reckon.DiskStalled:
 				stalled = true
@@ -187,8 +187,8 @@ func (d *device) admit(kind reckon.DiskRequest) error {
 	if d.orders.Off {
 		return syscall.EIO
 	}
-	for _, f := range d.orders.Troubles {
-		if f.Kind == reckon.DiskFailing && (f.On == kind || f.On == reckon.DiskFaultKinds) && d.rng.Float64() < f.Share {
+	for _, f := range d.orders.Flaws {
+		if f.Kind == reckon.DiskFailing && (f.On == kind || f.On == reckon.DiskAllRequests) && d.rng.Float64() < f.Share {
 			return syscall.EIO
 		}
 	}
@@ -211,7 +211,7 @@ func (d *device) read(b []byte, at int64) error {
 			copy(b[from-at:], cached[from-n*deviceBlock:])
 		}
 	}
-	for _, f := range d.orders.Troubles {
+	for _, f := range d.orders.Flaws {
 		sectorStart := f.At / DeviceSector * DeviceSector
 		switch {
 		case f.Kind == reckon.DiskBadSector && at < sectorStart+DeviceSector && sectorStart < at+int64(len(b)):
@@ -283,7 +283,7 @@ func (d *device) flush() error {
 	if err := d.admit(reckon.DiskFlushes); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(d.orders.Troubles, func(f deviceFlaw) bool { return f.Kind == reckon.DiskLying }) {
+	if slices.ContainsFunc(d.orders.Flaws, func(f deviceFlaw) bool { return f.Kind == reckon.DiskLying }) {
 		return nil
 	}
 	err := d.writeBack()

@@ -76,9 +76,9 @@ func TestCache(t *testing.T) {
 func TestTornWrites(t *testing.T) {
 	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
-	must(t, d.apply(deviceOrders{Troubles: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	must(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
 	must(t, d.write(bytes.Repeat([]byte{1}, len(m)), 0))
-	must(t, d.apply(deviceOrders{Off: true, Troubles: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	must(t, d.apply(deviceOrders{Off: true, Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
 	kept := 0
 	for at := 0; at < len(m); at += DeviceSector {
 		switch bytes.Count(m[at:at+DeviceSector], []byte{1}) {
@@ -100,7 +100,7 @@ func TestFlaws(t *testing.T) {
 	d := newDevice(m, 1)
 	var slept []time.Duration
 	d.sleep = func(t time.Duration, _ <-chan struct{}) { slept = append(slept, t) }
-	with := func(f ...deviceFlaw) { t.Helper(); must(t, d.apply(deviceOrders{Troubles: f})) }
+	with := func(f ...deviceFlaw) { t.Helper(); must(t, d.apply(deviceOrders{Flaws: f})) }
 	ask := func() (read, write, flush error) {
 		return d.read(make([]byte, DeviceSector), deviceBlock), d.write([]byte{1}, 0), d.flush()
 	}
@@ -108,10 +108,10 @@ func TestFlaws(t *testing.T) {
 	if r, w, f := ask(); r != nil || w != nil || f != nil || len(slept) != 1 || slept[0] != time.Second {
 		t.Errorf("slow: %v %v %v, slept %v", r, w, f, slept)
 	}
-	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskFaultKinds} {
+	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskAllRequests} {
 		with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing, On: on, Share: 1}})
 		r, w, f := ask()
-		if (r != nil) != (on == reckon.DiskReads || on == reckon.DiskFaultKinds) || (w != nil) != (on == reckon.DiskWrites || on == reckon.DiskFaultKinds) || (f != nil) != (on == reckon.DiskFlushes || on == reckon.DiskFaultKinds) {
+		if (r != nil) != (on == reckon.DiskReads || on == reckon.DiskAllRequests) || (w != nil) != (on == reckon.DiskWrites || on == reckon.DiskAllRequests) || (f != nil) != (on == reckon.DiskFlushes || on == reckon.DiskAllRequests) {
 			t.Errorf("failing %s: %v %v %v", on, r, w, f)
 		}
 	}
@@ -138,7 +138,7 @@ func TestFlaws(t *testing.T) {
 // A request to a disk that stalls returns once it does not any more.
 func TestStall(t *testing.T) {
 	d := newDevice(make(memory, deviceBlock), 1)
-	must(t, d.apply(deviceOrders{Troubles: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
+	must(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
 	returned := make(chan error, 1)
 	go func() { returned <- d.flush() }()
 	select {
@@ -181,7 +181,7 @@ func TestMeasuredTimesFollowTheLog(t *testing.T) {
 	var slept []time.Duration
 	d.sleep = func(wait time.Duration, _ <-chan struct{}) { slept = append(slept, wait) }
 	slow := deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Times: "7ms-7ms:1"}}
-	must(t, d.apply(deviceOrders{Troubles: []deviceFlaw{slow}, Log: []deviceExtent{{From: deviceBlock, To: 3 * deviceBlock}}}))
+	must(t, d.apply(deviceOrders{Flaws: []deviceFlaw{slow}, Log: []deviceExtent{{From: deviceBlock, To: 3 * deviceBlock}}}))
 	for n, waits := range []int{0, 1, 2, 2} {
 		must(t, d.write(make([]byte, deviceBlock), int64(n)*deviceBlock))
 		must(t, d.flush())

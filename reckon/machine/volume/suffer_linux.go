@@ -24,10 +24,10 @@ func losesFlushes(f *deviceFlaw) bool { return f.Kind == reckon.DiskLying }
 // isStall reports whether the fault blocks all requests.
 func isStall(f *deviceFlaw) bool { return f.Kind == reckon.DiskStalled }
 
-// Suffer injects the disk fault, which lasts until end is called. If the disk must be remounted, Suffer or end calls
+// Inject injects the disk fault, which lasts until end is called. If the disk must be remounted, Suffer or end calls
 // stop to end the process that uses it, and the caller restarts that process afterwards. Suffer and end both return an
 // observation that is independent of the mechanism that injects the fault.
-func (v *Volume) Suffer(
+func (v *Volume) Inject(
 	t reckon.DiskFault, stop func() error,
 ) (end func() (seen string, err error), seen string, err error) {
 	if v == nil || (v.server == nil && t.Needs() == reckon.DiskBlock) {

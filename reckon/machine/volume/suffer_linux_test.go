@@ -30,7 +30,7 @@ func served(t testing.TB) (v *Volume, log string) {
 }
 
 // Every trouble is seen while the disk suffers it and not afterwards, and the data survive it.
-func TestTroubles(t *testing.T) {
+func TestDiskFaults(t *testing.T) {
 	v, log := served(t)
 	before, err := os.ReadFile(log)
 	if err != nil {
@@ -52,11 +52,11 @@ func TestTroubles(t *testing.T) {
 		{reckon.DiskFault{Kind: reckon.DiskRot}, "of 0.wal is", 2},
 		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskReads, Share: 0.5}, "input/output error", 0},
 		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskFlushes, Share: 1}, "input/output error", ifAborted},
-		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskFaultKinds, Share: 0.2}, "error", ifAborted},
+		{reckon.DiskFault{Kind: reckon.DiskFailing, On: reckon.DiskAllRequests, Share: 0.2}, "error", ifAborted},
 	} {
 		ended := 0
 		stop := func() error { ended++; return nil }
-		end, seen, err := v.Suffer(c.t, stop)
+		end, seen, err := v.Inject(c.t, stop)
 		if err != nil || !strings.Contains(seen, c.seen) {
 			t.Fatalf("%v: %q, %v", c.t, seen, err)
 		}
@@ -78,7 +78,7 @@ func TestTroubles(t *testing.T) {
 func TestMeasuredTimesFollowANewSegment(t *testing.T) {
 	v, log := served(t)
 	write(t, log, "first", true)
-	if _, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskSlow, Times: "300ms-300ms:1"}, nothing); err != nil {
+	if _, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskSlow, Times: "300ms-300ms:1"}, nothing); err != nil {
 		t.Fatal(err)
 	}
 	next, err := os.Create(filepath.Join(filepath.Dir(log), "1.tmp"))
@@ -114,7 +114,7 @@ func TestMeasuredTimesFollowANewSegment(t *testing.T) {
 func TestLyingDiskLosesPower(t *testing.T) {
 	v, log := served(t)
 	write(t, log, "true", true)
-	end, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskLying}, nothing)
+	end, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskLying}, nothing)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +140,7 @@ func TestLyingDiskLosesPower(t *testing.T) {
 // A disk that stalls can lose its power, and be closed.
 func TestStalledDiskEnds(t *testing.T) {
 	v, _ := served(t)
-	if _, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing); err != nil {
+	if _, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing); err != nil {
 		t.Fatal(err)
 	}
 	if seen, err := v.Cut(nil, nil); err != nil {
@@ -152,20 +152,20 @@ func TestStalledDiskEnds(t *testing.T) {
 	if _, err := v.On(); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing); err != nil {
+	if _, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing); err != nil {
 		t.Fatal(err)
 	}
 }
 
 // The end of another trouble does not wait for a disk that stalls.
-func TestStalledDiskHasOtherTroubles(t *testing.T) {
+func TestStalledDiskHasOtherFaults(t *testing.T) {
 	v, _ := served(t)
 	for _, other := range []reckon.DiskFault{{Kind: reckon.DiskSlow, Delay: 60 * time.Millisecond}, {Kind: reckon.DiskTearing}} {
-		over, _, err := v.Suffer(other, nothing)
+		over, _, err := v.Inject(other, nothing)
 		if err != nil {
 			t.Fatal(err)
 		}
-		responds, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
+		responds, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -181,7 +181,7 @@ func TestStalledDiskHasOtherTroubles(t *testing.T) {
 // A disk that stalls and whose power was cut is mounted once it responds, and not waited for without end.
 func TestStalledDiskIsMounted(t *testing.T) {
 	v, _ := served(t)
-	responds, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
+	responds, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,7 +207,7 @@ func TestStalledDiskIsMounted(t *testing.T) {
 // What a disk that lied has lost with its power is accounted for, though it is well by the time it is mounted.
 func TestLyingDiskIsWellBeforePowerReturns(t *testing.T) {
 	v, _ := served(t)
-	well, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskLying}, nothing)
+	well, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskLying}, nothing)
 	if err != nil {
 		t.Fatal(err)
 	}

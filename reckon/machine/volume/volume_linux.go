@@ -133,7 +133,7 @@ func (v *Volume) configure(change func()) error {
 	}
 	o := deviceOrders{Off: v.off, Log: v.log}
 	for _, f := range v.flaws {
-		o.Troubles = append(o.Troubles, *f)
+		o.Flaws = append(o.Flaws, *f)
 	}
 	return v.server.Order(o)
 }

@@ -149,7 +149,7 @@ func TestPowerCut(t *testing.T) {
 // though its power was off at that time.
 func TestFullDiskLosesPower(t *testing.T) {
 	v := made(t)
-	hasRoom, _, err := v.Suffer(reckon.DiskFault{Kind: reckon.DiskFull}, nothing)
+	hasRoom, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskFull}, nothing)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -350,8 +350,8 @@ func (m *model) BreakConnections(_ context.Context, f admin.ConnectionFault) (fu
 
 func noopHeal(context.Context) error { return nil }
 
-// Harm only notes its target: the model has no disks or clocks.
-func (n modelNode) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
+// Inject only notes its target: the model has no disks or clocks.
+func (n modelNode) Inject(_ context.Context, h reckon.NodeFault) (func(context.Context) error, error) {
 	n.m.noteAction("harm", n.name, h.String())
 	n.m.acting.Targets = append(n.m.acting.Targets, []string{n.name})
 	return noopHeal, nil

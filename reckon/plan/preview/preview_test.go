@@ -96,7 +96,7 @@ func planOf(t *testing.T, nodes, clients int, faults ...script) *plan.Plan {
 func TestWarnsOfAFaultOnADeadNode(t *testing.T) {
 	for node, want := range []int{1, 0} { // the first node leads
 		jump := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-			heal, err := c.Nodes()[node].Harm(ctx, reckon.Harm{Kind: reckon.ClockJump})
+			heal, err := c.Nodes()[node].Inject(ctx, reckon.NodeFault{Kind: reckon.ClockJump})
 			return reckon.Injection{Heal: heal}, err
 		}
 		got := Warnings(planOf(t, 3, 1, script{injectionAt(1, 9, killsLeader)}, script{injectionAt(1, 9, jump)}))

@@ -87,10 +87,12 @@ func newBed(t *testing.T, names ...string) *bed {
 
 func discardLog(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }
 
-// A harmFunc is a Harmer that applies any fault alike.
-type harmFunc func(Process) (end func() (string, error), seen string, err error)
+// A injectFunc is a Harmer that applies any fault alike.
+type injectFunc func(Process) (end func() (string, error), seen string, err error)
 
-func (f harmFunc) Harm(p Process, _ reckon.Harm) (func() (string, error), string, error) { return f(p) }
+func (f injectFunc) Inject(p Process, _ reckon.NodeFault) (func() (string, error), string, error) {
+	return f(p)
+}
 
 type fakeWorkers struct {
 	list    []worker.Worker

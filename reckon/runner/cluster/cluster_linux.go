@@ -35,10 +35,10 @@ type Config struct {
 	Transfer        time.Duration // the timeout of one attempt to transfer leadership
 	HasUserData     bool          // the members' logs must be redacted
 	// Disks are those of the members and workers that have one of their own.
-	Disks   map[string]*volume.Volume
-	Harmer  Harmer
-	Links   *Links // nil if no fault changes the links
-	Workers Workers
+	Disks        map[string]*volume.Volume
+	NodeInjector NodeInjector
+	Links        *Links // nil if no fault changes the links
+	Workers      Workers
 
 	Event func(history.Event)
 	// Fatal is called with the event to record when the run cannot go on: a process ended that no fault had killed.

@@ -294,13 +294,13 @@ func TestAPauseIsLookedAt(t *testing.T) {
 }
 
 // A harm that starts the process again leaves it as other strikes hold it.
-func TestAHarmedNodeStaysPaused(t *testing.T) {
+func TestAnImpairedNodeStaysPaused(t *testing.T) {
 	b := newBed(t, "n1")
-	b.Harmer = harmFunc(func(p Process) (func() (string, error), string, error) {
+	b.NodeInjector = injectFunc(func(p Process) (func() (string, error), string, error) {
 		return func() (string, error) { return "", p.Stop() }, "", p.Stop()
 	})
 	resume := b.hold(t, 0, reckon.Paused)
-	end, err := b.ViewFor(1, nil).Nodes()[0].Harm(t.Context(), reckon.Harm{Kind: reckon.DiskTrouble})
+	end, err := b.ViewFor(1, nil).Nodes()[0].Inject(t.Context(), reckon.NodeFault{Kind: reckon.FaultyDisk})
 	if err != nil {
 		t.Fatal(err)
 	}

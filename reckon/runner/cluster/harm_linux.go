@@ -11,10 +11,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
 )
 
-// A Harmer applies node and disk faults. In a run, it is the testbed.Testbed.
-type Harmer interface {
-	// Harm applies the fault until end is called. Both describe what they observed.
-	Harm(p Process, h reckon.Harm) (end func() (seen string, err error), seen string, err error)
+// A NodeInjector applies node and disk faults. In a run, it is the testbed.Testbed.
+type NodeInjector interface {
+	// Inject applies the fault until end is called. Both describe what they observed.
+	Inject(p Process, h reckon.NodeFault) (end func() (seen string, err error), seen string, err error)
 }
 
 // A Process is the process of a member, as a Harmer acts on it.
@@ -30,8 +30,8 @@ type Process interface {
 	SetCgroups(files []string, keepRunning bool) (pid int, err error)
 }
 
-// Harm applies a node or disk fault, and records it as a hold together with what was observed.
-func (v nodeView) Harm(ctx context.Context, h reckon.Harm) (func(context.Context) error, error) {
+// Inject applies a node or disk fault, and records it as a hold together with what was observed.
+func (v nodeView) Inject(ctx context.Context, h reckon.NodeFault) (func(context.Context) error, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ type releaseFunc func() (seen string, moves int, free bool, err error)
 
 // applyFault applies a node or disk fault until end is called. The process may exit meanwhile, in which case end
 // restarts it.
-func (n *node) applyFault(h reckon.Harm) (end releaseFunc, seen string, err error) {
+func (n *node) applyFault(h reckon.NodeFault) (end releaseFunc, seen string, err error) {
 	if n.State() == reckon.Dead {
 		return nil, "", errors.New("it is dead")
 	}
@@ -61,7 +61,7 @@ func (n *node) applyFault(h reckon.Harm) (end releaseFunc, seen string, err erro
 	}
 	n.activeFaults.Add(1)
 	n.hadFault.Store(true)
-	heal, seen, err := n.cluster.Harmer.Harm(n, h)
+	heal, seen, err := n.cluster.NodeInjector.Inject(n, h)
 	if err = errors.Join(err, n.ensureStarted()); err != nil {
 		n.activeFaults.Add(-1)
 		n.damaged.Delete(h.Disk)

@@ -18,13 +18,13 @@ import (
 // exited is how a bed logs that n1 aborted under a fault that explains it.
 const exited = "down n1 signal: aborted, after: "
 
-// harm applies a disk fault to n1 that does nothing, or fails with the error.
-func (b *bed) harm(t *testing.T, trouble reckon.DiskFault, fails error) (func(context.Context) error, error) {
-	b.Harmer = harmFunc(func(Process) (func() (string, error), string, error) {
+// injectDiskFault applies a disk fault to n1 that does nothing, or fails with the error.
+func (b *bed) injectDiskFault(t *testing.T, diskFault reckon.DiskFault, fails error) (func(context.Context) error, error) {
+	b.NodeInjector = injectFunc(func(Process) (func() (string, error), string, error) {
 		return func() (string, error) { return "mended", nil }, "harmed", fails
 	})
-	fault := reckon.Harm{Kind: reckon.DiskTrouble, Disk: trouble}
-	return b.ViewFor(0, nil).Nodes()[0].Harm(t.Context(), fault)
+	fault := reckon.NodeFault{Kind: reckon.FaultyDisk, Disk: diskFault}
+	return b.ViewFor(0, nil).Nodes()[0].Inject(t.Context(), fault)
 }
 
 // A store that exits under a disk fault is not blamed for it, but it is once the fault has ended or has failed.
@@ -42,7 +42,7 @@ func TestOnlyAFaultInEffectExplainsAnExit(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			b := newBed(t, "n1")
 			b.Monitor.Start()
-			heal, err := b.harm(t, reckon.DiskFault{Kind: reckon.DiskFailing}, tc.fails)
+			heal, err := b.injectDiskFault(t, reckon.DiskFault{Kind: reckon.DiskFailing}, tc.fails)
 			if !errors.Is(err, tc.fails) {
 				t.Fatal(err)
 			}
@@ -100,7 +100,7 @@ func TestAnExitAfterAHealedDiskFaultIsFollowedByARestart(t *testing.T) {
 func TestFaultsThatANodeCannotHave(t *testing.T) {
 	b := newBed(t, "n1")
 	for _, want := range []error{nil, reckon.ErrDiskDamaged} {
-		if _, err := b.harm(t, reckon.DiskFault{Kind: reckon.DiskRot}, nil); !errors.Is(err, want) {
+		if _, err := b.injectDiskFault(t, reckon.DiskFault{Kind: reckon.DiskRot}, nil); !errors.Is(err, want) {
 			t.Errorf("bit rot: got %v, want %v", err, want)
 		}
 	}
@@ -116,7 +116,7 @@ func TestFaultsThatANodeCannotHave(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(err), "no disk of its own") {
 		t.Errorf("a power cut of a dead node without a disk: got %v", err)
 	}
-	if _, err := b.harm(t, reckon.DiskFault{Kind: reckon.DiskSlow}, nil); fmt.Sprint(err) != "n1: it is dead" {
+	if _, err := b.injectDiskFault(t, reckon.DiskFault{Kind: reckon.DiskSlow}, nil); fmt.Sprint(err) != "n1: it is dead" {
 		t.Errorf("a slow disk on a dead node: got %v", err)
 	}
 }

@@ -58,11 +58,11 @@ func (i instanceView) Hold(_ context.Context, s reckon.State) (func(context.Cont
 	return i.view.holdServer(holder, i.host, s)
 }
 
-// Harm applies a disk fault under which the disk stays mounted.
-func (i instanceView) Harm(_ context.Context, h reckon.Harm) (func(context.Context) error, error) {
+// Inject applies a disk fault under which the disk stays mounted.
+func (i instanceView) Inject(_ context.Context, h reckon.NodeFault) (func(context.Context) error, error) {
 	c := i.view.cluster
 	i.view.Begin()
-	end, seen, err := c.Disks[i.host].Suffer(h.Disk, func() error { return errors.ErrUnsupported })
+	end, seen, err := c.Disks[i.host].Inject(h.Disk, func() error { return errors.ErrUnsupported })
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", i.host, err)
 	}

@@ -82,11 +82,11 @@ func (t *Testbed) createDisk(
 	return v.Dir(), nil
 }
 
-// Harm applies a node or disk fault to a member. It implements cluster.Harmer.
-func (t *Testbed) Harm(p cluster.Process, h reckon.Harm) (end func() (string, error), seen string, err error) {
+// Inject applies a node or disk fault to a member. It implements cluster.Harmer.
+func (t *Testbed) Inject(p cluster.Process, h reckon.NodeFault) (end func() (string, error), seen string, err error) {
 	switch h.Kind {
-	case reckon.DiskTrouble:
-		return t.Disks[p.Name()].Suffer(h.Disk, p.Stop)
+	case reckon.FaultyDisk:
+		return t.Disks[p.Name()].Inject(h.Disk, p.Stop)
 	case reckon.LogUnread:
 		return p.Log().Neglect(p.PID())
 	case reckon.Starved:

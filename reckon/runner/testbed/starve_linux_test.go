@@ -85,7 +85,7 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 	bed := &Testbed{Config: testConfig(t)}
 	c := cluster.New(cluster.Config{
 		System: sleeper{}, Clock: sinceStart{time.Now()}, ElectionTimeout: 100 * time.Millisecond, Bound: 10 * time.Second,
-		Event: bed.Event, Fatal: func(_ history.Event, err error) { t.Error(err) }, Log: bed.Log, Harmer: bed,
+		Event: bed.Event, Fatal: func(_ history.Event, err error) { t.Error(err) }, Log: bed.Log, NodeInjector: bed,
 		Workers: noWorkers{},
 		Monitor: clusterstate.NewMonitor(reckon.Serving{}, 100*time.Millisecond),
 	})
@@ -97,8 +97,8 @@ func starved(t *testing.T) (n reckon.Node, starve func() (end func(context.Conte
 	return c.ViewFor(100, nil).Nodes()[0], func() func(context.Context) error {
 		t.Helper()
 		injections++
-		h := reckon.Harm{Kind: reckon.Starved, Only: reckon.Limits{CPU: 0.5}}
-		end, err := c.ViewFor(injections, nil).Nodes()[0].Harm(t.Context(), h)
+		h := reckon.NodeFault{Kind: reckon.Starved, Only: reckon.Limits{CPU: 0.5}}
+		end, err := c.ViewFor(injections, nil).Nodes()[0].Inject(t.Context(), h)
 		if err != nil {
 			t.Fatal(err)
 		}

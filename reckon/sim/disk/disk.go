@@ -84,7 +84,7 @@ type Disk struct {
 	busy   time.Duration // until when it works on earlier requests
 	epoch  int           // rises with each power cut: requests of an earlier one are never answered
 	counts Counts
-	face
+	hookState
 
 	synced   uint64        // how many calls of Sync have completed
 	syncTime time.Duration // how long they took together

@@ -213,7 +213,7 @@ func TestMediumAgreesWithAModel(t *testing.T) {
 	}
 }
 
-func TestFaultsOfTheTestFace(t *testing.T) {
+func TestFaultsOfTheHooks(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		break_ func(*bench) (mend func())

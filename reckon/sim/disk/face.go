@@ -11,8 +11,8 @@ import (
 // This file is the disk's test face, but for the power cut (cut.go). What can be undone returns
 // how.
 
-// face is what has been done to a disk. Whatever overlaps is undone in any order.
-type face struct {
+// hookState is what has been done to a disk. Whatever overlaps is undone in any order.
+type hookState struct {
 	failing  []*float64                        // probabilities that a request fails
 	slow     []*float64                        // factors on every latency
 	late     []*Latency                        // what each sync takes longer

@@ -11,8 +11,8 @@ import (
 
 // This file is the network's test face. Shapes, cuts among them, are laid through Apply.
 
-// pathFace is what has been done to one path.
-type pathFace struct {
+// pathHookState is what has been done to one path.
+type pathHookState struct {
 	holds  int
 	kept   []Packet
 	ignore int

@@ -289,7 +289,7 @@ func TestBrokenStreams(t *testing.T) {
 	}
 }
 
-func TestTestFace(t *testing.T) {
+func TestFaultHooks(t *testing.T) {
 	w := newWire(t, 1, link.Shape{Delay: ms})
 	w.must(w.IgnoreNext(ab, 2))
 	for i := range 3 {

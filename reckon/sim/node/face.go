@@ -8,8 +8,8 @@ import (
 
 // This file is the node's test face.
 
-// face is what has been done to a node.
-type face struct {
+// hookState is what has been done to a node.
+type hookState struct {
 	thaw  func() // of FreezeAfter
 	left  uint64 // events until then; 0: none is planned
 	holds int

@@ -51,7 +51,7 @@ type Node struct {
 	handled uint64
 	ended   []func(error)
 	logs    []func(string)
-	face
+	hookState
 }
 
 // New makes a node that is stopped. Its number is its place among the hosts of the network.

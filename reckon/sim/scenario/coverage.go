@@ -181,7 +181,7 @@ func (c *counter) countInjections(events []history.Event) {
 			if err != nil {
 				continue
 			}
-			c.Coverage[CoverageItem{CoverageCall, call.Face()}]++
+			c.Coverage[CoverageItem{CoverageCall, call.Hook()}]++
 			kind := KindOf(call)
 			if kind == "" {
 				continue

@@ -62,7 +62,7 @@ func (t *CoverageTally) all(g CoverageGroup) (names []string) {
 			names = append(names, string(k))
 		}
 	case CoverageCall:
-		for _, f := range world.Faces() {
+		for _, f := range world.Hooks() {
 			if !f.Shows {
 				names = append(names, f.Name)
 			}

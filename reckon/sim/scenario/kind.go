@@ -6,9 +6,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// byFace is the kind of strike that calls the face. Those that share a face with another are told
+// byHook is the kind of strike that calls the face. Those that share a face with another are told
 // apart by KindOf.
-var byFace = map[string]Kind{
+var byHook = map[string]Kind{
 	"kill": Kill, "power-cut": PowerCut, "freeze": Freeze, "cut": Isolate, "shape": Lossy, "replay": Replay, "false": False, "twin": Twin, "swap-disks": SwapDisks,
 	"disk slow": SlowDisk, "disk slow-syncs": SlowDisk, "disk fill": FullDisk, "disk detach": DeadDisk, "disk fail": FailedDisk, "disk bad-sector": BadSector,
 	"clock drift": Drift, "clock jump": Jump,
@@ -18,7 +18,7 @@ var byFace = map[string]Kind{
 // single member from the others is one that isolates it.
 func KindOf(c world.Call) Kind {
 	who, what, _ := strings.Cut(c.String(), " ")
-	switch k := byFace[c.Face()]; {
+	switch k := byHook[c.Hook()]; {
 	case k == PowerCut && who == "nodes":
 		return Blackout
 	case k == Isolate && !strings.Contains(who, "<>"):

@@ -201,7 +201,7 @@ func (w *player) do(c *loop.Coroutine, number int, p parsed) {
 		w.Event(history.NewMissed(number, p.Do, err.Error()))
 		return
 	}
-	if state, ok := damages[call.Face()]; ok {
+	if state, ok := damages[call.Hook()]; ok {
 		for _, name := range who {
 			w.Event(history.NewHeld(number, name, state))
 		}

@@ -25,8 +25,8 @@ import (
 //
 // Each face is a row in one of the tables of this package: node.go, disk.go, links.go.
 
-// A Face is one entry of the tables: what can be done to a host, or to paths.
-type Face struct {
+// A Hook is one entry of the tables: what can be done to a host, or to paths.
+type Hook struct {
 	Name    string // "disk slow"
 	Args    string // "FACTOR"
 	Example string // "n2 disk slow 100"
@@ -40,7 +40,7 @@ type Face struct {
 }
 
 // Subject returns what the face's subject looks like, for people.
-func (f Face) Subject() string {
+func (f Hook) Subject() string {
 	if f.paths {
 		return "A>B"
 	}
@@ -58,13 +58,13 @@ type scene struct {
 	paths []link.Path
 }
 
-// Faces lists all faces: those of hosts, disks, clocks and memory first, then those of paths.
-func Faces() []Face { return slices.Concat(nodeFaces, diskFaces, pathFaces) }
+// Hooks lists all faces: those of hosts, disks, clocks and memory first, then those of paths.
+func Hooks() []Hook { return slices.Concat(nodeHooks, diskHooks, pathHooks) }
 
 // A Call is a face with its subject and arguments.
 type Call struct {
 	text    string
-	face    string
+	hook    string
 	subject subject
 	act     act
 }
@@ -91,9 +91,9 @@ func ParseCall(text string) (Call, error) {
 }
 
 // find returns the face that the words name, and what follows the name.
-func find(words []string, paths bool) (f Face, args []string, err error) {
+func find(words []string, paths bool) (f Hook, args []string, err error) {
 	var known []string
-	for _, f := range Faces() {
+	for _, f := range Hooks() {
 		if f.paths != paths {
 			continue
 		}
@@ -112,8 +112,8 @@ func find(words []string, paths bool) (f Face, args []string, err error) {
 
 func (c Call) String() string { return c.text }
 
-// Face returns the name of the face.
-func (c Call) Face() string { return c.face }
+// Hook returns the name of the face.
+func (c Call) Hook() string { return c.hook }
 
 // OfPaths reports whether the call's subject is paths, and not hosts.
 func (c Call) OfPaths() bool { return c.subject.paths() }

@@ -13,9 +13,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// diskFaces are those of disks. A program may end by itself while its disk fails, and is started
+// diskHooks are those of disks. A program may end by itself while its disk fails, and is started
 // again once it no longer does.
-var diskFaces = []Face{
+var diskHooks = []Hook{
 	{Name: "disk files", Example: "n1 disk files", Doc: "show the files, and how much of each no sync has put on the medium", Shows: true, parse: none(files)},
 	{Name: "disk bad-sector", Example: "n1 disk bad-sector wal 512", Args: "FILE [OFFSET]", Doc: "make a sector unreadable", parse: inFile((*disk.Disk).BadSector)},
 	{Name: "disk fail", Example: "n1 disk fail 0.01", Args: "SHARE", Doc: "let this share of the requests fail, from 0 to 1", parse: number(0, 1, failing(func(d *disk.Disk, p float64) func() { return d.FailRandomly(p) }))},

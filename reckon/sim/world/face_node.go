@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// nodeFaces are those of hosts: their programs, power, clocks and memory.
-var nodeFaces = []Face{
+// nodeHooks are those of hosts: their programs, power, clocks and memory.
+var nodeHooks = []Hook{
 	{Name: "kill", Example: "n2 kill", Doc: "end the program as SIGKILL does: the disk's cache stays; undone, it is started again", parse: none(each(kill))},
 	{Name: "start", Example: "n2 start", Doc: "start the program", parse: none(each(start))},
 	{Name: "reboot", Example: "n2 reboot", Doc: "kill the program and start it at once", parse: none(each(reboot))},

@@ -13,8 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// pathFaces are those of paths: A>B is one direction, A<>B both.
-var pathFaces = []Face{
+// pathHooks are those of paths: A>B is one direction, A<>B both.
+var pathHooks = []Hook{
 	{Name: "cut", Example: "n1<>rest cut", Doc: "lose all that is sent", paths: true, parse: none(overlay(link.Shape{Cut: true}))},
 	{Name: "shape", Example: "n1>n2,n3 shape delay=50ms loss=5", Args: "PART=VALUE...", Doc: "degrade the paths further, as the links of real runs are: delay=50ms loss=5", paths: true, parse: shape},
 	{Name: "hold", Example: "n1>n2 hold", Doc: "keep what is sent; undone, it goes on its way", paths: true, parse: none(hold)},

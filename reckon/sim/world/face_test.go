@@ -62,7 +62,7 @@ var first = map[string]string{"start": "n2 kill", "deliver": "n1>n2 hold"}
 // Every face does what its example says, and once that is undone, and whoever ended is started, the
 // cluster serves.
 func TestExamples(t *testing.T) {
-	for _, f := range world.Faces() {
+	for _, f := range world.Hooks() {
 		t.Run(f.Name, func(t *testing.T) {
 			w := etcdWorld(t)
 			before := func() {}
@@ -170,14 +170,14 @@ func TestConditions(t *testing.T) {
 var update = flag.Bool("update", false, "write the table of faces into reckon/sim/testdata/README.md")
 
 // The document lists every face with its example.
-func TestTheDocumentListsAllFaces(t *testing.T) {
+func TestTheDocumentListsAllHooks(t *testing.T) {
 	const file = "../testdata/README.md"
 	doc, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	table := human.NewMarkdownTable("command", "example", "")
-	for _, f := range world.Faces() {
+	for _, f := range world.Hooks() {
 		table.AddRow(human.MarkdownCode(strings.TrimSpace(f.Name+" "+f.Args)), human.MarkdownCode(f.Example), f.Doc)
 	}
 	head, rest, _ := strings.Cut(string(doc), "<!-- faces -->\n")

@@ -65,7 +65,7 @@ func write(t *testing.T, w *world.World, want history.Outcome) {
 	}
 }
 
-func TestDiskFaces(t *testing.T) {
+func TestDiskHooks(t *testing.T) {
 	w := etcd(t)
 	n := w.Nodes[0]
 	n.Kill()
@@ -98,7 +98,7 @@ func TestDiskFaces(t *testing.T) {
 	}
 }
 
-func TestNetworkFaces(t *testing.T) {
+func TestNetworkHooks(t *testing.T) {
 	w := etcd(t)
 	ctx := context.Background()
 	// Network.
@@ -151,7 +151,7 @@ func TestFalseMessages(t *testing.T) {
 	}
 }
 
-func TestNodeAndClockFaces(t *testing.T) {
+func TestNodeAndClockHooks(t *testing.T) {
 	w := etcd(t)
 	n, other := w.Nodes[0], w.Nodes[1]
 	// Node.
@@ -211,7 +211,7 @@ func TestClone(t *testing.T) {
 	}
 }
 
-func TestSchedulerFaces(t *testing.T) {
+func TestSchedulerHooks(t *testing.T) {
 	w := etcd(t)
 	// Scheduler.
 	w.Loop.Shuffle("order")   // what is due at once runs in an order drawn from the seed

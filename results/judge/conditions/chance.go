@@ -45,20 +45,20 @@ func (c Conditions) hitOf(flags plan.Flags, leaders results.Leaders) hit {
 	i := max(first, slices.IndexFunc(c.Injections, isRandom))
 	k := c.Injections[i]
 	impaired := k.LinksOf
-	if k.Did != nil && k.Did.Did == results.Partitioned {
-		impaired = slices.Concat(impaired, k.Did.Hosts)
-		if k.Did.Rest == "" {
-			impaired = append(impaired, k.Did.From...)
+	if k.Action != nil && k.Action.Kind == results.Partitioned {
+		impaired = slices.Concat(impaired, k.Action.Hosts)
+		if k.Action.Rest == "" {
+			impaired = append(impaired, k.Action.From...)
 		}
 	}
 	stillLeads := !slices.ContainsFunc(c.Injections[:i], func(k results.Injection) bool { return k.TookLeader })
-	isLeader := k.TookLeader || k.HarmedLeader || (stillLeads && slices.Contains(impaired, c.FirstLeader))
+	isLeader := k.TookLeader || k.ImpairedLeader || (stillLeads && slices.Contains(impaired, c.FirstLeader))
 	if victims := k.Stops(); len(victims) > 0 { // TookLeader is also set if the leader only lost its majority
 		began := cmp.Or(k.Acted, k.InEffect)
 		isLeader = slices.Contains(victims, cmp.Or(leaders.At(*began), c.FirstLeader))
 	}
 	return hit{
-		hosts:    distinct(slices.Concat(k.Troubled, k.Stops(), impaired)),
+		hosts:    distinct(slices.Concat(k.Impaired, k.Stops(), impaired)),
 		isRandom: isRandom(k) && len(k.Stops()) < c.Nodes,
 		isLeader: isLeader,
 	}

@@ -12,7 +12,7 @@ func TestHitLeader(t *testing.T) {
 	leaders := []results.Leadership{{At: -1, Node: "n1"}, {At: 5, Node: "n2"}}
 	for _, tc := range []struct {
 		name, fault     string
-		did             results.Did
+		did             results.ActionKind
 		hosts           []string
 		at              float64
 		tookLeader      bool
@@ -36,7 +36,7 @@ func TestHitLeader(t *testing.T) {
 		f.Args.Fault = tc.fault
 		injections := []results.Injection{{
 			Fault: tc.fault, Acted: new(tc.at), InEffect: new(tc.at + 0.5), TookLeader: tc.tookLeader,
-			Did: &results.Deed{Did: tc.did, Hosts: tc.hosts},
+			Action: &results.Action{Kind: tc.did, Hosts: tc.hosts},
 		}}
 		isHit, ok := OfRecord(f, &results.Setup{Nodes: 3, FirstLeader: "n1"}, injections, leaders).HitLeader()
 		if isHit != tc.wantHit || ok != tc.wantOK {

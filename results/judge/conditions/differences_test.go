@@ -78,10 +78,10 @@ func rowOf(text string) (row []Conditions) {
 			}
 		}
 		injections := []results.Injection{
-			{Prepares: true, InEffect: new(1.0), Troubled: []string{"n4"}},
+			{Prepares: true, InEffect: new(1.0), Impaired: []string{"n4"}},
 			{
 				Fault: r.Args.Fault, Entry: 2, InEffect: new(2.0), TookLeader: r.tookLeader,
-				Did: &results.Deed{Hosts: strings.Fields(r.target)},
+				Action: &results.Action{Hosts: strings.Fields(r.target)},
 			},
 		}
 		leaders := []results.Leadership{{At: 1, Node: "n5"}}

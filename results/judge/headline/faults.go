@@ -16,18 +16,18 @@ func faultName(s *results.Summary, k results.Injection) string {
 		return k.Fault + " of size 0: nothing injected"
 	case k.Marked:
 		return `"` + ShortName(k.Fault) + `"`
-	case hitsRegion(k) && k.Did.Did == results.Partitioned:
-		return "region " + ShortName(k.Did.Region) + " cut off"
+	case hitsRegion(k) && k.Action.Kind == results.Partitioned:
+		return "region " + ShortName(k.Action.Region) + " cut off"
 	case hitsRegion(k):
-		return "region " + ShortName(k.Did.Region) + " " + string(k.Did.Did)
-	case k.Did != nil && !k.Did.More && k.Did.Did != results.Partitioned:
-		return targets(s, k, k.Did.Hosts) + " " + string(k.Did.Did)
-	case k.Did != nil && k.Did.Rest != "":
-		return targets(s, k, k.Did.Hosts) + " cut off"
-	case k.Did != nil && len(k.Did.Hosts) == 1 && len(k.Did.From) == 1:
-		return trait.DescribeCut(k.Did.Hosts[0], k.Did.From[0], leaderAt(s, k))
-	case k.Did == nil && len(k.Troubled) > 0:
-		return k.Fault + " on " + targets(s, k, k.Troubled)
+		return "region " + ShortName(k.Action.Region) + " " + string(k.Action.Kind)
+	case k.Action != nil && !k.Action.More && k.Action.Kind != results.Partitioned:
+		return targets(s, k, k.Action.Hosts) + " " + string(k.Action.Kind)
+	case k.Action != nil && k.Action.Rest != "":
+		return targets(s, k, k.Action.Hosts) + " cut off"
+	case k.Action != nil && len(k.Action.Hosts) == 1 && len(k.Action.From) == 1:
+		return trait.DescribeCut(k.Action.Hosts[0], k.Action.From[0], leaderAt(s, k))
+	case k.Action == nil && len(k.Impaired) > 0:
+		return k.Fault + " on " + targets(s, k, k.Impaired)
 	case impairsOneHost(k):
 		return k.Fault + " on " + targets(s, k, k.LinksOf)
 	}
@@ -53,12 +53,12 @@ func FaultLabels(s *results.Summary, k results.Injection) []string {
 
 // impairsOneHost reports whether the fault only impaired links, and those of a single host.
 func impairsOneHost(k results.Injection) bool {
-	return k.Did == nil && len(k.Troubled) == 0 && !k.Control && !k.Marked && len(k.LinksOf) == 1
+	return k.Action == nil && len(k.Impaired) == 0 && !k.Control && !k.Marked && len(k.LinksOf) == 1
 }
 
 // hitsRegion reports whether the fault was aimed at a region whose name is known.
 func hitsRegion(k results.Injection) bool {
-	return k.Has(reckon.Regional) && k.Did != nil && k.Did.Region != ""
+	return k.Has(reckon.Regional) && k.Action != nil && k.Action.Region != ""
 }
 
 // FaultDetail names a fault, with what it did where the name does not say so.
@@ -82,7 +82,7 @@ func FaultAction(s *results.Summary, k results.Injection) string {
 func nameAndAction(s *results.Summary, k results.Injection) (name, did string) {
 	name = faultName(s, k)
 	if hitsRegion(k) {
-		return name, targets(s, k, k.Did.Hosts)
+		return name, targets(s, k, k.Action.Hosts)
 	}
 	if impairsOneHost(k) && k.Detail != "" { // the detail names the host, and the impairment too
 		name = FaultKind(k)

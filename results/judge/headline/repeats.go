@@ -65,10 +65,10 @@ func (g FaultGroup) Name(s *results.Summary) string {
 func (g FaultGroup) commonRole(s *results.Summary) string {
 	role := func(i int) string {
 		k := s.Injections[i]
-		if k.Did == nil || len(k.Did.Hosts) != 1 {
+		if k.Action == nil || len(k.Action.Hosts) != 1 {
 			return ""
 		}
-		return trait.NodeRole(k.Did.Hosts[0], leaderAt(s, k))
+		return trait.NodeRole(k.Action.Hosts[0], leaderAt(s, k))
 	}
 	first := role(g[0])
 	if slices.ContainsFunc(g, func(i int) bool { return role(i) != first }) {
@@ -79,11 +79,11 @@ func (g FaultGroup) commonRole(s *results.Summary) string {
 
 // noun returns what the group's injections are, in the plural.
 func (g FaultGroup) noun(s *results.Summary) string {
-	for did, noun := range map[results.Did]string{
+	for did, noun := range map[results.ActionKind]string{
 		results.Partitioned: "cuts", results.Killed: "kills", results.Paused: "pauses",
 		results.Terminated: "terminations",
 	} {
-		differs := func(i int) bool { d := s.Injections[i].Did; return d == nil || d.Did != did || d.More }
+		differs := func(i int) bool { d := s.Injections[i].Action; return d == nil || d.Kind != did || d.More }
 		if !slices.ContainsFunc(g, differs) {
 			return noun
 		}

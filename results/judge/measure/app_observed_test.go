@@ -16,8 +16,8 @@ func observedApp(until int, updates apprecord.Finding) *record {
 			apprecord.NewHolding(apprecord.Registered, apprecord.Holding{Instance: name, Keys: "svc/a"}),
 			apprecord.NewBaseline(true), apprecord.NewFinding(updates))
 		for at := range 30 {
-			trouble := max(0, min(at, until)-10)
-			u := apprecord.Usage{Watchers: 1 + trouble, Leases: 1 + trouble, Requests: at + 1000*trouble}
+			failing := max(0, min(at, until)-10)
+			u := apprecord.Usage{Watchers: 1 + failing, Leases: 1 + failing, Requests: at + 1000*failing}
 			if at >= 10 && at < until {
 				u.MissingKeys = 1
 			}

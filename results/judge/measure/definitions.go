@@ -73,7 +73,7 @@ func redefinedIn8(m Measure, o Outcome) bool {
 func mayHaveSimulatedHandover(o Outcome) bool {
 	forced := 0
 	for _, k := range o.Injections {
-		if k.TookLeader && (k.Did == nil || k.Did.Did != results.Terminated) {
+		if k.TookLeader && (k.Action == nil || k.Action.Kind != results.Terminated) {
 			forced++
 		}
 	}
@@ -157,7 +157,7 @@ func mayHaveLatenciesOfUnanswered(o Outcome) bool {
 // mayHaveWaitedForLinks reports whether the run had an outage that five round trips of its links may explain. They
 // explain none in which a fault kept the nodes from serving.
 func mayHaveWaitedForLinks(o Outcome) bool {
-	mayAddDelay := func(k results.Injection) bool { return k.InEffect != nil && k.Did == nil && k.Troubled == nil }
+	mayAddDelay := func(k results.Injection) bool { return k.InEffect != nil && k.Action == nil && k.Impaired == nil }
 	s := o.Setup
 	fastLinks := s != nil && s.LinkLatency != nil && 10*(s.LinkLatency[1]+s.LinkJitter) < 1e3*results.JustThen
 	if fastLinks && !slices.ContainsFunc(o.Injections, mayAddDelay) {
@@ -199,7 +199,7 @@ func onlyKilledLeader(o Outcome) bool {
 		return false
 	}
 	k := o.Injections[0]
-	return k.TookLeader && k.Did != nil && k.Did.Did == results.Killed
+	return k.TookLeader && k.Action != nil && k.Action.Kind == results.Killed
 }
 
 // mayHaveFailed reports whether the node had a certain or possible outage.
@@ -221,7 +221,7 @@ func (m Measure) UnchangedSince(definitions int, o Outcome) bool {
 
 func redefinedIn14(m Measure, o Outcome) bool {
 	if m.Name == rejoin {
-		mayShapeLinks := func(k results.Injection) bool { return k.Did == nil && k.Troubled == nil }
+		mayShapeLinks := func(k results.Injection) bool { return k.Action == nil && k.Impaired == nil }
 		hasLocalReads := o.Outages.LocalReads && len(o.Injections) > 0
 		return hasLocalReads || (len(o.Injections) > 1 && slices.ContainsFunc(o.Injections, mayShapeLinks))
 	}

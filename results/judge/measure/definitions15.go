@@ -81,7 +81,7 @@ func mayHaveCutOffClient(o Outcome) bool {
 		if !k.Clients || k.Acted == nil {
 			continue
 		}
-		splitsNodes := k.Did != nil && slices.ContainsFunc(k.Did.Hosts, isNode) && slices.ContainsFunc(k.Did.From, isNode)
+		splitsNodes := k.Action != nil && slices.ContainsFunc(k.Action.Hosts, isNode) && slices.ContainsFunc(k.Action.From, isNode)
 		if !splitsNodes || *k.Acted < end {
 			return true
 		}

@@ -12,15 +12,15 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 	if redefined[results.DefinitionsVersion] == nil {
 		t.Fatalf("add the measures that definitions %d changed to redefined", results.DefinitionsVersion)
 	}
-	var calm, troubled Outcome
+	var calm, faulty Outcome
 	calm.Outages.Members = []results.Part{{Name: "n1"}}
-	troubled.Setup = &results.Setup{LinkLatency: &[2]float64{20, 20}}
-	troubled.Outages.Members = []results.Part{{Name: "n1", Reads: &results.Gap{Possible: [][2]float64{{1, 2}}}}}
-	troubled.FaultFrom, troubled.Kibishii = new(1.0), &results.Kibishii{Damaged: []results.DamagedPath{{}}}
+	faulty.Setup = &results.Setup{LinkLatency: &[2]float64{20, 20}}
+	faulty.Outages.Members = []results.Part{{Name: "n1", Reads: &results.Gap{Possible: [][2]float64{{1, 2}}}}}
+	faulty.FaultFrom, faulty.Kibishii = new(1.0), &results.Kibishii{Damaged: []results.DamagedPath{{}}}
 	ttr, _ := Find("ttr")
-	for did, want := range map[results.Did]bool{results.Killed: true, results.Partitioned: false} {
-		o := troubled
-		o.Injections = []results.Injection{{TookLeader: true, Did: &results.Deed{Did: did}}}
+	for did, want := range map[results.ActionKind]bool{results.Killed: true, results.Partitioned: false} {
+		o := faulty
+		o.Injections = []results.Injection{{TookLeader: true, Action: &results.Action{Kind: did}}}
 		if ttr.UnchangedSince(5, o) != want {
 			t.Errorf("the leader was %s: want unchanged=%v", did, want)
 		}
@@ -30,11 +30,11 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 		"member outage": false, "p99": false, "errors": false, "failed passes": false,
 	} {
 		m, err := Find(name)
-		if err != nil || !m.UnchangedSince(5, calm) || m.UnchangedSince(5, troubled) == changed {
+		if err != nil || !m.UnchangedSince(5, calm) || m.UnchangedSince(5, faulty) == changed {
 			t.Errorf("%s: want it unchanged since 5 in a calm run, and changed=%v in another; %v", name, changed, err)
 		}
 		today := results.DefinitionsVersion
-		if m.UnchangedSince(4, calm) || m.UnchangedSince(today+1, calm) || !m.UnchangedSince(today, troubled) {
+		if m.UnchangedSince(4, calm) || m.UnchangedSince(today+1, calm) || !m.UnchangedSince(today, faulty) {
 			t.Errorf("%s: want it changed in unknown definitions, and unchanged in today's", name)
 		}
 	}
@@ -43,7 +43,7 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 func TestDefinitions7ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	killedLeader := func() (o Outcome) {
 		o.LoadEnd, o.FaultFrom, o.Setup = 30, new(10.0), &results.Setup{LinkLatency: &[2]float64{20, 20}}
-		o.Injections = []results.Injection{{InEffect: new(10.0), Healed: new(20.0), Did: &results.Deed{Did: results.Killed}}}
+		o.Injections = []results.Injection{{InEffect: new(10.0), Healed: new(20.0), Action: &results.Action{Kind: results.Killed}}}
 		o.Unavailability.Outages = []results.Outage{{At: [2]float64{10, 12}}}
 		o.Outages.Members = []results.Part{{Name: "n1", Unable: [][2]float64{{10, 12}}}}
 		o.Answers.All, o.Latency.All = &results.AnswerStats{Sent: 100, Unanswered: 10}, &results.Quantiles{N: 90}

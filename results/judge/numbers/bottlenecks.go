@@ -68,8 +68,8 @@ func spansByFault(r *record, injections []results.Injection) (all [][][2]float64
 		if !k.TookEffect() {
 			continue
 		}
-		did := cmp.Or(k.Did, &results.Deed{})
-		from := source{k.Fault, strings.Join(slices.Concat(did.Hosts, did.From, k.Troubled, k.LinksOf), " "), k.Entry}
+		did := cmp.Or(k.Action, &results.Action{})
+		from := source{k.Fault, strings.Join(slices.Concat(did.Hosts, did.From, k.Impaired, k.LinksOf), " "), k.Entry}
 		if _, known := places[from]; !known {
 			places[from], all = len(all), append(all, nil)
 		}

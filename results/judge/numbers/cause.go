@@ -77,7 +77,7 @@ func faultsUntil(injections []results.Injection, member string, at, end float64)
 		if k.Acted == nil || *k.Acted <= at {
 			continue
 		}
-		hitInFlight := *k.Acted < min(at+inFlightMargin, end) && slices.Contains(k.Troubled, member)
+		hitInFlight := *k.Acted < min(at+inFlightMargin, end) && slices.Contains(k.Impaired, member)
 		if !hitInFlight {
 			injections[i] = results.Injection{}
 		}
@@ -101,7 +101,7 @@ func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
 			continue
 		}
 		isNear := math.Abs(*k.Acted-d.From) <= within
-		if impairedNode := !d.Kept && slices.Contains(k.Troubled, d.Of); impairedNode {
+		if impairedNode := !d.Kept && slices.Contains(k.Impaired, d.Of); impairedNode {
 			if isNear && exitedAtOnce(s, k, d.Of) {
 				return i
 			}
@@ -112,7 +112,7 @@ func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
 		hitNodeAtStart := isNear && !k.Redundant && actedOnMember(s, k, d.Of)
 		switch {
 		case !hitNodeAtStart:
-		case k.Did.Did != results.Partitioned:
+		case k.Action.Kind != results.Partitioned:
 			return i
 		case partition < 0:
 			partition = i
@@ -157,13 +157,13 @@ func exitedAtOnce(s results.Summary, k results.Injection, member string) bool {
 
 // actedOnMember reports whether the fault stopped the member, partitioned it, or cut it off from the leader.
 func actedOnMember(s results.Summary, k results.Injection, member string) bool {
-	return k.Did != nil && (slices.Contains(k.Did.Hosts, member) || cutFromLeader(s, k, member))
+	return k.Action != nil && (slices.Contains(k.Action.Hosts, member) || cutFromLeader(s, k, member))
 }
 
 // cutFromLeader reports whether the fault cut the leader off from only some members, including this one.
 func cutFromLeader(s results.Summary, k results.Injection, member string) bool {
-	return k.Did.Rest == "" && slices.Contains(k.Did.From, member) &&
-		slices.Contains(k.Did.Hosts, lastLeader(s.Leaders, *k.Acted))
+	return k.Action.Rest == "" && slices.Contains(k.Action.From, member) &&
+		slices.Contains(k.Action.Hosts, lastLeader(s.Leaders, *k.Acted))
 }
 
 // commandNear returns the index of the last typed command that began or ended about when the outage began, or -1. The

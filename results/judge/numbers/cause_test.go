@@ -42,7 +42,7 @@ func TestCauseOfADowntime(t *testing.T) {
 	type cause = results.Downtime
 	restart := func(done float64) faultList { return faultList{{Acted: new(9.75), InEffect: &done, Restarted: "n1"}} }
 	kill := func(at float64) faultList {
-		return faultList{faultAt(at, unhealed, results.Injection{Did: killOf("n1")}), lastingFrom(10)}
+		return faultList{faultAt(at, unhealed, results.Injection{Action: killOf("n1")}), lastingFrom(10)}
 	}
 	for _, tc := range []struct {
 		name, of   string
@@ -98,21 +98,21 @@ func TestFaultsAfterTheFirstFailureAreNoCause(t *testing.T) {
 		{10, 12, "n2", true}, {10.125, 12, "n2", false}, {10.125, 12, "n1", true},
 		{10.25, 12, "n1", false}, {10.125, 10.125, "n1", false},
 	} {
-		injections := faultList{faultAt(tc.acted, unhealed, results.Injection{Troubled: []string{tc.hit}}), {}}
+		injections := faultList{faultAt(tc.acted, unhealed, results.Injection{Impaired: []string{tc.hit}}), {}}
 		expect(t, fmt.Sprintf("%+v", tc), faultsUntil(injections, "n1", 10, tc.end)[0].Acted != nil, tc.kept)
 	}
 }
 
 // n1 is down from 10 to 15 s, and n2 leads. Faults within 1 s are near.
 func TestFaultOnTheMemberItself(t *testing.T) {
-	did := func(at float64, d *results.Deed) results.Injection {
-		return faultAt(at, unhealed, results.Injection{Did: d})
+	did := func(at float64, d *results.Action) results.Injection {
+		return faultAt(at, unhealed, results.Injection{Action: d})
 	}
 	disk := func(at, healed float64) results.Injection {
-		return faultAt(at, healed, results.Injection{Troubled: []string{"n1"}})
+		return faultAt(at, healed, results.Injection{Impaired: []string{"n1"}})
 	}
 	cut := func(host, from, rest string) faultList {
-		d := &results.Deed{Did: results.Partitioned, Hosts: []string{host}, From: []string{from}, Rest: rest}
+		d := &results.Action{Kind: results.Partitioned, Hosts: []string{host}, From: []string{from}, Rest: rest}
 		return faultList{did(10, d)}
 	}
 	election := func(at, isolated float64) faultList {
@@ -127,7 +127,7 @@ func TestFaultOnTheMemberItself(t *testing.T) {
 	}{
 		{"a kill of another member", faultList{did(10, killOf("n2"))}, 0, -1},
 		{"a kill before a partition", faultList{isolation, did(11, killOf("n1"))}, 0, 1},
-		{"a redundant kill", faultList{faultAt(10, 11, results.Injection{Did: killOf("n1"), Redundant: true})}, 0, -1},
+		{"a redundant kill", faultList{faultAt(10, 11, results.Injection{Action: killOf("n1"), Redundant: true})}, 0, -1},
 		{"the first partition", faultList{isolation, isolation}, 0, 0},
 		{"a partition before a disk fault", faultList{isolation, disk(10, unhealed)}, 0, 0},
 		{"an exit at the disk fault", faultList{isolation, disk(10, unhealed)}, 10, 1},

@@ -11,7 +11,7 @@ import (
 
 // faultActions returns what each fault did to hosts, by fault number. It has only faults that the record shows as one
 // kind of action: killing or pausing members, or a partition.
-func faultActions(r *record) map[int]*results.Deed {
+func faultActions(r *record) map[int]*results.Action {
 	records := map[int]*actionRecord{}
 	for _, e := range r.H.Events {
 		if i, ok := e.InjectionNumber(); ok {
@@ -21,7 +21,7 @@ func faultActions(r *record) map[int]*results.Deed {
 			records[i].add(e)
 		}
 	}
-	actions := map[int]*results.Deed{}
+	actions := map[int]*results.Action{}
 	for i, record := range records {
 		if d := singleAction(r, record); d != nil {
 			actions[i] = d
@@ -32,7 +32,7 @@ func faultActions(r *record) map[int]*results.Deed {
 
 // An actionRecord collects what the events of one fault say that it did.
 type actionRecord struct {
-	stop         *results.Deed // how it stopped which members; nil if it stopped none
+	stop         *results.Action // how it stopped which members; nil if it stopped none
 	cut          map[link.Path]bool
 	diskFault    bool
 	mixed        bool // it stopped members in different ways, or impaired a path without cutting it
@@ -46,8 +46,8 @@ func (a *actionRecord) add(e history.Event) {
 		case action == "":
 			a.diskFault = true
 		case a.stop == nil:
-			a.stop = &results.Deed{Did: action, Hosts: []string{e.Subject}}
-		case a.stop.Did != action:
+			a.stop = &results.Action{Kind: action, Hosts: []string{e.Subject}}
+		case a.stop.Kind != action:
 			a.mixed = true
 		case !slices.Contains(a.stop.Hosts, e.Subject):
 			a.stop.Hosts = append(a.stop.Hosts, e.Subject)
@@ -63,7 +63,7 @@ func (a *actionRecord) add(e history.Event) {
 }
 
 // singleAction returns what the fault did, or nil unless that is exactly one kind of action.
-func singleAction(r *record, a *actionRecord) *results.Deed {
+func singleAction(r *record, a *actionRecord) *results.Action {
 	if a.mixed || (a.stop != nil && len(a.cut) > 0) {
 		return nil
 	}
@@ -71,10 +71,10 @@ func singleAction(r *record, a *actionRecord) *results.Deed {
 	if len(a.cut) > 0 {
 		d = partitionOf(r, a.cut)
 	}
-	if d == nil || (a.diskFault && d.Did != results.PoweredOff) { // a power cut may include torn writes
+	if d == nil || (a.diskFault && d.Kind != results.PoweredOff) { // a power cut may include torn writes
 		return nil
 	}
-	d.More = (d.Did == results.Killed || d.Did == results.Terminated) && a.observations > len(d.Hosts)
+	d.More = (d.Kind == results.Killed || d.Kind == results.Terminated) && a.observations > len(d.Hosts)
 	slices.SortFunc(d.Hosts, link.CompareHosts)
 	d.Region = wholeRegion(r, d.Hosts)
 	return d
@@ -82,7 +82,7 @@ func singleAction(r *record, a *actionRecord) *results.Deed {
 
 // singlesOut reports whether the action names the host: as a target, or as a host that the targets were partitioned
 // from.
-func singlesOut(d *results.Deed, host string) bool {
+func singlesOut(d *results.Action, host string) bool {
 	return slices.Contains(d.Hosts, host) || (d.Rest == "" && slices.Contains(d.From, host))
 }
 
@@ -114,7 +114,7 @@ func wholeRegion(r *record, hosts []string) string {
 }
 
 // actionOf returns what a Held event did to its member, or "" for a disk fault.
-func actionOf(e history.Event) results.Did {
+func actionOf(e history.Event) results.ActionKind {
 	switch {
 	case e.State == history.Paused:
 		return results.Paused
@@ -130,7 +130,7 @@ func actionOf(e history.Event) results.Did {
 
 // partitionOf returns the two sides of a partition, the smaller one first. It returns nil unless the paths are exactly
 // those between two sets of hosts, in both directions.
-func partitionOf(r *record, paths map[link.Path]bool) *results.Deed {
+func partitionOf(r *record, paths map[link.Path]bool) *results.Action {
 	cutFrom := map[string][]string{} // by host: the hosts that it is cut off from
 	for p := range paths {
 		if !paths[link.Path{From: p.To, To: p.From}] {
@@ -152,7 +152,7 @@ func partitionOf(r *record, paths map[link.Path]bool) *results.Deed {
 	if len(to) < len(from) {
 		from, to = to, from
 	}
-	d := &results.Deed{Did: results.Partitioned, Hosts: from, From: to}
+	d := &results.Action{Kind: results.Partitioned, Hosts: from, From: to}
 	includesAll := func(names []string) bool {
 		return !slices.ContainsFunc(names, func(h string) bool { return !slices.Contains(hosts, h) })
 	}

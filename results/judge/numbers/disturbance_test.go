@@ -178,7 +178,7 @@ func TestWhatFillsTheMachine(t *testing.T) {
 }
 
 func TestAFaultOfADiskExplainsItsWaits(t *testing.T) {
-	slowDisk := results.Injection{Acted: new(0.5), Healed: new(2.9), Troubled: []string{"n1"}}
+	slowDisk := results.Injection{Acted: new(0.5), Healed: new(2.9), Impaired: []string{"n1"}}
 	got := brief(DisturbanceFind(samples(step{16, 250, writes(0, 300)}), 0, []results.Injection{slowDisk}))
 	if want := "disk 3-5"; got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -99,7 +99,7 @@ func TestNamedCause(t *testing.T) {
 	s := results.Summary{Injections: []results.Injection{
 		{Acted: new(3.0), InEffect: new(6.0), Healed: new(10.0)},
 		{Acted: new(20.0), InEffect: new(20.0), Healed: new(25.0)},
-		{Acted: new(20.3), InEffect: new(20.3), Healed: new(25.0), Did: &results.Deed{Hosts: []string{"n1"}}},
+		{Acted: new(20.3), InEffect: new(20.3), Healed: new(25.0), Action: &results.Action{Hosts: []string{"n1"}}},
 	}}
 	for _, want := range []results.Downtime{
 		{From: 5.9, Injection: new(0)}, // as it came into effect
@@ -117,8 +117,8 @@ func TestNamedCause(t *testing.T) {
 
 // TestFaultOfAMember: of faults that act at almost the same time, a member's outage belongs to the one that stopped it.
 func TestFaultOfAMember(t *testing.T) {
-	did := func(at float64, did results.Did, hosts ...string) results.Injection {
-		return results.Injection{Acted: &at, InEffect: &at, Did: &results.Deed{Did: did, Hosts: hosts}}
+	did := func(at float64, did results.ActionKind, hosts ...string) results.Injection {
+		return results.Injection{Acted: &at, InEffect: &at, Action: &results.Action{Kind: did, Hosts: hosts}}
 	}
 	s := results.Summary{Injections: []results.Injection{
 		did(3.3, results.Partitioned, "n1", "n2"), did(3.4, results.PoweredOff, "n2"), did(3.5, results.Killed, "n3"),
@@ -131,7 +131,7 @@ func TestFaultOfAMember(t *testing.T) {
 		}
 	}
 
-	s.Leaders.List, s.Injections[0].Did.From = []results.Leadership{{Node: "n1"}}, []string{"n4"}
+	s.Leaders.List, s.Injections[0].Action.From = []results.Leadership{{Node: "n1"}}, []string{"n4"}
 	d := results.Downtime{Scope: results.OfMember, Of: "n4", From: 2.8}
 	if attributeCause(s, &d, d.From, 500); *d.Injection != 0 {
 		t.Errorf("n4: fault %d, want the one that cut it from the leader", *d.Injection)
@@ -146,17 +146,17 @@ func TestFaultOfAMember(t *testing.T) {
 }
 
 // Of two faults at almost the same time, the outage belongs to the one that harmed the leader, unless the other took it.
-func TestHarmedLeader(t *testing.T) {
+func TestImpairedLeader(t *testing.T) {
 	at := func(t float64) results.Injection { return results.Injection{Acted: &t, InEffect: &t} }
 	injections := []results.Injection{at(7.051), at(7.055)}
-	injections[0].HarmedLeader = true
-	harmed, _ := causeOf(injections, 7.06, 500)
+	injections[0].ImpairedLeader = true
+	impaired, _ := causeOf(injections, 7.06, 500)
 	injections[1].TookLeader = true
-	if took, _ := causeOf(injections, 7.06, 500); harmed != 0 || took != 1 {
-		t.Errorf("faults %d and %d, want 0 and 1", harmed, took)
+	if took, _ := causeOf(injections, 7.06, 500); impaired != 0 || took != 1 {
+		t.Errorf("faults %d and %d, want 0 and 1", impaired, took)
 	}
 	injections = []results.Injection{at(1.21), at(1.51)}
-	injections[0].HarmedLeader, injections[1].HarmedLeader = true, true
+	injections[0].ImpairedLeader, injections[1].ImpairedLeader = true, true
 	if got, _ := causeOf(injections, 1.3, 500); got != 0 {
 		t.Errorf("fault %d, want the one that had acted when the outage began", got)
 	}
@@ -202,7 +202,7 @@ func TestCutsThatCauseNothing(t *testing.T) {
 
 // Among others, a fault stands out only if it took the leader or the majority as the outage began.
 func TestAmidFaults(t *testing.T) {
-	killed := &results.Deed{Did: results.Killed, Hosts: []string{"n1"}}
+	killed := &results.Action{Kind: results.Killed, Hosts: []string{"n1"}}
 	for name, c := range map[string]struct {
 		own   results.Injection
 		other float64 // when it acted
@@ -212,13 +212,13 @@ func TestAmidFaults(t *testing.T) {
 		"it took the majority":                         {results.Injection{TookMajority: true}, 5, false},
 		"a member exited under it":                     {results.Injection{TookMajority: true, Felled: new(7.1)}, 5, false},
 		"that was much later":                          {results.Injection{TookMajority: true, Felled: new(9.0)}, 5, true},
-		"it slowed the leader's disk":                  {results.Injection{HarmedLeader: true}, 5, false},
+		"it slowed the leader's disk":                  {results.Injection{ImpairedLeader: true}, 5, false},
 		"it harmed a follower, and another came later": {results.Injection{}, 9, true},
 		"it harmed a follower":                         {results.Injection{}, 5, true},
-		"another came a moment after it":               {results.Injection{HarmedLeader: true}, 7.3, true},
-		"it took the leader just after another":        {results.Injection{TookLeader: true, Did: killed}, 6.9, true},
-		"it took the leader just before another":       {results.Injection{TookLeader: true, Did: killed}, 7.1, false},
-		"another came long after it":                   {results.Injection{HarmedLeader: true}, 9, false},
+		"another came a moment after it":               {results.Injection{ImpairedLeader: true}, 7.3, true},
+		"it took the leader just after another":        {results.Injection{TookLeader: true, Action: killed}, 6.9, true},
+		"it took the leader just before another":       {results.Injection{TookLeader: true, Action: killed}, 7.1, false},
+		"another came long after it":                   {results.Injection{ImpairedLeader: true}, 9, false},
 	} {
 		c.own.Acted, c.own.InEffect = new(7.0), new(7.0)
 		s := results.Summary{Injections: []results.Injection{c.own, {Acted: &c.other, InEffect: &c.other}}}
@@ -373,8 +373,8 @@ func TestMemberAroundItsFault(t *testing.T) {
 	}
 }
 
-// TestTroubledMember: n3 refuses everything from 12 s on, until its disk has room again. Other faults act at that time.
-func TestTroubledMember(t *testing.T) {
+// TestImpairedNode: n3 refuses everything from 12 s on, until its disk has room again. Other faults act at that time.
+func TestImpairedNode(t *testing.T) {
 	const s = time.Second
 	got := Downtimes(served(func(o *history.Op) {
 		if o.Due >= 12*s && o.Due < 20*s {

@@ -37,7 +37,7 @@ func findExits(r *record, injections []results.Injection) (all []results.Exit) {
 func blameDisk(injections []results.Injection, e *results.Exit) {
 	for _, fault := range trait.FaultsWith(reckon.DiskErrors) {
 		i := slices.IndexFunc(injections, func(k results.Injection) bool {
-			return k.Fault == fault && k.InForce(e.At) && slices.Contains(k.Troubled, e.Member)
+			return k.Fault == fault && k.InForce(e.At) && slices.Contains(k.Impaired, e.Member)
 		})
 		switch {
 		case i < 0:
@@ -55,7 +55,7 @@ func blameDisk(injections []results.Injection, e *results.Exit) {
 func faultBehindExit(injections []results.Injection, member string, at float64) *int {
 	var active, recent []int
 	for i, k := range injections {
-		if !k.InForce(at) || k.Clock || !slices.Contains(k.Troubled, member) {
+		if !k.InForce(at) || k.Clock || !slices.Contains(k.Impaired, member) {
 			continue
 		}
 		active = append(active, i)

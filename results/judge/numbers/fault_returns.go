@@ -59,10 +59,10 @@ func (f returnFinder) after(injections []int, healed time.Duration) (all []Span)
 func (f returnFinder) affectedNodes(injections []int, healed time.Duration) (nodes []string) {
 	for _, i := range injections {
 		k := f.injections[i]
-		nodes = append(nodes, k.Troubled...)
+		nodes = append(nodes, k.Impaired...)
 		nodes = append(nodes, k.LinksOf...)
-		if k.Did != nil {
-			nodes = append(nodes, k.Did.Hosts...)
+		if k.Action != nil {
+			nodes = append(nodes, k.Action.Hosts...)
 		}
 		for _, d := range f.caused[i] {
 			if f.rec.instantAt(d.From) < healed {

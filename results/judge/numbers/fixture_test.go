@@ -164,10 +164,12 @@ func faultAt(acted, healed float64, k results.Injection) results.Injection {
 	return k
 }
 
-func killOf(nodes ...string) *results.Deed { return &results.Deed{Did: results.Killed, Hosts: nodes} }
+func killOf(nodes ...string) *results.Action {
+	return &results.Action{Kind: results.Killed, Hosts: nodes}
+}
 
-func isolationOf(host string) *results.Deed {
-	return &results.Deed{Did: results.Partitioned, Hosts: []string{host}, Rest: "all others"}
+func isolationOf(host string) *results.Action {
+	return &results.Action{Kind: results.Partitioned, Hosts: []string{host}, Rest: "all others"}
 }
 
 // downtime returns an outage of all clients, or of the client, member or region with that name.

@@ -343,7 +343,7 @@ func Faults(injections []results.Injection) (faults []outage.Fault, indexes []in
 		k := injections[i]
 		f := outage.Fault{
 			Acted: duration(*k.Acted), Healed: outage.Never,
-			Leader: k.TookLeader, Majority: k.TookMajority, Harmed: k.HarmedLeader,
+			Leader: k.TookLeader, Majority: k.TookMajority, Impaired: k.ImpairedLeader,
 			Redundant: k.Redundant, Mild: k.Clock,
 		}
 		if k.Felled != nil {

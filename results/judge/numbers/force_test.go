@@ -13,12 +13,12 @@ import (
 
 func TestActionOfAFault(t *testing.T) {
 	type (
-		action = results.Deed
+		action = results.Action
 		list   = []history.Event
 	)
 	names := strings.Fields
 	partition := func(hosts, from, rest string) *action {
-		return &action{Did: results.Partitioned, Hosts: names(hosts), From: names(from), Rest: rest}
+		return &action{Kind: results.Partitioned, Hosts: names(hosts), From: names(from), Rest: rest}
 	}
 	seen, seenHealed := history.NewVerified(0, history.EndInjected, "n1", ""), history.NewVerified(0, history.EndHealed,
 		"", "")
@@ -29,18 +29,18 @@ func TestActionOfAFault(t *testing.T) {
 	}{
 		{"a kill", list{killing("n3"), seen, seenHealed}, killOf("n3")},
 		{"a kill, repeated", list{killing("n3"), killing("n3"), seen, seen},
-			&action{Did: results.Killed, Hosts: names("n3"), More: true}},
+			&action{Kind: results.Killed, Hosts: names("n3"), More: true}},
 		{"a shutdown, repeated", list{history.NewTerminated(0, "n3"), seen, seen},
-			&action{Did: results.Terminated, Hosts: names("n3"), More: true}},
-		{"a pause", list{pausing("n3"), seen, seen}, &action{Did: results.Paused, Hosts: names("n3")}},
+			&action{Kind: results.Terminated, Hosts: names("n3"), More: true}},
+		{"a pause", list{pausing("n3"), seen, seen}, &action{Kind: results.Paused, Hosts: names("n3")}},
 		{"a region", list{killing("n2"), killing("n1")},
-			&action{Did: results.Killed, Hosts: names("n1 n2"), Region: "eu"}},
+			&action{Kind: results.Killed, Hosts: names("n1 n2"), Region: "eu"}},
 		{"two regions", list{killing("n1"), killing("n3")}, killOf("n1", "n3")},
 		{"a kill and a pause", list{killing("n1"), pausing("n2")}, nil},
 		{"a kill and a cut", list{killing("n1"), cutting("n2-n3")}, nil},
 		{"a kill and a disk fault", list{killing("n1"), diskFault("n1")}, nil},
 		{"a power cut", list{history.NewUnpowered(0, "n1"), diskFault("n1")},
-			&action{Did: results.PoweredOff, Hosts: names("n1")}},
+			&action{Kind: results.PoweredOff, Hosts: names("n1")}},
 		{"a delay", list{impairing("5ms", "n1-n2")}, nil},
 		{"one direction", list{cutting("n1>n2")}, nil},
 		{"one link", list{cutting("n1-n2")}, partition("n1", "n2", "")},
@@ -52,7 +52,7 @@ func TestActionOfAFault(t *testing.T) {
 		{"a triangle", list{cutting("n1-n2 n2-n3 n1-n3")}, nil},
 	} {
 		info := Info{Clients: names("c1 c2"), Regions: map[string]string{"n1": "eu", "n2": "eu", "n3": "us"}}
-		expect(t, tc.name, readingOf(info, nil, faultEvents(0, 5, unhealed, tc.effects...)...).injections[0].Did, tc.want)
+		expect(t, tc.name, readingOf(info, nil, faultEvents(0, 5, unhealed, tc.effects...)...).injections[0].Action, tc.want)
 	}
 }
 
@@ -91,24 +91,24 @@ func TestEffectsOfAFault(t *testing.T) {
 			effects{Redundant: true, LinksOf: names("n2 n3")}},
 		{"a member that returns", two(killing("n2"), 7, cutting("n2-n3")), effects{LinksOf: names("n2 n3")}},
 		{"the leader's disk", one(diskFault("n1"), diskFault("n1"), diskFault("n2")),
-			effects{HarmedLeader: true, Troubled: names("n1 n2")}},
-		{"the leader's clock", one(history.NewHeld(0, "n1", "clock +1s")), effects{Clock: true, Troubled: names("n1")}},
+			effects{ImpairedLeader: true, Impaired: names("n1 n2")}},
+		{"the leader's clock", one(history.NewHeld(0, "n1", "clock +1s")), effects{Clock: true, Impaired: names("n1")}},
 		{"the leader exits", append(one(diskFault("n1")), exit(6, "n1")),
-			effects{HarmedLeader: true, Troubled: names("n1"), Felled: new(6.0)}},
-		{"a follower exits", append(one(diskFault("n2")), exit(6, "n2")), effects{Troubled: names("n2")}},
+			effects{ImpairedLeader: true, Impaired: names("n1"), Felled: new(6.0)}},
+		{"a follower exits", append(one(diskFault("n2")), exit(6, "n2")), effects{Impaired: names("n2")}},
 		{"a second follower exits", append(two(killing("n3"), 12, diskFault("n2")), exit(6, "n2")),
-			effects{Troubled: names("n2"), Felled: new(6.0), TookMajority: true}},
+			effects{Impaired: names("n2"), Felled: new(6.0), TookMajority: true}},
 		{"one follower exits after the other",
 			append(one(diskFault("n2")), exit(1, "n3"), eventAt(2, history.NewUp("n3")), exit(6, "n2")),
-			effects{Troubled: names("n2")}},
+			effects{Impaired: names("n2")}},
 		{"the leader is restarted", append(list{down(5)}, one(diskFault("n1"))...),
-			effects{HarmedLeader: true, Troubled: names("n1"), Restarted: "n1", TookLeader: true}},
+			effects{ImpairedLeader: true, Impaired: names("n1"), Restarted: "n1", TookLeader: true}},
 		{"the leader was silent before", append(list{down(4)}, one(diskFault("n1"))...),
-			effects{HarmedLeader: true, Troubled: names("n1")}},
+			effects{ImpairedLeader: true, Impaired: names("n1")}},
 	} {
 		r := readingOf(Info{Clients: names("c1")}, nil, append(leading(0, "n1", 2), tc.events...)...)
 		got := r.injections[len(r.injections)-1]
-		got.Acted, got.InEffect, got.Healed, got.Did = nil, nil, nil, nil
+		got.Acted, got.InEffect, got.Healed, got.Action = nil, nil, nil, nil
 		expect(t, tc.name, got, tc.want)
 	}
 }
@@ -173,7 +173,7 @@ func TestTargetsOfFaultsOnRegionsAndFronts(t *testing.T) {
 	)...)
 	var got []string
 	for _, k := range r.injections {
-		got = append(got, k.Did.Region+"/"+k.Detail)
+		got = append(got, k.Action.Region+"/"+k.Detail)
 	}
 	expect(t, "regions and details", got, []string{"eu/", "/" + string(results.Killed) + " api1", "/"})
 }
@@ -181,7 +181,7 @@ func TestTargetsOfFaultsOnRegionsAndFronts(t *testing.T) {
 // n1 exits at 10 s.
 func TestFaultBehindAnExit(t *testing.T) {
 	hit := func(acted float64, k results.Injection) results.Injection {
-		k.Troubled = []string{"n1"}
+		k.Impaired = []string{"n1"}
 		return faultAt(acted, unhealed, k)
 	}
 	plain, full := results.Injection{}, results.Injection{Fault: "full-disk"}
@@ -220,7 +220,7 @@ func TestFaultBehindAnExit(t *testing.T) {
 
 func TestHostsThatAPartitionSinglesOut(t *testing.T) {
 	for rest, want := range map[string]bool{"": true, "all others": false} {
-		expect(t, "the rest is "+rest, singlesOut(&results.Deed{From: []string{"n2"}, Rest: rest}, "n2"), want)
+		expect(t, "the rest is "+rest, singlesOut(&results.Action{From: []string{"n2"}, Rest: rest}, "n2"), want)
 	}
 }
 

@@ -136,14 +136,14 @@ func addFaultTargets(r *record, injections []results.Injection, state *faultStat
 		if i >= len(injections) {
 			continue
 		}
-		injections[i].Did = action
-		if injections[i].Has(reckon.Regional) && action.Did != results.Partitioned {
+		injections[i].Action = action
+		if injections[i].Has(reckon.Regional) && action.Kind != results.Partitioned {
 			// The region may have a single node.
 			action.Region = r.Info.Regions[action.Hosts[0]]
 		}
-		if r.Info.Fronted && !slices.Contains(state.members, action.Hosts[0]) && action.Did != results.Partitioned {
+		if r.Info.Fronted && !slices.Contains(state.members, action.Hosts[0]) && action.Kind != results.Partitioned {
 			// It hit the front servers, not the members that it chose.
-			injections[i].Detail = string(action.Did) + " " + strings.Join(action.Hosts, ", ")
+			injections[i].Detail = string(action.Kind) + " " + strings.Join(action.Hosts, ", ")
 		}
 	}
 	for i, hosts := range impairedHosts(r) {
@@ -160,8 +160,8 @@ func addFaultEffects(r *record, injections []results.Injection, state *faultStat
 			continue // it acted, but was never recorded as injected
 		}
 		s := &injections[i]
-		s.Troubled, s.Restarted = effect.faultedMembers, effect.restarted
-		s.TookLeader, s.TookMajority, s.HarmedLeader = effect.tookLeader, effect.tookMajority, effect.hitLeader
+		s.Impaired, s.Restarted = effect.faultedMembers, effect.restarted
+		s.TookLeader, s.TookMajority, s.ImpairedLeader = effect.tookLeader, effect.tookMajority, effect.hitLeader
 		s.Redundant, s.Clock, s.Clients = effect.redundant, effect.clockOnly, effect.hitClients
 		s.Nothing = effect.emptyOverlay && !effect.acted
 		if effect.leaderBackAt > 0 {

@@ -84,10 +84,10 @@ func effectLingers(s results.Summary, k results.Injection, d results.Downtime) b
 
 // affects reports whether the fault acted on the member or its links. A wrong clock does not count.
 func affects(k results.Injection, member string) bool {
-	if k.Did != nil {
-		return singlesOut(k.Did, member)
+	if k.Action != nil {
+		return singlesOut(k.Action, member)
 	}
-	return !k.Clock && (slices.Contains(k.Troubled, member) || slices.Contains(k.LinksOf, member))
+	return !k.Clock && (slices.Contains(k.Impaired, member) || slices.Contains(k.LinksOf, member))
 }
 
 // simultaneous is how many seconds apart two faults may act and still have no order.
@@ -147,7 +147,7 @@ func (k suspect) isSevere() bool {
 	if k.injection.Felled != nil {
 		lostQuorumAtOnce = k.isNearOnset(*k.injection.Felled)
 	}
-	return k.injection.TookLeader || k.injection.HarmedLeader || lostQuorumAtOnce
+	return k.injection.TookLeader || k.injection.ImpairedLeader || lostQuorumAtOnce
 }
 
 // isRival reports whether the other injection acted as the outage began, and could have caused it.
@@ -260,8 +260,8 @@ func afterFaults(s results.Summary, d results.Downtime) float64 {
 		k := s.Injections[i]
 		hit := k.Hit()
 		tookQuorum := k.TookLeader || k.TookMajority
-		if k.Did != nil && k.Did.Rest != "" && !tookQuorum { // it cut off a minority
-			hit = k.Did.Hosts
+		if k.Action != nil && k.Action.Rest != "" && !tookQuorum { // it cut off a minority
+			hit = k.Action.Hosts
 		}
 		switch elsewhere := d.Scope == results.OfMember && len(hit) > 0 && !slices.Contains(hit, d.Of); {
 		case elsewhere && i != *d.Injection:

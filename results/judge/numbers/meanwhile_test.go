@@ -43,7 +43,7 @@ func TestConcurrentFaults(t *testing.T) {
 // A fault on n1 acts at 5 s, and an outage of all clients begins at 10 s.
 func TestEffectLingersUntilTheMemberIsBack(t *testing.T) {
 	n1 := []string{"n1"}
-	kill, links := results.Injection{Did: killOf("n1")}, results.Injection{LinksOf: n1}
+	kill, links := results.Injection{Action: killOf("n1")}, results.Injection{LinksOf: n1}
 	for _, tc := range []struct {
 		name       string
 		injections faultList
@@ -55,10 +55,10 @@ func TestEffectLingersUntilTheMemberIsBack(t *testing.T) {
 		{"down long before the fault", faultList{faultAt(5, 8, kill)}, [2]float64{3.75, 11}, false},
 		{"down only from the heal", faultList{faultAt(5, 8, kill)}, [2]float64{8, 11}, false},
 		{"back as the outage begins", faultList{faultAt(5, 8, kill)}, [2]float64{5, 10.25}, false},
-		{"another member", faultList{faultAt(5, 8, results.Injection{Did: killOf("n2")})}, [2]float64{5, 11}, false},
-		{"a clock", faultList{faultAt(5, 8, results.Injection{Troubled: n1, Clock: true})}, [2]float64{5, 11}, false},
-		{"a disk", faultList{faultAt(5, 8, results.Injection{Troubled: n1})}, [2]float64{5, 5.5}, false},
-		{"a disk, briefly", faultList{faultAt(7.5, 8, results.Injection{Troubled: n1})}, [2]float64{7, 11}, true},
+		{"another member", faultList{faultAt(5, 8, results.Injection{Action: killOf("n2")})}, [2]float64{5, 11}, false},
+		{"a clock", faultList{faultAt(5, 8, results.Injection{Impaired: n1, Clock: true})}, [2]float64{5, 11}, false},
+		{"a disk", faultList{faultAt(5, 8, results.Injection{Impaired: n1})}, [2]float64{5, 5.5}, false},
+		{"a disk, briefly", faultList{faultAt(7.5, 8, results.Injection{Impaired: n1})}, [2]float64{7, 11}, true},
 		{"links, and again", faultList{faultAt(5, 8, links), faultAt(9, 10, links)}, [2]float64{5, 11}, false},
 		{"links, twice at once", faultList{faultAt(5, 8, links), faultAt(5, 8.5, links)}, [2]float64{5, 11}, true},
 		{"links, and in the outage", faultList{faultAt(5, 8, links), faultAt(9, 11, links)}, [2]float64{5, 11},
@@ -95,7 +95,7 @@ func TestAmbiguousCause(t *testing.T) {
 		kind   = results.Injection
 		change = func(*results.Summary, *results.Downtime)
 	)
-	leader, killsLeader := kind{TookLeader: true}, kind{TookLeader: true, Did: killOf("n1")}
+	leader, killsLeader := kind{TookLeader: true}, kind{TookLeader: true, Action: killOf("n1")}
 	at := func(acted float64, k kind) kind { return faultAt(acted, unhealed, k) }
 	old, rival := lastingFrom(2), lastingFrom(9.5)
 	after := func(end float64) change {
@@ -120,22 +120,22 @@ func TestAmbiguousCause(t *testing.T) {
 		{"a rival", at(10, leader), rival, nil, true},
 		{"a clock is no rival", at(10, leader), at(10, kind{Clock: true}), nil, false},
 		{"a redundant fault is no rival", at(10, leader), at(10, kind{Redundant: true}), nil, false},
-		{"a stopped majority", at(10.25, kind{Did: killOf("n1", "n2", "n3")}), rival, nil, false},
-		{"a majority stopped later", at(10.5, kind{Did: killOf("n1", "n2", "n3")}), rival, nil, true},
-		{"half of the members", at(10, kind{Did: killOf("n1", "n2")}), rival, nil, true},
-		{"the only member", at(10, kind{Did: killOf("n1")}), rival,
+		{"a stopped majority", at(10.25, kind{Action: killOf("n1", "n2", "n3")}), rival, nil, false},
+		{"a majority stopped later", at(10.5, kind{Action: killOf("n1", "n2", "n3")}), rival, nil, true},
+		{"half of the members", at(10, kind{Action: killOf("n1", "n2")}), rival, nil, true},
+		{"the only member", at(10, kind{Action: killOf("n1")}), rival,
 			func(s *results.Summary, _ *results.Downtime) { s.Outages.Members = s.Outages.Members[:1] }, true},
 		{"a killed leader after a rival", at(10, killsLeader), rival, nil, true},
 		{"a killed leader together with a rival", at(10, killsLeader), lastingFrom(9.995), nil, false},
 		{"a killed leader after an old fault", at(10, killsLeader), old, nil, false},
 		{"a lost leader together with a rival", at(10, leader), lastingFrom(10), nil, true},
-		{"a killed follower", at(10, kind{Did: killOf("n1")}), old, nil, true},
+		{"a killed follower", at(10, kind{Action: killOf("n1")}), old, nil, true},
 		{"a lost majority", at(10, kind{TookMajority: true}), old, after(10), false},
 		{"a majority lost by a near exit", at(10, kind{Felled: new(10.5)}), old, nil, false},
 		{"a majority lost by a later exit", at(10, kind{TookMajority: true, Felled: new(11.0)}), old, nil, true},
-		{"a hit leader", at(10, kind{HarmedLeader: true}), old, after(9.5), false},
-		{"a hit leader after an outage", at(10, kind{HarmedLeader: true}), old, after(10), true},
-		{"a hit leader during an outage", at(10, kind{HarmedLeader: true}), old, after(11), false},
+		{"a hit leader", at(10, kind{ImpairedLeader: true}), old, after(9.5), false},
+		{"a hit leader after an outage", at(10, kind{ImpairedLeader: true}), old, after(10), true},
+		{"a hit leader during an outage", at(10, kind{ImpairedLeader: true}), old, after(11), false},
 	} {
 		s, d := results.Summary{Injections: faultList{tc.cause, tc.other}}, downtime("", 10, 12)
 		s.Outages.Members = make([]results.Part, 4)
@@ -233,15 +233,15 @@ func TestReturnAfterTheLastRelevantFault(t *testing.T) {
 		{"an earlier heal", "n1", activeIn(10, 11), 3000},
 		{"a later heal", "n1", activeIn(11, 14), 1000},
 		{"no heal", "n1", lastingFrom(11), 0},
-		{"its own kill", "n1", until14(results.Injection{Did: killOf("n1")}), 1000},
-		{"a kill elsewhere", "n1", until14(results.Injection{Did: killOf("n2")}), 3000},
-		{"a kill, for clients", "", until14(results.Injection{Did: killOf("n2")}), 1000},
-		{"an isolated follower", "n1", until14(results.Injection{Did: isolationOf("n2")}), 3000},
-		{"an isolated leader", "n1", until14(results.Injection{Did: isolationOf("n2"), TookLeader: true}), 1000},
+		{"its own kill", "n1", until14(results.Injection{Action: killOf("n1")}), 1000},
+		{"a kill elsewhere", "n1", until14(results.Injection{Action: killOf("n2")}), 3000},
+		{"a kill, for clients", "", until14(results.Injection{Action: killOf("n2")}), 1000},
+		{"an isolated follower", "n1", until14(results.Injection{Action: isolationOf("n2")}), 3000},
+		{"an isolated leader", "n1", until14(results.Injection{Action: isolationOf("n2"), TookLeader: true}), 1000},
 	} {
 		d := downtime(tc.of, 10, 15)
 		d.Injection, d.Others = new(0), []int{1}
-		s := results.Summary{Injections: faultList{faultAt(10, 12, results.Injection{Did: killOf("n3")}), tc.other}}
+		s := results.Summary{Injections: faultList{faultAt(10, 12, results.Injection{Action: killOf("n3")}), tc.other}}
 		expect(t, tc.name, afterFaults(s, d), tc.want)
 		d.Others = nil
 		expect(t, "a single fault", afterFaults(s, d), 0)

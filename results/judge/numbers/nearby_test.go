@@ -18,7 +18,7 @@ func TestIndexFindsTheSameCause(t *testing.T) {
 			at += upTo(40)
 			faults[i] = outage.Fault{
 				Acted: at, Healed: at + upTo(1+rng.IntN(80)),
-				Leader: sometimes(), Majority: sometimes(), Harmed: sometimes(), Redundant: sometimes(), Mild: sometimes(),
+				Leader: sometimes(), Majority: sometimes(), Impaired: sometimes(), Redundant: sometimes(), Mild: sometimes(),
 			}
 			if sometimes() {
 				faults[i].Felled = at + upTo(30)

@@ -70,7 +70,7 @@ func countPass(c *results.PassOutcomes, o check.PassOutcome) {
 func isWorkerTargeted(r *record, injections []results.Injection) bool {
 	faults := check.HostFaultsOf(r.H)
 	return slices.ContainsFunc(r.Info.ClientsIn(r.H), func(host string) bool {
-		isolates := func(k results.Injection) bool { return k.CutOff(host) && len(k.Did.Hosts) == 1 }
+		isolates := func(k results.Injection) bool { return k.CutOff(host) && len(k.Action.Hosts) == 1 }
 		return len(faults[host]) > 0 || slices.ContainsFunc(injections, isolates)
 	})
 }

@@ -44,7 +44,7 @@ func explainedByFault(s results.Summary, d results.Downtime) bool {
 	}
 	if s.Load.InFlight > 0 && d.Injection != nil {
 		k := s.Injections[*d.Injection]
-		return k.TookLeader || k.HarmedLeader || k.TookMajority
+		return k.TookLeader || k.ImpairedLeader || k.TookMajority
 	}
 	return true
 }
@@ -195,8 +195,8 @@ func totalDowntimes(all []results.Downtime) map[string]float64 {
 
 // treatsClientsAlike reports whether the fault is known to have treated all clients alike.
 func treatsClientsAlike(s results.Summary, k results.Injection) bool {
-	if k.Did == nil {
+	if k.Action == nil {
 		return !k.Clients && !k.Marked
 	}
-	return !slices.ContainsFunc(s.Outages.Clients, func(p results.Part) bool { return singlesOut(k.Did, p.Name) })
+	return !slices.ContainsFunc(s.Outages.Clients, func(p results.Part) bool { return singlesOut(k.Action, p.Name) })
 }

@@ -92,8 +92,8 @@ func TestMemberThatExplainsAClientsOutage(t *testing.T) {
 		{"no member", results.Injection{}, nil, 0, 0, ""},
 		{"all clients", results.Injection{}, list{n1}, 0, 2, ""},
 		{"a fault on clients' links", results.Injection{Clients: true}, list{n1}, 0, 0, ""},
-		{"an isolated client", results.Injection{Did: isolationOf("c1")}, list{n1}, 0, 0, ""},
-		{"a killed member", results.Injection{Did: killOf("n1")}, list{n1}, 0, 0, "n1"},
+		{"an isolated client", results.Injection{Action: isolationOf("c1")}, list{n1}, 0, 0, ""},
+		{"a killed member", results.Injection{Action: killOf("n1")}, list{n1}, 0, 0, "n1"},
 	} {
 		s, d := results.Summary{Injections: faultList{tc.fault}}, downtime("c1", 10, 14)
 		s.Outages.Clients = []results.Part{{Name: "c1"}}

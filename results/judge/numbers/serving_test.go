@@ -114,8 +114,8 @@ func TestWritesThatWereDownLonger(t *testing.T) {
 	} {
 		r := readingOf(Info{}, slices.Concat(okWrite(4, 5), tc.lost, okWrite(tc.next-0.1, tc.next)))
 		r.injections = faultList{
-			faultAt(1, unhealed, results.Injection{Did: isolationOf("c2")}),
-			faultAt(1, 2, results.Injection{Did: isolationOf("c1")}),
+			faultAt(1, unhealed, results.Injection{Action: isolationOf("c2")}),
+			faultAt(1, 2, results.Injection{Action: isolationOf("c1")}),
 		}
 		expect(t, tc.name, r.Unwritten(downtime("", 10, 12)), tc.want)
 	}

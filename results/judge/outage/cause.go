@@ -15,8 +15,8 @@ type Fault struct {
 	Leader bool
 	// Majority is true if a majority was running and connected before the fault, and none was after it.
 	Majority bool
-	// Harmed is true if the fault hit the leader's disk or process without stopping it.
-	Harmed bool
+	// Impaired is true if the fault hit the leader's disk or process without stopping it.
+	Impaired bool
 	// Felled is when a member exited under the fault, leaving no majority or no leader. It is 0 if none did.
 	Felled time.Duration
 	// Redundant is true if other faults did everything that this one did. Such a fault is never a cause.
@@ -93,7 +93,7 @@ func nearFault(faults []Fault, candidates []int, begin, margin time.Duration) in
 			leaderLost = i
 		case f.Felled > 0 && (f.Felled-begin).Abs() <= margin:
 			memberExited = i
-		case near && f.Harmed:
+		case near && f.Impaired:
 			if leaderHit < 0 || f.Acted <= begin {
 				leaderHit = i
 			}

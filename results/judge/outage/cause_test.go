@@ -9,7 +9,7 @@ import (
 func TestCauseFollowsTheOrderOfRules(t *testing.T) {
 	lasting := func(acted time.Duration) Fault { return Fault{Acted: acted, Healed: Never} }
 	healed := func(acted, at time.Duration) Fault { return Fault{Acted: acted, Healed: at} }
-	hit := func(acted time.Duration) Fault { return Fault{Acted: acted, Healed: Never, Harmed: true} }
+	hit := func(acted time.Duration) Fault { return Fault{Acted: acted, Healed: Never, Impaired: true} }
 	exit := func(at time.Duration) Fault { return Fault{Acted: 50, Healed: Never, Felled: at} }
 	mild := Fault{Acted: 99, Healed: Never, Mild: true}
 	for _, tc := range []struct {

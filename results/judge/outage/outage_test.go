@@ -424,8 +424,8 @@ func TestFewOperations(t *testing.T) {
 	}
 }
 
-// TestTroubleBeforeTheFault: the store is down from 0.2 s on, and its leader is killed at 4.6 s.
-func TestTroubleBeforeTheFault(t *testing.T) {
+// TestOutageBeforeTheFault: the store is down from 0.2 s on, and its leader is killed at 4.6 s.
+func TestOutageBeforeTheFault(t *testing.T) {
 	load := NewLoad(Config{})
 	for n := range 3000 {
 		o := history.Op{Client: "c1", Outcome: history.OK, Due: time.Duration(n) * 10 * time.Millisecond}

@@ -22,7 +22,7 @@ func StillHeld(s results.Summary, i int) (by int, held bool) {
 		spares := func(m string) bool { return !slices.Contains(other.Stops(), m) }
 		holdsAll := other.Stops() != nil && !slices.ContainsFunc(k.Stops(), spares)
 		outlasts := other.Healed == nil || *other.Healed > *k.Healed+results.JustThen
-		if holdsAll && outlasts && other.Did.Undone() == k.Did.Undone() {
+		if holdsAll && outlasts && other.Action.Undone() == k.Action.Undone() {
 			return j, true
 		}
 	}

@@ -12,7 +12,7 @@ import (
 func told() results.Summary {
 	s := results.Summary{Ops: results.Ops{Offered: 1000, OK: 990}, LoadEnd: 30, FaultFrom: new(10.0)}
 	s.Injections = []results.Injection{{Fault: "leader", Detail: "killed n1", Acted: new(10.0), InEffect: new(10.0), Healed: new(20.0),
-		Did: &results.Deed{Did: results.Killed, Hosts: []string{"n1"}}}}
+		Action: &results.Action{Kind: results.Killed, Hosts: []string{"n1"}}}}
 	s.Leaders.List = []results.Leadership{{At: -1, Node: "n1", Term: 2}}
 	s.Outages.Clients = []results.Part{{Name: "c1"}, {Name: "c2", Region: "london"}}
 	return s
@@ -57,7 +57,7 @@ func TestStrayAnswerIsNoService(t *testing.T) {
 // The end of a fault restarts no member that another fault holds dead.
 func TestStillHeld(t *testing.T) {
 	s := overlapping()
-	s.Injections[3].Did, s.Injections[3].Healed = s.Injections[2].Did, new(13.0)
+	s.Injections[3].Action, s.Injections[3].Healed = s.Injections[2].Action, new(13.0)
 	s.Injections[3].Served = []results.ServedAgain{{Member: "n1", At: 20.5, After: 7.5}}
 	if by, held := summary.StillHeld(s, 3); !held || by != 2 || summary.ServedAgain(s, 3) != nil {
 		t.Errorf("held: %v, by strike %d; served again: %v", held, by, summary.ServedAgain(s, 3))
@@ -70,13 +70,13 @@ func TestStillHeld(t *testing.T) {
 // overlapping returns a run with seven faults, of which the third kills the leader at 10 s.
 func overlapping(outages ...results.Downtime) results.Summary {
 	s := told()
-	injection := func(fault string, at float64, did *results.Deed, troubled ...string) results.Injection {
-		return results.Injection{Fault: fault, Acted: &at, InEffect: &at, Healed: new(at + 5), Did: did, Troubled: troubled}
+	injection := func(fault string, at float64, did *results.Action, impaired ...string) results.Injection {
+		return results.Injection{Fault: fault, Acted: &at, InEffect: &at, Healed: new(at + 5), Action: did, Impaired: impaired}
 	}
 	s.Injections = []results.Injection{
 		injection("lossy", 7, nil), injection("full-disk", 8, nil, "n2"), s.Injections[0],
-		injection("pause", 12, &results.Deed{Did: results.Paused, Hosts: []string{"n3"}}),
-		injection("chained", 13, &results.Deed{Did: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
+		injection("pause", 12, &results.Action{Kind: results.Paused, Hosts: []string{"n3"}}),
+		injection("chained", 13, &results.Action{Kind: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
 		injection("one-way", 14, nil), injection("slow-link", 15, nil),
 	}
 	s.Injections[5].TookLeader, s.Injections[5].Healed = true, new(15.7)

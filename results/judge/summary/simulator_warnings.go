@@ -60,7 +60,7 @@ func delaysFlushes(e history.Event) bool {
 }
 
 func pausedLeader(k results.Injection) bool {
-	return k.TookLeader && k.Did != nil && k.Did.Did == results.Paused
+	return k.TookLeader && k.Action != nil && k.Action.Kind == results.Paused
 }
 
 // peakTraffic returns the most bits a second that all paths delivered together.

@@ -85,7 +85,7 @@ func (x excuses) cover(threshold string, s *results.Summary) bool {
 }
 
 func (x excuses) isSlowedBySteadyWork(t measure.Threshold) bool {
-	mayBeSlowed := x.isFull && suffersFromSteadyWork(t.Measure)
+	mayBeSlowed := x.isFull && isHurtBySteadyWork(t.Measure)
 	return mayBeSlowed && x.judgeRest(t, true) != check.Invalid
 }
 
@@ -105,8 +105,8 @@ func (x excuses) describe(threshold string) string {
 	return threshold + " was missed only while " + disturbed // the warning says when
 }
 
-// suffersFromSteadyWork reports whether the measure is a latency, a share within the SLO's latency, or a throughput.
-func suffersFromSteadyWork(m measure.Measure) bool {
+// isHurtBySteadyWork reports whether the measure is a latency, a share within the SLO's latency, or a throughput.
+func isHurtBySteadyWork(m measure.Measure) bool {
 	isLatency := m.Quantity == "latency" || (m.OfWatches && m.Unit == "ms")
 	return isLatency || (m.ByLimit && m.Unit == "%") || m.IsThroughput()
 }

@@ -31,7 +31,7 @@ func LateEnd(all []results.Injection, i int) string {
 
 // ExitedLate reports whether a node of the fault was slow to exit after SIGTERM, which delays its restart.
 func ExitedLate(k results.Injection) bool {
-	isTerminated := k.Did != nil && k.Did.Did == results.Terminated
+	isTerminated := k.Action != nil && k.Action.Kind == results.Terminated
 	return isTerminated && k.Acted != nil && k.InEffect != nil && *k.InEffect-*k.Acted >= minOverlap
 }
 

@@ -28,7 +28,7 @@ func TestOverviewHasOneTimeAxis(t *testing.T) {
 	h, info := killedLeader.Run()
 	h.Passes = resultstest.Worked()
 	v := viewOf(h, info)
-	v.s.Injections[0].Did = &results.Deed{Did: results.Killed, Hosts: []string{"n2"}}
+	v.s.Injections[0].Action = &results.Action{Kind: results.Killed, Hosts: []string{"n2"}}
 	f := v.overview()
 	if len(f.Panels) != 4 || len(f.Faults)+len(f.Leaders) > 0 {
 		t.Fatalf("%d panels, and labels above them: %v %v", len(f.Panels), f.Faults, f.Leaders)

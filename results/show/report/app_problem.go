@@ -39,7 +39,7 @@ func AppProblems(events []history.Event, logs AppProblemLogs) (all []AppProblem)
 	r := run{events: events, logs: logs, unusual: map[string][]AppProblemLine{}}
 	r.loadStart, _ = (&history.History{Events: events}).PhaseStart("load")
 	problems, faults := recordedProblems(events), r.faultLines()
-	r.noteTroubledTime(problems, faults)
+	r.noteProblemTime(problems, faults)
 	for _, p := range problems {
 		own := append(r.exitLines(p), r.probeLines(p)...)
 		for _, e := range p.Evidence {
@@ -138,7 +138,7 @@ type run struct {
 	loadStart time.Duration
 
 	logs         AppProblemLogs
-	troubleBegan time.Duration // since the start of the load
+	problemBegan time.Duration // since the start of the load
 	waitEnded    time.Duration
 	unusual      map[string][]AppProblemLine // by instance
 }
@@ -208,7 +208,7 @@ func (r *run) withProbeOutput(instance string, failed []AppProblemLine) []AppPro
 func (r *run) exitLines(p apprecord.Problem) (lines []AppProblemLine) {
 	for _, e := range r.events {
 		at := e.At - r.loadStart
-		if e.Kind == apprecord.Kind && e.Step == apprecord.Exited && at >= r.troubleBegan && concerns(p, e.Subject) {
+		if e.Kind == apprecord.Kind && e.Step == apprecord.Exited && at >= r.problemBegan && concerns(p, e.Subject) {
 			status, _ := apprecord.Exit(e)
 			lines = append(lines, AppProblemLine{At: at, Text: e.Subject + " exited: " + status})
 		}

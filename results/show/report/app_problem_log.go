@@ -35,15 +35,15 @@ func quoteLine(label string, l results.LogLine) AppProblemLine {
 	return AppProblemLine{At: l.At, Text: label + ": " + l.Text(maxQuoteWidth), Anchor: appProblemAnchor(l)}
 }
 
-// noteTroubledTime notes the time from the first fault or evidence to the last evidence.
-func (r *run) noteTroubledTime(problems []apprecord.Problem, faults []AppProblemLine) {
-	r.troubleBegan, r.waitEnded = results.LogEnd, results.LogBeginning
+// noteProblemTime notes the time from the first fault or evidence to the last evidence.
+func (r *run) noteProblemTime(problems []apprecord.Problem, faults []AppProblemLine) {
+	r.problemBegan, r.waitEnded = results.LogEnd, results.LogBeginning
 	if len(faults) > 0 {
-		r.troubleBegan = faults[0].At
+		r.problemBegan = faults[0].At
 	}
 	for _, p := range problems {
 		for _, e := range p.Evidence {
-			r.troubleBegan = min(r.troubleBegan, e.At-r.loadStart-evidenceLag)
+			r.problemBegan = min(r.problemBegan, e.At-r.loadStart-evidenceLag)
 			r.waitEnded = max(r.waitEnded, e.At-r.loadStart)
 		}
 	}
@@ -114,7 +114,7 @@ func (r *run) unusualLines(instance string) []AppProblemLine {
 			break
 		}
 		shape := lineShape(l)
-		if !seen[shape] && l.At >= r.troubleBegan {
+		if !seen[shape] && l.At >= r.problemBegan {
 			lines = append(lines, quoteLine("log of "+host, l))
 		}
 		seen[shape] = true

@@ -77,7 +77,7 @@ func newPage(d *results.Dir, h *history.History, s results.Summary, info summary
 	p.Host = hostRows(s)
 	p.Members, p.Metrics, p.MoreMetrics = metricRows(s)
 	if s.Links.Backend != "" {
-		p.Mischief = otherImpairments(s.Links)
+		p.OtherImpairments = otherImpairments(s.Links)
 		p.Links, p.LinkMatrix, p.LinkWorst = linkSummary(s.Links), linkMatrix(s.Links), worstPaths(s.Links)
 	}
 	p.Beside, p.Parts, p.Tail = otherStagesNote(s), partRows(s), scorecard.LagText(s)
@@ -131,44 +131,44 @@ var verdictMeanings = map[results.Status]string{
 
 // pageData is the input of the template.
 type pageData struct {
-	Title, Meaning string
-	Status, Class  string
-	Subtitle       string
-	Mischief       string // what the links did to packets beside delaying and losing them
-	S              results.Summary
-	Info           summary.Info
-	Card           scorecard.Card
-	Overview       *picture
-	InOverview     []picture // figures that the page only links to
-	Timeline       []picture
-	CDF, Noise     *picture
-	Network        *picture
-	WrongBytes     *picture
-	PassTimes      []passTimeRow
-	Injections     []faultRow
-	Observed       bool // the effect of some fault was observed
-	Logs           *logExcerpt
-	Problems       []AppProblem
-	InDrill        bool
-	Checks         []checkRow
-	Latency        []latencyRow
-	Watchers       []latencyRow // how late watch streams were
-	Tail           string       // how much of the p99 the harness may have caused
-	Beside         string       // what the checks judge beside the load
-	GoodWithin     string
-	Parts          []partRow
-	Leaders        []results.Leadership
-	MoreLeaders    int // that the page does not list
-	Host           []hostRow
-	Members        []string
-	Metrics        []metricRow
-	MoreMetrics    []metricRow
-	Links          string
-	LinkMatrix     *linkTable
-	LinkWorst      []pathRow
-	Run            []summary.Fact
-	Facts          []factGroup
-	Files          []string
+	Title, Meaning   string
+	Status, Class    string
+	Subtitle         string
+	OtherImpairments string // what the links did to packets beside delaying and losing them
+	S                results.Summary
+	Info             summary.Info
+	Card             scorecard.Card
+	Overview         *picture
+	InOverview       []picture // figures that the page only links to
+	Timeline         []picture
+	CDF, Noise       *picture
+	Network          *picture
+	WrongBytes       *picture
+	PassTimes        []passTimeRow
+	Injections       []faultRow
+	Observed         bool // the effect of some fault was observed
+	Logs             *logExcerpt
+	Problems         []AppProblem
+	InDrill          bool
+	Checks           []checkRow
+	Latency          []latencyRow
+	Watchers         []latencyRow // how late watch streams were
+	Tail             string       // how much of the p99 the harness may have caused
+	Beside           string       // what the checks judge beside the load
+	GoodWithin       string
+	Parts            []partRow
+	Leaders          []results.Leadership
+	MoreLeaders      int // that the page does not list
+	Host             []hostRow
+	Members          []string
+	Metrics          []metricRow
+	MoreMetrics      []metricRow
+	Links            string
+	LinkMatrix       *linkTable
+	LinkWorst        []pathRow
+	Run              []summary.Fact
+	Facts            []factGroup
+	Files            []string
 
 	IsPrivate   bool   // the page has the lines of private logs
 	PrivatePage string // the file that has them, if this page does not

@@ -162,16 +162,16 @@ func injections(injections []results.Injection) (all []preview.Injection) {
 		in.Entry = k.Entry
 		in.AllNodes = k.AllNodes
 		switch {
-		case k.Did != nil && k.Did.Did == results.Paused:
-			for _, host := range k.Did.Hosts {
+		case k.Action != nil && k.Action.Kind == results.Paused:
+			for _, host := range k.Action.Hosts {
 				in.Targets = append(in.Targets, []string{host})
 			}
-		case k.Did != nil && k.Did.Did != results.Partitioned:
-			in.Killed = k.Did.Hosts
+		case k.Action != nil && k.Action.Kind != results.Partitioned:
+			in.Killed = k.Action.Hosts
 		case len(k.LinksOf) > 0:
 			in.Targets = [][]string{k.LinksOf}
 		}
-		for _, node := range k.Troubled {
+		for _, node := range k.Impaired {
 			in.Targets = append(in.Targets, []string{node})
 		}
 		all = append(all, in)

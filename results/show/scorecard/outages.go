@@ -190,10 +190,10 @@ func cutsAllClients(r run, k results.Injection) bool {
 	for _, c := range r.Outages.Clients {
 		clients = append(clients, c.Name)
 	}
-	if k.Did == nil || k.Did.Rest != "all others" {
+	if k.Action == nil || k.Action.Rest != "all others" {
 		return false
 	}
-	return slices.Equal(k.Did.Hosts, clients) || slices.Equal(k.Did.From, clients)
+	return slices.Equal(k.Action.Hosts, clients) || slices.Equal(k.Action.From, clients)
 }
 
 // keptAnsweringReads reports whether the node answered reads from its own state for most of its downtime.

@@ -143,7 +143,7 @@ func (r *recordedRun) checkNodes(t *testing.T, row scorecard.Row) {
 	switch row.Label {
 	case "unanswered", "failover":
 		for _, node := range nodeName.FindAllString(row.Detail, -1) {
-			if !slices.Contains(r.Injections[0].Did.Hosts, node) {
+			if !slices.Contains(r.Injections[0].Action.Hosts, node) {
 				t.Errorf("%+v names %s, which the fault did not hit", row, node)
 			}
 		}

@@ -39,7 +39,7 @@ func groupRow(r run, g headline.FaultGroup) Row {
 		}
 	}
 	shown := maxListed
-	if whole.Did == nil { // such details are whole sentences
+	if whole.Action == nil { // such details are whole sentences
 		shown = 1
 	}
 	detail := g.Name(r.Summary)

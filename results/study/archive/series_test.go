@@ -24,7 +24,7 @@ func TestTrendsHaveHitsOnTheLeaderApart(t *testing.T) {
 			Edit: func(s *results.Summary) {
 				s.Setup = &results.Setup{Nodes: 3, FirstLeader: "n1"}
 				s.Injections = []results.Injection{{
-					Fault: "kill-n", InEffect: new(1.0), Did: &results.Deed{Did: results.Killed, Hosts: []string{hits[i].node}},
+					Fault: "kill-n", InEffect: new(1.0), Action: &results.Action{Kind: results.Killed, Hosts: []string{hits[i].node}},
 				}}
 			},
 		}

@@ -50,9 +50,9 @@ func (r Run) Targets() (hosts []string) {
 		return nil
 	}
 	for _, s := range r.outcome.Injections {
-		hosts = slices.Concat(hosts, s.Troubled, s.LinksOf)
-		if s.Did != nil {
-			hosts = append(hosts, s.Did.Hosts...)
+		hosts = slices.Concat(hosts, s.Impaired, s.LinksOf)
+		if s.Action != nil {
+			hosts = append(hosts, s.Action.Hosts...)
 		}
 	}
 	slices.Sort(hosts)

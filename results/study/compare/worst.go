@@ -142,13 +142,13 @@ func (r Run) excusedAmount(m measure.Measure) float64 {
 	if len(excusing) == 0 {
 		return 0
 	}
-	suffered := [2]float64{0, math.Inf(1)}
+	worstRange := [2]float64{0, math.Inf(1)}
 	if outages := r.Findings.ClientOutages(); len(outages) > 0 && !m.ByLimit {
-		suffered = [2]float64{outages[0].From, outages[0].From + outages[0].Length/1e3}
+		worstRange = [2]float64{outages[0].From, outages[0].From + outages[0].Length/1e3}
 	}
 	var millis float64
 	for _, d := range excusing {
-		millis += results.Overlap(d.Span, suffered)
+		millis += results.Overlap(d.Span, worstRange)
 	}
 	if m.Unit != "%" || millis == 0 {
 		return millis

@@ -97,7 +97,7 @@ func TestNewTargetsHideNoRegression(t *testing.T) {
 				s.run = func(repeat int, r *archive.Record) {
 					target := fmt.Sprint("n", (repeat+distance)%5+1)
 					r.Summary.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", repeat%5+1)}
-					r.Summary.Injections = []results.Injection{{InEffect: new(10.0), Troubled: []string{target}}}
+					r.Summary.Injections = []results.Injection{{InEffect: new(10.0), Impaired: []string{target}}}
 				}
 			}).Baseline.Fails()
 		}

@@ -19,8 +19,8 @@ func setKill(r *archive.Record, leader, victim int) {
 	r.Plan.Args.Fault = "kill-n"
 	r.Summary.Setup.Nodes = 5
 	r.Summary.Setup.FirstLeader = fmt.Sprint("n", leader+1)
-	killed := &results.Deed{Did: results.Killed, Hosts: []string{fmt.Sprint("n", victim+1)}}
-	r.Summary.Injections = []results.Injection{{Fault: "kill-n", InEffect: new(10.0), Did: killed}}
+	killed := &results.Action{Kind: results.Killed, Hosts: []string{fmt.Sprint("n", victim+1)}}
+	r.Summary.Injections = []results.Injection{{Fault: "kill-n", InEffect: new(10.0), Action: killed}}
 }
 
 func setOutage(r *archive.Record, ms float64) {

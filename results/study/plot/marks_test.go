@@ -82,7 +82,7 @@ func TestPooledPointsWarnOfUnequalHits(t *testing.T) {
 			return resultstest.ComparedRun{Flags: flags, TTR: []float64{900}, Edit: func(s *results.Summary) {
 				s.Setup = &results.Setup{Nodes: 3, FirstLeader: "n1"}
 				hit := results.Injection{
-					Fault: "leader", InEffect: new(5.0), Troubled: []string{victim}, HarmedLeader: victim == "n1",
+					Fault: "leader", InEffect: new(5.0), Impaired: []string{victim}, ImpairedLeader: victim == "n1",
 				}
 				s.Injections = []results.Injection{hit, hit} // the hits of a single injection are drawn apart
 			}}

@@ -27,7 +27,7 @@ func (c cast) summarize(s *results.Summary) {
 			s.Slices = append(s.Slices, role)
 		}
 		if node == c.target {
-			p50, s.Injections = 250, []results.Injection{{Troubled: []string{name(node)}}}
+			p50, s.Injections = 250, []results.Injection{{Impaired: []string{name(node)}}}
 		}
 		slice.Latency.All, slice.Answers.All = &results.Quantiles{N: 100, P50: p50}, &results.AnswerStats{Sent: 100}
 		s.Slices = append(s.Slices, slice)

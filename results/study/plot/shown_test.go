@@ -78,7 +78,7 @@ func randomHits(t *testing.T, injections int, faults ...string) []compare.Run {
 		r.Edit = func(s *results.Summary) {
 			s.Setup = &results.Setup{Nodes: 3, FirstLeader: "n1"}
 			hit := results.Injection{
-				Fault: fault, InEffect: new(5.0), Troubled: []string{fmt.Sprint("n", 1+i%3)}, HarmedLeader: i%3 == 0,
+				Fault: fault, InEffect: new(5.0), Impaired: []string{fmt.Sprint("n", 1+i%3)}, ImpairedLeader: i%3 == 0,
 			}
 			if fault == "slow-disk" {
 				s.Injections = slices.Repeat([]results.Injection{hit}, injections)

@@ -79,7 +79,7 @@ func (d files) junit(x *index.Index) ([]byte, error) {
 	s := report.NewSuite(x)
 	for _, row := range d.Rows {
 		if slices.Contains(d.Unsupported, row.Name) {
-			why := &report.JUnitTrouble{Message: history.Printable(row.Text), Type: string(results.StatusUnknown)}
+			why := &report.JUnitFailure{Message: history.Printable(row.Text), Type: string(results.StatusUnknown)}
 			s.Cases = append(s.Cases, report.JUnitCase{Class: s.Cases[0].Class, Name: row.Name, Took: "0", Error: why})
 		}
 		i := slices.IndexFunc(x.Cells, func(c *index.Cell) bool { return row.Result != nil && c.Name == row.Result.Cell })
@@ -93,7 +93,7 @@ func (d files) junit(x *index.Index) ([]byte, error) {
 		lines = slices.Concat(lines, CoverageLines(row.Result.Covered()), d.Notes, report.RerunLines(x.Cells[i]))
 		text := history.Printable(strings.Join(lines, "\n"))
 		if row.FailsByWarning {
-			s.Cases[i].Failure = &report.JUnitTrouble{Type: "warning"}
+			s.Cases[i].Failure = &report.JUnitFailure{Type: "warning"}
 		}
 		if t := &s.Cases[i]; t.Failure != nil {
 			t.Failure.Message, t.Failure.Text = history.Printable(row.Text), text
@@ -108,10 +108,10 @@ func (d files) markdown(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "## reckon drill: %s\n\n%s\n", d.Status(), human.MarkdownText(d.Headline))
 	report.WriteBaseline(&b, x.Baseline)
-	for _, p := range d.Problems[:min(len(d.Problems), report.SummaryTroubles)] {
+	for _, p := range d.Problems[:min(len(d.Problems), report.MaxSummaryFailures)] {
 		writeProblem(&b, p)
 	}
-	if more := len(d.Problems) - report.SummaryTroubles; more > 0 {
+	if more := len(d.Problems) - report.MaxSummaryFailures; more > 0 {
 		fmt.Fprintf(&b, "\nand %d more, in `%s`\n", more, index.PageFile)
 	}
 	if len(d.Problems) > 0 {

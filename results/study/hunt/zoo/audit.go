@@ -99,7 +99,7 @@ func (a Audit) JUnit() ([]byte, error) {
 	s := report.JUnitSuite{Name: "reckon audit " + a.System, Started: a.Began, Took: a.Took.Seconds()}
 	for _, f := range a.Findings {
 		c := report.JUnitCase{Class: "reckon.audit." + a.System, Name: f.Bug.Issue + " " + f.Bug.Title, Took: "0"}
-		said := &report.JUnitTrouble{Message: f.Says(), Type: string(f.Verdict()), Text: strings.Join(strings.Fields(f.Bug.Cause), " ")}
+		said := &report.JUnitFailure{Message: f.Says(), Type: string(f.Verdict()), Text: strings.Join(strings.Fields(f.Bug.Cause), " ")}
 		switch f.Verdict() {
 		case Found:
 			c.Failure = said

@@ -374,8 +374,8 @@ func (x *Index) InOrder() []*Cell {
 	return slices.SortedFunc(slices.Values(x.Cells), func(a, b *Cell) int { return a.Order - b.Order })
 }
 
-// Troubles returns the finished cells that did not pass, the worst first.
-func (x *Index) Troubles() (all []*Cell) {
+// NotPassed returns the finished cells that did not pass, the worst first.
+func (x *Index) NotPassed() (all []*Cell) {
 	for _, c := range x.Cells {
 		if c.State == Finished && !c.Passed() {
 			all = append(all, c)

@@ -31,12 +31,12 @@ func NewSuite(x *index.Index) JUnitSuite {
 		WriteBaseline(&details, b)
 		switch status := b.Status(); status {
 		case results.StatusInvalid:
-			t.Failure = &JUnitTrouble{Message: b.Headline(), Type: "regression", Text: details.String()}
+			t.Failure = &JUnitFailure{Message: b.Headline(), Type: "regression", Text: details.String()}
 		case results.StatusInconclusive, results.StatusUnknown:
-			t.Error = &JUnitTrouble{Message: b.Headline(), Type: string(status), Text: details.String()}
+			t.Error = &JUnitFailure{Message: b.Headline(), Type: string(status), Text: details.String()}
 		case results.StatusValid:
 			if !b.Compared() {
-				t.Skipped = &JUnitTrouble{Message: b.Headline()}
+				t.Skipped = &JUnitFailure{Message: b.Headline()}
 			}
 		}
 		s.Cases = append(s.Cases, t)
@@ -51,17 +51,17 @@ func newTestCase(c *index.Cell, dims []matrix.Dimension) JUnitCase {
 		Name:  c.Title(dims), Took: "0",
 	}
 	if c.State == index.NotRun {
-		t.Skipped = &JUnitTrouble{Message: "not run: " + c.NotRun, Text: history.Printable(c.Refusal)}
+		t.Skipped = &JUnitFailure{Message: "not run: " + c.NotRun, Text: history.Printable(c.Refusal)}
 		return t
 	}
 	o := c.Outcome
 	if c.State != index.Finished || o == nil {
-		t.Error = &JUnitTrouble{Message: "not finished: " + string(c.State), Type: string(results.StatusUnknown)}
+		t.Error = &JUnitFailure{Message: "not finished: " + string(c.State), Type: string(results.StatusUnknown)}
 		return t
 	}
 	t.Took = plain(o.Took)
 	t.Properties = numbers(c)
-	why := &JUnitTrouble{Message: history.Printable(o.Reason), Type: string(o.Verdict), Text: evidence(c)}
+	why := &JUnitFailure{Message: history.Printable(o.Reason), Type: string(o.Verdict), Text: evidence(c)}
 	switch v := o.Verdict; {
 	case v == results.StatusValid && c.Missed():
 		why.Type = index.ThresholdCheck

@@ -21,9 +21,9 @@ type JUnitCase struct {
 	Name       string          `xml:"name,attr"`
 	Took       string          `xml:"time,attr"` // as Seconds writes it
 	Properties []JUnitProperty `xml:"properties>property,omitempty"`
-	Failure    *JUnitTrouble   `xml:"failure"`
-	Error      *JUnitTrouble   `xml:"error"`
-	Skipped    *JUnitTrouble   `xml:"skipped"`
+	Failure    *JUnitFailure   `xml:"failure"`
+	Error      *JUnitFailure   `xml:"error"`
+	Skipped    *JUnitFailure   `xml:"skipped"`
 	Output     *JUnitOutput    `xml:"system-out"`
 }
 
@@ -33,8 +33,8 @@ type JUnitProperty struct {
 	Value string `xml:"value,attr"`
 }
 
-// JUnitTrouble is why a case did not pass.
-type JUnitTrouble struct {
+// JUnitFailure is why a case did not pass.
+type JUnitFailure struct {
 	Message string `xml:"message,attr"`
 	Type    string `xml:"type,attr,omitempty"`
 	Text    string `xml:",cdata"`

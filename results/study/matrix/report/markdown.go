@@ -12,7 +12,7 @@ import (
 
 // Limits of summary.md: a CI service shows at most one mebibyte of it.
 const (
-	SummaryTroubles       = 50
+	MaxSummaryFailures    = 50
 	summaryConfigurations = 300
 )
 
@@ -27,9 +27,9 @@ func markdownWith(x *index.Index, t *Table) []byte {
 	}
 	if x.GateLeads() {
 		WriteBaseline(&b, x.Baseline)
-		troubles(&b, x)
+		writeNotPassed(&b, x)
 	} else {
-		troubles(&b, x)
+		writeNotPassed(&b, x)
 		WriteBaseline(&b, x.Baseline)
 	}
 	for _, n := range x.Notes {
@@ -103,19 +103,19 @@ func configurations(b *bytes.Buffer, t *Table) {
 	}
 }
 
-// troubles writes the table of finished cells that did not pass.
-func troubles(b *bytes.Buffer, x *index.Index) {
-	all := x.Troubles()
+// writeNotPassed writes the table of finished cells that did not pass.
+func writeNotPassed(b *bytes.Buffer, x *index.Index) {
+	all := x.NotPassed()
 	if len(all) == 0 {
 		return
 	}
 	table := human.NewMarkdownTable("cell", "verdict", "why")
 	title := x.ShortTitles()
-	for _, c := range all[:min(len(all), SummaryTroubles)] {
+	for _, c := range all[:min(len(all), MaxSummaryFailures)] {
 		table.AddRow(human.MarkdownText(title(c)), "**"+c.StatusLabel()+"**", human.MarkdownText(c.Outcome.Cause()))
 	}
 	fmt.Fprintf(b, "\n### Not passed\n\n%s", table)
-	if more := len(all) - SummaryTroubles; more > 0 {
+	if more := len(all) - MaxSummaryFailures; more > 0 {
 		fmt.Fprintf(b, "\nand %d more, in `%s`\n", more, index.CSVFile)
 	}
 }
@@ -130,14 +130,14 @@ func found(b *bytes.Buffer, x *index.Index) {
 			continue
 		}
 		n++
-		if n <= SummaryTroubles {
+		if n <= MaxSummaryFailures {
 			table.AddRow(human.MarkdownTexts(title(c), what)...)
 		}
 	}
 	if n > 0 {
 		fmt.Fprintf(b, "\n### Passed, and yet\n\n%s", table)
 	}
-	if more := n - SummaryTroubles; more > 0 {
+	if more := n - MaxSummaryFailures; more > 0 {
 		fmt.Fprintf(b, "\nand %d more, in `%s`\n", more, index.IndexFile)
 	}
 }

@@ -39,23 +39,23 @@ var longWord = regexp.MustCompile(`[^ -]{16}`)
 
 // A sheet is the data of the page's template.
 type sheet struct {
-	X              *index.Index
-	Title, Meaning string
-	Status         headline.Status
-	Usual          string // the flags that titles leave out
-	Tiles          []tile
-	Troubles, More []line  // the cells that are not valid: the first, and the rest
-	Unlisted       int     // how many more there are
-	Images, Folded []Image // the file's own figures
-	Overview       []Image
-	Curves         []Image // the figures that follow the overview
-	Linked         []Image // without their data
-	Table          *Table
-	TableRows      []Row
-	Rows           string // the dimension whose values are the rows of panels
-	Walls          []wall
-	Runs           []line
-	Facts          [][2]string
+	X               *index.Index
+	Title, Meaning  string
+	Status          headline.Status
+	Usual           string // the flags that titles leave out
+	Tiles           []tile
+	NotPassed, More []line  // the cells that are not valid: the first, and the rest
+	Unlisted        int     // how many more there are
+	Images, Folded  []Image // the file's own figures
+	Overview        []Image
+	Curves          []Image // the figures that follow the overview
+	Linked          []Image // without their data
+	Table           *Table
+	TableRows       []Row
+	Rows            string // the dimension whose values are the rows of panels
+	Walls           []wall
+	Runs            []line
+	Facts           [][2]string
 }
 
 // An Image is a figure of the matrix.
@@ -123,8 +123,8 @@ type square struct{ Class, Link, Title, Sign string }
 
 // How much the page shows unfolded.
 const (
-	troublesShown = 20
-	imagesShown   = 6
+	notPassedShown = 20
+	imagesShown    = 6
 )
 
 // maxListed is the largest number of runs that the page shows one by one, and of rows in any table.
@@ -145,8 +145,8 @@ func pageWith(x *index.Index, t *Table) ([]byte, error) {
 	s.Images, s.Folded = splitAt(s.Images, imagesShown)
 	s.TableRows, _ = splitAt(t.Rows, maxListed)
 	titleOf := x.ShortTitles()
-	troubles, unlisted := splitAt(x.Troubles(), maxListed)
-	s.Troubles, s.More = splitAt(newLines(troubles, titleOf), troublesShown)
+	notPassed, unlisted := splitAt(x.NotPassed(), maxListed)
+	s.NotPassed, s.More = splitAt(newLines(notPassed, titleOf), notPassedShown)
 	s.Unlisted = len(unlisted)
 	if n := len(x.Cells); n > 0 && n <= maxListed {
 		ps := panels(x, t.Configurations)

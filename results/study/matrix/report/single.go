@@ -20,7 +20,7 @@ func SingleJUnit(s results.Summary, started time.Time) ([]byte, error) {
 			t.Took = jUnitSeconds(u.Took)
 			t.Output = &JUnitOutput{Text: history.Printable(withWarnings(s.Answer, s.Findings))}
 		}
-		said := &JUnitTrouble{Message: history.Printable(why), Type: v.String(), Text: history.Printable(why)}
+		said := &JUnitFailure{Message: history.Printable(why), Type: v.String(), Text: history.Printable(why)}
 		switch v {
 		case check.Valid:
 		case check.Invalid:

@@ -121,7 +121,7 @@ func (w *world) deletedSince(e *Entry) bool {
 func (w *world) live() error {
 	until := w.now + w.spec.length
 	w.at(0, func() { w.client(until) })
-	w.at(0, func() { w.trouble(until) })
+	w.at(0, func() { w.injectFaults(until) })
 	if w.spec.sleepers {
 		w.sleeper(until)
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// trouble strikes at random.
-func (w *world) trouble(until time.Duration) {
+// injectFaults strikes at random.
+func (w *world) injectFaults(until time.Duration) {
 	if w.now >= until {
 		return
 	}
@@ -40,7 +40,7 @@ func (w *world) trouble(until time.Duration) {
 			w.at(time.Duration(w.rng.IntN(1000))*time.Millisecond, func() { w.restart(h, true) })
 		}
 	}
-	w.at(time.Duration(w.rng.IntN(1000))*time.Millisecond, func() { w.trouble(until) })
+	w.at(time.Duration(w.rng.IntN(1000))*time.Millisecond, func() { w.injectFaults(until) })
 }
 
 // settledButFor reports whether all others are up and serve: a second disk is not lost before the
