@@ -14,7 +14,7 @@ type SystemAbilities struct {
 
 	// How clients and people use it.
 	PolicyDialer PolicyDialer
-	Tooler       Tooler
+	ToolProvider ToolProvider
 
 	// Its guarantees, change history and state.
 	Guarantor     Guarantor
@@ -32,7 +32,7 @@ func AbilitiesOf(s System) SystemAbilities {
 		Preparer: as[Preparer](s), Versioner: as[Versioner](s), Validator: as[Validator](s), Requirer: as[Requirer](s),
 		Placer: as[Placer](s), Initializer: as[Initializer](s),
 
-		PolicyDialer: as[PolicyDialer](s), Tooler: as[Tooler](s),
+		PolicyDialer: as[PolicyDialer](s), ToolProvider: as[ToolProvider](s),
 
 		Guarantor: as[Guarantor](s), Historian: as[Historian](s),
 		Hasher: as[Hasher](s), MetricsReader: as[MetricsReader](s),

@@ -18,7 +18,7 @@ type Describer[I SystemInfo | WorkloadInfo | FaultInfo] interface {
 type SystemInfo struct {
 	Serving   Serving
 	Revisions Revisions
-	Features  []Power // what its clients support beyond reading and writing single keys
+	Features  []Feature // what its clients support beyond reading and writing single keys
 	// MaxRequestBytes is the size above which it refuses a request, including the encoding of keys and values. It is 0
 	// if unknown.
 	MaxRequestBytes int
@@ -38,7 +38,7 @@ type SystemInfo struct {
 // WorkloadInfo has the facts about a Workload.
 type WorkloadInfo struct {
 	// Needs has the features that the system must have. The plan rejects a system that lacks one.
-	Needs []Power
+	Needs []Feature
 	// NeedsOwnClient means that --client-cmd cannot run its operations. That also holds if Needs is not empty.
 	NeedsOwnClient bool
 	// InFlight is the number of closed-loop callers, summed over all clients, or 0 for an open-loop load. Each caller

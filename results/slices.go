@@ -38,7 +38,7 @@ type Slice struct {
 	Latency    ByPhase[*Quantiles]   `json:"latency_ms"`
 	Answers    ByPhase[*AnswerStats] `json:"answers"`
 	Throughput Throughput            `json:"throughput"`
-	Good       ByPhase[*Share]       `json:"good"` // the shares of operations within SLO
+	WithinSLO  ByPhase[*Share]       `json:"good"` // the shares of operations within SLO
 	LinksAlone ByPhase[*float64]     `json:"links_alone_ms,omitzero"`
 }
 

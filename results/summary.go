@@ -327,7 +327,7 @@ func (l Leaders) ChangesBetween(from, to float64) (n int) {
 		if next.Node == "" {
 			continue
 		}
-		differs := next.Node != last.Node || next.Term != last.Term || next.Anew
+		differs := next.Node != last.Node || next.Term != last.Term || next.Rebuilt
 		within := next.At >= from && next.At < to
 		if last.Node != "" && differs && within {
 			n++
@@ -360,10 +360,10 @@ func (l Leaders) Leading(s float64) (leader string) {
 // Leadership is the first observation of a node as the leader of a term. An empty Node means that there was no longer a
 // leader.
 type Leadership struct {
-	At   float64 `json:"at_s"`
-	Node string  `json:"node"`
-	Anew bool    `json:"anew,omitempty"` // it is the first leader of a rebuilt cluster
-	Term uint64  `json:"term"`
+	At      float64 `json:"at_s"`
+	Node    string  `json:"node"`
+	Rebuilt bool    `json:"anew,omitempty"` // it is the first leader of a rebuilt cluster
+	Term    uint64  `json:"term"`
 }
 
 // Load describes how well the load generator kept to its schedule.

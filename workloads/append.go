@@ -41,7 +41,7 @@ const (
 var _ reckon.Describer[reckon.WorkloadInfo] = (*appendWorkload)(nil)
 
 func (*appendWorkload) Info() reckon.WorkloadInfo {
-	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Transactions}}
+	return reckon.WorkloadInfo{Needs: []reckon.Feature{reckon.Transactions}}
 }
 
 var _ reckon.Validator = (*appendWorkload)(nil)

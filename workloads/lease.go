@@ -58,7 +58,7 @@ var _ reckon.Describer[reckon.WorkloadInfo] = (*lease)(nil)
 
 // Info asks for leases, and for watches to observe them.
 func (*lease) Info() reckon.WorkloadInfo {
-	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Leases, reckon.Watches}}
+	return reckon.WorkloadInfo{Needs: []reckon.Feature{reckon.Leases, reckon.Watches}}
 }
 
 var _ reckon.Validator = (*lease)(nil)

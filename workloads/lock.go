@@ -53,7 +53,7 @@ var _ reckon.Describer[reckon.WorkloadInfo] = (*lock)(nil)
 
 func (l *lock) Info() reckon.WorkloadInfo {
 	return reckon.WorkloadInfo{
-		Needs:        []reckon.Power{reckon.Transactions, reckon.Leases},
+		Needs:        []reckon.Feature{reckon.Transactions, reckon.Leases},
 		MinOpTimeout: l.minOpTimeout,
 	}
 }

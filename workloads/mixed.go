@@ -50,7 +50,7 @@ var _ reckon.Describer[reckon.WorkloadInfo] = (*mixed)(nil)
 
 func (m *mixed) Info() reckon.WorkloadInfo {
 	info := m.Uniform.Info()
-	info.Needs = []reckon.Power{reckon.Transactions}
+	info.Needs = []reckon.Feature{reckon.Transactions}
 	return info
 }
 

@@ -63,7 +63,7 @@ var _ reckon.Describer[reckon.WorkloadInfo] = (*watch)(nil)
 
 func (w *watch) Info() reckon.WorkloadInfo {
 	info := w.Uniform.Info()
-	info.Needs = []reckon.Power{reckon.Transactions, reckon.Watches}
+	info.Needs = []reckon.Feature{reckon.Transactions, reckon.Watches}
 	return info
 }
 

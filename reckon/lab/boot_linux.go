@@ -47,7 +47,7 @@ func (m Machine) boot(ctx context.Context) (b booted, err error) {
 	}
 	if path == "" || errors.Is(err, fs.ErrNotExist) {
 		fmt.Fprintln(m.Stderr, "lab: booting the machine, once for this build of reckon")
-		err = m.bootAnew(ctx, &b)
+		err = m.bootAgain(ctx, &b)
 	}
 	if err != nil {
 		b.state.Close()
@@ -68,8 +68,8 @@ func (m Machine) files() map[string][]byte {
 	return files
 }
 
-// bootAnew boots the machine, saves its state and ends it.
-func (m Machine) bootAnew(ctx context.Context, b *booted) error {
+// bootAgain boots the machine, saves its state and ends it.
+func (m Machine) bootAgain(ctx context.Context, b *booted) error {
 	initrd, err := memory("initrd")
 	if err != nil {
 		return err

@@ -178,7 +178,7 @@ func (s *Stay) ask(ctx context.Context, p *poll) {
 	if front {
 		v.Status = leaderless(v.Status)
 	} else if err == nil && v.Commits < p.last.Commits { // it was restored, so terms may repeat
-		s.monitor.Anew()
+		s.monitor.ResetTerms()
 		s.leaders.forgetTerms()
 	}
 	events := s.monitor.Saw(s.journal.Clock.Now(), m.Name, v.Status, err)

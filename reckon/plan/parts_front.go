@@ -41,7 +41,7 @@ func (p *Parts) setUpFrontend() error {
 		return fmt.Errorf("workload %s: its servers store their objects in etcd, "+
 			"and system %s has no etcd API; use etcd", p.Args.Workload, p.Args.System)
 	}
-	t.TellAs(f.Told)
+	t.ConvertChanges(f.ConvertChange)
 	for _, s := range []reckon.System{p.System, p.Next} {
 		if k, ok := s.(kubeadmStore); ok {
 			k.UseKubeadmFlags()
@@ -60,7 +60,7 @@ func (p *Parts) setUpFrontend() error {
 // server beside it.
 func (p *Parts) ActualTarget(member string) string {
 	if f := p.Front(); f != nil {
-		return cmp.Or(f.Instead(member), member)
+		return cmp.Or(f.TargetFor(member), member)
 	}
 	return member
 }

@@ -275,7 +275,7 @@ func once(t testing.TB, args []string) (results.Summary, *results.Dir) {
 	if err != nil {
 		t.Fatalf("reckon %s: %v", p.Args, err)
 	}
-	s, err := launch.Judge.Conclude(dir, p.limits.Hold(p.Options.FailureTimeout))
+	s, err := launch.Judge.Conclude(dir, p.limits.Func(p.Options.FailureTimeout))
 	err = errors.Join(err, results.RemovePrivate(dir.Path()))
 	results.PrintPrivate(os.Stderr, dir.Path())
 	if err != nil {

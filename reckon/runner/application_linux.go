@@ -105,7 +105,7 @@ func (a application) omitValues() {
 	if !ok || len(a.plan.Workloads) > 1 {
 		return
 	}
-	teller.TellAs(func(c history.Change, _ string) (history.Change, bool) {
+	teller.ConvertChanges(func(c history.Change, _ string) (history.Change, bool) {
 		if !a.observed.IsOwnKey(c.Key) && c.Key != history.ServingKey {
 			c.Value = ""
 		}

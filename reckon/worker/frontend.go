@@ -13,11 +13,11 @@ type Frontend interface {
 	Launcher
 	// DialFront makes a client that uses the servers beside the members, and balances between them.
 	DialFront(ctx context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error)
-	// Told converts a change of the store into the change that the frontend's clients see. stored is the value as the
+	// ConvertChange converts a change of the store into the change that the frontend's clients see. stored is the value as the
 	// store has it. ok is false for the servers' other data.
-	Told(c history.Change, stored string) (told history.Change, ok bool)
-	// Instead returns the name of the server to target instead of the member, or "" to target the member.
-	Instead(member string) string
+	ConvertChange(c history.Change, stored string) (converted history.Change, ok bool)
+	// TargetFor returns the name of the server to target instead of the member, or "" to target the member.
+	TargetFor(member string) string
 }
 
 // A Holder kills and pauses a workload's processes, such as the servers of a Frontend.
@@ -29,6 +29,6 @@ type Holder interface {
 // A ChangeConverter is a Historian whose changes can be converted, as a Frontend requires.
 type ChangeConverter interface {
 	reckon.Historian
-	// TellAs makes Changes pass each change through told, and drop those for which it returns false.
-	TellAs(told func(c history.Change, stored string) (history.Change, bool))
+	// ConvertChanges makes Changes pass each change through told, and drop those for which it returns false.
+	ConvertChanges(convert func(c history.Change, stored string) (history.Change, bool))
 }

@@ -59,7 +59,7 @@ type checkerOutput struct {
 const draftArg = "draft"
 
 // runChecker checks, summarises and draws the run in a child process, which runs Main.
-func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
+func runChecker(dir *results.Dir, thresholds []ThresholdFunc) checkerOutput {
 	cmd := proc.Command(Role, dir.Path(), draftArg, dir.Draft())
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
@@ -76,8 +76,8 @@ func runChecker(dir *results.Dir, hold []Hold) checkerOutput {
 		output.readMessages(json.NewDecoder(messages), func(s *results.Summary) {
 			close(checked)
 			var held []check.Result // null tells the process to judge the stored thresholds
-			if len(hold) > 0 {
-				held = append([]check.Result{}, joinHolds(hold)(*s)...)
+			if len(thresholds) > 0 {
+				held = append([]check.Result{}, joinThresholds(thresholds)(*s)...)
 			}
 			_ = json.NewEncoder(stdin).Encode(held) // it may have ended by now
 		})
@@ -177,7 +177,7 @@ func (j *Judge) checkAndReport(path, draft string, in io.Reader, out io.Writer) 
 		exitOnError(enc.Encode(message{Draft: &s}))
 		exitOnError(json.NewDecoder(in).Decode(&held))
 		if held == nil {
-			return r.HoldAgain(r.Stored.Thresholds)(s)
+			return r.StoredThresholds(r.Stored.Thresholds)(s)
 		}
 		return held
 	}

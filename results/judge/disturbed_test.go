@@ -46,7 +46,7 @@ func disturbedRecord(t *testing.T, name string) *results.Dir {
 
 // heldTo returns a copy of the summary that is judged by the thresholds.
 func heldTo(dir *results.Dir, s results.Summary, thresholds ...string) results.Summary {
-	s, _ = summary.OfRecord(&summary.Record{Dir: dir, Stored: s}, nil, holdTo(thresholds...))
+	s, _ = summary.OfRecord(&summary.Record{Dir: dir, Stored: s}, nil, thresholdsOf(thresholds...))
 	return s
 }
 
@@ -103,7 +103,7 @@ func TestTheHeadlineNamesTheMissThatNoBurstExcuses(t *testing.T) {
 	dir := disturbedRecord(t, "first-run")
 	stored := summariseDir(t, dir, nil)
 	for _, thresholds := range [][]string{{excusable, real}, {real, excusable}} {
-		s, _ := summary.OfRecord(&summary.Record{Dir: dir, Stored: stored}, nil, holdTo(thresholds...))
+		s, _ := summary.OfRecord(&summary.Record{Dir: dir, Stored: stored}, nil, thresholdsOf(thresholds...))
 		if want := "FAILED  Threshold " + real; !strings.HasPrefix(s.Answer, want) {
 			t.Errorf("%q: got %q, want %s", thresholds, s.Answer, want)
 		}

@@ -10,9 +10,9 @@ import (
 )
 
 func TestChildAndCallerWriteTheSameSummary(t *testing.T) {
-	hold := []Hold{holdTo("outage < 1ms")}
+	thresholds := []ThresholdFunc{thresholdsOf("outage < 1ms")}
 	dir := copied(t, simulated)
-	output := runChecker(dir, hold)
+	output := runChecker(dir, thresholds)
 	if output.last.Final == nil {
 		t.Fatalf("the checking process ended early: %s", output.why)
 	}
@@ -20,7 +20,7 @@ func TestChildAndCallerWriteTheSameSummary(t *testing.T) {
 		t.Errorf("got the thresholds %+v, want one that is missed", got)
 	}
 	ofChild := readAny(t, dir.Path(results.SummaryFile))
-	if _, err := testJudge.concludeHere(dir, hold); err != nil {
+	if _, err := testJudge.concludeHere(dir, thresholds); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(ofChild, readAny(t, dir.Path(results.SummaryFile))); diff != "" {

@@ -79,10 +79,10 @@ func writeLines[T any](t *testing.T, path string, items []T) {
 	}
 }
 
-func holdTo(thresholds ...string) Hold {
+func thresholdsOf(thresholds ...string) ThresholdFunc {
 	return func(s results.Summary) (held []check.Result) {
 		for _, text := range thresholds {
-			held = append(held, measure.HoldTo(text, s, time.Second))
+			held = append(held, measure.ApplyText(text, s, time.Second))
 		}
 		return held
 	}
@@ -161,7 +161,7 @@ func TestARunThatStarvesItselfFailsOnABusyMachineToo(t *testing.T) {
 			t.Fatal(err)
 		}
 		s, _ := r.summarise([]check.Result{{Name: "durable", Verdict: check.Valid}}, nil)
-		s.Thresholds = holdTo("outage < 500ms")(s)
+		s.Thresholds = thresholdsOf("outage < 500ms")(s)
 		tc.change(&s)
 		applyThresholds(&s, nil)
 		failed := s.Thresholds[0].Verdict == check.Invalid
@@ -173,7 +173,7 @@ func TestARunThatStarvesItselfFailsOnABusyMachineToo(t *testing.T) {
 
 func TestAStarvedRunStaysInconclusive(t *testing.T) {
 	dir := recordedWith(t, starvedNoise)
-	returned, err := testJudge.Conclude(dir, holdTo("outage < 500ms"))
+	returned, err := testJudge.Conclude(dir, thresholdsOf("outage < 500ms"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,15 +20,15 @@ import (
 // revisions, which also decides the checks that follow from that one. Per-key checks that remain undecided run on one
 // part of the keys at a time. A check that needs the whole record at once is Unknown, unless the stored summary has a
 // violation of it.
-func (j *Judge) Stream(dir *results.Dir, hold ...Hold) (results.Summary, error) {
-	if s, err := judgePruned(dir, hold); err != nil {
+func (j *Judge) Stream(dir *results.Dir, thresholds ...ThresholdFunc) (results.Summary, error) {
+	if s, err := judgePruned(dir, thresholds); err != nil {
 		return s, err
 	}
 	r, checks, err := stream(dir, partSize)
 	if err != nil {
 		return results.Summary{}, err
 	}
-	return j.conclude(&r, r.withRecordChecks(checks), joinHolds(hold))
+	return j.conclude(&r, r.withRecordChecks(checks), joinThresholds(thresholds))
 }
 
 // stream returns the record as skim does, and the results of the plan's checks. Per-key checks use parts of size bytes.

@@ -110,7 +110,7 @@ func TestEveryWayGivesTheSameResult(t *testing.T) {
 			if tc.edit != nil {
 				tc.edit(t, dir)
 			}
-			first, err := testJudge.Conclude(dir, holdTo(tc.threshold))
+			first, err := testJudge.Conclude(dir, thresholdsOf(tc.threshold))
 			if err != nil || !strings.HasPrefix(first.Answer, tc.want+" ") {
 				t.Fatalf("got %q and %v, want %s", first.Answer, err, tc.want)
 			}
@@ -201,7 +201,7 @@ func TestThresholdsThatAnEarlierReleaseReplacedStayInTheReport(t *testing.T) {
 	if err := dir.WriteSummary(old); err != nil {
 		t.Fatal(err)
 	}
-	s, err := testJudge.Conclude(dir, holdTo("p50 < 1m"))
+	s, err := testJudge.Conclude(dir, thresholdsOf("p50 < 1m"))
 	if got, want := verdictsOf(s.ReplacedThresholds), "p50 < 1us invalid"; err != nil || got != want {
 		t.Fatalf("got %q and %v, want %q", got, err, want)
 	}

@@ -11,7 +11,7 @@ func MainJob() results.Summary {
 	s.Answers.All = &results.AnswerStats{Sent: 3000, Unanswered: 70, P50: new(123.0)}
 	s.Latency.All = &results.Quantiles{P50: 122, P99: 960}
 	s.Degradation = &results.Degradation{Limit: 1220, Basis: "before"}
-	s.Degradation.Good.All = &results.Share{Ratio: 0.967}
+	s.Degradation.WithinSLO.All = &results.Share{Ratio: 0.967}
 	s.Findings.Lost = &results.LostWrites{Of: 1595}
 	s.Kibishii.Outcomes.Passed, s.Kibishii.LoadOutcomes.Passed = 29, 28
 	s.Kibishii.Standstill.All = new(2190.0)

@@ -44,7 +44,7 @@ func newRecount(h *history.History, info summary.Info) *recount {
 	c.cutClients = c.clientCuts()
 	c.passedOn = c.findPassedOn()
 	c.judgesNodes = true // only now, because it must change none of these
-	c.limit = c.goodLimit()
+	c.limit = c.sloLimit()
 	return c
 }
 

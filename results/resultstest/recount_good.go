@@ -12,7 +12,9 @@ import (
 
 func (c *recount) wasAnswered(o *history.Op) bool { return replied(o) && !c.heldUp[o] }
 
-func (c *recount) good(o *history.Op) bool { return c.wasAnswered(o) && o.Return-turn(o) <= c.limit }
+func (c *recount) isWithinSLO(o *history.Op) bool {
+	return c.wasAnswered(o) && o.Return-turn(o) <= c.limit
+}
 
 // rated returns the load without the operations that ended with it, before their time and its own were up.
 func (c *recount) rated() []*history.Op {
@@ -39,23 +41,23 @@ func (c *recount) shares() {
 			for _, o := range rated {
 				if mine(o) && (of.phase < 0 || c.phase(o) == of.phase) {
 					want.Offered++
-					if c.good(o) {
-						want.Good++
+					if c.isWithinSLO(o) {
+						want.WithinSLO++
 					}
 				}
 			}
 			got := results.Share{}
 			if of.s != nil {
 				got = *of.s
-				c.is("share of good operations "+name+" of "+what, got.Ratio, float64(want.Good)/float64(want.Offered))
+				c.is("share of good operations "+name+" of "+what, got.Ratio, float64(want.WithinSLO)/float64(want.Offered))
 			}
 			got.Ratio = 0
 			c.same("good operations "+name+" of "+what, got, want)
 		}
 	}
-	by("all", c.s.Degradation.Good, func(*history.Op) bool { return true })
+	by("all", c.s.Degradation.WithinSLO, func(*history.Op) bool { return true })
 	for _, p := range slices.Concat(c.s.Outages.Clients, c.s.Outages.Members, c.s.Outages.Regions) {
-		by(p.Name, p.Good, func(o *history.Op) bool { return c.belongs(o, p.Name) })
+		by(p.Name, p.WithinSLO, func(o *history.Op) bool { return c.belongs(o, p.Name) })
 	}
 	var unanswered []string // the member of each
 	for _, o := range rated {
@@ -66,11 +68,11 @@ func (c *recount) shares() {
 	if d := c.s.Findings.Degraded; d != nil && d.During != nil {
 		during := slices.DeleteFunc(slices.Clone(rated), func(o *history.Op) bool { return c.phase(o) != 1 })
 		failed := slices.DeleteFunc(slices.Clone(during), c.wasAnswered)
-		missed := slices.DeleteFunc(slices.Clone(during), c.good)
+		missed := slices.DeleteFunc(slices.Clone(during), c.isWithinSLO)
 		if share := float64(len(failed)) / float64(len(during)); share >= 0.05 || d.FailedDuring > 0 {
 			c.is("the share that failed during the faults", d.FailedDuring, share)
 		}
-		refused := slices.DeleteFunc(slices.Clone(during), func(o *history.Op) bool { return !c.good(o) || o.Outcome == history.OK })
+		refused := slices.DeleteFunc(slices.Clone(during), func(o *history.Op) bool { return !c.isWithinSLO(o) || o.Outcome == history.OK })
 		if share := float64(len(refused)) / float64(len(during)); share >= 0.05 || d.Refused > 0 {
 			c.is("the share that was refused during the faults", d.Refused, share)
 		}
@@ -79,7 +81,7 @@ func (c *recount) shares() {
 	}
 	if d := c.s.Findings.Degraded; d != nil && d.Failed > 0 {
 		all := len(unanswered)
-		c.is("the share that failed after the faults", d.Failed, float64(all)/float64(c.s.Degradation.Good.After.Offered))
+		c.is("the share that failed after the faults", d.Failed, float64(all)/float64(c.s.Degradation.WithinSLO.After.Offered))
 		if others := slices.DeleteFunc(unanswered, func(via string) bool { return via == d.Through }); d.Through != "" && 2*len(others) >= all {
 			c.wrong = append(c.wrong, fmt.Sprintf("%d of %d operations that failed after the faults were not through %s", len(others), all, d.Through))
 		}
@@ -95,7 +97,7 @@ func (c *recount) windows() {
 	}
 	rated := c.rated()
 	share := func(from, to time.Duration) (float64, bool) {
-		good, n := 0, 0
+		withinSLO, n := 0, 0
 		for _, o := range rated {
 			due := o.Due
 			if due < c.injectedAt && c.phase(o) != 0 {
@@ -104,11 +106,11 @@ func (c *recount) windows() {
 			if due < from || due >= to {
 				continue
 			}
-			if n++; c.good(o) {
-				good++
+			if n++; c.isWithinSLO(o) {
+				withinSLO++
 			}
 		}
-		return float64(good) / float64(n), n > 0
+		return float64(withinSLO) / float64(n), n > 0
 	}
 	lowest, earlyOutages := 1.0, c.outagesBeforeFault()
 	down := func(from, to time.Duration) bool {

@@ -9,9 +9,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// goodLimit returns within what time an operation is good: as --slo says, else ten times the usual median, and at least
+// sloLimit returns within what time an operation is good: as --slo says, else ten times the usual median, and at least
 // an election timeout; but never more than clients wait.
-func (c *recount) goodLimit() time.Duration {
+func (c *recount) sloLimit() time.Duration {
 	limit := c.info.ElectionTimeout
 	if usual := c.usual(); c.info.SLO > 0 {
 		limit = c.info.SLO
@@ -112,7 +112,7 @@ func (c *recount) rates() {
 		c.ratesByPhase(everything, 0))
 	c.sameRates("goodput", map[string]*float64{
 		"all": t.Goodput, "before": t.GoodputBefore, "during": t.GoodputDuring, "after": t.GoodputAfter,
-	}, c.ratesByPhase(c.good, max(1, c.limit)))
+	}, c.ratesByPhase(c.isWithinSLO, max(1, c.limit)))
 	var lag, sinceCall []float64
 	for _, o := range c.load {
 		lag = append(lag, float64(o.Call-o.Due)/1e3)

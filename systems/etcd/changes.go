@@ -41,9 +41,9 @@ func (e *etcd) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial) i
 
 var _ worker.ChangeConverter = (*etcd)(nil)
 
-// TellAs sets a function through which Changes passes each change and its stored value. The function may rewrite the
+// ConvertChanges sets a function through which Changes passes each change and its stored value. The function may rewrite the
 // change, or return false to drop it.
-func (e *etcd) TellAs(mapChange func(c history.Change, stored string) (history.Change, bool)) {
+func (e *etcd) ConvertChanges(mapChange func(c history.Change, stored string) (history.Change, bool)) {
 	e.mapChange = mapChange
 }
 

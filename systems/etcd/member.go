@@ -79,7 +79,7 @@ func (e *etcd) Info() reckon.SystemInfo {
 	info := reckon.SystemInfo{
 		Serving:            e.serving(),
 		Revisions:          reckon.GlobalRevisions,
-		Features:           []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches},
+		Features:           []reckon.Feature{reckon.Transactions, reckon.Leases, reckon.Watches},
 		MaxRequestBytes:    e.maxRequestBytes(),
 		MaxElectionTimeout: e.maxElectionTimeout(),
 		UsesRaft:           true,

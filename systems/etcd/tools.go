@@ -9,7 +9,7 @@ import (
 // The names under which reckon's binary is a tool of etcd's: people type the first.
 const CtlRole, UtlRole = "etcdctl", "etcdutl"
 
-var _ reckon.Tooler = (*etcd)(nil)
+var _ reckon.ToolProvider = (*etcd)(nil)
 
 // Tools has etcdctl find all members, and log in.
 func (e *etcd) Tools(members []reckon.Member) reckon.Tools {

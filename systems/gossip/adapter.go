@@ -113,7 +113,7 @@ func (g *gossipStore) endpoints(members []reckon.Member) (urls []string) {
 	return urls
 }
 
-var _ reckon.Tooler = (*gossipStore)(nil)
+var _ reckon.ToolProvider = (*gossipStore)(nil)
 
 // Tools has etcdctl find all members.
 func (g *gossipStore) Tools(members []reckon.Member) reckon.Tools {

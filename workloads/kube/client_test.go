@@ -145,22 +145,22 @@ func storedObject(name, value string) string {
 func TestStoreIsToldAsClientsSeeIt(t *testing.T) {
 	t.Parallel()
 	ours := history.Change{Key: "/k8s/" + storagePath + "object-7", Revision: 9, Version: 3, Created: 4, Value: "abridged"}
-	got, ok := Told("/k8s/", ours, storedObject("object-7", "hello"))
+	got, ok := ConvertChange("/k8s/", ours, storedObject("object-7", "hello"))
 	if want := (history.Change{Key: "object-7", Revision: 9, Value: "hello"}); !ok || got != want {
 		t.Errorf("told %v, %v; want %v", got, ok, want)
 	}
-	if got, _ := Told("/k8s/", ours, `{"kind":"ConfigMap","data":{"value":"hello"}}`); got.Value != "hello" {
+	if got, _ := ConvertChange("/k8s/", ours, `{"kind":"ConfigMap","data":{"value":"hello"}}`); got.Value != "hello" {
 		t.Errorf("an object in JSON is decoded as %v", got)
 	}
 	for _, object := range []string{"k8s\x00broken", "k8s:enc:aescbc:v1:key:secret", "{}", ""} {
-		if got, _ := Told("/k8s/", ours, object); !Undecoded(got) {
+		if got, _ := ConvertChange("/k8s/", ours, object); !Undecoded(got) {
 			t.Errorf("%q is decoded as %v", object, got)
 		}
 	}
-	if _, ok := Told("/k8s/", history.Change{Key: "/k8s/leases/kube-system/kube-scheduler"}, ""); ok {
+	if _, ok := ConvertChange("/k8s/", history.Change{Key: "/k8s/leases/kube-system/kube-scheduler"}, ""); ok {
 		t.Error("a lease is told as an object of the load")
 	}
-	if _, ok := Told("/", history.Change{Key: history.ServingKey}, "x"); !ok {
+	if _, ok := ConvertChange("/", history.Change{Key: history.ServingKey}, "x"); !ok {
 		t.Error("what a prober writes past the API servers is left out")
 	}
 }

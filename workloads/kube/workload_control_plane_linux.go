@@ -106,9 +106,9 @@ func (k *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon
 	return k.edition.Prepare(ctx, k.Flags, progress)
 }
 
-// Instead returns the name of the API server on the member's host if faults target API servers instead of members.
+// TargetFor returns the name of the API server on the member's host if faults target API servers instead of members.
 // Otherwise it returns "".
-func (k *controlPlane) Instead(member string) string {
+func (k *controlPlane) TargetFor(member string) string {
 	if k.scope != scopeAPIServer {
 		return ""
 	}
@@ -215,9 +215,9 @@ func ifDecoded(run func(*reckon.History) check.Result) func(*reckon.History) che
 	}
 }
 
-// Told translates a change in etcd to the change that clients of the API servers see.
-func (k *controlPlane) Told(c history.Change, stored string) (history.Change, bool) {
-	return Told(k.Flags.EtcdPrefix(), c, stored)
+// ConvertChange translates a change in etcd to the change that clients of the API servers see.
+func (k *controlPlane) ConvertChange(c history.Change, stored string) (history.Change, bool) {
+	return ConvertChange(k.Flags.EtcdPrefix(), c, stored)
 }
 
 // DialFront returns a client of the API servers on the members' hosts.

@@ -16,7 +16,7 @@ func TestUndecodedValueIsUnknown(t *testing.T) {
 		`{"kind":"ConfigMap","data":{"value":"another"}}`: check.Invalid,
 		"k8s:enc:aescbc:v1:key:secret":                    check.Unknown,
 	} {
-		change, _ := k.Told(history.Change{Key: "/registry/configmaps/default/object-1", Revision: 2, Member: "n1"}, stored)
+		change, _ := k.ConvertChange(history.Change{Key: "/registry/configmaps/default/object-1", Revision: 2, Member: "n1"}, stored)
 		h := &reckon.History{
 			Ops: []reckon.Op{{
 				Stage: history.Load, Kind: history.Write, Key: "object-1", Value: "written",

@@ -54,7 +54,7 @@ func podKey(n int) string { return fmt.Sprintf("%sdefault/pod-%05d", podPrefix, 
 var _ reckon.Describer[reckon.WorkloadInfo] = (*kubernetes)(nil)
 
 func (*kubernetes) Info() reckon.WorkloadInfo {
-	return reckon.WorkloadInfo{Needs: []reckon.Power{reckon.Transactions, reckon.Leases, reckon.Watches}}
+	return reckon.WorkloadInfo{Needs: []reckon.Feature{reckon.Transactions, reckon.Leases, reckon.Watches}}
 }
 
 var _ reckon.Validator = (*kubernetes)(nil)

@@ -79,7 +79,7 @@ func (c *recordCheck) run(path string) error {
 		return err
 	}
 	proc.PaceHeap(judge.Garbage)
-	holds, err := c.holds(dir)
+	thresholds, err := c.holds(dir)
 	if err != nil {
 		return err
 	}
@@ -88,33 +88,33 @@ func (c *recordCheck) run(path string) error {
 		return errors.New("--certificate needs the record in memory: leave --stream out")
 	case c.certificate && results.CheckRecord(dir) == nil:
 		certified := checkCertificate(dir, history.PrintableWriter(os.Stdout))
-		if holds == nil {
+		if thresholds == nil {
 			return certified
 		}
-		judged := c.judge(dir, holds)
+		judged := c.judge(dir, thresholds)
 		if status, _ := cli.ExitCode(certified); status == results.StatusUnknown.Exit() { // any other failure is worse
 			return cmp.Or(judged, certified)
 		}
 		return cmp.Or(certified, judged)
 	}
-	return c.judge(dir, holds)
+	return c.judge(dir, thresholds)
 }
 
 // judge runs the checks and the thresholds, and prints the result; the error has the exit status.
-func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
+func (c *recordCheck) judge(dir *results.Dir, thresholds []judge.ThresholdFunc) error {
 	conclude := launch.Judge.Conclude
 	if c.stream {
 		conclude = launch.Judge.Stream
 	}
 	var summary results.Summary
 	var err error
-	isTrial := holds != nil && hasResultOrThresholds(dir)
+	isTrial := thresholds != nil && hasResultOrThresholds(dir)
 	if isTrial {
-		summary, err = conclude(dir.WithDraft(results.Discard), holds...)
+		summary, err = conclude(dir.WithDraft(results.Discard), thresholds...)
 	} else {
 		var isJudged bool
 		err = cli.UpdateWhole(dir, func(dir *results.Dir) (err error) {
-			if summary, err = conclude(dir, holds...); err != nil {
+			if summary, err = conclude(dir, thresholds...); err != nil {
 				return err
 			}
 			isJudged = true
@@ -132,7 +132,7 @@ func (c *recordCheck) judge(dir *results.Dir, holds []judge.Hold) error {
 		status := cli.StatusOf(headline.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
 		if errors.Is(err, results.ErrPruned) {
 			err = fmt.Errorf("nothing was checked, and this is the run's stored result; %w", err)
-			if holds == nil || c.certificate { // only thresholds can be decided without the record
+			if thresholds == nil || c.certificate { // only thresholds can be decided without the record
 				status = cmp.Or(status, cli.StatusOf(results.StatusUnknown))
 			}
 		}
@@ -161,7 +161,7 @@ func hasResultOrThresholds(dir *results.Dir) bool {
 
 // holds returns the thresholds of the command line, or nil if it has none. It checks them against the plan, and prints
 // their warnings.
-func (c *recordCheck) holds(dir *results.Dir) ([]judge.Hold, error) {
+func (c *recordCheck) holds(dir *results.Dir) ([]judge.ThresholdFunc, error) {
 	if all, err := c.thresholds.Parse(); err != nil || len(all) == 0 {
 		return nil, err
 	}
@@ -169,7 +169,7 @@ func (c *recordCheck) holds(dir *results.Dir) ([]judge.Hold, error) {
 	if err != nil {
 		return nil, cli.HarnessError(err)
 	}
-	return []judge.Hold{c.thresholds.Hold(p.Options.FailureTimeout)}, c.thresholds.Check(p)
+	return []judge.ThresholdFunc{c.thresholds.Func(p.Options.FailureTimeout)}, c.thresholds.Check(p)
 }
 
 func newReport() *cobra.Command {

@@ -186,7 +186,7 @@ func runRepeats(p *plan.Plan, l localFlags, repeats, retries int, extraArgs []st
 	}
 	for i, run := range all {
 		if run.Definitions != results.DefinitionsVersion { // an earlier release judged it by other rules
-			all[i].Thresholds = l.limits.Hold(p.Options.FailureTimeout)(run)
+			all[i].Thresholds = l.limits.Func(p.Options.FailureTimeout)(run)
 		}
 	}
 	err = printRepeats(os.Stdout, p, all)

@@ -116,7 +116,7 @@ func (l localFlags) finishUserData(dir *results.Dir) {
 // finishChecked checks and draws the record, removes the data that is not needed, and prints the result. The error has
 // the exit status.
 func (l localFlags) finishChecked(p *plan.Plan, dir *results.Dir, runErr error) error {
-	summary, err := launch.Judge.Conclude(dir, l.limits.Hold(p.Options.FailureTimeout))
+	summary, err := launch.Judge.Conclude(dir, l.limits.Func(p.Options.FailureTimeout))
 	if err != nil {
 		return cli.HarnessError(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
 			errors.Join(runErr, err), results.Quote(dir.Path())))

@@ -16,7 +16,7 @@ func TestClientPoliciesHalveThePartitionsMisses(t *testing.T) {
 		if s.Verdict != results.StatusValid {
 			t.Fatalf("%s: got %s, want a valid run: %s", flags, s.Verdict, s.Reason)
 		}
-		return 1 - s.Degradation.Good.During.Ratio
+		return 1 - s.Degradation.WithinSLO.During.Ratio
 	}
 	control := missedShare("--balance balanced")
 	if control < 0.2 {
@@ -48,7 +48,7 @@ func TestAllClientsStayOnTheirFollower(t *testing.T) {
 	needHosts(t)
 	s := runWithFault(t, faultRun{args: "etcd pause --balance follower --fault-target follower --leader n1 " +
 		"--duration 5s --fault-at 1s --fault-for 3s --slo 500ms"})
-	if missed := 1 - s.Degradation.Good.During.Ratio; s.Verdict != results.StatusValid || missed < 0.6 {
+	if missed := 1 - s.Degradation.WithinSLO.During.Ratio; s.Verdict != results.StatusValid || missed < 0.6 {
 		t.Errorf("got %s with %.0f %% missed during the pause, want a valid run with over 60 %%: %s",
 			s.Verdict, 100*missed, s.Reason)
 	}

@@ -160,7 +160,7 @@ func (c *observeCall) run(cmd *cobra.Command, args []string) error {
 	if runErr != nil {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(runErr.Error()))
 	}
-	summary, err := launch.Judge.Conclude(dir, c.limits.Hold(p.Options.FailureTimeout))
+	summary, err := launch.Judge.Conclude(dir, c.limits.Func(p.Options.FailureTimeout))
 	if err != nil {
 		return cli.HarnessError(fmt.Errorf("%w\nThe record is kept: once this is fixed, run reckon check %s",
 			errors.Join(runErr, err), results.Quote(dir.Path())))

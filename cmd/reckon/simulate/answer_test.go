@@ -204,7 +204,7 @@ func TestCancelledOperationsMissNoSLO(t *testing.T) {
 	if wrong := resultstest.Recount(h, info, s); s.LoadEnd > 11 || len(wrong) > 0 {
 		t.Fatalf("%q: %s", wrong, s.Answer)
 	}
-	if all := s.Degradation.Good.All; all.Offered == s.Ops.Offered {
+	if all := s.Degradation.WithinSLO.All; all.Offered == s.Ops.Offered {
 		t.Errorf("all %d operations count: %s", all.Offered, s.Answer)
 	}
 }

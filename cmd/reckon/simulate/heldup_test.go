@@ -39,7 +39,7 @@ func TestHeldUpOperationsDoNotImproveLatency(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, why := threshold.Hold(measure.From(s), time.Second); got != c.want {
+			if got, why := threshold.Apply(measure.From(s), time.Second); got != c.want {
 				t.Errorf("got %v (%s), want %v", got, why, c.want)
 			}
 			if got, _ := threshold.Measure.Of(measure.From(s)); math.IsInf(got, 1) != c.unbounded {

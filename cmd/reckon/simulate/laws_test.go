@@ -155,7 +155,7 @@ func TestNumbersOfDowntimeAreOrdered(t *testing.T) {
 			if slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return k.TookLeader }) {
 				least = max(least, s.Setup.ElectionTimeout/2)
 			}
-			held := measure.HoldTo(fmt.Sprintf("downtime < %.0fms", least-1), s, time.Second)
+			held := measure.ApplyText(fmt.Sprintf("downtime < %.0fms", least-1), s, time.Second)
 			if least == 0 || s.Verdict != results.StatusValid || held.Verdict == check.Valid {
 				t.Errorf("rate %v: got %s and %q, want a valid run that does not meet it", rate, s.Verdict, held.Detail)
 			}
@@ -183,7 +183,7 @@ func TestThresholdsOnDowntime(t *testing.T) {
 		{"wan uniform pause fault-target=follower balance=pinned rate=6" + repeated, "< 4s", check.Unknown},
 	} {
 		_, s := simulateLine(t, 1, "etcd %s duration=15s", tc.line)
-		if held := measure.HoldTo("downtime "+tc.limit, s, time.Second); held.Verdict != tc.want {
+		if held := measure.ApplyText("downtime "+tc.limit, s, time.Second); held.Verdict != tc.want {
 			t.Errorf("%s: got %v, want %v: %s", tc.line, held.Verdict, tc.want, held.Detail)
 		}
 	}

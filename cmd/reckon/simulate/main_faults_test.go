@@ -143,7 +143,7 @@ func (story faultStory) check(t *testing.T, s results.Summary) {
 	}
 	expect(rows, `warning|\bdown\b`, false)
 	for _, threshold := range story.thresholds {
-		if held := measure.HoldTo(threshold, s, time.Second); held.Verdict != check.Valid {
+		if held := measure.ApplyText(threshold, s, time.Second); held.Verdict != check.Valid {
 			t.Errorf("seed %d: %s: %s", s.Seed, threshold, held.Detail)
 		}
 	}
@@ -158,7 +158,7 @@ func TestAMissedThresholdNamesItsOutage(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.Thresholds = []check.Result{measure.HoldTo(name+" < 1ms", s, time.Second)}
+			s.Thresholds = []check.Result{measure.ApplyText(name+" < 1ms", s, time.Second)}
 			value, _ := m.Of(measure.From(s))
 			headline := headline.Answer(s)
 			// With pinned clients, the longest outage is that of one client, which must not have the name of all.

@@ -219,7 +219,7 @@ func TestOutagesAreWhatClientsMet(t *testing.T) {
 		what, args string
 		flags      []string
 		want       []string // outages of the load
-		good       float64  // most milliseconds within which an operation is good
+		withinSLO  float64  // most milliseconds within which an operation is good
 	}{
 		{"one operation that waits is no outage", "etcd simple lease pause", []string{"duration=20s", leasesInWaves}, []string{"1.9 s from 6.7 s"}, 5000},
 		{"slow is not down", "etcd simple uniform slow-link", []string{"duration=30s"}, nil, 5000},
@@ -242,7 +242,7 @@ func TestOutagesAreWhatClientsMet(t *testing.T) {
 			if !slices.Equal(got, c.want) {
 				t.Errorf("outages %q, want %q", got, c.want)
 			}
-			if limit := s.Degradation.Limit; limit > c.good {
+			if limit := s.Degradation.Limit; limit > c.withinSLO {
 				t.Errorf("good is within %v ms", limit)
 			}
 			for _, w := range resultstest.Recount(h, info, s) {

@@ -139,7 +139,7 @@ func simulateOne(p *plan.Plan, o Options) error {
 	}
 	var summary results.Summary
 	if !o.Record {
-		summary, err = launch.Judge.Conclude(dir, o.Limits.Hold(p.Options.FailureTimeout))
+		summary, err = launch.Judge.Conclude(dir, o.Limits.Func(p.Options.FailureTimeout))
 	}
 	if err := errors.Join(err, dir.GiveBack()); err != nil {
 		return cli.HarnessError(err)
@@ -252,7 +252,7 @@ func simulateSeed(ctx context.Context, p *plan.Plan, seed uint64, l *launch.Thre
 		warnings: sum.Findings.SimulatorWarnings(),
 	}
 	if sum.Verdict == results.StatusValid {
-		o.hold(l.Hold(p.Options.FailureTimeout)(sum))
+		o.hold(l.Func(p.Options.FailureTimeout)(sum))
 	}
 	return o, nil
 }

@@ -26,7 +26,7 @@ func (c *sliceCounts) add(
 		c[p][0] += answers.Sent
 		c[p][1] += answers.Unanswered
 		c[p][2] += cmp.Or([]*results.Quantiles{l.All, l.Before, l.During, l.After}[p], &results.Quantiles{}).N
-		c[p][3] += []*results.Share{g.All, g.Before, g.During, g.After}[p].Good
+		c[p][3] += []*results.Share{g.All, g.Before, g.During, g.After}[p].WithinSLO
 	}
 }
 
@@ -35,7 +35,7 @@ func (c *sliceCounts) add(
 func checkSlices(t *testing.T, h *history.History, info summary.Info, s results.Summary) {
 	t.Helper()
 	var whole sliceCounts
-	whole.add(s.Answers.ByPhase(), s.Latency.ByPhase(), s.Degradation.Good)
+	whole.add(s.Answers.ByPhase(), s.Latency.ByPhase(), s.Degradation.WithinSLO)
 	labels := []results.SliceLabel{"", results.ByClient, results.ByNode}
 	if len(info.Regions) > 0 {
 		labels = append(labels, results.ByRegion)
@@ -46,7 +46,7 @@ func checkSlices(t *testing.T, h *history.History, info summary.Info, s results.
 			throughput := 0.0
 			for _, one := range s.Slices {
 				if one.Label == label && (one.Kind != "") == byKind {
-					sum.add(one.Answers, one.Latency, one.Good)
+					sum.add(one.Answers, one.Latency, one.WithinSLO)
 					throughput += one.Throughput.OK
 				}
 			}

@@ -49,7 +49,7 @@ func TestWarmup(t *testing.T) {
 	if all := sum.Latency.All; all.N != len(latencies) || all.Max != float64(slices.Max(latencies).Microseconds())/1e3 {
 		t.Errorf("latency is %+v, want that of %d operations", all, len(latencies))
 	}
-	if rate, rated := sum.Throughput.Offered, sum.Degradation.Good.All.Offered; rate != 50 || rated != 450 {
+	if rate, rated := sum.Throughput.Offered, sum.Degradation.WithinSLO.All.Offered; rate != 50 || rated != 450 {
 		t.Errorf("%v operations a second, %d held to the SLO; want 50 and 450", rate, rated)
 	}
 

@@ -79,7 +79,7 @@ func (t task) restore(system admin.System, bump int64) (string, undoFunc, error)
 	return "its directory is empty", func(ctx context.Context) error {
 		// Only now, as the last answers of the old cluster may have been under way.
 		t.Event(history.NewBumped(t.m.Name, s.revision, bump).WithSaved(s.complete))
-		t.Monitor.Anew()
+		t.Monitor.ResetTerms()
 		if err := t.Execute(ctx, t.m.Name, c); err != nil {
 			return fmt.Errorf("restore %s: %w", t.m.Name, err)
 		}

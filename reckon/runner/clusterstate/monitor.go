@@ -232,8 +232,8 @@ func (m *Monitor) notifyChange() {
 	m.changed = make(chan struct{})
 }
 
-// Anew forgets which node led each term. Call it when the cluster is recreated and its terms start over.
-func (m *Monitor) Anew() {
+// ResetTerms forgets which node led each term. Call it when the cluster is recreated and its terms start over.
+func (m *Monitor) ResetTerms() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	clear(m.termLeaders)

@@ -113,8 +113,8 @@ func unansweredSlot(s *results.Summary) string {
 // latencySlot returns the latency of the acknowledged operations, or how many missed an SLO that the user chose. The
 // default SLO follows the run's own median, so a worse network can lower the share that misses it.
 func latencySlot(s *results.Summary) string {
-	if d := s.Degradation; d != nil && d.Good.All != nil && d.Basis == "flag" {
-		return human.Share(1-d.Good.All.Ratio) + " missed the SLO of " + human.Length(d.Limit)
+	if d := s.Degradation; d != nil && d.WithinSLO.All != nil && d.Basis == "flag" {
+		return human.Share(1-d.WithinSLO.All.Ratio) + " missed the SLO of " + human.Length(d.Limit)
 	}
 	q := s.Latency.All
 	mostlyUnanswered := s.Answers.All != nil && s.Answers.All.P50 == nil // the few answers would flatter the store

@@ -103,7 +103,7 @@ func TestHeadlineOfALeaderKillSpeaksOfAllClients(t *testing.T) {
 	differed := false
 	for seed := range 4 {
 		s := runWithFaults(fmt.Sprint("etcd wan duration=10s seed=", seed+1), "leader at=2s for=6s").summarise(t)
-		s.Thresholds = measure.Hold([]measure.Threshold{limit}, s, 0)
+		s.Thresholds = measure.ApplyThresholds([]measure.Threshold{limit}, s, 0)
 		format := func(name string) string {
 			v, _ := mustFind(t, name).Of(measure.From(s))
 			return mustFind(t, name).Format(v)

@@ -134,7 +134,7 @@ func TestEveryMeasureHasAControl(t *testing.T) {
 			if _, done := summaries[r]; !done {
 				summaries[r] = r.summarise(t)
 			}
-			if got, why := threshold.Hold(measure.From(summaries[r]), time.Second); got != want {
+			if got, why := threshold.Apply(measure.From(summaries[r]), time.Second); got != want {
 				t.Errorf("%s is %v for %s, want %v: %s", c.threshold, got, name, want, why)
 			}
 		}

@@ -92,7 +92,7 @@ func mayHaveServedOthers(o Outcome, d results.Downtime) bool {
 		}
 	}
 	return sparedNodes >= 2 && slices.ContainsFunc(o.Outages.Clients, func(c results.Part) bool {
-		return (d.Scope == results.OfAll || c.Region == d.Of) && downFor(c) < results.AsGood*d.Length
+		return (d.Scope == results.OfAll || c.Region == d.Of) && downFor(c) < results.MinPartShare*d.Length
 	})
 }
 

@@ -141,7 +141,7 @@ func TestControlMeetsAThresholdOnRejoin(t *testing.T) {
 	m, _ := Find(rejoin)
 	for control, want := range map[bool]check.Verdict{true: check.Valid, false: check.Unknown} {
 		o := Outcome{FaultFrom: new(0.0), FaultTo: new(5.0), Injections: []results.Injection{{Control: control}}}
-		if got, why := (Threshold{Measure: m, Below: true, Limit: 1000}).Hold(o, 0); got != want {
+		if got, why := (Threshold{Measure: m, Below: true, Limit: 1000}).Apply(o, 0); got != want {
 			t.Errorf("control=%v: got %v (%s), want %v", control, got, why, want)
 		}
 	}
@@ -160,7 +160,7 @@ func TestCrashedNodeMissesAnyThresholdOnRejoin(t *testing.T) {
 	m, _ := Find(rejoin)
 	for crashed, want := range map[bool]check.Verdict{true: check.Invalid, false: check.Unknown} {
 		o := Outcome{Rejoin: &results.Rejoin{Took: 100, Censored: true, Crashed: crashed}}
-		if got, why := (Threshold{Measure: m, Below: true, Limit: 1000}).Hold(o, 0); got != want {
+		if got, why := (Threshold{Measure: m, Below: true, Limit: 1000}).Apply(o, 0); got != want {
 			t.Errorf("crashed=%v: got %v (%s), want %v", crashed, got, why, want)
 		}
 	}

@@ -42,7 +42,7 @@ func TestUnclearGapsLeaveAThresholdOpen(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, detail := limit.Hold(measure.From(s), time.Second)
+		got, detail := limit.Apply(measure.From(s), time.Second)
 		if marked := limit.Measure.Uncertainty(measure.From(s)) != ""; got != tc.want || marked != tc.marked {
 			t.Errorf("%+v: got %v, marked %t: %s", tc, got, marked, detail)
 		}
@@ -68,7 +68,7 @@ func TestOlderSummariesShowTheirUnclearGaps(t *testing.T) {
 		s := downForASecond()
 		s.Definitions = 10
 		change(&s)
-		if held := measure.HoldTo("downtime < 5s", s, time.Second); held.Verdict != check.Unknown {
+		if held := measure.ApplyText("downtime < 5s", s, time.Second); held.Verdict != check.Unknown {
 			t.Errorf("%s: got %v, want unknown: %s", name, held.Verdict, held.Detail)
 		}
 	}

@@ -131,7 +131,7 @@ func expectMetLimitsInRecord(t *testing.T, r drawnRun, rng *rand.Rand) {
 	} {
 		for range 8 {
 			limit := min(100, max(0.01, min(recounted, 30))*(0.2+rng.Float64()))
-			if got := holdAll(t, r.Summary, fmt.Sprintf(form, limit))[0]; got.Verdict == met && recounted > limit+1e-3 {
+			if got := applyAll(t, r.Summary, fmt.Sprintf(form, limit))[0]; got.Verdict == met && recounted > limit+1e-3 {
 				t.Errorf("got %s met (%s), but the record has %.3f", got.Name, got.Detail, recounted)
 			}
 		}
@@ -162,7 +162,7 @@ func expectOneOutage(t *testing.T, r drawnRun) {
 		}
 	case human.Length(got) != length:
 		t.Errorf("got a measure of %v ms, want %s", got, length)
-	case holdAll(t, r.Summary, fmt.Sprintf("outage < %.3fms", got))[0].Verdict == met:
+	case applyAll(t, r.Summary, fmt.Sprintf("outage < %.3fms", got))[0].Verdict == met:
 		t.Errorf("got a limit of %v ms met by an outage of as much", got)
 	}
 }

@@ -23,7 +23,7 @@ func TestElectionRoundsAreTheRiseOfTheTerm(t *testing.T) {
 		"it comes back":        {led{first, nobody, first}, 0},
 		"two split votes":      {led{first, nobody, {Node: "n2", Term: 8}}, 3},
 		"restored":             {led{first, {Node: "n2", Term: 2}, {Node: "n1", Term: 4}}, 3},
-		"rebuilt from a node":  {led{first, {Node: "n2", Term: 9, Anew: true}}, 1},
+		"rebuilt from a node":  {led{first, {Node: "n2", Term: 9, Rebuilt: true}}, 1},
 		"no leaders":           {nil, math.NaN()},
 		"no terms":             {led{{Node: "n1"}, {Node: "n2"}}, math.NaN()},
 		"none at the start":    {led{{Term: 4}, first}, math.NaN()},

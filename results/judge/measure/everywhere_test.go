@@ -104,7 +104,7 @@ func fill(s *results.Summary) map[string]float64 {
 		Reads: new(gap(1400)), Writes: new(gap(1500)),
 		Clients: []results.Part{{Name: "c1", Gap: gap(1300)}}, Members: []results.Part{{Name: "n1", Gap: gap(1600)}},
 	}
-	s.Degradation = &results.Degradation{Limit: 1700, Degraded: new(2000.0), Good: results.ByPhase[*results.Share]{
+	s.Degradation = &results.Degradation{Limit: 1700, Degraded: new(2000.0), WithinSLO: results.ByPhase[*results.Share]{
 		All: &results.Share{Ratio: 0.625}, Before: &results.Share{Ratio: 0.875},
 		During: &results.Share{Ratio: 0.25}, After: &results.Share{Ratio: 0.75},
 	}}
@@ -207,7 +207,7 @@ func TestEveryMeasureEverywhere(t *testing.T) {
 				"<=": check.Valid, ">=": check.Valid, "<": check.Invalid, ">": check.Invalid,
 			} {
 				limit := fmt.Sprint(m.Called(), " ", sign, " ", text, m.Unit, results.ValueOnly)
-				if got := measure.HoldTo(limit, summary, time.Second); got.Verdict != verdict {
+				if got := measure.ApplyText(limit, summary, time.Second); got.Verdict != verdict {
 					t.Errorf("%s is %v: %s", limit, got.Verdict, got.Detail)
 				}
 			}
@@ -275,7 +275,7 @@ func TestUnmeasuredThresholds(t *testing.T) {
 			t.Fatal(err)
 		}
 		limit.Calm = true
-		if got, why := limit.Hold(c.run, time.Second); got != c.want {
+		if got, why := limit.Apply(c.run, time.Second); got != c.want {
 			t.Errorf("%s is %v, want %v: %s", c.limit, got, c.want, why)
 		}
 	}

@@ -43,7 +43,7 @@ func ObservedFailovers(leaders []results.Leadership, injections []results.Inject
 				lost = min(lost, *k.InEffect)
 			}
 		}
-		isNew := next.Node != last.Node || next.Term != last.Term || next.Anew
+		isNew := next.Node != last.Node || next.Term != last.Term || next.Rebuilt
 		if isNew && lost < next.At {
 			all = append(all, Failover{From: lost, To: next.At, Leader: next.Node})
 		}

@@ -58,10 +58,10 @@ func (m Measure) WithoutFault() (Measure, bool) {
 	return m, false
 }
 
-// holdEachFault judges a threshold on the phase "during" by each injection that has enough operations. That phase also
+// judgeEachFault judges a threshold on the phase "during" by each injection that has enough operations. That phase also
 // has the healthy time between faults. Injections have no slices, but if all their operations together miss a limit, so
 // does their worst region, client or kind. The phase of a single injection has no healthy time.
-func (t Threshold) holdEachFault(o Outcome, election time.Duration) check.Result {
+func (t Threshold) judgeEachFault(o Outcome, election time.Duration) check.Result {
 	if !o.hasSeveralInjections() {
 		return check.Result{Verdict: check.Valid}
 	}
@@ -86,7 +86,7 @@ func (t Threshold) holdEachFault(o Outcome, election time.Duration) check.Result
 	if len(t.Measure.slicesOf(o)) == 0 {
 		return check.Result{Verdict: check.Valid}
 	}
-	return t.holdSlices(o, election)
+	return t.judgeSlices(o, election)
 }
 
 // hasSeveralInjections reports whether the scorecard has a row for each injection. The cuts of an intermittent fault

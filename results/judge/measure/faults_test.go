@@ -52,7 +52,7 @@ func TestLawsOfInjections(t *testing.T) {
 		alone := runWithFaults(line, first).summarise(t)
 		own := alone.FaultSlices[0]
 		if got := runWithFaults(line, both).summarise(t).FaultSlices[0]; !reflect.DeepEqual(got, own) {
-			t.Errorf("%s, %s: got %+v, want %+v as without the second fault", line, both, got.Good.All, own.Good.All)
+			t.Errorf("%s, %s: got %+v, want %+v as without the second fault", line, both, got.WithinSLO.All, own.WithinSLO.All)
 		}
 		outlasts := func(d results.Downtime) bool { return d.Scope != results.OfMember && d.To() > *alone.FaultTo }
 		if slices.ContainsFunc(alone.Findings.Outages, outlasts) {
@@ -107,11 +107,11 @@ func TestThresholdsOnTheWorstInjection(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if got, why := limit.Hold(measure.From(s), time.Second); got != want {
+				if got, why := limit.Apply(measure.From(s), time.Second); got != want {
 					t.Errorf("%s: got %v, want %v: %s", text, got, want, why)
 				}
 				limit.Calm = true
-				if got, why := limit.Hold(measure.From(s), time.Second); s.FaultFrom == nil && got != check.Valid {
+				if got, why := limit.Apply(measure.From(s), time.Second); s.FaultFrom == nil && got != check.Valid {
 					t.Errorf("%s in a control: got %v, want valid: %s", text, got, why)
 				}
 			}
@@ -164,7 +164,7 @@ func randomInjection(rng *rand.Rand, at float64, least int) results.Slice {
 	lost := rng.IntN(sent)
 	s.Answers.All = &results.AnswerStats{Sent: sent, Unanswered: lost, P50: new(number()), P90: new(number())}
 	s.Latency.All = &results.Quantiles{N: sent - lost, P50: number(), P99: number(), Mean: number(), Max: number()}
-	s.Good.All = &results.Share{Ratio: number() / 100}
+	s.WithinSLO.All = &results.Share{Ratio: number() / 100}
 	if rng.IntN(200) > 0 {
 		s.Throughput = results.Throughput{OK: number(), Goodput: new(number())}
 	}
@@ -202,7 +202,7 @@ func TestDecisiveInjectionsGiveTheResultsOfAll(t *testing.T) {
 					{Below: true, Limit: 98}, {Below: true, Limit: 100}, {Limit: 2}, {Limit: 0},
 				} {
 					limit.Measure = m
-					verdict, _ := limit.Hold(o, time.Second)
+					verdict, _ := limit.Apply(o, time.Second)
 					text += " " + verdict.String()
 				}
 				return text

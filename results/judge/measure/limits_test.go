@@ -13,8 +13,8 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
-// holdAll returns the results of the thresholds, which semicolons separate.
-func holdAll(t *testing.T, s results.Summary, texts string) []check.Result {
+// applyAll returns the results of the thresholds, which semicolons separate.
+func applyAll(t *testing.T, s results.Summary, texts string) []check.Result {
 	t.Helper()
 	var all []measure.Threshold
 	for text := range strings.SplitSeq(texts, "; ") {
@@ -24,7 +24,7 @@ func holdAll(t *testing.T, s results.Summary, texts string) []check.Result {
 		}
 		all = append(all, threshold)
 	}
-	return measure.Hold(all, s, time.Second)
+	return measure.ApplyThresholds(all, s, time.Second)
 }
 
 // expectFirst holds each list of thresholds, and tests the result of its first.
@@ -33,7 +33,7 @@ func expectFirst(t *testing.T, r *record, want map[string]check.Verdict) {
 	s := r.summarise(t)
 	s.Verdict, s.Inconclusive = results.StatusValid, nil // a synthetic record has no links to verify
 	for texts, verdict := range want {
-		if got := holdAll(t, s, texts)[0]; got.Verdict != verdict {
+		if got := applyAll(t, s, texts)[0]; got.Verdict != verdict {
 			t.Errorf("%s: got %v, want %v: %s", texts, got.Verdict, verdict, got.Detail)
 		}
 	}
@@ -103,7 +103,7 @@ func TestALimitDuringOneFaultIsOnItsOwnNumber(t *testing.T) {
 		fmt.Sprintf("p90 during < %.0fms", during-5):   missed,
 		fmt.Sprintf("p90{fault=*} < %.0fms", during+5): missed,
 	} {
-		if got := holdAll(t, s, limit+"; unanswered < 50%")[0]; got.Verdict != want {
+		if got := applyAll(t, s, limit+"; unanswered < 50%")[0]; got.Verdict != want {
 			t.Errorf("%s: got %v, want %v: %s", limit, got.Verdict, want, got.Detail)
 		}
 	}
@@ -168,7 +168,7 @@ func TestAResultHasItsFindingApartFromItsLimit(t *testing.T) {
 			Verdict: check.Valid, Detail: finding + ", the limit is 200 ms", Remark: "the limit is 200 ms",
 		},
 	} {
-		got := measure.HoldTo(text, s, time.Second)
+		got := measure.ApplyText(text, s, time.Second)
 		isSameText := got.Finding == finding && got.Detail == want.Detail && got.Remark == want.Remark
 		if !isSameText || got.Verdict != want.Verdict {
 			t.Errorf("%s: got %#v, want %#v with the finding %q", text, got, want, finding)

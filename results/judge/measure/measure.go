@@ -128,21 +128,21 @@ type Measure struct {
 
 // The names of the measures that other packages show.
 const (
-	TimeToRecover  = "time to recover"
-	Outage         = "outage"         // the number of the headline
-	Unavailability = "longest outage" // the stored name of the outage of all clients
-	PartOutage     = "longest outage of any part"
-	NodeOutage     = "longest outage of a member"
-	AfterHeal      = "recovery after the heal"
-	Downtime       = "downtime"
-	LeaderChanges  = "leader changes"
-	PassedPasses   = "passed passes"
-	Stall          = "longest stall"
-	Errors         = "errors"
-	Unanswered     = "unanswered" // finds Errors, under the label that people see
-	SLO            = "slo"
-	MissedSLO      = "missed slo"
-	GoodDuring     = "good operations during"
+	TimeToRecover   = "time to recover"
+	Outage          = "outage"         // the number of the headline
+	Unavailability  = "longest outage" // the stored name of the outage of all clients
+	PartOutage      = "longest outage of any part"
+	NodeOutage      = "longest outage of a member"
+	AfterHeal       = "recovery after the heal"
+	Downtime        = "downtime"
+	LeaderChanges   = "leader changes"
+	PassedPasses    = "passed passes"
+	Stall           = "longest stall"
+	Errors          = "errors"
+	Unanswered      = "unanswered" // finds Errors, under the label that people see
+	SLO             = "slo"
+	MissedSLO       = "missed slo"
+	WithinSLODuring = "good operations during"
 
 	rejoin               = "rejoin"
 	formerUnavailability = "longest unavailability"

@@ -86,7 +86,7 @@ func TestALimitOnTheOutageOfAClient(t *testing.T) {
 			t.Fatal(err)
 		}
 		o := measure.From(afterElection(func(c1 *results.Part) { c1.Gap = tc.gap }))
-		if got, why := limit.Hold(o, time.Second); got != tc.want {
+		if got, why := limit.Apply(o, time.Second); got != tc.want {
 			t.Errorf("%s: got %v, want %v: %s", name, got, tc.want, why)
 		}
 	}

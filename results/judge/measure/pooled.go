@@ -19,9 +19,9 @@ func (m Measure) concerns(d results.Downtime) bool {
 	return !(m.ofReads && d.Kind == "writes") && !(m.ofWrites && d.Kind == "reads")
 }
 
-// holdEachClient judges a threshold on a time of all clients together by the outages of some. It leaves out those that
+// judgeEachClient judges a threshold on a time of all clients together by the outages of some. It leaves out those that
 // another threshold limits. The outage of all clients says in its name what it counts.
-func (t Threshold) holdEachClient(o Outcome, election time.Duration) check.Result {
+func (t Threshold) judgeEachClient(o Outcome, election time.Duration) check.Result {
 	worst := check.Result{Verdict: check.Valid}
 	if !t.Measure.poolsClients() || t.Measure.Name == Unavailability {
 		return worst

@@ -47,7 +47,7 @@ func TestLimitsOnAllClientsAreMissedForSome(t *testing.T) {
 			if err != nil || !threshold.limitsWorse() { // it is no time
 				continue
 			}
-			switch r := threshold.holdEachClient(o, time.Second); r.Verdict {
+			switch r := threshold.judgeEachClient(o, time.Second); r.Verdict {
 			case check.Invalid:
 				missed = append(missed, m.Short)
 			case check.Unknown:

@@ -72,7 +72,7 @@ func TestADeadMajorityMeetsNoLimitOnATime(t *testing.T) {
 				s.Kibishii, s.App, s.Resources = good.Kibishii, good.App, good.Resources
 			}
 			anyLimit := measure.Threshold{Measure: m, Below: true, Limit: 1e9}
-			if got, why := anyLimit.Hold(measure.From(run.dead), time.Second); got == check.Valid {
+			if got, why := anyLimit.Apply(measure.From(run.dead), time.Second); got == check.Valid {
 				t.Errorf("run %d meets a limit on %s: %s; fix that, or add it to metByADeadStore", i, m.Called(), why)
 			}
 			if by := passedComparisons(t, m, run.alive, run.dead); len(by) > 0 {
@@ -115,7 +115,7 @@ func expectVerdicts(t *testing.T, s results.Summary, want check.Verdict, thresho
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, why := limit.Hold(measure.From(s), time.Second); got != want {
+		if got, why := limit.Apply(measure.From(s), time.Second); got != want {
 			t.Errorf("%s: got %v, want %v: %s", text, got, want, why)
 		}
 	}

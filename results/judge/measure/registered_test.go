@@ -63,7 +63,7 @@ func TestThresholdOnRegisteredMeasure(t *testing.T) {
 				"> 4": {Measure: higher, Limit: 4, Calm: true},
 				"= 5": {Measure: higher, Below: true, Equal: true, exact: true, Limit: 5},
 			} {
-				if got, why := limit.Hold(o, time.Second); got != tc.want {
+				if got, why := limit.Apply(o, time.Second); got != tc.want {
 					t.Errorf("%s: got %v (%s), want %v", text, got, why, tc.want)
 				}
 			}

@@ -24,7 +24,7 @@ func TestAFloodedReturnMissesTheLimitOfItsFault(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := measure.From(s)
-	if got, why := limit.Hold(o, time.Second); got != check.Invalid || !strings.Contains(why, "its node's return") {
+	if got, why := limit.Apply(o, time.Second); got != check.Invalid || !strings.Contains(why, "its node's return") {
 		t.Errorf("got %v: %s; want a miss that names the return", got, why)
 	}
 	if got := scorecard.CostText(&s, 0); !strings.Contains(got, "including the node's return") {

@@ -18,7 +18,7 @@ func (m Measure) ServedAll(o Outcome) bool {
 	rate, _ := m.Of(o)
 	sent, missedNone := float64(answers.Sent)/p.seconds(o), answers.Unanswered == 0
 	if m.ByLimit {
-		percent, _ := good(p)(o)
+		percent, _ := shareWithinSLO(p)(o)
 		missedNone = percent == 100
 	}
 	offered := min(sent, o.Throughput.Offered)

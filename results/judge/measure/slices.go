@@ -132,7 +132,7 @@ func (o Outcome) narrowedTo(s *results.Slice) Outcome {
 	o.Latency = results.Latency{All: l.All, Before: l.Before, During: l.During, After: l.After}
 	o.Answers = results.Answers{All: a.All, Before: a.Before, During: a.During, After: a.After}
 	if o.Degradation != nil {
-		o.Degradation = &results.Degradation{Limit: o.Degradation.Limit, Good: s.Good}
+		o.Degradation = &results.Degradation{Limit: o.Degradation.Limit, WithinSLO: s.WithinSLO}
 	}
 	return o
 }
@@ -160,13 +160,13 @@ func (o Outcome) part() (found *results.Part) {
 	return found
 }
 
-// holdSlices is Hold for a sliced measure. Every slice must meet the threshold, and the reason names the worst.
-func (t Threshold) holdSlices(o Outcome, election time.Duration) check.Result {
+// judgeSlices is Hold for a sliced measure. Every slice must meet the threshold, and the reason names the worst.
+func (t Threshold) judgeSlices(o Outcome, election time.Duration) check.Result {
 	m := t.Measure
 	all := m.slicesOf(o)
 	if m.selector.Label == results.ByFault && o.FaultFrom == nil {
 		t.Measure, _ = Find(m.whole.Name + " during") // a run without a fault lacks both alike
-		return t.holdWhole(o, election)
+		return t.judgeWhole(o, election)
 	}
 	if len(all) == 0 {
 		return t.judgeMissing(o)
@@ -182,7 +182,7 @@ func (t Threshold) holdSlices(o Outcome, election time.Duration) check.Result {
 		if one.slice.WithReturn {
 			t.Measure.Name += " and its node's return"
 		}
-		if r := t.holdWhole(one, election); i == 0 || worst.Verdict.Worst(r.Verdict) != worst.Verdict {
+		if r := t.judgeWhole(one, election); i == 0 || worst.Verdict.Worst(r.Verdict) != worst.Verdict {
 			worst = r
 		}
 	}

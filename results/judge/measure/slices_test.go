@@ -159,7 +159,7 @@ func TestThresholdsOnSlices(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, reason := limit.Hold(o, time.Second); got != c.want || !strings.Contains(reason, c.reason) {
+			if got, reason := limit.Apply(o, time.Second); got != c.want || !strings.Contains(reason, c.reason) {
 				t.Errorf("%s: %s: got %v, %q; want %v, %q", line, c.threshold, got, reason, c.want, c.reason)
 			}
 		}
@@ -218,7 +218,7 @@ func TestADeadNodeMissesWithoutUnansweredOperations(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, reason := limit.Hold(o, time.Second); got != want {
+		if got, reason := limit.Apply(o, time.Second); got != want {
 			t.Errorf("%s: got %v, %q; want %v", text, got, reason, want)
 		}
 	}

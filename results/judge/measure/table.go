@@ -111,7 +111,7 @@ func withinSLO() []Measure {
 		all = append(all, Measure{
 			Name: "good operations" + p.name, Short: "good" + p.name, Label: "within SLO" + p.label, kind: kindShare,
 			Doc: "operations within the SLO" + p.label, Higher: true, ByLimit: true,
-			Control: p.index == 0, Compared: p.index == 1, selects: &opSet{phase: p}, of: good(p),
+			Control: p.index == 0, Compared: p.index == 1, selects: &opSet{phase: p}, of: shareWithinSLO(p),
 		})
 	}
 	for _, p := range phases {
@@ -250,20 +250,20 @@ func gap(g *results.Gap, end float64) (float64, int) {
 	return g.Length, 0
 }
 
-// good returns the measure of a share of good operations, in percent.
-func good(p phase) func(Outcome) (float64, int) {
+// shareWithinSLO returns the measure of a share of good operations, in percent.
+func shareWithinSLO(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
-		if o.Degradation == nil || in(p, o.Degradation.Good) == nil {
+		if o.Degradation == nil || in(p, o.Degradation.WithinSLO) == nil {
 			return math.NaN(), 0
 		}
-		return 100 * in(p, o.Degradation.Good).Ratio, 0
+		return 100 * in(p, o.Degradation.WithinSLO).Ratio, 0
 	}
 }
 
 // missedSLO returns the complement of good. It is rounded, so that a value at a limit equals that limit.
 func missedSLO(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
-		percent, few := good(p)(o)
+		percent, few := shareWithinSLO(p)(o)
 		return math.Round(1e9*(100-percent)) / 1e9, few // NaN stays NaN
 	}
 }

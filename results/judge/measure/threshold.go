@@ -98,20 +98,20 @@ func (t *Threshold) scale(unit string) error {
 	return nil
 }
 
-// Hold judges a run by the threshold, and returns the verdict with its reason. election is the system's election
+// Apply judges a run by the threshold, and returns the verdict with its reason. election is the system's election
 // timeout. The verdict is Unknown if the run did not measure enough to decide.
-func (t Threshold) Hold(o Outcome, election time.Duration) (check.Verdict, string) {
+func (t Threshold) Apply(o Outcome, election time.Duration) (check.Verdict, string) {
 	r := t.judge(o, election)
 	return r.Verdict, r.Detail
 }
 
 // judge is Hold with the reason in its parts.
 func (t Threshold) judge(o Outcome, election time.Duration) check.Result {
-	worst := t.holdWhole(o, election)
+	worst := t.judgeWhole(o, election)
 	if worst.Verdict == check.Invalid || t.valueOnly || !t.limitsWorse() || (t.Elections && election <= 0) {
 		return worst
 	}
-	for _, rule := range []func(Outcome, time.Duration) check.Result{t.holdEachClient, t.holdEachFault} {
+	for _, rule := range []func(Outcome, time.Duration) check.Result{t.judgeEachClient, t.judgeEachFault} {
 		if r := rule(o, election); worst.Verdict.Worst(r.Verdict) != worst.Verdict {
 			worst = r
 		}
@@ -131,10 +131,10 @@ func (t Threshold) IsValueOnly() bool { return t.valueOnly }
 // limitsWorse reports whether a worse value misses the threshold. One on the other side expects damage.
 func (t Threshold) limitsWorse() bool { return t.Below != t.Measure.Higher }
 
-// holdWhole is Hold without a look at single clients and faults.
-func (t Threshold) holdWhole(o Outcome, election time.Duration) check.Result {
+// judgeWhole is Hold without a look at single clients and faults.
+func (t Threshold) judgeWhole(o Outcome, election time.Duration) check.Result {
 	if t.Measure.whole != nil {
-		return t.holdSlices(o, election)
+		return t.judgeSlices(o, election)
 	}
 	limit := t.limitFor(election)
 	r := t.Measure.Read(o)
@@ -251,9 +251,9 @@ func (t Threshold) keeps(v, limit float64) bool {
 	return (t.Below && v < limit) || (!t.Below && v > limit) || (t.Equal && v == limit)
 }
 
-// Hold judges a run by each of the thresholds. All results are Unknown if the run's measurements do not count: it is
+// ApplyThresholds judges a run by each of the thresholds. All results are Unknown if the run's measurements do not count: it is
 // inconclusive or was interrupted, or it failed a validity check.
-func Hold(all []Threshold, s results.Summary, election time.Duration) (held []check.Result) {
+func ApplyThresholds(all []Threshold, s results.Summary, election time.Duration) (held []check.Result) {
 	for _, t := range all {
 		t.beside = slices.Concat(t.beside, all)
 		var h check.Result
@@ -304,19 +304,19 @@ func (t Threshold) Beside(held []check.Result) Threshold {
 // IsThreshold reports whether a text that names a check or a threshold is the latter.
 func IsThreshold(text string) bool { return strings.ContainsAny(text, "<>=") }
 
-// HoldTo is Hold for the text of one threshold, beside the run's own. The result is Unknown where that cannot be read.
-func HoldTo(text string, s results.Summary, election time.Duration) check.Result {
+// ApplyText is Hold for the text of one threshold, beside the run's own. The result is Unknown where that cannot be read.
+func ApplyText(text string, s results.Summary, election time.Duration) check.Result {
 	t, err := ParseThreshold(text)
 	if err != nil {
 		return check.Result{Name: text, Detail: err.Error()}
 	}
-	return Hold([]Threshold{t.Beside(s.Thresholds)}, s, election)[0]
+	return ApplyThresholds([]Threshold{t.Beside(s.Thresholds)}, s, election)[0]
 }
 
 // AsCheck returns the summary with one more check, of that name, if the name is a threshold.
 func AsCheck(name string, s results.Summary, election time.Duration) results.Summary {
 	if IsThreshold(name) {
-		s.Checks = append(slices.Clone(s.Checks), HoldTo(name, s, election))
+		s.Checks = append(slices.Clone(s.Checks), ApplyText(name, s, election))
 	}
 	return s
 }

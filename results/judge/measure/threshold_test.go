@@ -14,7 +14,7 @@ func TestThresholds(t *testing.T) {
 	from, ttr := 3.0, 1500.0
 	o := Outcome{Ops: results.Ops{Offered: 1000, OK: 990}, FaultFrom: &from, FaultTo: &from, LoadEnd: 9}
 	o.Unavailability.TTR, o.Unavailability.Censored = []*float64{&ttr}, []bool{false}
-	o.Degradation = &results.Degradation{Good: results.ByPhase[*results.Share]{During: &results.Share{Ratio: 0.6}}}
+	o.Degradation = &results.Degradation{WithinSLO: results.ByPhase[*results.Share]{During: &results.Share{Ratio: 0.6}}}
 	never := o
 	never.Unavailability.TTR, never.Unavailability.Censored, never.Unavailability.Recoveries = []*float64{nil}, []bool{true}, []results.Recovery{{Kind: results.NotRecovered, Took: new(1400.0)}}
 	never.Unavailability.LongestGap, never.Unavailability.Usual, never.Unavailability.Lasted = 1400, new(500.0), true
@@ -90,7 +90,7 @@ func TestThresholds(t *testing.T) {
 			t.Errorf("%s: %v", c.text, err)
 			continue
 		}
-		if got, says := x.Hold(c.o, 800*time.Millisecond); got != c.want || !strings.Contains(says, c.says) {
+		if got, says := x.Apply(c.o, 800*time.Millisecond); got != c.want || !strings.Contains(says, c.says) {
 			t.Errorf("%s: %v, %q; want %v, %q", c.text, got, says, c.want, c.says)
 		}
 	}
@@ -98,7 +98,7 @@ func TestThresholds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, says := inElections.Hold(o, 0); got != check.Unknown || !strings.Contains(says, "election timeout is not known") {
+	if got, says := inElections.Apply(o, 0); got != check.Unknown || !strings.Contains(says, "election timeout is not known") {
 		t.Errorf("without an election timeout: %v, %q", got, says)
 	}
 	for text, want := range map[string]string{

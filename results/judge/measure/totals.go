@@ -64,7 +64,7 @@ func countTerms(all []results.Leadership) (terms float64) {
 		switch {
 		case next.Node == "":
 			continue
-		case next.Anew || next.Term < last: // a rebuilt cluster counts its terms again
+		case next.Rebuilt || next.Term < last: // a rebuilt cluster counts its terms again
 			terms++
 		default:
 			terms += float64(next.Term - last)

@@ -87,16 +87,16 @@ func TestNumbersByPhase(t *testing.T) {
 	expect(t, "answers during", s.Answers.During, &results.AnswerStats{Sent: 5, Unanswered: 1, P50: new(1000.0)})
 	expect(t, "answers", [2]int{s.Answers.All.Sent, s.Answers.All.Unanswered}, [2]int{10, 2})
 	shares := results.ByPhase[*results.Share]{
-		All:    &results.Share{Good: 7, Offered: 10, Ratio: 0.7},
-		Before: &results.Share{Good: 2, Offered: 2, Ratio: 1},
-		During: &results.Share{Good: 3, Offered: 5, Ratio: 0.6},
-		After:  &results.Share{Good: 2, Offered: 3, Ratio: 0.666667},
+		All:    &results.Share{WithinSLO: 7, Offered: 10, Ratio: 0.7},
+		Before: &results.Share{WithinSLO: 2, Offered: 2, Ratio: 1},
+		During: &results.Share{WithinSLO: 3, Offered: 5, Ratio: 0.6},
+		After:  &results.Share{WithinSLO: 2, Offered: 3, Ratio: 0.666667},
 	}
 	d := s.Degradation
-	expect(t, "within SLO", d.Good, shares)
-	expect(t, "within SLO, by part", s.Outages.Clients[0].Good, shares)
+	expect(t, "within SLO", d.WithinSLO, shares)
+	expect(t, "within SLO, by part", s.Outages.Clients[0].WithinSLO, shares)
 	i := slices.IndexFunc(s.Slices, func(s results.Slice) bool { return s.Name == "c1" })
-	expect(t, "within SLO, by slice", s.Slices[i].Good, shares)
+	expect(t, "within SLO, by slice", s.Slices[i].WithinSLO, shares)
 	expect(t, "unanswered", []any{d.RefusedDuring, d.UnansweredDuring, d.Unanswered, d.Through}, []any{1, 1, 1, "n2"})
 	expect(t, "operations", s.Ops, results.Ops{Offered: 11, OK: 8, Failed: 1, Unknown: 2})
 	expect(t, "fault", []*float64{s.FaultFrom, s.FaultTo}, []*float64{new(5.0), new(10.0)})

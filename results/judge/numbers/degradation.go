@@ -51,7 +51,7 @@ func measureDegradation(
 	if !anyOps {
 		return nil
 	}
-	d.Good = sharesByPhase(shares)
+	d.WithinSLO = sharesByPhase(shares)
 	if window.FaultFrom >= 0 && window.FaultFrom < r.LoadEnd {
 		addDegradedPeriod(r, window, avail, outcomes, d, limit)
 	}
@@ -83,7 +83,7 @@ func addDegradedPeriod(
 	}
 	var degraded, lost float64 // seconds
 	for _, k := range slices.Sorted(maps.Keys(after)) {
-		ratio := float64(after[k].Good) / float64(after[k].Offered)
+		ratio := float64(after[k].WithinSLO) / float64(after[k].Offered)
 		from := window.FaultFrom + time.Duration(k)*sloWindow
 		to := min(from+sloWindow, r.LoadEnd)
 		if ratio >= baseline || to <= from {
@@ -109,7 +109,7 @@ func baselineShare(r *record, window faultWindow, avail *availability, windows m
 		to := window.FaultFrom - time.Duration(k)*sloWindow
 		down := slices.ContainsFunc(outages, func(o outage.Stretch) bool { return o.From < to && to-sloWindow < o.To })
 		if !down && (k < wholeWindows || wholeWindows == 0) {
-			shares = append(shares, float64(s.Good)/float64(s.Offered))
+			shares = append(shares, float64(s.WithinSLO)/float64(s.Offered))
 		}
 	}
 	if len(shares) == 0 {

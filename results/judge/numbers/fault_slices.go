@@ -77,7 +77,7 @@ func (e *episode) cost() *results.FaultCost {
 	}
 	share := worst.tally.share()
 	return &results.FaultCost{
-		Sent: share.Offered, Missed: share.Offered - share.Good, Unanswered: worst.tally.unanswered,
+		Sent: share.Offered, Missed: share.Offered - share.WithinSLO, Unanswered: worst.tally.unanswered,
 		Overlapped: e.overlapped, WithReturn: worst.hasReturn,
 	}
 }
@@ -88,7 +88,7 @@ func (e *episode) missedShare() float64 {
 	if share.Offered == 0 {
 		return -1
 	}
-	return float64(share.Offered-share.Good) / float64(share.Offered)
+	return float64(share.Offered-share.WithinSLO) / float64(share.Offered)
 }
 
 // findEpisodes returns the episodes of the injections that took effect, in the order of time.
@@ -207,7 +207,7 @@ func faultSlice(r *record, injections []results.Injection, rates *rateWindows, e
 	s := results.Slice{Label: results.ByFault, Name: injections[e.injections[0]].Fault, WithReturn: e.hasReturn}
 	s.Answers.All = t.answerStats()
 	s.Latency.All = quantiles(t.latencies, human.Millis)
-	s.Good.All = sharesByPhase([3]results.Share{During: t.share()}).All
+	s.WithinSLO.All = sharesByPhase([3]results.Share{During: t.share()}).All
 	var length time.Duration
 	for _, at := range e.times {
 		s.Spans = append(s.Spans, [2]float64{r.Since(at.From), r.Since(at.To)})

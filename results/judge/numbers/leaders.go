@@ -28,7 +28,7 @@ func (c *clusterState) leaderships() (all []results.Leadership) {
 		if s.Event.Kind != history.Leads {
 			continue
 		}
-		l := results.Leadership{At: c.rec.Since(s.Event.At), Node: s.Leader, Term: s.Term, Anew: s.Rebuilt}
+		l := results.Leadership{At: c.rec.Since(s.Event.At), Node: s.Leader, Term: s.Term, Rebuilt: s.Rebuilt}
 		if l.At <= 0 { // only who led as the load began matters; a simulated load begins as its leader is placed
 			all = all[:0]
 		}

@@ -98,7 +98,7 @@ func addAbsence(s results.Summary, m *results.Part, i int, d *results.Downtime) 
 	d.KeptFor, d.Unasked, d.Unable = a.Kept, unaskedMillis(a, m.Unable), a.Unable
 	d.Unseen = stats.Round(1e3*(a.Widest[1]-a.Widest[0])-d.Length, 3)
 	// Reads were served if they worked for half a second, and for either a second or a notable share of the outage.
-	servedReads := a.NoReads < min(d.Length-history.MinOutageMillis, max(results.AsGood*d.Length, d.Length-1000))
+	servedReads := a.NoReads < min(d.Length-history.MinOutageMillis, max(results.MinPartShare*d.Length, d.Length-1000))
 	if s.Outages.LocalReads && m.Reads != nil && servedReads {
 		d.Kind = "writes"
 	}

@@ -120,7 +120,7 @@ func summarizeParts(r *record, counts map[string]*partCounts, service []outage.P
 	parts := []results.Part{}
 	for _, name := range slices.SortedFunc(maps.Keys(counts), link.CompareHosts) {
 		c := counts[name]
-		p := results.Part{Name: name, Region: r.Info.Regions[name], Ops: c.ops, Good: sharesByPhase(c.withinSLO)}
+		p := results.Part{Name: name, Region: r.Info.Regions[name], Ops: c.ops, WithinSLO: sharesByPhase(c.withinSLO)}
 		if i := slices.IndexFunc(service, func(s outage.Part) bool { return s.Name == name }); i >= 0 {
 			p.Reads, p.Writes = gapOf(r, service[i].Reads), gapOf(r, service[i].Writes)
 			if all := gapOf(r, service[i].Service); all != nil {

@@ -173,7 +173,7 @@ func explainingMember(s results.Summary, d results.Downtime, all *downtimeIndex)
 	}
 	// A client that was served while the member was down does not depend on it.
 	served := d.Answered+d.Late > 0 || down[0][0] < d.From-results.JustThen
-	covered := results.Overlap(d.Span(), down...) >= results.AsGood*d.Length
+	covered := results.Overlap(d.Span(), down...) >= results.MinPartShare*d.Length
 	if !served || !covered {
 		return ""
 	}

@@ -60,6 +60,6 @@ func wasDownThroughout(r *record, client string, d results.Downtime, outages *do
 		ofClient := o.Scope == results.OfClient && o.Of == client
 		ofRegion := o.Scope == results.OfRegion && o.Of == r.Info.Regions[client]
 		total := o.Kind == "" && !o.Possibly
-		return (ofClient || ofRegion) && total && results.Overlap(d.Span(), o.Span()) >= results.AsGood*d.Length
+		return (ofClient || ofRegion) && total && results.Overlap(d.Span(), o.Span()) >= results.MinPartShare*d.Length
 	})
 }

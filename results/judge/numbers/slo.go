@@ -73,7 +73,7 @@ func (oc *opOutcomes) countInShare(s *results.Share, i int, o *history.Row, limi
 	if oc.rec.countsForSLO(o, limit) {
 		s.Offered++
 		if oc.withinSLO(i, o, limit) {
-			s.Good++
+			s.WithinSLO++
 		}
 	}
 }
@@ -87,7 +87,7 @@ func (oc *opOutcomes) BadSince(at, ms float64) (bad, all int) {
 			oc.countInShare(&share, i, o, duration(ms/1e3))
 		}
 	}
-	return share.Offered - share.Good, share.Offered
+	return share.Offered - share.WithinSLO, share.Offered
 }
 
 // sharesByPhase returns the share within SLO of each phase that has operations, and of all phases together.
@@ -96,12 +96,12 @@ func sharesByPhase(by [3]results.Share) (out results.ByPhase[*results.Share]) {
 		if s.Offered == 0 {
 			return nil
 		}
-		s.Ratio = stats.Round(float64(s.Good)/float64(s.Offered), 6)
+		s.Ratio = stats.Round(float64(s.WithinSLO)/float64(s.Offered), 6)
 		return &s
 	}
 	var all results.Share
 	for _, s := range by {
-		all.Good, all.Offered = all.Good+s.Good, all.Offered+s.Offered
+		all.WithinSLO, all.Offered = all.WithinSLO+s.WithinSLO, all.Offered+s.Offered
 	}
 	out.All, out.Before, out.During, out.After = ratio(all), ratio(by[Before]), ratio(by[During]), ratio(by[After])
 	return out

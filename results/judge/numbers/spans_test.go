@@ -26,7 +26,7 @@ func TestSpanArithmetic(t *testing.T) {
 func TestLeadersOverTime(t *testing.T) {
 	s := results.Summary{LoadEnd: 20, Leaders: results.Leaders{List: []results.Leadership{
 		{At: 1, Node: "n1", Term: 2}, {At: 2}, {At: 4, Node: "n2", Term: 3}, {At: 6, Node: "n2", Term: 4},
-		{At: 7, Node: "n2", Term: 4, Anew: true}, {At: 8, Node: "n3", Term: 4}, {At: 9, Node: "n3", Term: 4}, {At: 18},
+		{At: 7, Node: "n2", Term: 4, Rebuilt: true}, {At: 8, Node: "n3", Term: 4}, {At: 9, Node: "n3", Term: 4}, {At: 18},
 	}}}
 	for at, want := range map[[2]float64]float64{{0, 20}: 4000, {3, 5}: 1000, {1, 3}: 1000, {4, 18}: 0,
 		{19, 25}: 1000} {
@@ -44,7 +44,7 @@ func TestLeaderships(t *testing.T) {
 	events := slices.Concat(leading(-2, "n3", 1), leading(-1, "n1", 2), leading(0, "n2", 3), leading(2, "n1", 2),
 		[]history.Event{eventAt(3, history.NewSalvaged("n1", 5))}, leading(4, "", 0), leading(5, "n1", 1))
 	want := []results.Leadership{
-		{At: 0, Node: "n2", Term: 3}, {At: 2}, {At: 4}, {At: 5, Node: "n1", Term: 1, Anew: true},
+		{At: 0, Node: "n2", Term: 3}, {At: 2}, {At: 4}, {At: 5, Node: "n1", Term: 1, Rebuilt: true},
 	}
 	expect(t, "leaders", readingOf(Info{}, nil, events...).Leaders(), results.Leaders{Changes: 1, List: want})
 	expect(t, "hidden leaders", readingOf(Info{Leaderless: true}, nil, events...).leaderships(), nil)

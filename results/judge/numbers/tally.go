@@ -126,7 +126,7 @@ func (t tally) answerStats() *results.AnswerStats {
 }
 
 func (t tally) share() results.Share {
-	return results.Share{Good: t.withinSLO, Offered: len(t.latencies) + len(t.refusals) + t.unanswered}
+	return results.Share{WithinSLO: t.withinSLO, Offered: len(t.latencies) + len(t.refusals) + t.unanswered}
 }
 
 // numbersOf returns the numbers of sorted tallies, one for each phase.
@@ -143,6 +143,6 @@ func numbersOf(rates *rateWindows, phases [3]tally) results.Slice {
 			After: after.answerStats(),
 		},
 		Throughput: rates.throughput(before, during, after),
-		Good:       sharesByPhase([3]results.Share{before.share(), during.share(), after.share()}),
+		WithinSLO:  sharesByPhase([3]results.Share{before.share(), during.share(), after.share()}),
 	}
 }

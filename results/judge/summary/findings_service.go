@@ -31,7 +31,7 @@ func degradedService(s *results.Summary, r reading, f results.Findings) *results
 	if service.During == nil && service.After == nil {
 		return nil
 	}
-	if before := d.Good.Before; before != nil && !slices.Contains(f.WarningKinds, results.WarnDownBeforeFault) { // see Shown
+	if before := d.WithinSLO.Before; before != nil && !slices.Contains(f.WarningKinds, results.WarnDownBeforeFault) { // see Shown
 		service.Before = &before.Ratio
 	}
 	return service
@@ -39,7 +39,7 @@ func degradedService(s *results.Summary, r reading, f results.Findings) *results
 
 // addDegradedDuring fills in the fields for the time under the faults, if service was degraded then.
 func addDegradedDuring(service *results.DegradedService, s *results.Summary) {
-	d, during := s.Degradation, s.Degradation.Good.During
+	d, during := s.Degradation, s.Degradation.WithinSLO.During
 	if during == nil || during.Ratio > maxRatioDuring {
 		return
 	}
@@ -47,18 +47,18 @@ func addDegradedDuring(service *results.DegradedService, s *results.Summary) {
 	service.FailedDuring = notableShare(d.UnansweredDuring, during.Offered)
 	service.Refused = notableShare(d.RefusedDuring, during.Offered)
 	for _, m := range s.Outages.Members {
-		if own := m.Good.During; own != nil && 2*sloMisses(own) > sloMisses(during) {
+		if own := m.WithinSLO.During; own != nil && 2*sloMisses(own) > sloMisses(during) {
 			service.Missed = m.Name
 		}
 	}
 }
 
 // sloMisses returns how many operations were not within SLO.
-func sloMisses(s *results.Share) int { return s.Offered - s.Good }
+func sloMisses(s *results.Share) int { return s.Offered - s.WithinSLO }
 
 // addDegradedAfter fills in the fields for the time after the faults, if service stayed degraded.
 func addDegradedAfter(service *results.DegradedService, s *results.Summary, r reading, f results.Findings) {
-	d, after := s.Degradation, s.Degradation.Good.After
+	d, after := s.Degradation, s.Degradation.WithinSLO.After
 	if after == nil || s.FaultTo == nil {
 		return
 	}
@@ -118,7 +118,7 @@ func dropMixedOutages(listed, found []results.Downtime) []results.Downtime {
 			spans = foundSpans
 		}
 		isAsLong := func(at [2]float64) bool { return d.Length-1e3*(at[1]-at[0]) < history.MinOutageMillis }
-		return results.Overlap(d.Span(), spans...) >= results.AsGood*d.Length && slices.ContainsFunc(spans, isAsLong)
+		return results.Overlap(d.Span(), spans...) >= results.MinPartShare*d.Length && slices.ContainsFunc(spans, isAsLong)
 	})
 }
 

@@ -110,7 +110,7 @@ func TestTheLastOutageHasNoEnd(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, says := x.Hold(measure.From(s), time.Second); got != want {
+		if got, says := x.Apply(measure.From(s), time.Second); got != want {
 			t.Errorf("%s: %v, %s; want %v", limit, got, says, want)
 		}
 	}
@@ -128,7 +128,7 @@ func TestShareOfSeveralFaults(t *testing.T) {
 		answered: except([2]float64{10, 10.7}, [2]float64{50, 50.6}),
 	}.run()
 	recounted(t, s)
-	near(t, "percent within SLO", math.Round(1e3*s.Degradation.Good.During.Ratio), 969)
+	near(t, "percent within SLO", math.Round(1e3*s.Degradation.WithinSLO.During.Ratio), 969)
 }
 
 // Half a second before the load ends, the leader is killed: whether that is an outage was not seen.
@@ -294,8 +294,8 @@ func TestDownBeforeTheFault(t *testing.T) {
 	s := scenario{length: at(14), from: at(4.6), to: at(9), every: 10 * ms, answered: except([2]float64{0.2, 7})}.run()
 	recounted(t, s)
 	shows(t, s, "outage: 6.80 s, all clients, from 0.2 s", "warning: down before any fault")
-	if s.Degradation.Good.Before == nil || scorecard.Degradation(s).Good.Before != nil {
-		t.Errorf("the share before is to be kept, and not shown: %+v", s.Degradation.Good)
+	if s.Degradation.WithinSLO.Before == nil || scorecard.Degradation(s).WithinSLO.Before != nil {
+		t.Errorf("the share before is to be kept, and not shown: %+v", s.Degradation.WithinSLO)
 	}
 	if !slices.Contains(s.Findings.WarningKinds, results.WarnDownBeforeFault) || s.Findings.Measured() {
 		t.Errorf("the doubts are %q", s.Findings.WarningKinds)

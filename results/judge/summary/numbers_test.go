@@ -126,8 +126,8 @@ func TestLiesAreFound(t *testing.T) {
 		"reads are writes":                func(s *results.Summary) { s.Outages.Reads, s.Outages.Writes = s.Outages.Writes, s.Outages.Reads },
 		"before has the slowest":          func(s *results.Summary) { s.Latency.Before.P99 = s.Latency.During.P99 },
 		"during has fewer":                func(s *results.Summary) { s.Latency.During.N-- },
-		"more were good":                  func(s *results.Summary) { s.Degradation.Good.During.Good++ },
-		"a better share was good":         func(s *results.Summary) { s.Degradation.Good.During.Ratio += 0.01 },
+		"more were good":                  func(s *results.Summary) { s.Degradation.WithinSLO.During.WithinSLO++ },
+		"a better share was good":         func(s *results.Summary) { s.Degradation.WithinSLO.During.Ratio += 0.01 },
 		"less was lost":                   func(s *results.Summary) { *s.Degradation.Lost -= 0.01 },
 		"it was degraded for less":        func(s *results.Summary) { *s.Degradation.Degraded -= 1000 },
 		"it was degraded later":           func(s *results.Summary) { *s.Degradation.From++ },
@@ -277,7 +277,7 @@ func TestDegradationOfAPause(t *testing.T) {
 	near(t, "time to recover", *s.Unavailability.TTR[0], 1641)
 	near(t, "degraded", *s.Degradation.Degraded, 9000)
 	near(t, "lost", 1e3**s.Degradation.Lost, 1641+7359/3)
-	if r := s.Degradation.Good.During.Ratio; r < 0.53 || r > 0.56 {
+	if r := s.Degradation.WithinSLO.During.Ratio; r < 0.53 || r > 0.56 {
 		t.Errorf("good during: %v", r)
 	}
 	shows(t, s, "Longest outage 1.65 s", "not answering: n2 9.0")

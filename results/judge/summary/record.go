@@ -16,10 +16,10 @@ import (
 // call Again or package judge. It writes nothing, and also returns what the report needs.
 //
 // If hold is nil, the run is judged by its stored thresholds. A run without a history keeps its stored numbers.
-func OfRecord(r *Record, checks []check.Result, hold Hold) (results.Summary, Info) {
+func OfRecord(r *Record, checks []check.Result, thresholds ThresholdFunc) (results.Summary, Info) {
 	if r.History == nil {
 		s := r.Stored
-		judgeThresholds(r.Dir, &s, hold)
+		judgeThresholds(r.Dir, &s, thresholds)
 		return s, Info{}
 	}
 	defects, notes := r.Defects()
@@ -41,11 +41,11 @@ func OfRecord(r *Record, checks []check.Result, hold Hold) (results.Summary, Inf
 		s.Elections = results.OpenLogs(r.Dir, r.History.Events, in.UserData).Failovers(s, gap)
 	}
 	r.KeepNumbers(&s)
-	if hold == nil {
-		hold = r.HoldAgain(r.Stored.Thresholds)
+	if thresholds == nil {
+		thresholds = r.StoredThresholds(r.Stored.Thresholds)
 	}
 	s.ReplacedThresholds = r.Stored.ReplacedThresholds
-	judgeThresholds(r.Dir, &s, hold)
+	judgeThresholds(r.Dir, &s, thresholds)
 	return s, in
 }
 
@@ -61,9 +61,9 @@ func (r *Record) readOps(yield func(*history.Op) bool) error {
 
 // judgeThresholds finishes a summary: it judges the thresholds, and updates the warnings, the verdict and the headline.
 // If hold is nil, the thresholds keep their results.
-func judgeThresholds(dir *results.Dir, s *results.Summary, hold Hold) {
-	if hold != nil {
-		s.Thresholds = hold(*s)
+func judgeThresholds(dir *results.Dir, s *results.Summary, thresholds ThresholdFunc) {
+	if thresholds != nil {
+		s.Thresholds = thresholds(*s)
 	}
 	excuseStarved(dir, s)
 	s.Answer = headline.Answer(*s)

@@ -40,10 +40,10 @@ func readRecord(t *testing.T, name string) *Record {
 	return &r
 }
 
-func holdTo(thresholds ...string) Hold {
+func thresholdsOf(thresholds ...string) ThresholdFunc {
 	return func(s results.Summary) (held []check.Result) {
 		for _, text := range thresholds {
-			held = append(held, measure.HoldTo(text, s, time.Second))
+			held = append(held, measure.ApplyText(text, s, time.Second))
 		}
 		return held
 	}
@@ -99,15 +99,15 @@ func TestStoredThresholdsApplyUnlessOthersAreGiven(t *testing.T) {
 	const missed, met = "outage < 1s", "outage < 2s"
 	r := readRecord(t, failoverRecord)
 	for i, step := range []struct {
-		hold         Hold
+		thresholds   ThresholdFunc
 		status, held string
 	}{
-		{holdTo(missed), "FAILED", missed + " invalid"},
+		{thresholdsOf(missed), "FAILED", missed + " invalid"},
 		{nil, "FAILED", missed + " invalid"},
-		{holdTo(met), "VALID", met + " valid"},
-		{holdTo(missed, met), "FAILED", missed + " invalid, " + met + " valid"},
+		{thresholdsOf(met), "VALID", met + " valid"},
+		{thresholdsOf(missed, met), "FAILED", missed + " invalid, " + met + " valid"},
 	} {
-		r.Stored, _ = OfRecord(r, passed, step.hold)
+		r.Stored, _ = OfRecord(r, passed, step.thresholds)
 		status, _, _ := strings.Cut(r.Stored.Answer, " ")
 		got := []string{status, verdictsOf(r.Stored.Thresholds)}
 		if want := []string{step.status, step.held}; !slices.Equal(got, want) {
@@ -120,7 +120,7 @@ func TestARunWithoutItsRecordIsHeldToItsStoredNumbers(t *testing.T) {
 	r := readRecord(t, failoverRecord)
 	r.Stored, _ = OfRecord(r, passed, nil)
 	r.History = nil
-	s, _ := OfRecord(r, nil, holdTo("outage < 1s"))
+	s, _ := OfRecord(r, nil, thresholdsOf("outage < 1s"))
 	if !strings.HasPrefix(s.Answer, "FAILED") || s.Ops != r.Stored.Ops {
 		t.Errorf("got %q with %+v, want FAILED with %+v", s.Answer, s.Ops, r.Stored.Ops)
 	}

@@ -25,8 +25,8 @@ type Record struct {
 	Stored   results.Summary // only its thresholds, if the run has no summary that can be read
 }
 
-// A Hold checks a summary against thresholds, and returns a result for each.
-type Hold = func(results.Summary) []check.Result
+// A ThresholdFunc checks a summary against thresholds, and returns a result for each.
+type ThresholdFunc = func(results.Summary) []check.Result
 
 // OpenRecord reads the plan and the stored summary, and counts the record's lines.
 func OpenRecord(dir *results.Dir) (r Record, err error) {

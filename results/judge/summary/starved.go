@@ -36,7 +36,7 @@ func excuseStarved(dir *results.Dir, s *results.Summary) {
 	hasFailed := false
 	for i, result := range thresholds {
 		if result.Verdict == check.Unknown { // it may have been excused before, and the run is now summarised again
-			result = measure.HoldTo(result.Name, *s, x.election)
+			result = measure.ApplyText(result.Name, *s, x.election)
 		}
 		if result.Verdict != check.Invalid {
 			continue
@@ -133,7 +133,7 @@ func judgeRest(
 		if withoutSteadyWork && rest.Ops.Offered == 0 {
 			return check.Unknown
 		}
-		result, _ := t.Hold(rest, election)
+		result, _ := t.Apply(rest, election)
 		return result
 	}
 }

@@ -53,7 +53,7 @@ func TestADisturbanceExcusesOnlyWhatTheRestOfTheRunMeets(t *testing.T) {
 		},
 	} {
 		r := readRecord(t, failoverRecord)
-		s, _ := OfRecord(r, tc.checks, holdTo(tc.thresholds...))
+		s, _ := OfRecord(r, tc.checks, thresholdsOf(tc.thresholds...))
 		s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: tc.at, Excuses: tc.excuses}}
 		for range 2 { // a run may be judged again
 			excuseStarved(r.Dir, &s)
@@ -66,7 +66,7 @@ func TestADisturbanceExcusesOnlyWhatTheRestOfTheRunMeets(t *testing.T) {
 
 func TestARecordThatCannotBeReadExcusesNothing(t *testing.T) {
 	r := readRecord(t, failoverRecord)
-	s, _ := OfRecord(r, passed, holdTo("outage < 1s"))
+	s, _ := OfRecord(r, passed, thresholdsOf("outage < 1s"))
 	s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: [2]float64{1.3, 2.7}, Excuses: true}}
 	must(t, r.Dir.WriteSummary(s))
 	must(t, r.Dir.WriteFile(results.OpsFile, nil))
@@ -107,7 +107,7 @@ func TestSteadyWorkExcusesLatencyButNoOutage(t *testing.T) {
 		"p50 < 1ms":         "FAILED", // the links rule it out
 		"p50 < 1m":          "VALID",
 	} {
-		if s, _ := OfRecord(r, passed, holdTo(limit)); !strings.HasPrefix(s.Answer, want) {
+		if s, _ := OfRecord(r, passed, thresholdsOf(limit)); !strings.HasPrefix(s.Answer, want) {
 			t.Errorf("%s: got %q, want %s", limit, s.Answer, want)
 		}
 	}

@@ -32,7 +32,7 @@ func TestOutageBeforeTheFault(t *testing.T) {
 	if acknowledged, sent := measure.From(s).Acknowledged(); sent != 2500 || acknowledged != s.Ops.OK-200 {
 		t.Errorf("%d of %d operations count as acknowledged, with %+v in all", acknowledged, sent, s.Ops)
 	}
-	if share := s.Outages.Clients[0].Good.Before.Ratio; share != 1 || s.Answers.Before.Unanswered != 0 {
+	if share := s.Outages.Clients[0].WithinSLO.Before.Ratio; share != 1 || s.Answers.Before.Unanswered != 0 {
 		t.Errorf("before the fault, the client's share within SLO is %v, with %+v", share, s.Answers.Before)
 	}
 }

@@ -159,7 +159,7 @@ type frontServers struct {
 
 var _ worker.Frontend = (*frontServers)(nil)
 
-func (frontServers) Instead(string) string { return "" }
+func (frontServers) TargetFor(string) string { return "" }
 
 func useFronts(x *testRun) { x.use(frontServers{}) }
 

@@ -16,7 +16,7 @@ func partRows(s results.Summary) []partRow {
 	all := rowOf("all", &total)
 	all.Reads, all.Writes = gapCell(o.Reads), gapCell(o.Writes)
 	if s.Degradation != nil {
-		all.Missed = missedCell(s.Degradation.Good.During)
+		all.Missed = missedCell(s.Degradation.WithinSLO.During)
 	}
 	all.setLoad(s.Latency.All, s.Answers.All)
 	byName := map[[2]string]results.Slice{}
@@ -40,7 +40,7 @@ func partRows(s results.Summary) []partRow {
 			if p.Region != "" {
 				r.Name += ", " + p.Region
 			}
-			r.Reads, r.Writes, r.Missed = gapCell(p.Reads), gapCell(p.Writes), missedCell(p.Good.During)
+			r.Reads, r.Writes, r.Missed = gapCell(p.Reads), gapCell(p.Writes), missedCell(p.WithinSLO.During)
 			slice := byName[[2]string{string(group.label), p.Name}]
 			r.setLoad(slice.Latency.All, slice.Answers.All)
 			rows = append(rows, r)

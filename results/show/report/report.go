@@ -82,7 +82,7 @@ func newPage(d *results.Dir, h *history.History, s results.Summary, info summary
 	}
 	p.Beside, p.Parts, p.Tail = otherStagesNote(s), partRows(s), scorecard.LagText(s)
 	if s.Degradation != nil {
-		p.GoodWithin = human.Length(s.Degradation.Limit)
+		p.SLOLimit = human.Length(s.Degradation.Limit)
 	}
 	p.Run = runFacts(s, info)
 	p.Facts = groupFacts(info.Facts)
@@ -155,7 +155,7 @@ type pageData struct {
 	Watchers         []latencyRow // how late watch streams were
 	Tail             string       // how much of the p99 the harness may have caused
 	Beside           string       // what the checks judge beside the load
-	GoodWithin       string
+	SLOLimit         string
 	Parts            []partRow
 	Leaders          []results.Leadership
 	MoreLeaders      int // that the page does not list

@@ -67,10 +67,10 @@ const minSuspectOps = 10
 
 // missedSLO returns the share of all operations that were not within SLO, or "" if it was not measured.
 func missedSLO(r run) string {
-	if r.Degradation == nil || r.Degradation.Good.All == nil {
+	if r.Degradation == nil || r.Degradation.WithinSLO.All == nil {
 		return ""
 	}
-	return formatMissed(*r.Degradation.Good.All)
+	return formatMissed(*r.Degradation.WithinSLO.All)
 }
 
 func missedSLORows(r run) []Row {

@@ -42,7 +42,7 @@ func phaseTable(r run) Table {
 	if r.Degradation != nil {
 		d := Degradation(*r.Summary)
 		note := "SLO " + human.Length(d.Limit)
-		addRow(&t, labelOf(measure.MissedSLO), note, d.Good, formatMissed)
+		addRow(&t, labelOf(measure.MissedSLO), note, d.WithinSLO, formatMissed)
 	}
 	if k := r.Kibishii; k != nil {
 		addRow(&t, labelOf("longest pass"), "", k.Longest, human.Length)
@@ -53,7 +53,7 @@ func phaseTable(r run) Table {
 	return t
 }
 
-func formatMissed(good results.Share) string { return human.Share(1 - good.Ratio) }
+func formatMissed(withinSLO results.Share) string { return human.Share(1 - withinSLO.Ratio) }
 
 // quantiles are the latency rows of the table.
 var quantiles = []struct {
@@ -136,7 +136,7 @@ func addRow[T any](t *Table, label, note string, byPhase results.ByPhase[*T], fo
 func Degradation(s results.Summary) results.Degradation {
 	d := *s.Degradation
 	if slices.Contains(s.Findings.WarningKinds, results.WarnDownBeforeFault) {
-		d.Good.Before = nil
+		d.WithinSLO.Before = nil
 	}
 	return d
 }

@@ -72,7 +72,7 @@ func (r *recordedRun) hold(t *testing.T, text string) check.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	verdict, detail := threshold.Hold(measure.From(r.Summary), time.Second)
+	verdict, detail := threshold.Apply(measure.From(r.Summary), time.Second)
 	return check.Result{Name: text, Verdict: verdict, Detail: detail}
 }
 

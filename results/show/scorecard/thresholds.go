@@ -50,6 +50,6 @@ func neededPassesOutsideLoad(r run, t check.Result) bool {
 	}
 	o := measure.From(*r.Summary)
 	o.Kibishii = &results.Kibishii{Outcomes: r.Kibishii.LoadOutcomes}
-	verdict, _ := parsed.Hold(o, 0)
+	verdict, _ := parsed.Apply(o, 0)
 	return verdict == check.Invalid
 }

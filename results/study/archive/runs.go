@@ -250,7 +250,7 @@ func Differences(all []*Run) []string {
 // Shown are the cells of a run in a list, "-" for what was not measured: the findings, the longest outage and who had
 // it, the share of operations within the SLO (during the fault, if there was one) with the run's limit, and the p99
 // latency. An asterisk marks numbers by older definitions.
-type Shown struct{ Found, Outage, Part, Good, P99 string }
+type Shown struct{ Found, Outage, Part, WithinSLO, P99 string }
 
 // MissedSLO returns the share of the scorecard's row for a list, with the run's limit.
 func (r *Run) MissedSLO() string { return r.withSLO(r.Value(measure.MissedSLO)) }
@@ -265,7 +265,7 @@ func (r *Run) withSLO(percent float64) string {
 
 // Shown returns the run's numbers for a list.
 func (r *Run) Shown() Shown {
-	share := r.Value(measure.GoodDuring)
+	share := r.Value(measure.WithinSLODuring)
 	if math.IsNaN(share) {
 		share = r.Value("good operations")
 	}

@@ -95,7 +95,7 @@ func TestIndex(t *testing.T) {
 
 // A run whose summary has numbers of older definitions is listed with those of today, worked out from
 // its operations; where these are gone, it keeps its numbers, and the list marks them.
-func TestOlderSummariesAreComputedAnew(t *testing.T) {
+func TestOlderSummariesAreComputedAgain(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	root := t.TempDir()
 	for _, name := range []string{"whole", "pruned"} {

@@ -23,7 +23,7 @@ func read(dir string) (Run, string) {
 
 // The summary of a run may have numbers of older definitions: they are worked out anew from its
 // operations, whatever it says.
-func TestOlderDefinitionsAreWorkedOutAnew(t *testing.T) {
+func TestOlderDefinitionsAreComputedAgain(t *testing.T) {
 	const recorded = "../../judge/testdata/recorded/isolate"
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(recorded)); err != nil {
@@ -59,9 +59,9 @@ func TestBothSidesHaveOneLimit(t *testing.T) {
 		if err := os.CopyFS(dir, os.DirFS(recorded)); err != nil {
 			t.Fatal(err)
 		}
-		share := &results.Share{Good: 900, Offered: 900, Ratio: 1}
+		share := &results.Share{WithinSLO: 900, Offered: 900, Ratio: 1}
 		s := results.Summary{Definitions: results.DefinitionsVersion, Ops: results.Ops{Offered: 900, OK: 900}, Verdict: results.StatusValid,
-			Degradation: &results.Degradation{Limit: limit, Good: results.ByPhase[*results.Share]{During: share}}}
+			Degradation: &results.Degradation{Limit: limit, WithinSLO: results.ByPhase[*results.Share]{During: share}}}
 		b, err := json.Marshal(s)
 		if err != nil {
 			t.Fatal(err)
@@ -79,7 +79,7 @@ func TestBothSidesHaveOneLimit(t *testing.T) {
 	if _, note := c.applyCommonLimit(); note != "" {
 		t.Error(note)
 	}
-	a, b := c.Runs[0][0].Values[measure.GoodDuring], c.Runs[1][0].Values[measure.GoodDuring]
+	a, b := c.Runs[0][0].Values[measure.WithinSLODuring], c.Runs[1][0].Values[measure.WithinSLODuring]
 	if a != 100 || b >= 100 || b <= 0 {
 		t.Errorf("good within 200 ms: %v %% as its summary says, and %v %% by its record", a, b)
 	}
@@ -87,7 +87,7 @@ func TestBothSidesHaveOneLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Runs[1] = sides[1].Runs // these still have their own limit
-	if _, note := c.applyCommonLimit(); note == "" || c.Runs[1][0].Values[measure.GoodDuring] != 0 {
+	if _, note := c.applyCommonLimit(); note == "" || c.Runs[1][0].Values[measure.WithinSLODuring] != 0 {
 		t.Errorf("%q, %v", note, c.Runs[1][0].Values)
 	}
 }

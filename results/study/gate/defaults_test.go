@@ -293,7 +293,7 @@ func missesOwnSLO(percent float64) func(*settings) {
 			if s.flags != "" {
 				d.Limit = 2000
 			}
-			d.Good.All = &results.Share{Ratio: 1 - percent/100}
+			d.WithinSLO.All = &results.Share{Ratio: 1 - percent/100}
 			r.Summary.Degradation = d
 		})(s)
 	}

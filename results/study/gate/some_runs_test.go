@@ -74,7 +74,7 @@ func TestANightWithSomeFarWorseRunsStaysOut(t *testing.T) {
 	missed := func(percent float64) func(*archive.Record) {
 		return func(r *archive.Record) {
 			r.Summary.Degradation = &results.Degradation{Limit: 1000}
-			r.Summary.Degradation.Good.During = &results.Share{Ratio: 1 - percent/100}
+			r.Summary.Degradation.WithinSLO.During = &results.Share{Ratio: 1 - percent/100}
 		}
 	}
 	outage := func(ms float64) func(*archive.Record) { return func(r *archive.Record) { setOutage(r, ms) } }

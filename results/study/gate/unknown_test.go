@@ -42,7 +42,7 @@ func errorsAt(percent float64) func(*settings) {
 func missesSLO(percent float64) func(*settings) {
 	return inTarget(func(o *archive.Summary) {
 		o.Degradation = &results.Degradation{Limit: 1000}
-		o.Degradation.Good.During = &results.Share{Ratio: 1 - percent/100}
+		o.Degradation.WithinSLO.During = &results.Share{Ratio: 1 - percent/100}
 	})
 }
 

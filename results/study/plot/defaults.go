@@ -23,7 +23,7 @@ func Defaults(runs []compare.Run) (all []plotspec.Spec) {
 	if hasFaults(runs) {
 		add(measure.TimeToRecover)
 		add(measure.Outage)
-		add(measure.GoodDuring)
+		add(measure.WithinSLODuring)
 	}
 	if countPasses(runs) != (passCounts{}) {
 		add(string(plotspec.Verification))

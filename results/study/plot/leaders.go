@@ -33,7 +33,7 @@ func leaderSpans(list []results.Leadership, end float64) (spans []leaderSpan) {
 		if i+1 < len(list) {
 			span.To = min(list[i+1].At, end)
 		}
-		span.elected = l.At > 0 && last.Node != "" && (l.Node != last.Node || l.Term != last.Term || l.Anew)
+		span.elected = l.At > 0 && last.Node != "" && (l.Node != last.Node || l.Term != last.Term || l.Rebuilt)
 		spans, last = append(spans, span), l
 	}
 	return spans

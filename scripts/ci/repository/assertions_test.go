@@ -19,7 +19,7 @@ import (
 var optionalInterfaces = map[string]string{
 	"reckon.System": `reckon.Describer reckon.Validator reckon.Requirer reckon.Preparer reckon.Placer reckon.Guarantor
 		reckon.Versioner reckon.Initializer reckon.Historian reckon.Hasher reckon.MetricsReader reckon.LeadershipMover
-		reckon.PolicyDialer reckon.Tooler admin.System admin.Compactor admin.TLSSystem admin.MetricQuerier
+		reckon.PolicyDialer reckon.ToolProvider admin.System admin.Compactor admin.TLSSystem admin.MetricQuerier
 		admin.Bootstrapper admin.Prefiller admin.StartupLogReader external.System worker.ChangeConverter
 		apprecord.Store plan.StandInChooser plan.CommandRunner world.Simulable`,
 	"reckon.Client":   `reckon.Watcher reckon.DurableClient`,

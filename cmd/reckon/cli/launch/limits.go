@@ -81,10 +81,10 @@ func (l *Thresholds) Recall(dir *results.Dir) error {
 }
 
 // AddTo records the thresholds in the plan's file, so that a run that is killed keeps them.
-func (l *Thresholds) AddTo(file *results.PlanFile) { file.SetThresholds(l.Hold(0)(results.Summary{})) }
+func (l *Thresholds) AddTo(file *results.PlanFile) { file.SetThresholds(l.Func(0)(results.Summary{})) }
 
-// Hold returns a function that checks a run against the thresholds. election is the system's election timeout.
-func (l *Thresholds) Hold(election time.Duration) judge.Hold {
+// Func returns a function that checks a run against the thresholds. election is the system's election timeout.
+func (l *Thresholds) Func(election time.Duration) judge.ThresholdFunc {
 	return func(s results.Summary) []check.Result {
 		if !l.Given() {
 			return nil
@@ -93,7 +93,7 @@ func (l *Thresholds) Hold(election time.Duration) judge.Hold {
 		if err != nil { // it was parsed before
 			return nil
 		}
-		return measure.Hold(all, s, election)
+		return measure.ApplyThresholds(all, s, election)
 	}
 }
 

@@ -209,7 +209,7 @@ func (b Bug) By() string {
 // not. It knows nothing of the version that ran.
 func (b Bug) Judge(s results.Summary) (v check.Verdict, evidence string) {
 	if b.Threshold != "" {
-		held := measure.HoldTo(b.Threshold, s, time.Second)
+		held := measure.ApplyText(b.Threshold, s, time.Second)
 		return held.Verdict, held.Detail
 	}
 	for _, r := range s.Checks {

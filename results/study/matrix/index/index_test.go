@@ -36,7 +36,7 @@ func parted() results.Summary {
 	down.Name = "n2"
 	s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Length: 30}}, down}
 	s.Degradation = &results.Degradation{Degraded: new(10_000.0)}
-	s.Degradation.Good.During = &results.Share{Good: 2, Offered: 3, Ratio: 0.666667}
+	s.Degradation.WithinSLO.During = &results.Share{WithinSLO: 2, Offered: 3, Ratio: 0.666667}
 	return s
 }
 

@@ -33,7 +33,7 @@ func Judge(c *Cell, s results.Summary) *Outcome {
 	if s.Setup != nil && s.Setup.ElectionTimeout > 0 { // an input may have changed since the run
 		election = time.Duration(s.Setup.ElectionTimeout * float64(time.Millisecond))
 	}
-	if held := measure.Hold(c.Limits(), s, election); len(held) > 0 {
+	if held := measure.ApplyThresholds(c.Limits(), s, election); len(held) > 0 {
 		keepExcuses(held, c.ThresholdArguments(), s)
 		o.hold(thresholdCheck(held))
 		s.Thresholds = held

@@ -36,10 +36,10 @@ type Metrics struct {
 	Member *float64 `json:"member_gap_ms"`
 	Reads  *float64 `json:"reads_gap_ms"`
 	Writes *float64 `json:"writes_gap_ms"`
-	// GoodDuring is the share of good operations during the fault, from 0 to 1; Degraded is how
+	// WithinSLODuring is the share of good operations during the fault, from 0 to 1; Degraded is how
 	// long less was good than before.
-	GoodDuring *float64 `json:"good_ratio_during"`
-	Degraded   *float64 `json:"degraded_ms"`
+	WithinSLODuring *float64 `json:"good_ratio_during"`
+	Degraded        *float64 `json:"degraded_ms"`
 	// AfterHeal is how long after a heal service came back, at the longest, where it did so only
 	// then.
 	AfterHeal *float64 `json:"after_heal_ms"`
@@ -157,8 +157,8 @@ func (m *Metrics) parts(s results.Summary) {
 	}
 	if d := s.Degradation; d != nil {
 		m.Degraded = d.Degraded
-		if d.Good.During != nil {
-			m.GoodDuring = new(d.Good.During.Ratio)
+		if d.WithinSLO.During != nil {
+			m.WithinSLODuring = new(d.WithinSLO.During.Ratio)
 		}
 	}
 	for _, r := range s.Unavailability.Recoveries {

@@ -13,7 +13,7 @@ import (
 // setSLO gives the run a limit that 90 % of its operations met.
 func setSLO(s *results.Summary, ms float64) {
 	s.Degradation = &results.Degradation{Limit: ms}
-	s.Degradation.Good.All = &results.Share{Ratio: 0.9}
+	s.Degradation.WithinSLO.All = &results.Share{Ratio: 0.9}
 }
 
 func TestTableNamesItsSLO(t *testing.T) {
@@ -69,7 +69,7 @@ func TestThresholdKeepsTheSLOThatItJudged(t *testing.T) {
 		for i, c := range x.Cells {
 			s := healthyRun(1)
 			setSLO(&s, 1000*float64(i+1))
-			s.Degradation.Good.All.Ratio += 0.05 * float64(i)
+			s.Degradation.WithinSLO.All.Ratio += 0.05 * float64(i)
 			c.State = index.Finished
 			c.Outcome = index.Judge(c, s)
 		}

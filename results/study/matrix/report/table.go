@@ -114,7 +114,7 @@ func service(c *index.Cell, flags []string) []string {
 	}
 	r = slices.Concat(r, part(o.Metrics.InFault), part(o.Metrics.AtHeal))
 	m := o.Metrics
-	for _, x := range []*float64{m.Client, m.Member, m.Reads, m.Writes, m.GoodDuring, m.Degraded, m.AfterHeal} {
+	for _, x := range []*float64{m.Client, m.Member, m.Reads, m.Writes, m.WithinSLODuring, m.Degraded, m.AfterHeal} {
 		r = append(r, optional(x))
 	}
 	return append(r, string(o.Thresholds))

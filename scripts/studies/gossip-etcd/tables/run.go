@@ -111,14 +111,14 @@ func worstClientShare(h *history.History, injections []results.Injection) result
 		c := clients[o.Client]
 		c.Offered++
 		if o.Outcome == history.OK && o.Return-o.Due <= latencyLimit {
-			c.Good++
+			c.WithinSLO++
 		}
 		clients[o.Client] = c
 	}
 	worst := results.Share{Ratio: 2}
 	for _, name := range slices.Sorted(maps.Keys(clients)) {
 		c := clients[name]
-		if c.Ratio = float64(c.Good) / float64(c.Offered); c.Ratio < worst.Ratio {
+		if c.Ratio = float64(c.WithinSLO) / float64(c.Offered); c.Ratio < worst.Ratio {
 			worst = c
 		}
 	}

@@ -153,7 +153,7 @@ func availabilityTable(runs []run) string {
 	return storeTable("fault", faultRows[1:], runs, faultRow, func(runs []run) string {
 		var good, offered int
 		for _, r := range runs {
-			good, offered = good+r.worstClient.Good, offered+r.worstClient.Offered
+			good, offered = good+r.worstClient.WithinSLO, offered+r.worstClient.Offered
 		}
 		return percentWithInterval(good, offered)
 	})
