@@ -3,11 +3,11 @@
 #
 #   reckon etcd simple uniform --faults examples/timeline.yaml --number-nodes 5 --duration 60s
 #
-# fault   a word of reckon list
-# at      since the start of the load; without it as --fault-at says, else the word's own time
-# for     how long; without it as --fault-for says, else the word's own length
-# target  leader, follower, followers, random, majority, all, or nodes such as [n2, n3]; without it the word's own
-# with    the word's own flags
+# fault   a name from reckon list
+# at      since the start of the load; without it as --fault-at says, else the fault's own time
+# for     how long; without it as --fault-for says, else the fault's own length
+# target  leader, follower, followers, random, majority, all, or nodes such as [n2, n3]; without it the fault's own
+# with    the fault's own flags
 - {fault: flaky-link, at: 5s, for: 20s}
 - {fault: leader, at: 10s, for: 5s}
 - fault: pause

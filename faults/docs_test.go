@@ -24,7 +24,7 @@ const (
 	tableEnds   = "<!-- Here they end. -->\n"
 )
 
-// The tables in docs/faults.md say what the catalogue says and what the words do, asked of them.
+// The tables in docs/faults.md say what the catalogue says and what the faults do, asked of them.
 func TestDocumentation(t *testing.T) {
 	path := testenv.Path("docs/faults.md")
 	b, err := os.ReadFile(path)
@@ -49,7 +49,7 @@ func TestDocumentation(t *testing.T) {
 	t.Errorf("%s is stale: go test ./faults -run Documentation -rewrite\nhave\n%s\nwant\n%s", path, have, want)
 }
 
-// rewriting reports whether the tests write anew what they compare.
+// rewriting reports whether the tests rewrite what they compare.
 func rewriting() bool { return flag.Lookup("rewrite").Value.String() == "true" }
 
 // tables returns a table of faults for each group.

@@ -110,11 +110,11 @@ type node struct {
 
 func (n node) Name() string { return n.name }
 
-// State returns what the node was held in before the strikes of this instant, as the contract has
+// State returns what the node was held in before the injections of this instant, as the contract has
 // it.
 func (n node) State() reckon.State { return n.c.before[n.name] }
 
-// freeze keeps the states for the strikes of one instant.
+// freeze keeps the states for the injections of one instant.
 func (c *cluster) freeze() {
 	c.before = map[string]reckon.State{}
 	for _, n := range c.names {

@@ -1,7 +1,7 @@
 // Package faults implements the faults of a run: what is injected, when, and where. Each fault has its own file, or a
 // row of the table in links.go if it only affects a set of links.
 //
-// A fault is a list of scheduled injections ([reckon.Strike]). It never waits, repeats or verifies: the list says when
+// A fault is a list of planned injections ([reckon.Strike]). It never waits, repeats or verifies: the list says when
 // each injection is due, and the run does the rest. All random choices are made when the list is built. An injection
 // then only looks up which node leads and which nodes are alive.
 //

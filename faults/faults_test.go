@@ -23,16 +23,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// A trial is a comma list of words on a cluster that takes notes.
+// A trial is a comma list of faults on a cluster that takes notes.
 type trial struct {
 	args    string
 	flags   plan.Flags
 	setting reckon.Setting
 	cluster *cluster
-	later   string // who leads after the first strike; "" still the same
+	later   string // who leads after the first injection; "" still the same
 }
 
-// TestTranscripts plays every fault on a cluster that takes notes, strikes and heals in the order
+// TestTranscripts plays every fault on a cluster that takes notes, and injects and heals in the order
 // of their times. --seed is 1 and the load lasts 30 s unless said otherwise.
 //
 // Example:
@@ -138,7 +138,7 @@ func newTrial(t *testing.T, d *datadriven.TestData) *trial {
 	return x
 }
 
-// list asks the words what they need, and lists their strikes: what a plan does.
+// list asks the faults what they need, and lists their injections: what a plan does.
 func (x *trial) list() (all []reckon.Strike, err error) {
 	for arg := range strings.SplitSeq(x.args, ",") {
 		w, err := reckon.Faults.Lookup(arg)
@@ -174,14 +174,14 @@ func (x *trial) list() (all []reckon.Strike, err error) {
 
 func onlySimulated(f reckon.Fault) bool { return reckon.FaultInfoOf(f).Only == reckon.SimulatedOnly }
 
-// moment is one end of a strike.
+// moment is one end of an injection.
 type moment struct {
 	at        time.Duration
 	injection int
 	heal      bool
 }
 
-// play lists the strikes and carries them out in the order of their times.
+// play lists the injections and carries them out in the order of their times.
 func (x *trial) play(ctx context.Context) string {
 	all, err := x.list()
 	if err != nil {
@@ -254,7 +254,7 @@ func file(t *testing.T, text string) string {
 }
 
 // What a plan writes down of the example that comes with reckon is no file, and makes the same
-// strikes.
+// injections.
 func TestExampleTimeline(t *testing.T) {
 	w, err := reckon.Faults.Lookup("timeline")
 	if err != nil {
@@ -282,7 +282,7 @@ func TestExampleTimeline(t *testing.T) {
 		t.Errorf("%s\nwrites itself down as\n%s\nand does\n%s\nnot\n%s", written, again, same, injections)
 	}
 	if n := strings.Count(injections, "\n"); n != 12 {
-		t.Errorf("%d strikes:\n%s", n, injections)
+		t.Errorf("%d injections:\n%s", n, injections)
 	}
 }
 
@@ -297,7 +297,7 @@ func (g *gripper) HoldAll(_ context.Context, nodes []reckon.Node, _ reckon.State
 	return func(context.Context) error { g.held = nil; return nil }, nil
 }
 
-// Words that hold several nodes do so at once where the cluster can.
+// Faults that hold several nodes do so at once where the cluster can.
 func TestNodesAreHeldAtOnce(t *testing.T) {
 	for name, want := range map[string]int{"restart-all": 5, "kill-n": 4, "leader": 3, "pause": 3} {
 		x := &trial{args: name, flags: plan.Flags{"kill-n": {"4"}}, setting: setting(5, time.Minute)}
@@ -320,7 +320,7 @@ func TestNodesAreHeldAtOnce(t *testing.T) {
 	}
 }
 
-// A word that took no notice of its target would strike somebody whom the timeline did not mean.
+// A fault that ignored its target would hit a node that the timeline did not mean.
 func TestEveryFaultValidatesItsTarget(t *testing.T) {
 	for _, w := range reckon.Faults.All() {
 		for _, target := range []string{"nobody", "n9", "n1,n9", "n1,n1", "n1,", "leader,n1"} {

@@ -21,7 +21,7 @@ const newFault = "RECKON_TEST_NEW_FAULT"
 func init() {
 	if name := os.Getenv(newFault); name != "" {
 		reckon.Faults.Register(reckon.Word[reckon.Fault]{
-			Name: name, Doc: "strikes, and does nothing", Source: "this test",
+			Name: name, Doc: "is injected, and does nothing", Source: "this test",
 			New: func(*pflag.FlagSet) reckon.Fault { return idle{} },
 		})
 	}
@@ -48,7 +48,7 @@ func (idle) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 }
 
 // A user's own fault needs no other file: the table and the transcript of churn,
-// which draws it, are written anew, and then every test passes that asks something of every word.
+// which draws it, are written again, and then every test passes that asks something of every fault.
 func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 	const table = "docs/faults.md"
 	dir := copied(t)
@@ -68,19 +68,20 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 	}
 	const written = "TestDocumentation|TestTranscripts"
 	if out := run(written); !strings.Contains(out, "brand-new") {
-		t.Errorf("the table lacks a word, and passes:\n%s", out)
+		t.Errorf("the table lacks a fault, and passes:\n%s", out)
 	}
 	if out := run(written, "-rewrite"); out != "" {
 		t.Errorf("cannot be written: %s", out)
 	}
-	if out := run(written + "|TestFaultsHealThemselves|TestEveryFaultValidatesItsTarget|TestExampleTimeline"); out != "" {
+	const others = "|TestFaultsHealThemselves|TestEveryFaultValidatesItsTarget|TestExampleTimeline"
+	if out := run(written + others); out != "" {
 		t.Errorf("with a new fault: %s", out)
 	}
 	changed := func(name string) (added, removed []string) {
 		written, original := filepath.Join(dir, name), testenv.Path(name)
 		return linesBeyond(t, written, original), linesBeyond(t, original, written)
 	}
-	if added, removed := changed(table); len(removed) != 0 || len(added) != 1 || added[0] != "| `brand-new` | strikes, and does nothing |  |" {
+	if added, removed := changed(table); len(removed) != 0 || len(added) != 1 || added[0] != "| `brand-new` | is injected, and does nothing |  |" {
 		t.Errorf("the table gains %q and loses %q", added, removed)
 	}
 	names, err := filepath.Glob("testdata/*.txt")
@@ -89,7 +90,7 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 	}
 	for _, name := range names {
 		added, _ := changed("faults/" + name)
-		for _, line := range added { // an error lists every word
+		for _, line := range added { // an error lists every fault
 			if name != "testdata/churn.txt" && !(strings.Contains(line, "; known: ") && strings.Contains(line, "brand-new, ")) {
 				t.Errorf("%s gains %q", name, line)
 			}

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// made returns the fault of the word with these flags, "name=value".
+// made returns the fault of that name with these flags, "name=value".
 func made(t *testing.T, arg string, given ...string) reckon.Fault {
 	t.Helper()
 	w, err := reckon.Faults.Lookup(arg)
@@ -47,7 +47,7 @@ func TestWhatWaits(t *testing.T) {
 	many, change := condition(t, "ops > 500"), condition(t, "leader-change")
 	for _, c := range []struct {
 		fault reckon.Fault
-		want  map[string]reckon.Trigger // by a part of the strike's name
+		want  map[string]reckon.Trigger // by a part of the injection's name
 	}{
 		{made(t, "timeline", "faults=leader at=10s for=5s when=leader-change within=7s; pause at=5s for=5s"),
 			map[string]reckon.Trigger{"kill": change, "stop": many}},
@@ -62,7 +62,7 @@ func TestWhatWaits(t *testing.T) {
 			t.Fatal(err)
 		}
 		if len(planned) != len(c.want) {
-			t.Errorf("%d strikes: %+v", len(planned), planned)
+			t.Errorf("%d injections: %+v", len(planned), planned)
 		}
 		lines := map[string]string{}
 		for _, k := range planned {
@@ -128,12 +128,12 @@ func TestRandomWindow(t *testing.T) {
 	at, length := 30*time.Second, 10*time.Second
 	s.FaultAt, s.FaultFor = &at, &length
 	if got := times(s); len(got) < 12 {
-		t.Errorf("%d strikes", len(got))
+		t.Errorf("%d injections", len(got))
 	}
 	length = time.Millisecond
 	s.Simulated = true
 	if err := f.(reckon.Validator).Validate(s); err == nil {
-		t.Error("it strikes within a millisecond")
+		t.Error("it is injected within a millisecond")
 	}
 	s.Recorded = true
 	if err := f.(reckon.Validator).Validate(s); err != nil {

@@ -58,7 +58,7 @@ func (w *fakeWorker) AtRest(_ context.Context, do func(string) (string, error)) 
 	return err
 }
 
-// injectionsOf returns the word's, with that seed.
+// injectionsOf returns the fault's planned injections, with that seed.
 func injectionsOf(t *testing.T, arg string, flags plan.Flags, number uint64) []reckon.Strike {
 	t.Helper()
 	var given []string
@@ -85,7 +85,7 @@ func TestDamageIsDrawn(t *testing.T) {
 	}
 }
 
-// A tree that cannot be damaged in the way that is wanted is a strike that misses, with the reason.
+// A tree that cannot be damaged in the way that is wanted is an injection that misses, with the reason.
 func TestNothingToDamage(t *testing.T) {
 	empty, one, blank := t.TempDir(), t.TempDir(), t.TempDir()
 	for path, content := range map[string]string{filepath.Join(one, "file0"): "content", filepath.Join(blank, "file0"): ""} {
@@ -113,7 +113,7 @@ func TestKillWorker(t *testing.T) {
 	}
 }
 
-// Where no workload has workers the words are refused before anything is built.
+// Where no workload has workers the faults are refused before anything is built.
 func TestFaultsThatNeedWorkers(t *testing.T) {
 	s := setting(3, 30*time.Second)
 	s.HasWorkers = false
@@ -127,7 +127,7 @@ func TestFaultsThatNeedWorkers(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if _, err := injectionsOf(t, name, nil, 1)[0].Inject(t.Context(), &cluster{}); err == nil {
-			t.Errorf("%s strikes where no worker is", name)
+			t.Errorf("%s is injected where no worker is", name)
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
-// Every field is set exactly where the word implements its interface: one that was added without being asked for
+// Every field is set exactly where the registered value implements its interface: one that was added without being asked for
 // would make a store look as if it could not.
 func TestAbilitiesAreWhatRegistrationsImplement(t *testing.T) {
 	seen := map[string]bool{"Requirer": true} // stores of other modules may have it
@@ -39,7 +39,7 @@ func TestAbilitiesAreWhatRegistrationsImplement(t *testing.T) {
 	}
 	for name, by := range seen {
 		if !by {
-			t.Errorf("no word has the ability %s", name)
+			t.Errorf("no registration has the ability %s", name)
 		}
 	}
 }

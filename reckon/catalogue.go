@@ -10,22 +10,23 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// A Word is one registration.
+// A Word is a registration: the name of a system, topology, workload or fault on the command line, with its help and
+// its constructor.
 type Word[T any] struct {
 	Name    string
 	Aliases []string
 	Doc     string // one sentence, without a full stop
-	// Source is where the word comes from, for docs/faults.md: a publication, or what it models.
+	// Source is where the idea comes from, for docs/faults.md: a publication, or what it models.
 	// Every fault states it; other kinds need not.
 	Source string
-	// New declares the flags that the word understands, with their defaults, and returns the value
+	// New declares the flags that the registration understands, with their defaults, and returns the value
 	// that reads them once they are parsed. A flag of one name means the same, with the same
-	// default, for every word.
+	// default, for every registration.
 	New func(fs *pflag.FlagSet) T
 	// Arguments describe, for people, what may follow the name after an @: "VERSION", "PATH". A
-	// word without them takes no argument.
+	// registration without them takes no argument.
 	Arguments []string
-	// With is New for the word with an argument. It is called before any flag is parsed and touches
+	// With is New for the name with an argument. It is called before any flag is parsed and touches
 	// nothing. canonical is the argument as it goes on the record: it means the same wherever it is
 	// read. The error says what is allowed.
 	With func(argument string) (canonical string, build func(fs *pflag.FlagSet) T, err error)
@@ -40,14 +41,14 @@ type Word[T any] struct {
 	BuiltIn bool
 }
 
-// A Catalogue holds the words of one kind.
+// A Catalogue holds the registrations of one kind.
 type Catalogue[T any] struct {
 	Kind       string
 	registered []Word[T]
 }
 
-// Register adds the word; it panics where the name is taken. A name wins over another word's alias, so that a new alias
-// does not break a program that has a word of that name.
+// Register adds the registration; it panics where the name is taken. A name wins over another's alias, so that a new alias
+// does not break a program that registers that name.
 func (c *Catalogue[T]) Register(w Word[T]) {
 	without := func(aliases []string, name string) []string {
 		return slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool { return alias == name })
@@ -76,8 +77,8 @@ func (c *Catalogue[T]) Plural() string {
 // All lists the catalogue in order of name.
 func (c *Catalogue[T]) All() []Word[T] { return c.registered }
 
-// Lookup finds the word; the error for an unknown one names the nearest, and lists the known if they are few.
-// "etcd@v3.5.9" is the word etcd with an argument: it is found under that name, with the argument
+// Lookup finds the registration; the error for an unknown one names the nearest, and lists the known if they are few.
+// "etcd@v3.5.9" is the name etcd with an argument: it is found under that name, with the argument
 // in its New.
 func (c *Catalogue[T]) Lookup(name string) (Word[T], error) {
 	name, argument, given := strings.Cut(name, "@")
@@ -143,7 +144,7 @@ func (c *Catalogue[T]) find(name string) (Word[T], bool) {
 	return c.registered[i], true
 }
 
-// with returns the word with its argument.
+// with returns the registration with its argument.
 func (c *Catalogue[T]) with(w Word[T], argument string) (Word[T], error) {
 	fail := func(err error) (Word[T], error) {
 		return Word[T]{}, fmt.Errorf("%s %q: %w", c.Kind, w.Name+"@"+argument, err)
@@ -162,7 +163,7 @@ func (c *Catalogue[T]) with(w Word[T], argument string) (Word[T], error) {
 	return w, nil
 }
 
-// Forms returns the ways to write the word with an argument: "etcd@VERSION".
+// Forms returns the ways to write the name with an argument: "etcd@VERSION".
 func (w Word[T]) Forms() (all []string) {
 	for _, a := range w.Arguments {
 		all = append(all, w.Name+"@"+a)
@@ -170,7 +171,7 @@ func (w Word[T]) Forms() (all []string) {
 	return all
 }
 
-// Flags returns the set of flags that the word understands, with their defaults.
+// Flags returns the set of flags that the registration understands, with their defaults.
 func (w Word[T]) Flags() *pflag.FlagSet {
 	fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 	w.New(fs)

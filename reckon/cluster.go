@@ -86,7 +86,7 @@ const (
 	ClockSkew    NodeFaultKind = "clock skew"    // its clock is wrong from the first moment on
 	ClockJump    NodeFaultKind = "clock jump"    // its clock jumps, and back when it is healed
 	FalseMessage NodeFaultKind = "false message" // it gets an order to stand for election at once, which nobody sent
-	Twin         NodeFaultKind = "twin"          // a copy of it, with its identity and a copy of its disk, runs beside it
+	Twin         NodeFaultKind = "twin"          // a copy of it, with its identity and its data, runs beside it
 )
 
 // CutMode is how paths are cut.

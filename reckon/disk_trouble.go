@@ -70,7 +70,7 @@ func (t DiskFault) String() string {
 	return string(t.Kind)
 }
 
-// IsDiskFault reports whether text begins with the name of a disk fault, as the result of Trouble.String does.
+// IsDiskFault reports whether text begins with the name of a disk fault, as the result of DiskFault.String does.
 func IsDiskFault(text string) bool {
 	for kind := range needs {
 		if strings.HasPrefix(text, string(kind)) {

@@ -19,9 +19,9 @@
 //
 // # Registering
 //
-// Implement the interface, and register a [Word] in [Systems], [Topologies], [Workloads] or [Faults]. A Word has the
-// name on the command line, a line of help, and a constructor that declares flags. In this repository, put the file in
-// systems/, topologies/, workloads/ or faults/, and run "make reference". In another module, register the Word in a
+// Implement the interface, and add a registration, a [Word], to [Systems], [Topologies], [Workloads] or [Faults]. It
+// has the name on the command line, a line of help, and a constructor that declares flags. In this repository, put the
+// file in systems/, topologies/, workloads/ or faults/, and run "make reference". In another module, register it in a
 // test, and start runs with package reckontest.
 //
 // # Adding a fault
@@ -96,13 +96,13 @@
 // process is a sequence of operations that do not overlap, and it is retired after an unknown outcome. A workload may
 // also have workers: its own processes, whose work is divided into passes. Package worker has their contracts.
 //
-// A [Strike] is one planned injection of a fault. A hold keeps a process dead or paused, and a cut drops the packets of
-// some paths. The nemesis runs the injections. An independent observer confirms that each took effect, and later that
-// it was healed.
+// A [Strike] is a planned injection of a fault, and an [Injection] is one in effect. A hold keeps a process dead or
+// paused, and a cut drops the packets of some paths. The nemesis runs the injections. An independent observer confirms
+// that each took effect, and later that it was healed.
 //
 // The [History] is the record of a run: operations, events, passes and the store's own change history. A [Check]
 // decides from it whether one guarantee held: valid, invalid or unknown. If the harness itself misbehaved, the run is
-// inconclusive, which result files call "harness".
+// inconclusive.
 //
 // This package contains no implementations, reads no clock and starts nothing. It builds on any operating system.
 // Package runner has the steps of a run.

@@ -17,7 +17,7 @@ import (
 	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
-// A run whose strikes waited for other conditions than this version would have them wait for is judged by its
+// A run whose injections waited for other conditions than this version would have them wait for is judged by its
 // own plan. It has no stored effects, so other words count as another effect.
 func TestInjectionsThatWaitedForOtherConditions(t *testing.T) {
 	const name = "once leader-change: pause a follower"
@@ -53,7 +53,7 @@ func TestInjectionsThatWaitedForOtherConditions(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := slices.Contains(file.Others, results.OtherFaults); got != other {
-			t.Errorf("%q: this version would plan other strikes: %t, want %t", recorded, got, other)
+			t.Errorf("%q: this version would plan other injections: %t, want %t", recorded, got, other)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 package results
 
-// A Action is the action that an injection took on hosts.
+// An Action is what an injection did to hosts.
 type Action struct {
 	Kind  ActionKind `json:"did"`
 	Hosts []string   `json:"hosts"`

@@ -20,7 +20,7 @@ import (
 // PlanVersion is the form of Derived. Version 3 added Shapes, and the fields of PlannedInjection after Patient.
 const PlanVersion = 3
 
-// Derived is the part of a PlanFile that follows from words and flags.
+// Derived is the part of a PlanFile that follows from arguments and flags.
 type Derived struct {
 	Hosts []plan.Host `json:"hosts"`
 	// Links has the rounded text of each path's shape, and Shapes the exact ones.
@@ -31,7 +31,7 @@ type Derived struct {
 }
 
 // A PlannedInjection is one fault injection in plan.json. Times are in seconds since the start of the load.
-// [plan.Strike] describes the fields.
+// [plan.Injection] describes the fields.
 type PlannedInjection struct {
 	Fault      string  `json:"fault"`
 	Name       string  `json:"name"`

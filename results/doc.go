@@ -8,7 +8,7 @@
 //
 // # Where things are
 //
-//	premise numbers summary figure report   one run: validity checks, numbers, verdict and words, plots, page
+//	validity numbers summary figure report  one run: validity checks, numbers, verdict and text, plots, page
 //	canvas page                             what figures are drawn on; the look of all pages
 //	series study                            making many runs, and going on after an interrupt
 //	matrix compare archive twin joint       reading many runs; measure has what is compared

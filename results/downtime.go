@@ -21,7 +21,7 @@ type Downtime struct {
 	// an outage.
 	Possibly bool `json:"possibly,omitempty"`
 
-	// Injection is the index in Summary.Strikes of the injection that the outage is attributed to. It is null if none had
+	// Injection is the index in Summary.Injections of the injection that the outage is attributed to. It is null if none had
 	// acted.
 	Injection *int `json:"strike"`
 	Heal      bool `json:"heal,omitempty"` // it is attributed to the heal of that injection
@@ -31,18 +31,18 @@ type Downtime struct {
 	// Tried is the index of a failed injection that began to act with the outage, or up to a second before it.
 	Tried *int `json:"strike_tried,omitempty"`
 	// Typed is the index in Summary.Typed of a command that a user ran on a host just before the outage. It is a more
-	// likely cause than Strike. It is absent if there was none.
+	// likely cause than Injection. It is absent if there was none.
 	Typed *int `json:"typed,omitempty"`
 	// Defragmenting is the node that --defrag-every was defragmenting for most of the outage, if no fault had just
-	// acted. That is a more likely cause than Strike.
+	// acted. That is a more likely cause than Injection.
 	Defragmenting string `json:"defragmenting,omitempty"`
 	// Late is the time from the fault, heal or command to the start of the outage. It is absent unless there was
 	// service in between.
 	Late float64 `json:"late_ms,omitempty"`
-	// Others lists the other injections that were in effect during the outage, as indexes in Summary.Strikes. They may
+	// Others lists the other injections that were in effect during the outage, as indexes in Summary.Injections. They may
 	// have caused or prolonged it.
 	Others []int `json:"strikes_meanwhile,omitempty"`
-	// Amid is true if other faults overlap the outage, and Strike is no more likely a cause than they are.
+	// Amid is true if other faults overlap the outage, and Injection is no more likely a cause than they are.
 	Amid bool `json:"amid_faults,omitempty"`
 	// Already lists the nodes that had failed before the injection and were still down when the outage began. It is
 	// absent for the outage of a node.

@@ -78,7 +78,7 @@ type Findings struct {
 	// Changes counts the leader changes. It is null if no leader was observed.
 	Changes *int `json:"leader_changes"`
 	// Stopped lists the injections that were skipped because an operator would not have continued with the cluster in
-	// that state. They are indexes in Summary.Strikes.
+	// that state. They are indexes in Summary.Injections.
 	Stopped []int `json:"stopped_strikes,omitempty"`
 	// WorkersFailed is true if the run is inconclusive only because every pass before the first fault failed.
 	WorkersFailed bool `json:"workers_failed,omitempty"`

@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
-// A WarningKind is a warning: a reason why a run's results may be wrong, or not caused by the store.
+// A WarningKind is a reason why a run's results may be wrong, or not caused by the store.
 type WarningKind string
 
 // The warnings, the most severe first.
@@ -17,12 +17,12 @@ const (
 	WarnShortRecord     WarningKind = "record-ends-early"    // operations may be missing from the record
 	WarnShortLoad       WarningKind = "load-ended-early"     // the load ended earlier than planned
 	WarnAppUnused       WarningKind = "app-never-connected"  // no instance of the application sent a request to etcd
-	WarnAppRule         WarningKind = "app-rule-broken"      // the application broke a rule that does not decide the verdict
-	WarnAppUsage        WarningKind = "app-leak-or-storm"    // it leaked watchers or leases, or flooded etcd with requests
+	WarnAppRule         WarningKind = "app-rule-broken"      // it broke a rule that does not decide the verdict
+	WarnAppUsage        WarningKind = "app-leak-or-storm"    // it leaked watchers or leases, or flooded etcd
 	WarnStarved         WarningKind = "starved"              // disturbances that can excuse cover most of the load
 	WarnDisturbed       WarningKind = "disturbed"            // the load had disturbances, but was not starved
 	WarnBusy            WarningKind = "busy-machine"         // contention on the machine adds to the latencies
-	WarnLateGenerator   WarningKind = "late-generator"       // the load generator's lag is a large part of the latencies
+	WarnLateGenerator   WarningKind = "late-generator"       // the generator's lag is much of the latencies
 	WarnNoEffect        WarningKind = "ineffective-fault"    // a fault lacked the write on which it relies
 	WarnFaultCmd        WarningKind = "fault-cmd-running"    // --fault-cmd still ran when its fault was to end
 	WarnFewOps          WarningKind = "few-operations"       // too few operations to rule out an outage
@@ -39,7 +39,7 @@ const (
 	WarnSimulatedLatency           WarningKind = "simulated-short-latency"      // real CPUs and disks would add much
 	WarnSimulatedBacklog           WarningKind = "simulated-tcp-at-its-limit"   // small errors decide what times out
 	WarnSimulatedFlushes           WarningKind = "simulated-single-flush"       // a real fsync usually flushes twice
-	WarnSimulatedPause             WarningKind = "simulated-paused-leader"      // a real one loses writes when it resumes
+	WarnSimulatedPause             WarningKind = "simulated-paused-leader"      // a real one loses writes on resuming
 )
 
 // warningTexts holds the text of each warning, without final punctuation, the most severe first.

@@ -75,7 +75,7 @@ func (d *Dir) recordedPlan(withSecrets bool) (*plan.Plan, PlanFile, error) {
 	return p, f, nil
 }
 
-// PlanAgain returns the plan for another run of the recorded words and flags. They have today's meaning, and
+// PlanAgain returns the plan for another run of the recorded arguments and flags. They have today's meaning, and
 // [PlanFile.Differences] says what that changes. The plan has the real secrets, and so needs the private file.
 func (d *Dir) PlanAgain() (*plan.Plan, PlanFile, error) {
 	p, f, err := d.rebuild(true, PlanFile.todaysPlan)

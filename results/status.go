@@ -35,7 +35,7 @@ func (s Status) rank() int {
 	return 1
 }
 
-// Worst returns the worse of the two, over many runs: invalid, then harness, then unknown, then
+// Worst returns the worse of the two, over many runs: invalid, then inconclusive, then unknown, then
 // valid.
 func (s Status) Worst(t Status) Status {
 	if t.rank() > s.rank() {

@@ -28,11 +28,11 @@ type Summary struct {
 	Setup  *Setup  `json:"setup,omitempty"` // absent in the summaries of earlier releases
 
 	Checks       []check.Result `json:"checks"`
-	Inconclusive []string       `json:"harness"` // the failed validity checks; if there are any, the numbers do not count
-	// StoreFindings repeats the entries of Harness that only the store can cause. They do not make a run inconclusive.
+	Inconclusive []string       `json:"harness"` // failed validity checks; with any, the numbers do not count
+	// StoreFindings repeats the entries of Inconclusive that only the store can cause. They do not make a run inconclusive.
 	StoreFindings []string `json:"store_findings,omitempty"`
 	// Defects has what the comparison of the record with its plan found. It is kept for a later check that cannot
-	// repeat the comparison; Harness says what counts. It is absent in the summaries of earlier releases.
+	// repeat the comparison; Inconclusive says what counts. It is absent in the summaries of earlier releases.
 	Defects []Defect `json:"defects,omitzero"`
 	Notes   []string `json:"notes"` // remarks that do not change the verdict
 	// Warnings say how the run differs from what its arguments and flags seem to ask for. They do not change the
@@ -85,7 +85,7 @@ type Summary struct {
 	Typed    []Typed    `json:"typed,omitempty"`    // commands that a user ran on hosts at a prompt
 	Captured []Captured `json:"captured,omitempty"` // packet captures by host, if any were made
 	Load     Load       `json:"load"`
-	// Defragmentations lists those made by --defrag-every. Those of the defrag fault are in Strikes.
+	// Defragmentations lists those made by --defrag-every. Those of the defrag fault are in Injections.
 	Defragmentations []Defragmentation `json:"defragmentations,omitempty"`
 	// FailedMaintenance has an entry for each of --compact-every, --defrag-every and --hash-every with a failed step.
 	FailedMaintenance []MaintenanceSteps `json:"failed_maintenance,omitempty"`
@@ -119,7 +119,7 @@ type Summary struct {
 	// and role. It is absent if no operation was measured, and in the summaries of earlier releases.
 	Slices []Slice `json:"slices,omitempty"`
 	// FaultSlices has the same numbers for the injections that are the best or the worst by some measure, in the order
-	// of time. Strike.Cost has the counts of all.
+	// of time. Injection.Cost has the counts of all.
 	FaultSlices []Slice `json:"fault_slices,omitempty"`
 
 	// WorkloadValues has the measures that a program registered for the run's workloads. It is absent if there are none.
@@ -154,7 +154,7 @@ type Writes struct {
 	Lost     int `json:"lost"`
 }
 
-// A Injection is one injection of a fault, as planned and as it happened.
+// An Injection is one injection of a fault, as planned and as it happened.
 type Injection struct {
 	Fault     string     `json:"fault"`
 	Name      string     `json:"name"`                  // its name in the plan
@@ -394,7 +394,7 @@ type Metric struct {
 	Max   float64 `json:"max"`
 }
 
-// Injected returns the indexes in Strikes of the faults that took effect.
+// Injected returns the indexes in Injections of the faults that took effect.
 func (s *Summary) Injected() (indexes []int) {
 	for i, k := range s.Injections {
 		if k.TookEffect() {

@@ -50,7 +50,7 @@ var summaryUpgrades = []func(*Summary){
 		for i, c := range s.Checks {
 			s.Checks[i].WrongBranch = strings.HasPrefix(c.Brief, "Wrong transaction:")
 		}
-		for _, text := range s.Inconclusive { // text that no validity check wrote gives a Check that none has as its name
+		for _, text := range s.Inconclusive { // text that no validity check wrote gives an unknown Check
 			var d Defect
 			d.Check, d.Why, _ = strings.Cut(text, ": ")
 			if slices.Contains(s.StoreFindings, text) {

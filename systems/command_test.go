@@ -12,10 +12,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// TestCommand is a transcript (testdata/command). Every argument but n is a flag of the word.
+// TestCommand is a transcript (testdata/command). Every argument but n is a flag of the system.
 //
 //	command WORD n=3 [FLAG=VALUE ...]   the command line of the first of n members, an argument a line
-//	needs WORD [FLAG=VALUE ...]         whether the word could do with these flags
+//	needs WORD [FLAG=VALUE ...]         whether the system could do with these flags
 func TestCommand(t *testing.T) {
 	datadriven.RunTest(t, "testdata/command", func(t *testing.T, d *datadriven.TestData) string {
 		s, err := systemOf(d)

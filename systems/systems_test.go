@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// honest are the words that keep their promises, with as many members as the tests use.
+// honest are the systems that keep their promises, with as many members as the tests use.
 var honest = []struct {
 	system  string
 	members int

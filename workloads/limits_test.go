@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
-// named returns the workload of that word, with the flags.
+// named returns the workload of that name, with the flags.
 func named(t *testing.T, name string, flags ...string) reckon.Workload {
 	t.Helper()
 	reg, err := reckon.Workloads.Lookup(name)

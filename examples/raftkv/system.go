@@ -25,7 +25,7 @@ import (
 // role is the name under which a binary that registers the system is a member of it.
 const role = "raftkv"
 
-// Register adds the system raftkv to the words of reckon.
+// Register adds the system raftkv to reckon's systems.
 func Register() {
 	reexec.Register(role, func() {
 		if err := serve(os.Args[1:]); err != nil {

@@ -43,7 +43,7 @@ func TestCatchUps(t *testing.T) {
 	if got := Stale(h).Detail; !strings.Contains(got, "; after 2 heals nothing older was read once 20 ms had passed") {
 		t.Error(got)
 	}
-	for i := range h.Ops { // the last reads before the second strike are stale: it may have taken longer
+	for i := range h.Ops { // the last reads before the second injection are stale: it may have taken longer
 		if o := &h.Ops[i]; o.Kind == history.Read && o.Call > 200*ms && o.Call < 250*ms {
 			o.Value = "old"
 		}

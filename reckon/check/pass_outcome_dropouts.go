@@ -45,7 +45,7 @@ func calmUntil(h *history.History) time.Duration {
 			d, _ := e.Defragmentation()
 			until = min(until, d.From)
 		case history.Missed, history.Typed, history.Ended, history.Inconclusive, history.Interrupted:
-			return 0 // the record does not say when the trouble began
+			return 0 // the record does not say when the problem began
 		}
 	}
 	if !isLossless {

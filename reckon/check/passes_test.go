@@ -78,7 +78,7 @@ func TestPasses(t *testing.T) {
 		"cut short":    {events: []history.Event{cut}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown, detail: "verify 1 (2) was not seen to end, and the run was cut short"},
 		"the harness failed": {events: []history.Event{{Kind: history.Inconclusive, Detail: "the links ended by themselves"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
 			detail: "verify 1 (2) was not seen to end, and the harness failed (the links ended by themselves)"},
-		"a strike was not undone": {events: []history.Event{{Kind: history.Missed, Detail: "heal: stuck"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
+		"an injection was not undone": {events: []history.Event{{Kind: history.Missed, Detail: "heal: stuck"}}, change: func(ps []history.Pass) []history.Pass { ps[1].Outcome = history.Unknown; return ps }, want: Unknown,
 			detail: "verify 1 (2) was not seen to end, and the harness failed (heal: stuck)"},
 		"no verify in an unsettled cluster": {events: []history.Event{{Kind: history.Unsettled}},
 			change: func(ps []history.Pass) []history.Pass { return ps }, want: Unknown,

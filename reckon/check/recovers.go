@@ -136,7 +136,8 @@ func lastVainWait(h *history.History) *history.Event {
 // judgeUnsettled returns the result for a run whose cluster did not settle within the bound.
 func judgeUnsettled(h *history.History, unsettled *history.Event) Result {
 	var r Result
-	typed, inconclusive, missed := eventOf(h, history.Typed), eventOf(h, history.Inconclusive), eventOf(h, history.Missed)
+	typed, missed := eventOf(h, history.Typed), eventOf(h, history.Missed)
+	inconclusive := eventOf(h, history.Inconclusive)
 	switch stalled := SettlingStall(h); {
 	case typed != nil:
 		r.Detail = fmt.Sprintf("%s, but a command on a host may still have an effect, such as %q on %s",

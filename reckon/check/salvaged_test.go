@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// salvage is a history in which a cluster is made anew at 10 ms from a member that had everything up to
+// salvage is a history in which a cluster is made again at 10 ms from a member that had everything up to
 // revision 3: the write of c, at revision 4, is lost, and revision 4 is given out again.
 func salvage() *history.History {
 	const ms = time.Millisecond
@@ -93,7 +93,7 @@ func TestAfterSalvage(t *testing.T) {
 		{"the snapshot lacks an older write", saved(4*ms + ms/2), durable, Invalid, "write"},
 		{"it had another", without("b"), durable, Invalid, "write"},
 		{"one of the new cluster is lost", without("d"), durable, Invalid, "write"},
-		{"no cluster was made anew", func(h *history.History) { h.Events = append(h.Events[:1:1], h.Events[2:]...) }, durable, Invalid, ""},
+		{"no cluster was made again", func(h *history.History) { h.Events = append(h.Events[:1:1], h.Events[2:]...) }, durable, Invalid, ""},
 		{"a stale read before", func(h *history.History) { h.Ops[3].Value, h.Ops[3].Version, h.Ops[3].Revision = "", 0, 0 }, linear, Invalid, "before the cluster was rebuilt"},
 		{"what it had was read, and is lost", func(h *history.History) { // nobody knows of the write but the reader
 			h.Ops[1].Outcome = history.Unknown

@@ -37,7 +37,7 @@ func NewInjected(i Injection) Event {
 	return e
 }
 
-// Injection returns the facts of a Struck event. Took is 0 in older records, which do not have it.
+// Injection returns the facts of an Injected event. Took is 0 in older records, which do not have it.
 func (e Event) Injection() Injection {
 	n, _ := e.InjectionNumber()
 	return Injection{

@@ -116,7 +116,7 @@ func TestFactsOfOldRecords(t *testing.T) {
 		var e Event
 		must(t, json.Unmarshal([]byte(line), &e))
 		if n, ok := e.InjectionNumber(); ok {
-			t.Errorf("%s is of strike %d", line, n)
+			t.Errorf("%s is of injection %d", line, n)
 		}
 	}
 }

@@ -168,7 +168,7 @@ func jobCgroup() (*os.File, error) {
 	return os.Open(jobGroup)
 }
 
-// seedKernel gives the kernel's random numbers a seed, and has them begin anew with it.
+// seedKernel gives the kernel's random numbers a seed, and has them begin again with it.
 func seedKernel(seed uint64) error {
 	f, err := os.OpenFile("/dev/urandom", os.O_WRONLY, 0)
 	if err != nil {

@@ -54,7 +54,7 @@ func Find(ctx context.Context, suite string, log io.Writer) (k Kernel, err error
 	if err != nil {
 		return k, fmt.Errorf("keep the machine's kernel: %w", err)
 	}
-	recipe := fmt.Sprintf("%x", sha256.Sum256([]byte(prepare)))[:12] // another recipe fetches anew
+	recipe := fmt.Sprintf("%x", sha256.Sum256([]byte(prepare)))[:12] // another recipe fetches again
 	dir := filepath.Join(cache, "reckon", "lab", suite+"-"+recipe)
 	if err := fetch(ctx, dir, suite, log); err != nil {
 		return k, err

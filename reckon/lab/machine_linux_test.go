@@ -92,7 +92,7 @@ func TestMachineRepeats(t *testing.T) {
 	}
 	kept, never := t.TempDir(), time.Time{}
 	first := run(1, kept, never)
-	if again := run(1, "", never); again != first { // which boots anew
+	if again := run(1, "", never); again != first { // which boots again
 		t.Errorf("seed 1 gave\n%s\nand then\n%s", first[:200], again[:200])
 	}
 	if again := run(1, kept, never); again != first {

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/conductor"
 )
 
-// marks are what people say that they did to the cluster, and when. They are recorded as strikes.
+// marks are what people say that they did to the cluster, and when. They are recorded as injections.
 type marks struct {
 	journal *conductor.Journal
 	begun   chan struct{}   // closed when the load begins

@@ -7,7 +7,7 @@
 //		reckontest.Test(t, "mystore simple uniform leader --duration 10s")
 //	}
 //
-// The words and flags are those of the command reckon. The test's package may register words of its
+// The arguments and flags are those of the command reckon. The test's package may make registrations of its
 // own, such as the system mystore (reckon.Systems.Register): examples/raftkv does. A command line that begins
 // with "simulate" runs in virtual time and needs no privileges, as in examples/simstore.
 package reckontest
@@ -29,7 +29,7 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
-	_ "github.com/reckon-bench/reckon/faults" // the words that come with reckon
+	_ "github.com/reckon-bench/reckon/faults" // the registrations that come with reckon
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -72,7 +72,7 @@ const withoutMain = "the processes of a run are this test binary: " +
 // as on a machine that is too busy, is repeated twice at most, and only while go test's -timeout leaves
 // the time for it.
 //
-// The command line has the four words and any flags, separated by spaces. A value with spaces is quoted, as in
+// The command line has the four arguments and any flags, separated by spaces. A value with spaces is quoted, as in
 // --faults 'leader at=5s; pause at=20s'. More arguments are taken as they are. Where this machine does not permit runs
 // the test is skipped, and with CI=true it fails.
 //

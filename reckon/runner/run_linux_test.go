@@ -142,7 +142,7 @@ func (ready) Status(context.Context, reckon.Member, reckon.Dial) (reckon.Status,
 }
 
 // A cluster that never settles: the run records so within its bound, which is no error of the
-// run's; the store is to blame where every strike was what it was to be, and nobody knows where one
+// run's; the store is to blame where every injection was what it was to be, and nobody knows where one
 // missed.
 func TestAClusterThatNeverSettles(t *testing.T) {
 	t.Run("its member serves, and none leads", func(t *testing.T) { neverSettles(t, "n1", "no node leads") })
@@ -187,6 +187,6 @@ func neverSettles(t *testing.T, answers, want string) {
 	}
 	rec.h.Events = append(rec.h.Events, history.Event{Kind: history.Missed, Detail: "heal: stuck"})
 	if got := check.Recovers(&rec.h); got.Verdict != check.Unknown {
-		t.Errorf("with a strike that missed: %s: %s", got.Verdict, got.Detail)
+		t.Errorf("with an injection that missed: %s: %s", got.Verdict, got.Detail)
 	}
 }

@@ -34,7 +34,7 @@ type Cluster struct {
 	up       map[string]bool // by node: it is on record as answering
 }
 
-// A Call is what was done to the cluster, as a test face has it.
+// A Call is what was done to the cluster, as the call of a fault hook.
 type Call struct {
 	From, To time.Duration // To is 0 while it is in effect
 	Do       string
@@ -43,18 +43,18 @@ type Call struct {
 // Calls lists all that was done to the cluster.
 func (s *Cluster) Calls() []*Call { return s.calls }
 
-// Undo undoes what the strike still has in effect: see clusterstate.Ledger.
+// Undo undoes what the injection still has in effect: see clusterstate.Ledger.
 func (s *Cluster) Undo(ctx context.Context, injection int) string {
 	return s.ledger.Undo(ctx, injection)
 }
 
-// End ends the record of what comes of strikes.
+// End ends the record of what comes of injections.
 func (s *Cluster) End() { s.over = true }
 
-// taskKey is the key of the coroutine that carries out strikes in their context.
+// taskKey is the key of the coroutine that carries out injections in their context.
 type taskKey struct{}
 
-// withTask returns the context for strikes that the coroutine carries out.
+// withTask returns the context for injections that the coroutine carries out.
 func withTask(ctx context.Context, c *loop.Coroutine) context.Context {
 	return context.WithValue(ctx, taskKey{}, c)
 }
@@ -69,7 +69,7 @@ func (s *Cluster) called(format string, args ...any) (over func()) {
 	return func() { c.To = s.Loop.Now() }
 }
 
-// holdHooks are the test faces that hold a node.
+// holdHooks are the fault hooks that hold a node.
 var holdHooks = map[reckon.State]string{reckon.Dead: "kill", reckon.Paused: "freeze", reckon.Terminated: "kill", reckon.PowerOff: "power-cut lose"}
 
 // NewCluster returns that of the world. settling bounds how long a node may take to answer again.
@@ -84,7 +84,7 @@ func NewCluster(w *world.World, settling time.Duration) *Cluster {
 // ByHand returns the cluster for people at a prompt.
 func (s *Cluster) ByHand() reckon.Cluster { return s.As(clusterstate.ByHand, s.Look()) }
 
-// hold lists the strikes that hold a node dead or paused.
+// hold lists the injections that hold a node dead or paused.
 type hold struct {
 	clusterstate.Holds
 	node *node.Node
@@ -139,12 +139,12 @@ func (s *Cluster) Look() *clusterstate.Snapshot {
 	return clusterstate.NewSnapshot(leader, s.states())
 }
 
-// As returns the cluster for one strike, as the snapshot shows it.
+// As returns the cluster for one injection, as the snapshot shows it.
 func (s *Cluster) As(injection int, shown *clusterstate.Snapshot) reckon.Cluster {
 	return &view{s: s, injection: injection, shown: shown}
 }
 
-// view is a Cluster whose actions are recorded under one strike's number.
+// view is a Cluster whose actions are recorded under one injection's number.
 type view struct {
 	s         *Cluster
 	injection int
@@ -293,7 +293,7 @@ func (v *view) HoldAll(ctx context.Context, nodes []reckon.Node, s reckon.State)
 	return release, nil
 }
 
-// nodeView is a node for one strike.
+// nodeView is a node for one injection.
 type nodeView struct {
 	*hold
 	v *view
@@ -303,7 +303,7 @@ var _ reckon.Node = nodeView{}
 
 func (n nodeView) Name() string { return n.node.Name }
 
-// State returns what the node was held in at the strike's snapshot.
+// State returns what the node was held in at the injection's snapshot.
 func (n nodeView) State() reckon.State { return n.v.shown.State(n.Name()) }
 
 func (n nodeView) Ready(context.Context) error {
@@ -346,7 +346,7 @@ func (n nodeView) verify(end history.End) {
 	n.v.s.Event(history.NewVerified(n.v.injection, end, n.Name(), seen))
 }
 
-// back records that the node is healed: once it answers again, or at once where another strike
+// back records that the node is healed: once it answers again, or at once where another injection
 // still holds it.
 func (n nodeView) back() {
 	if n.hold.State() != reckon.Running {

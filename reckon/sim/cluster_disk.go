@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// injectDiskFault has the node's disk suffer what disks of real members can suffer, by the test face that does so.
+// injectDiskFault injects a fault of real disks into the node's disk, through the fault hook that simulates it.
 func (s *Cluster) injectDiskFault(n *node.Node, t reckon.DiskFault) (activeFault, error) {
 	switch t.Kind {
 	case reckon.DiskSlow:
@@ -42,7 +42,7 @@ func (s *Cluster) injectDiskFault(n *node.Node, t reckon.DiskFault) (activeFault
 	return activeFault{}, errors.New("simulated disks cannot suffer that")
 }
 
-// ofDisk calls a test face of the node's disk.
+// ofDisk calls a fault hook of the node's disk.
 func (s *Cluster) ofDisk(n *node.Node, words, seen string) (activeFault, error) {
 	call, err := world.ParseCall(n.Name + " disk " + words)
 	if err != nil {

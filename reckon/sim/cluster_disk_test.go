@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// The delay of a slow disk is the same for each flush, as that of a real one, and the face that stands for it in a
+// The delay of a slow disk is the same for each flush, as that of a real one, and the hook that stands for it in a
 // scenario has both times.
 func TestSlowDisk(t *testing.T) {
 	l := loop.New(1)

@@ -15,17 +15,17 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// This file has what faults do to simulated nodes beyond holding them: it lets them use the test
-// faces of the components.
+// This file has what faults do to simulated nodes beyond holding them: it lets them use the fault
+// hooks of the components.
 
-// A activeFault is what a node suffers.
+// An activeFault is a node fault that is in effect.
 type activeFault struct {
 	mend  func()
 	seen  string   // what shows that it is done
-	calls []string // of test faces that do the same
+	calls []string // of fault hooks that do the same
 }
 
-// damage is a trouble that a node's disk has.
+// damage is a disk fault that a node has.
 type damage struct {
 	node      string
 	diskFault reckon.DiskFault
@@ -60,7 +60,7 @@ func (s *Cluster) inflict(n *node.Node, h reckon.NodeFault) (activeFault, error)
 	return activeFault{}, errors.New("simulated nodes cannot suffer that")
 }
 
-// Inject harms the node, and records that as a hold.
+// Inject injects the node fault, and records that as a hold.
 func (n nodeView) Inject(_ context.Context, h reckon.NodeFault) (func(context.Context) error, error) {
 	same := damage{n.Name(), h.Disk}
 	if h.Disk.AtRest() && slices.Contains(n.v.s.damaged, same) {

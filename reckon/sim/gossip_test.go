@@ -19,7 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// faultKind is what no fault word does: it happens to the hosts while the load lasts.
+// faultKind is what no registered fault does: it happens to the hosts while the load lasts.
 type faultKind func(s *sim.Simulation)
 
 // at has f happen at that time of the simulation; the load begins within its first second.

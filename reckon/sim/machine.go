@@ -23,5 +23,5 @@ func (m Machine) timing() disk.Timing {
 	return t
 }
 
-// New makes the simulation of a plan. Its errors are one line, for the person who wrote the words.
+// New makes the simulation of a plan. Its errors are one line, for the person who wrote the arguments.
 func New(p *plan.Plan) (*Simulation, error) { return NewOn(p, Machine{}) }

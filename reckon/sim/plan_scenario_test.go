@@ -66,7 +66,7 @@ func TestLostDisksAreInTheScenario(t *testing.T) {
 	}
 }
 
-// A run that an invariant stopped right after a strike has a scenario that lasts long enough to be stopped too.
+// A run that an invariant stopped right after an injection has a scenario that lasts long enough to be stopped too.
 func TestStoppedRunsLastLongEnough(t *testing.T) {
 	s := scenarioOf(t, "etcd simple sessions lost-flush", plan.Flags{"duration": {"12s"}, "seed": {"1"}})
 	_, err := s.Run()
@@ -76,7 +76,7 @@ func TestStoppedRunsLastLongEnough(t *testing.T) {
 	}
 }
 
-// What faults do to disks, clocks and members' identities has a test face that does the same.
+// What faults do to disks, clocks and members' identities has a fault hook that does the same.
 func TestNodeFaultsAreCalls(t *testing.T) {
 	for _, fault := range []string{
 		"slow-disk", "stalled-disk", "failing-disk", "full-disk", "bad-sector", "bit-rot", "lost-flush", "torn-write", "clock-skew", "clock-jump", "false-message", "twin-identity",

@@ -17,8 +17,8 @@ import (
 )
 
 // Scenario returns what the simulation did, as a scenario of its own: its cluster and links, the
-// operations of its clients, and the test faces that its faults came down to. So a failing run can be
-// reduced, whatever words it had. Operations beyond reads, writes and deletions of single keys are an error.
+// operations of its clients, and the fault hooks that its faults came down to. So a failing run can be
+// reduced, whatever arguments it had. Operations beyond reads, writes and deletions of single keys are an error.
 func (s *Simulation) Scenario() (scenario.Scenario, error) {
 	out := scenario.Scenario{
 		About: fmt.Sprintf("What reckon simulate %s did.", s.plan.Args), Seed: s.Seed,

@@ -11,7 +11,7 @@
 // # How to test only this
 //
 //	go test -short ./reckon/sim/...       # a minute
-//	go test ./reckon/sim/world -run Document -update   # rewrites the list of faces in testdata/README.md
+//	go test ./reckon/sim/world -run Document -update   # rewrites the list of hooks in testdata/README.md
 //
 // # What may change freely
 //
@@ -229,7 +229,7 @@ func (s *Simulation) last() {
 	}))
 }
 
-// runLoadAndFaults offers the load while the nemesis strikes.
+// runLoadAndFaults sends the load while the nemesis injects faults.
 func (s *Simulation) runLoadAndFaults() error {
 	start := s.Loop.Now()
 	s.end = start + s.plan.Options.Duration

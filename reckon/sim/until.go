@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// observeEvery is how often the members are observed for a condition that a strike waits for.
+// observeEvery is how often the members are observed for a condition that an injection waits for.
 const observeEvery = time.Millisecond
 
 // AwaitCondition waits for the condition, at most until bound, and returns what was seen of it.

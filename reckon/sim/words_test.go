@@ -41,14 +41,14 @@ func carry(t *testing.T, p *plan.Plan) (*sim.Simulation, error) {
 	return s, s.Carry()
 }
 
-// Every fault word that is made for nodes and links strikes simulated stores unchanged, is seen to
-// strike and to heal, and what the stores promise holds. With -short the store is etcd alone.
+// Every fault that is made for nodes and links works on simulated stores unchanged, is seen to
+// take effect and to heal, and what the stores promise holds. With -short the store is etcd alone.
 func TestEveryFaultIsInjected(t *testing.T) {
 	for _, w := range reckon.Faults.All() {
 		t.Run(w.Name, func(t *testing.T) {
 			t.Parallel()
 			if reckon.FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only == reckon.RealOnly {
-				t.Skip("only real clusters can suffer it")
+				t.Skip("only real clusters support it")
 			}
 			topology, nodes, short := "simple", "5", "9s"
 			switch w.Name {
@@ -61,7 +61,7 @@ func TestEveryFaultIsInjected(t *testing.T) {
 			case "cut", "shape":
 				t.Skip("does what its flags say; TestChosenLinks has some")
 			case "kill-worker", "corrupt-data":
-				t.Skip("strikes the workers of a workload, which cannot be simulated")
+				t.Skip("targets the workers of a workload, which cannot be simulated")
 			case "starve":
 				t.Skip("limits a process, and simulated nodes have none")
 			case "timeline":
@@ -86,7 +86,7 @@ func TestEveryFaultIsInjected(t *testing.T) {
 	}
 }
 
-// checkInjected simulates the plan: all checks of what the store guarantees are valid, and all strikes are
+// checkInjected simulates the plan: all checks of what the store guarantees are valid, and all injections are
 // on record.
 func checkInjected(t *testing.T, p *plan.Plan) {
 	t.Helper()
@@ -109,7 +109,7 @@ func checkInjected(t *testing.T, p *plan.Plan) {
 	observed := 2 * (len(p.Injections) - len(p.Setting.Spikes)) // spikes are verified by the recorded operations
 	n := len(p.Injections)
 	if counts[history.Injected] != n || counts[history.Healed] != n || counts[history.Verified] < observed {
-		t.Errorf("%d strikes were planned, %d struck, %d healed, %d verifications", n, counts[history.Injected], counts[history.Healed], counts[history.Verified])
+		t.Errorf("%d injections were planned, %d injected, %d healed, %d verifications", n, counts[history.Injected], counts[history.Healed], counts[history.Verified])
 	}
 	t.Log(s)
 }
@@ -132,7 +132,7 @@ func TestTheLeaderIsMissed(t *testing.T) {
 		}
 	}
 	if gap := recovered - injectedAt; gap < 500*time.Millisecond || gap > 5*time.Second {
-		t.Errorf("the first write after the strike was acknowledged after %v", gap)
+		t.Errorf("the first write after the injection was acknowledged after %v", gap)
 	}
 }
 

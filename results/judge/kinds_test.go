@@ -13,7 +13,7 @@ import (
 )
 
 // TestEveryKindOfRecord judges a run that has operations of all kinds, watch streams, leases, locks,
-// compactions and defragmentations: it violates no premise, every check is decided, and the order
+// compactions and defragmentations: it violates no validity check, every check is decided, and the order
 // that explains all answers is confirmed by the second program.
 func TestEveryKindOfRecord(t *testing.T) {
 	dir, err := results.Open("testdata/kinds/etcd")

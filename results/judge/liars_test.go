@@ -271,7 +271,7 @@ func excuse(l lie) (at, reason string) {
 // Reasons that several lies share.
 const (
 	notReplayed = "checks only use whether a probe was answered; revisions are checked in the store's own history"
-	oneOfMany   = "members are probed repeatedly, and no verdict depends on one probe; the premise `serving` requires the answers that matter"
+	oneOfMany   = "members are probed repeatedly, and no verdict depends on one probe; the validity check `serving` requires the answers that matter"
 	unknownWay  = "only the client knows through which of its members it sent an operation that was not answered"
 )
 

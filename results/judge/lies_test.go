@@ -27,7 +27,7 @@ var (
 	all    = flag.Bool("all", false, "tell every lie, not one for each row of the table")
 	seed   = flag.Uint64("seed", 1, "which lies are drawn")
 	about  = flag.String("about", "", "the only recorded run to lie about; the table is left alone")
-	update = flag.Bool("update", false, "tell every lie, and write the table of lies anew")
+	update = flag.Bool("update", false, "tell every lie, and write the table of lies again")
 )
 
 // A subject is a recorded run about which lies are told.
@@ -115,7 +115,7 @@ func clone[T any](x T) *T {
 }
 
 // verdict judges the history as Conclude does, with the checks in this process; violated are the
-// premises that it violates.
+// validity checks that it violates.
 func (s subject) verdict(t *testing.T, h *history.History) (v results.Status, why string, violated []validity.Defect) {
 	in, packed := summary.InfoOfPlan(s.p, s.file, nil), h.Packed()
 	in.FailedChecks = validity.Violated(s.p, packed)
@@ -250,13 +250,13 @@ func TestLies(t *testing.T) {
 	}
 	for _, n := range validity.Names {
 		if !violated[n] {
-			t.Errorf("no lie violates the premise %s", n)
+			t.Errorf("no lie violates the validity check %s", n)
 		}
 	}
 	compareTable(t, table)
 }
 
-// judged returns the row that the lies make, and notes which entries of harmless and which premises
+// judged returns the row that the lies make, and notes which entries of harmless and which validity checks
 // they needed.
 func judged(t *testing.T, lies []*telling, used map[string]bool, violated map[validity.Name]bool) *row {
 	var r row

@@ -51,7 +51,7 @@ func TestPlantedInLongRecord(t *testing.T) {
 	}
 }
 
-// TestPacked: with its operations in a Log, a history has the same verdicts, premises and numbers, as it was
+// TestPacked: with its operations in a Log, a history has the same verdicts, validity checks and numbers, as it was
 // recorded and with lies about any of its operations.
 func TestPacked(t *testing.T) {
 	packable := 0

@@ -57,7 +57,7 @@ func asked(h *history.History) bool {
 	return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Served })
 }
 
-// A plant changes a record so that it violates a premise.
+// A plant changes a record so that it violates a validity check.
 type plant struct {
 	name string
 	want validity.Name
@@ -65,9 +65,9 @@ type plant struct {
 }
 
 // planted are defects of a harness, and hostile records, that are more than one wrong field: each must
-// violate the premise that says so.
+// violate the validity check that says so.
 var planted = []plant{
-	{"another node leads than the fault struck", validity.Effects, func(h *history.History) {
+	{"another node leads than the fault hit", validity.Effects, func(h *history.History) {
 		other := map[string]string{"n1": "n2", "n2": "n3", "n3": "n1", "": ""}
 		edit(h, history.Leads, func(_ int, e *history.Event) bool { e.Subject = other[e.Subject]; return true })
 	}},
@@ -75,14 +75,14 @@ var planted = []plant{
 		edit(h, history.Leads, func(int, *history.Event) bool { return false })
 	}},
 	{"healed 56 s late", validity.Injections, func(h *history.History) { at(h, history.Healed, 56*time.Second) }},
-	{"struck at another time", validity.Injections, func(h *history.History) { at(h, history.Injected, -2*time.Second) }},
+	{"injected at another time", validity.Injections, func(h *history.History) { at(h, history.Injected, -2*time.Second) }},
 	{"another fault", validity.Injections, func(h *history.History) {
 		edit(h, history.Injected, func(_ int, e *history.Event) bool { e.Subject = "quorum-loss"; return true })
 	}},
-	{"a strike too few", validity.Injections, func(h *history.History) {
+	{"one injection too few", validity.Injections, func(h *history.History) {
 		edit(h, history.Injected, func(n int, _ *history.Event) bool { return n > 0 })
 	}},
-	{"verified before it struck", validity.Observed, func(h *history.History) { at(h, history.Verified, -30*time.Second) }},
+	{"verified before it was injected", validity.Observed, func(h *history.History) { at(h, history.Verified, -30*time.Second) }},
 	{"lost packets where none were planned", validity.Traffic, func(h *history.History) { carried(h, "lost", 100_000) }},
 	{"a million were cut off without a cut", validity.Traffic, func(h *history.History) {
 		cut := 1e6 // that are still to be added, on the first path that had no cut, and to all links
@@ -178,7 +178,7 @@ var planted = []plant{
 			return true
 		})
 	}},
-	{"a strike that did not wait for its condition", validity.Injections, func(h *history.History) {
+	{"an injection that did not wait for its condition", validity.Injections, func(h *history.History) {
 		edit(h, history.Triggered, func(int, *history.Event) bool { return false })
 	}},
 	{"triggered before a new leader led", validity.Injections, func(h *history.History) { at(h, history.Triggered, -100*time.Millisecond) }},
@@ -202,7 +202,7 @@ var planted = []plant{
 			h.Ops[i].Process = 0
 		}
 	}},
-	{"served before its strike was healed", validity.Serving, func(h *history.History) { at(h, history.Served, -time.Second) }},
+	{"served before its injection was healed", validity.Serving, func(h *history.History) { at(h, history.Served, -time.Second) }},
 	{"no hash of one member", validity.Hashes, func(h *history.History) {
 		edit(h, history.Hash, func(n int, _ *history.Event) bool { return n != 1 })
 	}},
@@ -236,7 +236,7 @@ func TestPlantedDefects(t *testing.T) {
 			tried[c.name]++
 			found := validity.Violated(s.p, h)
 			if !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Check == c.want }) {
-				t.Errorf("%s, %s: want the premise %s violated, found %v", s.name, c.name, c.want, found)
+				t.Errorf("%s, %s: want the validity check %s violated, found %v", s.name, c.name, c.want, found)
 			}
 			in := summary.InfoOfPlan(s.p, s.file, nil)
 			in.FailedChecks = found
@@ -251,10 +251,10 @@ func TestPlantedDefects(t *testing.T) {
 	}
 	for _, n := range validity.Names {
 		if !strings.Contains(string(doc), fmt.Sprintf("\n| %s | ", n)) {
-			t.Errorf("docs/checks.md does not list the premise %s", n)
+			t.Errorf("docs/checks.md does not list the validity check %s", n)
 		}
 		if !slices.ContainsFunc(planted, func(p plant) bool { return p.want == n }) && !slices.ContainsFunc(stories, func(s story) bool { return s.want == string(n) }) {
-			t.Errorf("no violation of the premise %s is planted", n)
+			t.Errorf("no violation of the validity check %s is planted", n)
 		}
 	}
 	for _, c := range planted {

@@ -56,7 +56,7 @@ func TestOldRecords(t *testing.T) {
 				t.Errorf("n2 was cut off or dead for seconds, and its outage is %+v", s.Outages.Members)
 			}
 			if got.(map[string]any)["verdict"] != "valid" || len(got.(map[string]any)["strikes"].([]any)) == 0 {
-				t.Errorf("the recorded run struck nothing, or is not valid: %v", got)
+				t.Errorf("the recorded run injected nothing, or is not valid: %v", got)
 			}
 		})
 	}
@@ -89,7 +89,7 @@ func TestOldRecordsAreNotReadInto(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s.Verdict != results.StatusInconclusive || s.Injections[0].Verified {
-		t.Errorf("%s, verified %v: nobody saw the strike", s.Verdict, s.Injections[0].Verified)
+		t.Errorf("%s, verified %v: nobody saw the injection", s.Verdict, s.Injections[0].Verified)
 	}
 }
 
@@ -155,7 +155,7 @@ func differences(at string, want, got any) (all []string) {
 	return all
 }
 
-// What a strike is called may change from release to release; when it strikes may not.
+// What an injection is called may change from release to release; when it happens may not.
 func TestPlanThatDoesNotFollowFromItsArguments(t *testing.T) {
 	dir := copied(t, "testdata/recorded/isolate")
 	for _, c := range []struct {

@@ -34,7 +34,7 @@ func TestSimulatedRecord(t *testing.T) {
 		adapt(h)
 		v, why, found := s.verdict(t, h)
 		if v == results.StatusValid || !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Check == c.want }) {
-			t.Errorf("%s: %s, %s; want the premise %s violated, found %v", c.name, v, why, c.want, found)
+			t.Errorf("%s: %s, %s; want the validity check %s violated, found %v", c.name, v, why, c.want, found)
 		}
 	}
 }

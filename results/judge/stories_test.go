@@ -17,7 +17,7 @@ import (
 // could be about.
 type story struct {
 	name string
-	want string // the premise that it violates, the check that finds it, or "NAME is unknown"
+	want string // the validity check that it violates, the check that finds it, or "NAME is unknown"
 	tell func(h *history.History) bool
 }
 

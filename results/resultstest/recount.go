@@ -67,16 +67,16 @@ type recount struct {
 
 	start, end         time.Duration // of the load
 	faulty             bool
-	injectedAt, healed time.Duration // first strike acted, last heal
+	injectedAt, healed time.Duration // first injection acted, last heal
 	injections         map[int]*recountedInjection
-	limit              time.Duration // within which an operation is good
+	limit              time.Duration // the SLO's limit
 
 	served func(*history.Op) bool // the operations that say whether there was service
 
 	wrong []string
 }
 
-// recountedInjection is when a strike acted, was in effect, and was healed (never: at the end of time), and when
+// recountedInjection is when an injection acted, was in effect, and was healed (never: at the end of time), and when
 // it was planned, since the start of the load.
 type recountedInjection struct{ acted, effect, healed, planned time.Duration }
 
@@ -259,7 +259,7 @@ func smallest(ms []float64, p float64) float64 {
 	return math.Inf(1)
 }
 
-// until returns when the strike was healed; where it never was, when the load ended.
+// until returns when the injection was healed; where it never was, when the load ended.
 func (c *recount) until(k *recountedInjection) time.Duration {
 	if k.healed == never {
 		return c.end

@@ -12,7 +12,7 @@ import (
 )
 
 // findings holds what a run is said to have shown against the operations: the longest outage of anybody, the stale
-// reads and late events, and the doubt of a record that lacks a part of the load.
+// reads and late events, and the warning about a record that lacks a part of the load.
 func (c *recount) findings() {
 	f := c.s.Findings
 	if len(c.load) > 0 {
@@ -63,7 +63,7 @@ func (c *recount) findings() {
 	partial := slices.ContainsFunc(c.load, func(o *history.Op) bool { return !reported[o.Client] })
 	hasWarning := slices.Contains(f.WarningKinds, results.WarnInconclusive) || slices.Contains(f.WarningKinds, results.WarnShortRecord)
 	if early := partial || !done && len(f.Violated) > 0; early != hasWarning && c.s.Verdict != results.StatusInconclusive {
-		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the doubts are %q", early, f.WarningKinds))
+		c.wrong = append(c.wrong, fmt.Sprintf("the record ends early: %v, and the warnings are %q", early, f.WarningKinds))
 	}
 }
 
@@ -267,7 +267,7 @@ func (c *recount) away(f results.Findings) {
 
 // stoppedMembers wants the outage of a member to belong to a fault that killed or paused it, where one acted within a
 // second of its beginning, and did nothing else; but to none that acted when the member had failed already, unless
-// that harmed it within a quarter of a second.
+// that impaired it within a quarter of a second.
 func (c *recount) stoppedMembers(f results.Findings) {
 	for _, d := range f.Outages {
 		if d.Kind != "" && !c.info.LocalReads { // it answered others, so it had not been stopped
@@ -278,7 +278,7 @@ func (c *recount) stoppedMembers(f results.Findings) {
 		if d.Scope == results.OfMember && d.Injection != nil && c.injections[*d.Injection] != nil {
 			late := c.seconds(c.injections[*d.Injection].acted) - failing
 			if late > 1e-5 && (late > 0.25 || !slices.Contains(c.s.Injections[*d.Injection].Impaired, d.Of)) {
-				c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before strike %d acted", d.Of, failing, *d.Injection))
+				c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before injection %d acted", d.Of, failing, *d.Injection))
 			}
 		}
 		for _, e := range c.h.Events {
@@ -292,7 +292,7 @@ func (c *recount) stoppedMembers(f results.Findings) {
 		}
 		named := d.Typed != nil || d.Injection != nil && slices.Contains(own, *d.Injection)
 		if d.Scope == results.OfMember && len(own) > 0 && !named {
-			c.wrong = append(c.wrong, fmt.Sprintf("the outage of %s from %v s on is of none of the strikes %v", d.Of, d.From, own))
+			c.wrong = append(c.wrong, fmt.Sprintf("the outage of %s from %v s on is of none of the injections %v", d.Of, d.From, own))
 		}
 	}
 }

@@ -25,7 +25,7 @@ func (c *recount) rated() []*history.Op {
 	})
 }
 
-// shares recounts good operations by phase, of all and of every part, and acknowledged ones a
+// shares recounts operations within SLO by phase, of all and of every part, and acknowledged ones a
 // second.
 func (c *recount) shares() {
 	if len(c.load) == 0 {

@@ -19,7 +19,7 @@ func (c *recount) lost() int {
 	return c.unaccounted()
 }
 
-// lostRevocations counts the revocations that were acknowledged before a cluster was made anew from an older revision.
+// lostRevocations counts the revocations that were acknowledged before a cluster was made again from an older revision.
 func (c *recount) lostRevocations() int {
 	lost := map[*history.Op]bool{}
 	for _, e := range c.h.Events {

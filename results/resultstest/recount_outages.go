@@ -85,7 +85,7 @@ func asFelt(o *history.Op) *history.Op {
 // turn returns when it was the store's turn.
 func turn(o *history.Op) time.Duration { return o.Due + o.Waited }
 
-// underserved is felt for a part of the load. It goes by the sum of all steps so far, not by a count that begins anew.
+// underserved is felt for a part of the load. It goes by the sum of all steps so far, not by a count that begins again.
 // No time lasts beyond the answers at the instants in cuts.
 func (c *recount) underserved(ops []*history.Op, cuts map[time.Duration]bool) (all []away, floor time.Duration) {
 	var steps []step
@@ -136,7 +136,7 @@ func (c *recount) connected(first, due time.Duration) time.Duration {
 	return c.start
 }
 
-// fault returns when the first strike acted; the end where none did.
+// fault returns when the first injection acted; the end where none did.
 func (c *recount) fault() time.Duration {
 	at := c.end
 	for _, k := range c.injections {
@@ -177,7 +177,7 @@ func (c *recount) convict(a *away, ops []*history.Op) {
 	}
 }
 
-// idle reports whether the strike was seen to act on no member and no link.
+// idle reports whether the injection was seen to act on no member and no link.
 func (c *recount) idle(injection int) bool {
 	acted, seen := false, false
 	for _, e := range c.h.Events {

@@ -7,9 +7,9 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// recovered returns the longest outage after the strike, or the one without an end, and how long it took, at least,
-// from when the strike acted or was healed; where there was none, the longest gap, and its length. It is for runs with
-// one strike.
+// recovered returns the longest outage after the injection, or the one without an end, and how long it took, at least,
+// from when the injection acted or was healed; where there was none, the longest gap, and its length. It is for runs with
+// one injection.
 func (c *recount) recovered(k *recountedInjection) (a away, took time.Duration, outage bool) {
 	all, floor := c.felt(c.served)
 	since := func(a away) time.Duration {
@@ -22,7 +22,7 @@ func (c *recount) recovered(k *recountedInjection) (a away, took time.Duration, 
 		}
 		return at
 	}
-	var before away // an outage in which the strike acted
+	var before away // an outage in which the injection acted
 	for _, b := range all {
 		if b.to <= k.acted {
 			continue
@@ -46,7 +46,7 @@ func (c *recount) recovered(k *recountedInjection) (a away, took time.Duration, 
 	return a, took, outage
 }
 
-// inPause reports whether the strike took the leader or the majority in a pause of the load, and lasted until the outage that followed.
+// inPause reports whether the injection took the leader or the majority in a pause of the load, and lasted until the outage that followed.
 func (c *recount) inPause(k *recountedInjection, a away) bool {
 	last := never
 	for _, o := range c.load {
@@ -58,7 +58,7 @@ func (c *recount) inPause(k *recountedInjection, a away) bool {
 	return paused && (c.s.Injections[0].TookLeader || c.s.Injections[0].TookMajority) && k.acted < a.from && a.from < k.healed
 }
 
-// cause returns when the strike acted, or was healed if the outage belongs to that. It is for runs with one strike.
+// cause returns when the injection acted, or was healed if the outage belongs to that. It is for runs with one injection.
 func (c *recount) cause(k *recountedInjection, a away, floor time.Duration) (at time.Duration, heal bool) {
 	if k.healed < c.end && a.from >= k.healed-floor/2 && a.from-k.acted > floor/2 {
 		return k.healed, true
@@ -66,24 +66,24 @@ func (c *recount) cause(k *recountedInjection, a away, floor time.Duration) (at 
 	return k.acted, false
 }
 
-// cutShort reports whether the load ended in a wait that may have become an outage of the strike.
+// cutShort reports whether the load ended in a wait that may have become an outage of the injection.
 func (c *recount) cutShort(k *recountedInjection, a away) bool {
 	_, floor := c.felt(c.served)
 	at, _ := c.cause(k, a, floor)
 	return a.open && 3*a.length() >= floor && a.from-at <= floor
 }
 
-// recoveries recounts how long service took to come back from the strike of a run with one.
+// recoveries recounts how long service took to come back from the injection of a run with one.
 func (c *recount) recoveries() {
 	u := c.s.Unavailability
 	for i, r := range u.Recoveries {
 		if r.Took == nil {
 			continue
 		}
-		c.same(fmt.Sprintf("strike %d is censored", i+1), u.Censored[i], r.Kind == results.NotRecovered)
-		c.same(fmt.Sprintf("strike %d has a time to recover", i+1), u.TTR[i] != nil, !u.Censored[i])
+		c.same(fmt.Sprintf("injection %d is censored", i+1), u.Censored[i], r.Kind == results.NotRecovered)
+		c.same(fmt.Sprintf("injection %d has a time to recover", i+1), u.TTR[i] != nil, !u.Censored[i])
 		if u.TTR[i] != nil {
-			c.is(fmt.Sprintf("the time to recover from strike %d", i+1), *u.TTR[i], *r.Took)
+			c.is(fmt.Sprintf("the time to recover from injection %d", i+1), *u.TTR[i], *r.Took)
 		}
 	}
 	k := c.injections[0]
@@ -93,7 +93,7 @@ func (c *recount) recoveries() {
 	a, took, outage := c.recovered(k)
 	back := u.Recoveries[0]
 	if back.Took == nil {
-		c.same("nothing was felt of the strike", a.length(), time.Duration(0))
+		c.same("nothing was felt of the injection", a.length(), time.Duration(0))
 		return
 	}
 	c.is("the time to recover", *back.Took, millis(took))

@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// sloLimit returns within what time an operation is good: as --slo says, else ten times the usual median, and at least
+// sloLimit returns the SLO's limit: as --slo says, else ten times the usual median, and at least
 // an election timeout; but never more than clients wait.
 func (c *recount) sloLimit() time.Duration {
 	limit := c.info.ElectionTimeout

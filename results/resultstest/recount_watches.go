@@ -91,7 +91,7 @@ func (c *recount) watchers() {
 	}
 }
 
-// noticed recounts what watch streams noticed of the only time that the cluster was made anew, by the values of events
+// noticed recounts what watch streams noticed of the only time that the cluster was made again, by the values of events
 // and not by positions: a stream is unaware if it got a value that the store's account lacks and was never canceled,
 // and has missed those of the account that are not above its last lost one and that it did not get.
 func (c *recount) noticed() {

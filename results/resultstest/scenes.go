@@ -12,7 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
 
-// ManyFaults returns the scene with other strikes than its own, one a second: cuts both ways and
+// ManyFaults returns the scene with other injections than its own, one a second: cuts both ways and
 // one way, a lossy link, a pause, a flapping link.
 func (s Scene) ManyFaults() (*history.History, summary.Info) {
 	h, info := s.None()
@@ -57,7 +57,7 @@ func (s Scene) ManyFaults() (*history.History, summary.Info) {
 	return h, info
 }
 
-// Worked returns passes of two workers in a run of 30 s that is struck from 10 to 20 s: one fails
+// Worked returns passes of two workers in a run of 30 s with a fault from 10 to 20 s: one fails
 // for damage, one loses a worker, one is open.
 func Worked() (all []history.Pass) {
 	add := func(command string, call, took time.Duration, outcome history.Outcome, stood time.Duration, states ...string) {
@@ -77,7 +77,7 @@ func Worked() (all []history.Pass) {
 	add("generate", 1000*ms, 300*ms, history.OK, 90*ms, "success", "success")
 	add("verify", 2000*ms, 200*ms, history.OK, 80*ms, "success", "success")
 	add("generate", 3000*ms, 400*ms, history.OK, 70*ms, "success", "success")
-	// waits through the strike
+	// waits through the injection
 	add("verify", 9500*ms, 1500*ms, history.OK, 1400*ms, "success", "success")
 	add("generate", 12000*ms, 5000*ms, history.Failed, 4900*ms, "success", "lost")
 	add("verify", 21000*ms, 250*ms, history.Failed, 60*ms, "failed", "success")

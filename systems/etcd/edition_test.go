@@ -24,7 +24,7 @@ import (
 	"github.com/reckon-bench/reckon/systems/internal/systemtest"
 )
 
-// prepare prepares the word with the flags given as "--name=value".
+// prepare prepares the system with the flags given as "--name=value".
 func prepare(t *testing.T, name string, flags ...string) (*reckon.Prepared, reckon.System, error) {
 	t.Helper()
 	s := systemtest.New(t, name, flags...)

@@ -62,7 +62,7 @@ func ConvertChange(etcdPrefix string, c history.Change, object string) (translat
 	return c, true
 }
 
-// Undecoded reports whether Told could not decode the change's value.
+// Undecoded reports whether ConvertChange could not decode the change's value.
 func Undecoded(c history.Change) bool { return c.Value == errNoObject.Error() }
 
 // errNoObject is the error for bytes that reckon cannot decode. Records have its text in place of the value.

@@ -22,7 +22,7 @@ type Breakpoint struct {
 // WhereInvalid is the Event of the point where a check became invalid.
 const WhereInvalid = "invalid"
 
-// faultPoint names the injection of a fault, which the record calls struck.
+// faultPoint names the injection of a fault.
 const faultPoint = "fault"
 
 // events are the kinds of event at which a run can stop.

@@ -24,7 +24,7 @@ type Registration struct {
 	Flags      *pflag.FlagSet
 }
 
-// AllRegistrations returns the words of all kinds, in the order in which a run names the kinds.
+// AllRegistrations returns the registrations of all kinds, in the order in which a run names the kinds.
 func AllRegistrations() []Registration {
 	return slices.Concat(registrationsOf(&reckon.Systems), registrationsOf(&reckon.Topologies), registrationsOf(&reckon.Workloads), registrationsOf(&reckon.Faults))
 }
@@ -46,7 +46,7 @@ func registrationsOf[T any](c *reckon.Catalogue[T]) (all []Registration) {
 	return all
 }
 
-// In reports whether w is one of the words, which may be comma lists.
+// In reports whether w is one of the arguments, which may be comma lists.
 func (w Registration) In(args []string) bool {
 	for _, list := range args {
 		for name := range strings.SplitSeq(list, ",") {
@@ -59,8 +59,8 @@ func (w Registration) In(args []string) bool {
 	return false
 }
 
-// AddArgFlags adds every flag that any word understands to fs. A flag of one name means the same for
-// every word, so the first one is enough to parse it.
+// AddArgFlags adds every flag that any registration understands to fs. A flag of one name means the same for
+// every registration, so the first one is enough to parse it.
 func AddArgFlags(fs *pflag.FlagSet) {
 	added := pflag.NewFlagSet("", pflag.ContinueOnError)
 	add := func(more *pflag.FlagSet) {

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
-// The list fits a terminal, and has every word with all that is said of it.
+// The list fits a terminal, and has every registration with all that is said of it.
 func TestListFitsATerminal(t *testing.T) {
 	var out strings.Builder
 	listFull(&out, cli.AllRegistrations())

@@ -77,7 +77,7 @@ func TestTheManualsMakeTargetsExist(t *testing.T) {
 	}
 }
 
-// Each line that begins with reckon names a command or words, and flags that the command takes.
+// Each line that begins with reckon names a command or a run's arguments, and flags that the command takes.
 func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 	t.Parallel()
 	root := newRoot()
@@ -116,7 +116,7 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 	}
 }
 
-// takes reports whether the command, or the words that follow it, understand the flag.
+// takes reports whether the command, or the arguments that follow it, understand the flag.
 func takes(cmd *cobra.Command, flag string) bool {
 	known := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cli.AddArgFlags(known)

@@ -9,7 +9,7 @@ import (
 )
 
 // A fault that has just been registered needs no other file: the tests that ask something of every
-// word pass with it, and each has asked it.
+// fault pass with it, and each has asked it.
 func TestNewFaultReachesEveryCommand(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-real registers one")

@@ -65,7 +65,7 @@ func TestNightlyPlans(t *testing.T) {
 	}
 }
 
-// Every fault word runs in the nightly: those that it does not name by `others`, with the flags of
+// Every fault runs in the nightly: those that it does not name by `others`, with the flags of
 // all or with their own trials.
 func TestNightlyHasEveryFault(t *testing.T) {
 	t.Parallel()
@@ -98,13 +98,13 @@ func TestNightlyFaultsOutlastTheirLimits(t *testing.T) {
 	}
 }
 
-// An axis is one of the four words, with the values that are to meet those of the others.
+// An axis is one of the four arguments, with the values that are to meet those of the others.
 type axis struct {
 	name   string
 	values []string
 }
 
-// Each value of each word meets each of the others' in a cell, where a run of the two would be
+// Each value of each argument meets each of the others' in a cell, where a run of the two would be
 // planned. Only simple and wan meet every fault, so another topology needs three cells: one on each version of etcd.
 func TestNightlyIsPairwise(t *testing.T) {
 	t.Parallel()
@@ -155,7 +155,7 @@ func TestNightlyIsPairwise(t *testing.T) {
 		if !slices.ContainsFunc(cells, func(c *matrix.Cell) bool {
 			return c.Args.System == "etcd" && c.Args.Topology == topology && c.Args.Fault == fault
 		}) {
-			t.Errorf("%s does not strike the newest etcd on %s", fault, topology)
+			t.Errorf("%s is not injected into the newest etcd on %s", fault, topology)
 		}
 	}
 }

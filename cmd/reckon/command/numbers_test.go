@@ -24,7 +24,7 @@ import (
 )
 
 // TestNumbersOfEveryFault works every number and finding of summary.json out again from the raw operations, on a
-// simulated run of every fault word. Real runs have the same done to them by TestFaults.
+// simulated run of every fault. Real runs have the same done to them by TestFaults.
 func TestNumbersOfEveryFault(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-real runs it")
@@ -42,7 +42,7 @@ func TestNumbersOfEveryFault(t *testing.T) {
 			flags := plan.Flags{"number-nodes": {nodes}, "duration": {"15s"}, "rate": {"60"}, "number-clients": {"2"}}
 			topology := "simple"
 			if reckon.FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only == reckon.RealOnly {
-				t.Skip("only real clusters can suffer it: TestFaults has it")
+				t.Skip("only real clusters support it: TestFaults has it")
 			}
 			if w.Name == "starve" {
 				t.Skip("simulated nodes have no process that could be limited")

@@ -110,7 +110,7 @@ func TestEarlierRunsAreRead(t *testing.T) {
 	}
 }
 
-// A run whose strikes this version would plan differently is judged by those that it had, and says so.
+// A run whose injections this version would plan differently is judged by those that it had, and says so.
 func TestRunsAreJudgedByTheirOwnPlan(t *testing.T) {
 	t.Parallel()
 	dir, reckon := recordingsOf(t, "50e335c")
@@ -121,7 +121,7 @@ func TestRunsAreJudgedByTheirOwnPlan(t *testing.T) {
 		t.Errorf("notes: %q", notes)
 	}
 	if p := s.Injections[0].Planned; p[1] != 5.2 {
-		t.Errorf("the strike is planned for %v", p)
+		t.Errorf("the injection is planned for %v", p)
 	}
 }
 

@@ -28,7 +28,7 @@ func TestScenariosAreComplete(t *testing.T) {
 	for _, c := range cells {
 		measured[fmt.Sprint(c.Args.System, " ", c.Args.Fault, " ", c.Flags["number-nodes"][0])] = true
 	}
-	published := map[string]string{} // the numbers of nodes of each word
+	published := map[string]string{} // the numbers of nodes of each fault
 	for _, row := range literature(t) {
 		published[row[0]] = row[1]
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// A flag is parsed once and given to every word that understands it, so it must mean the same to
+// A flag is parsed once and given to every registration that understands it, so it must mean the same to
 // all.
 func TestFlagsOfOneNameMeanTheSame(t *testing.T) {
 	first := map[string]*pflag.Flag{}

@@ -32,7 +32,7 @@ type faultRun struct {
 	flags      []string // more of them, each with its value after it
 	topology   string   // "": simple
 	load       string   // the workload; "": uniform
-	nodes      int      // 0: as the flags among the words say
+	nodes      int      // 0: as the flags among the arguments say
 	injections int      // how many there are, at least
 	invalid    bool     // the verdict must be invalid
 	want       []effect
@@ -47,14 +47,14 @@ type effect struct {
 
 // The effects. None is about speed: a slow machine is no defect of etcd.
 var (
-	// unseats: another leader, or another term, after the strike.
+	// unseats: another leader, or another term, after the injection.
 	unseats = effect{"unseats the leader", func(s results.Summary) string {
 		if s.Leaders.Changes == 0 {
 			return "the leader stayed"
 		}
 		return ""
 	}}
-	// keeps: the leader at the time of the strike still led when it was healed.
+	// keeps: the leader at the time of the injection still led when it was healed.
 	keeps = effect{"leaves the leader alone", func(s results.Summary) string {
 		injectedAt, healed := window(s)
 		for _, l := range s.Leaders.List {
@@ -72,17 +72,17 @@ var (
 		}
 		return ""
 	}}
-	// downUntilHealed: nothing was acknowledged in the second half of the strike, nor before it was
+	// downUntilHealed: nothing was acknowledged in the second half of the injection, nor before it was
 	// healed.
 	downUntilHealed = effect{"is down until the heal", func(s results.Summary) string {
 		injectedAt, healed := window(s)
 		endedEarly := s.Unavailability.Gap[1] < healed && !s.Unavailability.Lasted // a slow heal may outlast the load
 		if g := s.Unavailability.Gap; g[0] > (injectedAt+healed)/2 || endedEarly {
-			return fmt.Sprintf("struck from %.2f to %.2f s, and nothing acknowledged only from %.2f to %.2f s", injectedAt, healed, g[0], g[1])
+			return fmt.Sprintf("injected from %.2f to %.2f s, and nothing acknowledged only from %.2f to %.2f s", injectedAt, healed, g[0], g[1])
 		}
 		return ""
 	}}
-	// answers: something was acknowledged while it was struck, long after the strike: not all of
+	// answers: something was acknowledged during the fault, long after it began: not all of
 	// its second half was a gap.
 	answers = effect{"answers again before the heal", func(s results.Summary) string {
 		if downUntilHealed.seen(s) == "" {
@@ -142,7 +142,7 @@ var (
 	writesHang = effect{"acknowledges no write until the heal", func(s results.Summary) string {
 		injectedAt, healed := window(s)
 		if w := s.Outages.Writes; w == nil || w.At[0] > (injectedAt+healed)/2 || w.At[1] < healed {
-			return fmt.Sprintf("struck from %.2f to %.2f s, and the longest gap of writes is %+v", injectedAt, healed, w)
+			return fmt.Sprintf("injected from %.2f to %.2f s, and the longest gap of writes is %+v", injectedAt, healed, w)
 		}
 		return ""
 	}}
@@ -154,11 +154,11 @@ var (
 		}
 		return ""
 	}}
-	// inTurn: each strike began once the one before had ended.
-	inTurn = effect{"strikes one member after the other", func(s results.Summary) string {
+	// inTurn: each injection began once the one before had ended.
+	inTurn = effect{"affects one member after the other", func(s results.Summary) string {
 		for i := 1; i < len(s.Injections); i++ {
 			if begun, ended := s.Injections[i].Acted, s.Injections[i-1].Healed; begun == nil || ended == nil || *begun < *ended {
-				return fmt.Sprintf("strike %d began at %s, and the one before ended at %s", i+1, moment(begun), moment(ended))
+				return fmt.Sprintf("injection %d began at %s, and the one before ended at %s", i+1, moment(begun), moment(ended))
 			}
 		}
 		return ""
@@ -170,7 +170,7 @@ var (
 		}
 		return ""
 	}}
-	tellsWatchers = effect{"has every watch stream start anew", func(s results.Summary) string {
+	tellsWatchers = effect{"has every watch stream start again", func(s results.Summary) string {
 		if w := s.Findings.Watchers; w == nil || w.Told == 0 || w.Told != w.Open {
 			return fmt.Sprintf("%+v", w)
 		}
@@ -205,7 +205,7 @@ var (
 	}}
 )
 
-// window is from the first strike to the last heal, in seconds since the start of the load.
+// window is from the first injection to the last heal, in seconds since the start of the load.
 func window(s results.Summary) (injectedAt, healed float64) {
 	if s.FaultFrom == nil || s.FaultTo == nil {
 		return 0, 0
@@ -319,7 +319,7 @@ var faultRuns = []faultRun{
 	{args: `etcd --faults [{"fault":"leader","target":"follower","at":2,"for":3},{"fault":"pause","at":3,"for":3}]`, nodes: 5, injections: 2, want: []effect{unseats}},
 }
 
-// TestFaults injects faults into a real etcd, and wants the run to be valid, every strike and its
+// TestFaults injects faults into a real etcd, and wants the run to be valid, every injection and its
 // heal to be observed, and its effect.
 func TestFaults(t *testing.T) {
 	t.Parallel()
@@ -349,12 +349,12 @@ func runFault(t *testing.T, b faultRun) {
 		}
 	}
 	if len(s.Injections) < b.injections || b.injections == 0 && len(s.Injections) > 0 {
-		t.Errorf("%d strikes, want %d", len(s.Injections), b.injections)
+		t.Errorf("%d injections, want %d", len(s.Injections), b.injections)
 	}
 	for _, k := range s.Injections {
 		t.Logf("%s, %s to %s: %v", k.Detail, moment(k.InEffect), moment(k.Healed), k.Seen)
 		if k.InEffect == nil || k.Healed == nil || !k.Verified {
-			t.Errorf("%s: not seen to strike and to heal: %s", k.Name, k.Missed)
+			t.Errorf("%s: the injection or its heal was not observed: %s", k.Name, k.Missed)
 		}
 	}
 	for _, e := range b.want {
@@ -373,7 +373,7 @@ func moment(s *float64) string {
 }
 
 // runWithFault returns the summary of the run. Its election timeout is so short that two
-// elections, should the votes of the first be split, end within the strike, and so long that a load
+// elections, should the votes of the first be split, end within the injection, and so long that a load
 // generator which lags by 50 ms is no defect.
 func runWithFault(t *testing.T, b faultRun) (s results.Summary) {
 	return recordedBy(t, func(slow int) []string {
@@ -390,7 +390,7 @@ func runWithFault(t *testing.T, b faultRun) (s results.Summary) {
 	})
 }
 
-// command returns the words and flags of the run.
+// command returns the arguments and flags of the run.
 func (b faultRun) command() []string {
 	args := append(strings.Fields(b.args), b.flags...)
 	command := []string{args[0], cmp.Or(b.topology, "simple"), cmp.Or(b.load, "uniform")}
@@ -484,23 +484,23 @@ func recount(t *testing.T, dir string, s results.Summary, terminal string) {
 	t.Log(s.Answer)
 }
 
-// otherFaultRuns returns one for every word that neither the table above nor TestFaultsOnWorkers
-// has: the word alone on three nodes, or its own trial where it states one.
+// otherFaultRuns returns one for every fault that neither the table above nor TestFaultsOnWorkers
+// has: the fault alone on three nodes, or its own trial where it states one.
 func otherFaultRuns(t *testing.T) (all []faultRun) {
 	for _, w := range reckon.RealFaults() {
 		tried := slices.ContainsFunc(faultRuns, func(b faultRun) bool {
 			return slices.Contains(strings.FieldsFunc(b.args, func(r rune) bool { return strings.ContainsRune(" ,\"", r) }), w.Name)
 		})
 		tried = tried || slices.Contains(workerFaults, w.Name)
-		if !tried && w.Flags().Lookup("faults") == nil { // which has a word of its own, --faults
+		if !tried && w.Flags().Lookup("faults") == nil { // which has a flag of its own, --faults
 			all = append(all, faultRunOf(w))
 		}
 	}
 	return all
 }
 
-// faultRunOf returns the run of a word without an entry in the table: it strikes at least once,
-// every strike and heal is observed, and the run is valid.
+// faultRunOf returns the run of a fault without an entry in the table: it is injected at least once,
+// every injection and heal is observed, and the run is valid.
 func faultRunOf(w reckon.Word[reckon.Fault]) faultRun {
 	b := faultRun{args: "etcd " + w.Name, injections: 1}
 	if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
@@ -515,7 +515,7 @@ func faultRunOf(w reckon.Word[reckon.Fault]) faultRun {
 	return b
 }
 
-// Every fault word can be run though no test names it: alone on three nodes, or by the trial that
+// Every fault can be run though no test names it: alone on three nodes, or by the trial that
 // it states.
 func TestEveryFaultCanBeTried(t *testing.T) {
 	t.Parallel()
@@ -530,7 +530,7 @@ func TestEveryFaultCanBeTried(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v; a fault that three nodes under uniform do not suit needs a Trial", w.Name, err)
 		} else if len(p.Injections) == 0 && w.Name != "none" {
-			t.Errorf("%s strikes nothing in %v", w.Name, command)
+			t.Errorf("%s injects nothing in %v", w.Name, command)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// workerFaults are the words that TestFaultsOnWorkers runs.
+// workerFaults are the faults that TestFaultsOnWorkers runs.
 var workerFaults = []string{"corrupt-data", "kill-worker"}
 
 // TestFaultsOnWorkers damages the tree of a worker in every way there is, and kills one in the
@@ -34,7 +34,7 @@ func TestFaultsOnWorkers(t *testing.T) {
 			t.Fatalf("%s: %s %v %v", s.Verdict, s.Reason, s.Inconclusive, s.Checks)
 		}
 		if len(s.Injections) != 1 || !s.Injections[0].Verified {
-			t.Fatalf("strikes: %+v", s.Injections)
+			t.Fatalf("injections: %+v", s.Injections)
 		}
 		t.Log(s.Injections[0].Seen)
 		seen := strings.Join(s.Injections[0].Seen, "\n")
@@ -57,7 +57,7 @@ func workerRun(t *testing.T, workload string, fault ...string) results.Summary {
 }
 
 // damaged wants the run to be invalid for the damage alone, and to name exactly the paths that the
-// strike damaged; of a file tree also where wrong bytes come from.
+// injection damaged; of a file tree also where wrong bytes come from.
 func damaged(t *testing.T, workload, kind string, s results.Summary) {
 	if s.Verdict != results.StatusInvalid || len(s.Injections) != 1 || !s.Injections[0].Verified || s.Kibishii == nil {
 		t.Fatalf("%s: %s %v %+v %v", s.Verdict, s.Reason, s.Inconclusive, s.Injections, s.Checks)

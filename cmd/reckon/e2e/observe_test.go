@@ -366,7 +366,7 @@ func TestObserve(t *testing.T) {
 		t.Errorf("the answer lacks %s: %s", want, sum.Answer)
 	}
 	if len(sum.Injections) != 1 || !sum.Injections[0].Marked || sum.Injections[0].Healed == nil {
-		t.Errorf("strikes: %+v", sum.Injections)
+		t.Errorf("injections: %+v", sum.Injections)
 	}
 	s.says(s.said, "after the load every endpoint served") // one may be a load balancer
 	if len(h.Changes) < 100 || len(sum.Members) != 3 {
@@ -461,7 +461,7 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 	s.mark(2, run, "too late")
 	sum, _ := s.recorded(run)
 	if len(sum.Injections) != 1 || sum.Injections[0].Fault != "cut the link to <b>dc2</b>" || sum.Injections[0].Healed == nil {
-		t.Errorf("strikes %+v", sum.Injections)
+		t.Errorf("injections %+v", sum.Injections)
 	}
 	page, err := os.ReadFile(filepath.Join(run, results.ReportFile))
 	if err != nil || bytes.Contains(page, []byte("<b>dc2")) || !bytes.Contains(page, []byte("dc2")) {

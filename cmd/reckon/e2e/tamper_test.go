@@ -20,7 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// TestTampering strikes the harness's own processes, and the system's behind the harness's back, in
+// TestTampering disturbs the harness's own processes, and the system's behind the harness's back, in
 // the middle of a load. Such a run is never a result, and says why; but a store that crashes has
 // broken a promise.
 func TestTampering(t *testing.T) {
@@ -99,7 +99,7 @@ func TestTampering(t *testing.T) {
 	}
 }
 
-// TestDriverDiesDuringAFault kills a load driver while the leader is held dead: the strike is
+// TestDriverDiesDuringAFault kills a load driver while the leader is held dead: the injection is
 // healed, what was recorded until then is kept, the other driver among it, and the run is no
 // result.
 func TestDriverDiesDuringAFault(t *testing.T) {

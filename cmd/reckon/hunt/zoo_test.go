@@ -97,7 +97,7 @@ func TestContinue(t *testing.T) {
 	}
 }
 
-// The word that a server is compared by is the one on record, however it was typed.
+// The system argument that a server is compared by is the one on record, however it was typed.
 func TestExactArgument(t *testing.T) {
 	if err := launch.Possible(); err != nil {
 		testenv.Skip(t, err)

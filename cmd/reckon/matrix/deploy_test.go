@@ -18,7 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
-var update = flag.Bool("update", false, "write deploy/ anew")
+var update = flag.Bool("update", false, "write deploy/ again")
 
 // deploy/ has what --submit prints for examples/matrix.yaml, for people who read before they
 // install.

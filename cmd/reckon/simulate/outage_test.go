@@ -27,7 +27,7 @@ import (
 	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
-// simulated simulates the words, with flags as "name=value", and returns the record and its summary.
+// simulated simulates the arguments, with flags as "name=value", and returns the record and its summary.
 func simulated(t *testing.T, args string, seed int, flags ...string) (*history.History, summary.Info, results.Summary) {
 	t.Helper()
 	w := strings.Fields(args)
@@ -108,9 +108,9 @@ func TestHeadline(t *testing.T) {
 				t.Error(w)
 			}
 			for i, r := range s.Unavailability.Recoveries { // the words and the number are one
-				args := scorecard.RecoveryText(s, i)
-				if r.Took != nil && r.Kind != results.RecoveredNoOutage && !strings.Contains(args, human.Length(*r.Took)) {
-					t.Errorf("strike %d: %q, took_ms %v", i+1, args, *r.Took)
+				text := scorecard.RecoveryText(s, i)
+				if r.Took != nil && r.Kind != results.RecoveredNoOutage && !strings.Contains(text, human.Length(*r.Took)) {
+					t.Errorf("injection %d: %q, took_ms %v", i+1, text, *r.Took)
 				}
 			}
 		})

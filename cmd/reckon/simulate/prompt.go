@@ -23,7 +23,7 @@ import (
 // errGo lets time go on.
 var errGo = errors.New("time goes on")
 
-// called is a test face that was called at the prompt, and can be undone.
+// called is a fault hook that was called at the prompt, and can be undone.
 type called struct {
 	call world.Call
 	undo func()
@@ -175,12 +175,12 @@ func (d *debugger) atHost(_ context.Context, first, rest string) (bool, error) {
 	return true, d.eval(first + " " + rest)
 }
 
-// subjected reports whether test faces can be called of the word.
+// subjected reports whether the word can be the subject of a fault hook.
 func (d *debugger) subjected(word string) bool {
 	return d.cluster.Network.Number(word) >= 0 || strings.ContainsAny(word, ">,") || word == "leader"
 }
 
-// complete completes the names of test faces, and leaves other lines to the function.
+// complete completes the names of fault hooks, and leaves other lines to the function.
 func (d *debugger) complete(others func([]string, string) []string) func([]string, string) []string {
 	return func(before []string, last string) (all []string) {
 		if !d.subjected(before[0]) {

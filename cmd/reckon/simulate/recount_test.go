@@ -219,7 +219,7 @@ func TestOutagesAreWhatClientsMet(t *testing.T) {
 		what, args string
 		flags      []string
 		want       []string // outages of the load
-		withinSLO  float64  // most milliseconds within which an operation is good
+		withinSLO  float64  // the highest SLO limit, in milliseconds
 	}{
 		{"one operation that waits is no outage", "etcd simple lease pause", []string{"duration=20s", leasesInWaves}, []string{"1.9 s from 6.7 s"}, 5000},
 		{"slow is not down", "etcd simple uniform slow-link", []string{"duration=30s"}, nil, 5000},

@@ -26,7 +26,7 @@ func TestConditions(t *testing.T) {
 		holds bool
 	}{
 		{"created", Read, 5, []Condition{number(keyA, created, "=", 3)}, true},
-		{"not created anew", Read, 5, []Condition{number(keyA, created, "=", 5)}, false},
+		{"not created again", Read, 5, []Condition{number(keyA, created, "=", 5)}, false},
 		{"modified", Read, 5, []Condition{number(keyA, modified, "=", 5)}, true},
 		{"a write sees the previous revision", Wrote, 5, []Condition{number(keyA, modified, "=", 3)}, true},
 		{"a key that the write creates", Wrote, 3, []Condition{number(keyA, created, "=", 0)}, true},

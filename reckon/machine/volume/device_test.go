@@ -111,7 +111,9 @@ func TestFlaws(t *testing.T) {
 	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskAllRequests} {
 		with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing, On: on, Share: 1}})
 		r, w, f := ask()
-		if (r != nil) != (on == reckon.DiskReads || on == reckon.DiskAllRequests) || (w != nil) != (on == reckon.DiskWrites || on == reckon.DiskAllRequests) || (f != nil) != (on == reckon.DiskFlushes || on == reckon.DiskAllRequests) {
+		fails := func(kind reckon.DiskRequest) bool { return on == kind || on == reckon.DiskAllRequests }
+		if (r != nil) != fails(reckon.DiskReads) || (w != nil) != fails(reckon.DiskWrites) ||
+			(f != nil) != fails(reckon.DiskFlushes) {
 			t.Errorf("failing %s: %v %v %v", on, r, w, f)
 		}
 	}

@@ -24,8 +24,8 @@ func losesFlushes(f *deviceFlaw) bool { return f.Kind == reckon.DiskLying }
 // isStall reports whether the fault blocks all requests.
 func isStall(f *deviceFlaw) bool { return f.Kind == reckon.DiskStalled }
 
-// Inject injects the disk fault, which lasts until end is called. If the disk must be remounted, Suffer or end calls
-// stop to end the process that uses it, and the caller restarts that process afterwards. Suffer and end both return an
+// Inject injects the disk fault, which lasts until end is called. If the disk must be remounted, Inject or end calls
+// stop to end the process that uses it, and the caller restarts that process afterwards. Inject and end both return an
 // observation that is independent of the mechanism that injects the fault.
 func (v *Volume) Inject(
 	t reckon.DiskFault, stop func() error,

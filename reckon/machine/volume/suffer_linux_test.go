@@ -29,7 +29,7 @@ func served(t testing.TB) (v *Volume, log string) {
 	return v, log
 }
 
-// Every trouble is seen while the disk suffers it and not afterwards, and the data survive it.
+// Every disk fault is seen while it is in effect and not afterwards, and the data survive it.
 func TestDiskFaults(t *testing.T) {
 	v, log := served(t)
 	before, err := os.ReadFile(log)
@@ -157,7 +157,7 @@ func TestStalledDiskEnds(t *testing.T) {
 	}
 }
 
-// The end of another trouble does not wait for a disk that stalls.
+// The end of another fault does not wait for a disk that stalls.
 func TestStalledDiskHasOtherFaults(t *testing.T) {
 	v, _ := served(t)
 	for _, other := range []reckon.DiskFault{{Kind: reckon.DiskSlow, Delay: 60 * time.Millisecond}, {Kind: reckon.DiskTearing}} {

@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
 
-var update = flag.Bool("update", false, "make the empty file system anew, with mke2fs")
+var update = flag.Bool("update", false, "make the empty file system again, with mke2fs")
 
 // need skips the test where no volume can be made.
 func need(t testing.TB) {
@@ -213,7 +213,7 @@ func syncAll(at string) error {
 	return errors.Join(unix.Syncfs(int(f.Fd())), f.Close())
 }
 
-// With -update, the empty file system is made anew.
+// With -update, the empty file system is made again.
 func TestTemplate(t *testing.T) {
 	image := filepath.Join(t.TempDir(), "image")
 	if err := Format(image); err != nil {

@@ -15,12 +15,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// script is a fault that is a list of strikes.
+// script is a fault that is a list of injections.
 type script []reckon.Strike
 
 func (s script) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike { return s }
 
-// injectionAt returns a strike that calls do.
+// injectionAt returns an injection that calls do.
 func injectionAt(from, to int, do func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error)) reckon.Strike {
 	return reckon.Strike{From: time.Duration(from) * time.Second, To: time.Duration(to) * time.Second, Name: "strike", Inject: do}
 }

@@ -1,4 +1,4 @@
-// Package simplify reduces the words and flags of a run that fails to fewer and plainer ones with which
+// Package simplify reduces the arguments and flags of a run that fails to fewer and plainer ones with which
 // it still does. It is pure: whether a run fails is asked of the caller.
 package simplify
 
@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
 
-// A Case is a run as it is called: its words, and the flags that are given.
+// A Case is a run as it is called: its arguments, and the flags that are given.
 type Case struct {
 	Args  plan.Args
 	Flags plan.Flags

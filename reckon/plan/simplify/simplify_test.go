@@ -15,7 +15,7 @@ func TestReduceToNoFault(t *testing.T) {
 	runs := 0
 	small := Reduce(c, func(c Case) bool {
 		runs++
-		return c.Args.Fault != "none" || len(c.Flags["mtbf"]) == 0 // which the word none refuses
+		return c.Args.Fault != "none" || len(c.Flags["mtbf"]) == 0 // which the fault none refuses
 	})
 	if got := strings.Join(small.Arguments(), " "); !strings.HasPrefix(got, "etcd simple uniform none") || runs > 12 {
 		t.Errorf("%s after %d runs", got, runs)

@@ -69,7 +69,7 @@ func Summary(fault string) string {
 	return w.Summary
 }
 
-// Has reports whether the fault has any of the traits. For an injection of a stored run, use results.Strike.Has,
+// Has reports whether the fault has any of the traits. For an injection of a stored run, use results.Injection.Has,
 // because this program may lack the fault.
 func Has(fault string, t reckon.Trait) bool {
 	if w, ok := registered(fault); ok {

@@ -65,14 +65,14 @@ func TestExpiredAndKilled(t *testing.T) {
 	}
 }
 
-// unseen is a strike of which nothing is recorded.
+// unseen is an injection of which nothing is recorded.
 type unseen struct{ Injection }
 
 func (unseen) Begin()                               {}
 func (unseen) Number() int                          { return 0 }
 func (unseen) Verified(history.End, string, string) {}
 
-// A certificate has expired while any strike wants that.
+// A certificate has expired while any injection wants that.
 func TestExpiredTwice(t *testing.T) {
 	o := operate(t, "n2")
 	var heal []func(context.Context) error

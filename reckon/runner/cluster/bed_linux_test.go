@@ -87,7 +87,7 @@ func newBed(t *testing.T, names ...string) *bed {
 
 func discardLog(string) (io.WriteCloser, error) { return nopCloser{io.Discard}, nil }
 
-// A injectFunc is a Harmer that applies any fault alike.
+// An injectFunc is a NodeInjector that applies any fault alike.
 type injectFunc func(Process) (end func() (string, error), seen string, err error)
 
 func (f injectFunc) Inject(p Process, _ reckon.NodeFault) (func() (string, error), string, error) {

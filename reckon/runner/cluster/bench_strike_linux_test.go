@@ -46,7 +46,7 @@ func (victims) Command(reckon.Member, []reckon.Member) reckon.Command {
 	return reckon.Command{Args: []string{"test-victim"}}
 }
 
-// BenchmarkInjection measures from the planned instant of a strike to the strike in effect, the leader
+// BenchmarkInjection measures from the planned instant of an injection to the injection in effect, the leader
 // known, on real hosts. The promise is of the median of 100: a cut at most 2 ms, a kill at most 5
 // ms.
 func BenchmarkInjection(b *testing.B) {
@@ -74,7 +74,7 @@ func BenchmarkInjection(b *testing.B) {
 	})
 }
 
-// benchCount is how many strikes a measurement is of; benchApart how far they are from each other.
+// benchCount is how many injections a measurement is of; benchApart how far they are from each other.
 const (
 	benchCount = 100
 	benchApart = 60 * time.Millisecond
@@ -93,7 +93,7 @@ func benchInjections(b *testing.B, inject func(context.Context, reckon.Cluster) 
 	b.ReportMetric(float64(len(late)), "strikes")
 }
 
-// injectOften carries out strikes as a run does, and returns how long after its planned instant
+// injectOften carries out injections as a run does, and returns how long after its planned instant
 // each was in effect.
 func injectOften(b *testing.B, inject func(context.Context, reckon.Cluster) (reckon.Injection, error)) (late []time.Duration) {
 	hosttest.Need(b)
@@ -105,7 +105,7 @@ func injectOften(b *testing.B, inject func(context.Context, reckon.Cluster) (rec
 		defer mu.Unlock()
 		switch e.Kind {
 		case history.Missed:
-			b.Errorf("strike %v missed: %s", e.Data["strike"], e.Detail)
+			b.Errorf("injection %v missed: %s", e.Data["strike"], e.Detail)
 		case history.Injected:
 			late = append(late, e.At-start-time.Duration(e.Data["planned_from"]*1e9))
 		}

@@ -110,7 +110,7 @@ func TestLateAnswerOfAKilledNode(t *testing.T) {
 	}
 }
 
-// One that someone else has stopped makes the run no result; one that a strike holds paused does
+// One that someone else has stopped makes the run no result; one that an injection holds paused does
 // not.
 func TestStoppedByAnother(t *testing.T) {
 	b := newBed(t, "n1")
@@ -277,7 +277,7 @@ func TestHoldsSayWhatIs(t *testing.T) {
 	}
 }
 
-// A pause that someone undid behind the cluster's back is not claimed by the next strike.
+// A pause that someone undid behind the cluster's back is not claimed by the next injection.
 func TestAPauseIsLookedAt(t *testing.T) {
 	b := newBed(t, "n1")
 	b.hold(t, 0, reckon.Paused)
@@ -293,7 +293,7 @@ func TestAPauseIsLookedAt(t *testing.T) {
 	}
 }
 
-// A harm that starts the process again leaves it as other strikes hold it.
+// A node fault that starts the process again leaves it as other injections hold it.
 func TestAnImpairedNodeStaysPaused(t *testing.T) {
 	b := newBed(t, "n1")
 	b.NodeInjector = injectFunc(func(p Process) (func() (string, error), string, error) {
@@ -305,7 +305,7 @@ func TestAnImpairedNodeStaysPaused(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := b.state(t, "n1"); got != "T" {
-		t.Errorf("started again by the harm: state %q", got)
+		t.Errorf("started again by the node fault: state %q", got)
 	}
 	if err := end(t.Context()); err != nil {
 		t.Fatal(err)
@@ -319,7 +319,7 @@ func TestAnImpairedNodeStaysPaused(t *testing.T) {
 	}
 }
 
-// A process that had ended by itself was not killed by the strike.
+// A process that had ended by itself was not killed by the injection.
 func TestNobodyKillsWhatHasEnded(t *testing.T) {
 	b := newBed(t, "n1")
 	n := b.find("n1")
@@ -331,7 +331,7 @@ func TestNobodyKillsWhatHasEnded(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if left := b.Undo(t.Context(), 0); left != "" {
-		t.Errorf("a strike that failed left %s", left)
+		t.Errorf("an injection that failed left %s", left)
 	}
 	b.hold(t, clusterstate.ByHand, reckon.Dead)() // people start it again so
 	if got := b.settledState(t, "S"); got != "S" {
@@ -361,7 +361,7 @@ func TestHoldAll(t *testing.T) {
 	}
 	n2 := b.find("n2")
 	n2.mu.Lock()
-	n2.killed = true // its end is no event: it is to be found at the strike
+	n2.killed = true // its end is no event: it is to be found at the injection
 	n2.mu.Unlock()
 	if err := n2.process.Kill(); err != nil {
 		t.Fatal(err)

@@ -17,7 +17,7 @@ type NodeInjector interface {
 	Inject(p Process, h reckon.NodeFault) (end func() (seen string, err error), seen string, err error)
 }
 
-// A Process is the process of a member, as a Harmer acts on it.
+// A Process is the process of a member, as a NodeInjector acts on it.
 type Process interface {
 	Name() string
 	PID() int

@@ -21,7 +21,7 @@ const exited = "down n1 signal: aborted, after: "
 // injectDiskFault applies a disk fault to n1 that does nothing, or fails with the error.
 func (b *bed) injectDiskFault(t *testing.T, diskFault reckon.DiskFault, fails error) (func(context.Context) error, error) {
 	b.NodeInjector = injectFunc(func(Process) (func() (string, error), string, error) {
-		return func() (string, error) { return "mended", nil }, "harmed", fails
+		return func() (string, error) { return "mended", nil }, "injected", fails
 	})
 	fault := reckon.NodeFault{Kind: reckon.FaultyDisk, Disk: diskFault}
 	return b.ViewFor(0, nil).Nodes()[0].Inject(t.Context(), fault)
@@ -116,7 +116,8 @@ func TestFaultsThatANodeCannotHave(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(err), "no disk of its own") {
 		t.Errorf("a power cut of a dead node without a disk: got %v", err)
 	}
-	if _, err := b.injectDiskFault(t, reckon.DiskFault{Kind: reckon.DiskSlow}, nil); fmt.Sprint(err) != "n1: it is dead" {
+	slow := reckon.DiskFault{Kind: reckon.DiskSlow}
+	if _, err := b.injectDiskFault(t, slow, nil); fmt.Sprint(err) != "n1: it is dead" {
 		t.Errorf("a slow disk on a dead node: got %v", err)
 	}
 }

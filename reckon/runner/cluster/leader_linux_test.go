@@ -22,7 +22,7 @@ func TestALeaderThatCameBack(t *testing.T) {
 	}
 }
 
-// Strikes that are due together are told who led before any of them struck, and how the nodes were.
+// Injections that are due together are told who led before any of them acted, and how the nodes were.
 func TestTheSnapshotIsOfBefore(t *testing.T) {
 	b := newBed(t, "n1", "n2")
 	b.find("n1").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
@@ -39,12 +39,12 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 		t.Errorf("the second is told that %v led, %v", n, err)
 	}
 	if got := b.ViewFor(2, b.TakeSnapshot()).Nodes()[0].State(); got != reckon.Dead {
-		t.Errorf("a later strike is told that n1 is %s", got)
+		t.Errorf("a later injection is told that n1 is %s", got)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if n, err := b.ViewFor(2, b.TakeSnapshot()).Leader(ctx); err == nil {
-		t.Errorf("a later strike is told that %s leads", n.Name())
+		t.Errorf("a later injection is told that %s leads", n.Name())
 	}
 	later := b.TakeSnapshot() // has no leader, so its views share the first that one of them finds
 	b.find("n2").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 2}, nil)
@@ -57,7 +57,7 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 	}
 }
 
-// No leader for twenty election timeouts is an error that has the strike be told anew.
+// No leader for twenty election timeouts is an error that gives the injection a new snapshot.
 func TestNoLeader(t *testing.T) {
 	b := newBed(t, "n1")
 	b.ElectionTimeout = time.Millisecond
@@ -66,7 +66,7 @@ func TestNoLeader(t *testing.T) {
 	}
 }
 
-// What a strike does first is known to the instant before it was done, however long it then takes
+// What an injection does first is known to the instant before it was done, however long it then takes
 // to be seen.
 func TestWhenAViewActed(t *testing.T) {
 	b := newBed(t, "n1")

@@ -13,7 +13,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// Flapping links are witnessed each time, however soon they are healed, and the strikes do not wait
+// Flapping links are witnessed each time, however soon they are healed, and the injections do not wait
 // for it.
 func TestFlappingIsVerified(t *testing.T) {
 	t.Parallel()

@@ -26,7 +26,7 @@ import (
 //
 // Package link works out what probes of a path may measure.
 
-// A Injection is the fault injection for which the links are changed. In a run, it is a cluster.View.
+// An Injection is the fault injection for which the links are changed. In a run, it is a cluster.View.
 type Injection interface {
 	Number() int
 	// Begin notes that the injection is about to act.

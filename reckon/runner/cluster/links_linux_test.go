@@ -27,7 +27,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
-// cut cuts the paths as strike i and returns its heal.
+// cut cuts the paths as injection i and returns its heal.
 func (l *linkLab) cut(i int, mode reckon.CutMode, paths ...link.Path) (heal func()) {
 	l.Helper()
 	h, err := l.links.Cut(l.Context(), labInjection{l, i}, paths, mode)
@@ -37,7 +37,7 @@ func (l *linkLab) cut(i int, mode reckon.CutMode, paths ...link.Path) (heal func
 	return l.took(i, h)
 }
 
-// took records that strike i took effect and returns its heal.
+// took records that injection i took effect and returns its heal.
 func (l *linkLab) took(i int, h func(context.Context) error) (heal func()) {
 	data := map[string]float64{"strike": float64(i)}
 	l.Event(history.Event{Kind: history.Injected, Data: data})
@@ -273,7 +273,7 @@ func testLinkDown(t *testing.T, l *linkLab) {
 	first()
 	l.verifier.Wait()
 	if _, err := l.hosts["n1"].Dial(t.Context(), "tcp", l.hosts["n2"].Port().Addr.String()+":1"); !errors.Is(err, syscall.ENETUNREACH) {
-		t.Errorf("while another strike holds it down, who sends is told %v", err)
+		t.Errorf("while another injection holds it down, who sends is told %v", err)
 	}
 	second()
 	dropped()
@@ -291,11 +291,11 @@ func testLinkDown(t *testing.T, l *linkLab) {
 		seen := strings.Join(injections[i].Seen, "; ")
 		for w := range strings.SplitSeq(want, "; ") {
 			if !strings.Contains(seen, w) {
-				t.Errorf("strike %d: nobody saw %q in %s", i, w, seen)
+				t.Errorf("injection %d: nobody saw %q in %s", i, w, seen)
 			}
 		}
 		if !injections[i].Verified {
-			t.Errorf("strike %d is not verified: %s", i, seen)
+			t.Errorf("injection %d is not verified: %s", i, seen)
 		}
 	}
 }

@@ -140,7 +140,7 @@ func (l *linkLab) survey(plan link.Matrix) {
 	}
 }
 
-// inject lays the overlay as strike i and returns its heal.
+// inject lays the overlay as injection i and returns its heal.
 func (l *linkLab) inject(i int, overlay link.Matrix) (heal func()) {
 	l.Helper()
 	h, err := l.links.Degrade(l.Context(), labInjection{l, i}, overlay)
@@ -254,7 +254,7 @@ var wires = link.Matrix{
 	path("n3", "n1"): {Delay: 2 * millisecond}, path("n2", "n3"): {Delay: 2 * millisecond}, path("n3", "n2"): {Delay: 2 * millisecond},
 }
 
-// Strikes on links are seen to take effect and to end, without those who strike doing anything for
+// Injections on links are seen to take effect and to end, without the injector doing anything for
 // it.
 func TestLinkInjectionsAreVerified(t *testing.T) {
 	cut := link.Cut([]string{"n1"}, []string{"n2"})
@@ -262,7 +262,7 @@ func TestLinkInjectionsAreVerified(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		do   func(l *linkLab)
-		want []string // for each strike, what was seen
+		want []string // for each injection, what was seen
 	}{
 		{"a cut", func(l *linkLab) { l.inject(0, cut)() }, []string{"10 probes on n1>n2 n2>n1 were cut and none arrived; probes still pass n1>n3", "probes pass n1>n2 n2>n1"}},
 		{"one way", func(l *linkLab) { l.inject(0, link.Matrix{path("n1", "n2"): {Cut: true}})() }, []string{"5 probes on n1>n2 were cut", "probes still pass n1>n3"}},
@@ -366,7 +366,7 @@ func TestCutsTooMuch(t *testing.T) {
 	}
 }
 
-// allSeen wants every strike seen, and nothing found out.
+// allSeen wants every injection seen, and nothing found out.
 func (l *linkLab) allSeen() {
 	l.Helper()
 	why, injections := l.verdict()
@@ -375,7 +375,7 @@ func (l *linkLab) allSeen() {
 	}
 	for i, s := range injections {
 		if !s.Verified {
-			l.Errorf("strike %d was not seen: %v", i, s.Seen)
+			l.Errorf("injection %d was not seen: %v", i, s.Seen)
 		}
 	}
 }

@@ -51,7 +51,7 @@ func workerViewOf(w worker.Worker) (*View, *[]string) {
 }
 
 // A worker is healed when its process runs: that it is back at work, which may need all that is
-// struck to be healed, is seen later. A strike acts when the signal is sent, or the tree is
+// injected to be healed, is seen later. An injection acts when the signal is sent, or the tree is
 // touched, and not when it begins to wait for the moment.
 func TestWorkersAreHealedWhenTheyRun(t *testing.T) {
 	for _, c := range []struct {

@@ -57,7 +57,7 @@ func (h *Holds) Others(s reckon.State, injection int) []int {
 	return withoutOne(h.injections[s], injection)
 }
 
-// withoutOne returns a copy of strikes without the first occurrence of strike.
+// withoutOne returns a copy of injections without the first occurrence of injection.
 func withoutOne(injections []int, injection int) []int {
 	i := slices.Index(injections, injection)
 	if i < 0 {

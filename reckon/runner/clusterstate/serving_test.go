@@ -26,7 +26,7 @@ func transcript(s reckon.Serving, script string) string {
 		for _, e := range events {
 			if e.Kind == history.Served {
 				n, _ := e.InjectionNumber()
-				fmt.Fprintf(&out, "%s served at %v, %v after strike %d\n", e.Subject, e.At, e.After(), n)
+				fmt.Fprintf(&out, "%s served at %v, %v after injection %d\n", e.Subject, e.At, e.After(), n)
 			}
 		}
 	}
@@ -93,17 +93,19 @@ func TestWhoServes(t *testing.T) {
 		{"nobody leads", serving("5") + "read n3 5 5\nwrite n3 5 5\nleads nobody 6\nsettled 4 6", "no node leads\n"},
 		{"the leader is new", serving("5") + "read n3 5 5\nwrite n3 5 5\nleads n1 6\nsettled 4 7", "n1 has led for only 1s\n"},
 		{"who leads has not been asked since", "leads n1 1\n" + serving("5") + "read n3 5 5\nwrite n3 5 5\nsettled 4 8", "n1 has not been asked who leads since\n"},
-		{"a killed node has to be answered anew",
+		{"a killed node has to be answered again",
 			"leads n1 1\n" + serving("5") + "read n3 5 5\nwrite n3 5 5\nkill n3 6\nleads n1 8\nsettled 4 8", "n3 does not serve: a get through it alone is not answered\n"},
 
 		{"n3 is cut off, and answers long after the heal; n1 and n2, whose links changed as well, served all along",
 			"read n1 4 4\nread n2 4 4\nread n3 4 4\nnoread n3 5 7\nread n1 13.8 13.8\nread n2 13.8 13.8\nread n1 13.9 13.9\nread n2 13.9 13.9\nuncut n3 14\nread n1 14.1 14.1\nread n2 14.1 14.1\nnoread n3 14.2 16\nread n3 28 28.4\nread n3 30 30",
-			"n3 served at 28.4s, 14.4s after strike 0\n"},
-		{"an operation from before the heal is answered after it", "read n3 4 4\nuncut n3 14\nread n3 13 14.5", "n3 served at 14.5s, 500ms after strike 0\n"},
-		{"the answer comes as the heal is recorded", "read n3 4 4\nread n3 13.95 13.98\nuncut n3 14\nread n3 14.1 14.1", "n3 served at 13.98s, 0s after strike 0\n"},
+			"n3 served at 28.4s, 14.4s after injection 0\n"},
+		{"an operation from before the heal is answered after it", "read n3 4 4\nuncut n3 14\nread n3 13 14.5", "n3 served at 14.5s, 500ms after injection 0\n"},
+		{"the answer comes as the heal is recorded", "read n3 4 4\nread n3 13.95 13.98\nuncut n3 14\nread n3 14.1 14.1", "n3 served at 13.98s, 0s after injection 0\n"},
 		{"it was back before the heal", "read n3 4 4\nread n3 9 9\nuncut n3 9.5\nread n3 9.6 9.6", ""},
-		{"a killed one is reported however soon it is back", "read n3 4 4\nkill n3 4.1\nrelease n3 4.2\nread n3 4.3 4.5", "n3 served at 4.5s, 300ms after strike 1\n"},
-		{"killed and cut off: each strike has its own heal", "read n3 4 4\nkill n3 5\nuncut n3 8\nrelease n3 9\nread n3 10 11", "n3 served at 11s, 3s after strike 0\nn3 served at 11s, 2s after strike 1\n"},
+		{"a killed one is reported however soon it is back", "read n3 4 4\nkill n3 4.1\nrelease n3 4.2\nread n3 4.3 4.5", "n3 served at 4.5s, 300ms after injection 1\n"},
+		{"killed and cut off: each injection has its own heal",
+			"read n3 4 4\nkill n3 5\nuncut n3 8\nrelease n3 9\nread n3 10 11",
+			"n3 served at 11s, 3s after injection 0\nn3 served at 11s, 2s after injection 1\n"},
 		{"a failed write does not mean that it serves", "read n3 4 4\nuncut n3 14\nnowrite n3 15 16", ""},
 	} {
 		if got := transcript(reckon.Serving{Read: "a get"}, c.script); got != c.want {

@@ -72,7 +72,7 @@ func resultFrame(kind string, submitted, returned, expected float64) string {
 	})))
 }
 
-// Results that come in any order find their operations; what is doubtful is refused.
+// Results that come in any order find their operations; what is ambiguous is refused.
 func TestMatch(t *testing.T) {
 	schedule := []reckon.Op{{Kind: history.Write, Key: "a", Value: "1", Due: 0}, {Kind: history.Read, Key: "b", Due: 10 * time.Millisecond}, {Kind: history.Write, Key: "c", Value: "2", Due: 20 * time.Millisecond}}
 	results := func(lines ...string) (all []result) {

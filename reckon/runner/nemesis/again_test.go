@@ -19,7 +19,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/nemesis"
 )
 
-// toldCluster is a cluster as a strike is told that it is; its first cut fails.
+// toldCluster is a cluster as an injection is told that it is; its first cut fails.
 type toldCluster struct {
 	reckon.Cluster
 	shown *clusterstate.Snapshot
@@ -54,7 +54,7 @@ func (n toldNode) Name() string { return n.name }
 
 func (n toldNode) State() reckon.State { return n.c.shown.State(n.name) }
 
-// A fault that is tried again strikes whom it was to strike, though another of the same instant has
+// A fault that is tried again keeps its target, though another of the same instant has
 // killed that one meanwhile. One whose leader was dead before looks who leads now.
 func TestAFaultThatIsTriedAgain(t *testing.T) {
 	w, err := reckon.Faults.Lookup("isolate")
@@ -81,7 +81,7 @@ func TestAFaultThatIsTriedAgain(t *testing.T) {
 	}
 }
 
-// inject lets a nemesis inject the strike into clusters that the function makes of what it is
+// inject lets a nemesis inject the fault into clusters that the function makes of what it is
 // shown: the first snapshot, and the second where it is tried again. It returns what was recorded
 // of it.
 func inject(t *testing.T, s reckon.Strike, first, second *clusterstate.Snapshot, on func(*clusterstate.Snapshot) reckon.Cluster) (recorded history.Event) {

@@ -22,7 +22,7 @@ type since struct{ t time.Time }
 
 func (s since) Now() time.Duration { return time.Since(s.t) }
 
-// transcript runs the strikes against a cluster that only takes notes, in
+// transcript runs the injections against a cluster that only takes notes, in
 // virtual time, and returns what was recorded.
 func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, injections ...plan.Injection) string {
 	t.Helper()
@@ -78,7 +78,7 @@ func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, 
 	return out
 }
 
-// takes returns a strike whose injection takes that long.
+// takes returns a planned injection that takes that long.
 func takes(fault string, from, to, d time.Duration) plan.Injection {
 	return plan.Injection{Fault: fault, Queue: fault, Strike: reckon.Strike{From: from, To: to, Inject: func(ctx context.Context, _ reckon.Cluster) (reckon.Injection, error) {
 		select {
@@ -90,7 +90,7 @@ func takes(fault string, from, to, d time.Duration) plan.Injection {
 	}}}
 }
 
-// A heal that lasts beyond the load, as the defragmentation of a large database may, leaves no strike unexplained.
+// A heal that lasts beyond the load, as the defragmentation of a large database may, leaves no injection unexplained.
 func TestInjectionsBehindALongHeal(t *testing.T) {
 	const s = time.Second
 	slow := takes("f", 1*s, 2*s, 0)
@@ -162,10 +162,10 @@ func TestInjections(t *testing.T) {
 10s release
 10s healed f 1 
 10s healed f 0 `},
-		{"one that does not strike is tried again while it would last, and has missed", 0, nil, []plan.Injection{broken}, `
+		{"one that fails is tried again while it would last, and has missed", 0, nil, []plan.Injection{broken}, `
 1.75s missed f 0 no leader found (tried 4 times)
 10s release`},
-		{"one that strikes when tried again is as late, and says so", 0, nil, []plan.Injection{tried(1*s, 3*s, 2), takes("f", 4*s, 5*s, 0)}, `
+		{"one that succeeds when tried again is as late, and says so", 0, nil, []plan.Injection{tried(1*s, 3*s, 2), takes("f", 4*s, 5*s, 0)}, `
 1.5s struck f 0 hit, tried 3 times
 3.5s healed f 0 
 4.5s struck f 1 hit
@@ -184,7 +184,8 @@ func TestInjections(t *testing.T) {
 1s struck f 0 hit
 2s missed f 0 heal: it left n1>n2: cut
 10s release`},
-		{"one that is still looking when the load ends has missed", 0, nil, []plan.Injection{takes("f", 8*s, 9*s, 60*s)}, `
+		{"one that is still looking when the load ends has missed", 0, nil,
+			[]plan.Injection{takes("f", 8*s, 9*s, 60*s)}, `
 10s missed f 0 the load ended before it could be injected
 10s release`},
 		{"one that was shifted past the end has missed", 0, nil, []plan.Injection{takes("f", 1*s, 2*s, 5*s), takes("f", 6*s, 7*s, 0)}, `
@@ -196,11 +197,12 @@ func TestInjections(t *testing.T) {
 1s struck f 0 hit
 2s missed f 0 heal: stuck
 10s release`},
-		{"a heal that never ends ends by its bound, and the load does not wait for it", 0, nil, []plan.Injection{hangs}, `
+		{"a heal that never ends ends by its bound, and the load does not wait for it", 0, nil,
+			[]plan.Injection{hangs}, `
 1s struck f 0 hit
 10s release
 1m2s missed f 0 heal: context deadline exceeded`},
-		{"a run that is cut short has healed what was struck, and missed nothing", 2500 * time.Millisecond, nil,
+		{"a run that is cut short has healed what was injected, and missed nothing", 2500 * time.Millisecond, nil,
 			[]plan.Injection{takes("f", 1*s, 4*s, 0), takes("f", 2*s, 4*s, 5*s), takes("f", 6*s, 7*s, 0)}, `
 1s struck f 0 hit
 2.5s release
@@ -245,20 +247,20 @@ func TestHealsThatNeedEachOther(t *testing.T) {
 	}
 }
 
-// Strikes that are due at one instant see the same, whatever the first of them has done by then;
-// later ones see the cluster anew. One that is tried again sees how the other nodes are by now, and
+// Injections that are due at one instant see the same, whatever the first of them has done by then;
+// later ones get a new snapshot. One that is tried again sees how the other nodes are by now, and
 // the same leader as before, unless it found none.
 func TestSnapshotsOfOneInstant(t *testing.T) {
 	a := agenda{timeout: time.Second, target: FakeTarget{}}
 	first, second := a.snapshotFor(3*time.Second, 5*time.Second), a.snapshotFor(3*time.Second, 5*time.Second+time.Millisecond)
 	if first != second {
-		t.Error("two strikes of one instant see different things")
+		t.Error("two injections of one instant see different things")
 	}
 	if later := a.snapshotFor(4*time.Second, 6*time.Second); later == first {
-		t.Error("a later strike sees the past")
+		t.Error("a later injection sees the past")
 	}
 	if late := a.snapshotFor(3*time.Second, 7*time.Second); late == first {
-		t.Error("a strike that is two election timeouts late sees the past")
+		t.Error("an injection that is two election timeouts late sees the past")
 	}
 	leads, looks := "n1", 0
 	var seen []string
@@ -276,7 +278,7 @@ func TestSnapshotsOfOneInstant(t *testing.T) {
 	})
 	s := plan.Injection{Strike: reckon.Strike{From: 0, To: time.Minute, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		if len(seen) < 4 {
-			leads = "n2" // but the strikes of this instant have seen n1 lead
+			leads = "n2" // but the injections of this instant have seen n1 lead
 			return reckon.Injection{}, []error{errors.New("busy"), fmt.Errorf("look: %w", reckon.ErrNoLeader), errors.New("busy")}[len(seen)-1]
 		}
 		return reckon.Injection{}, nil
@@ -295,7 +297,7 @@ type acting struct {
 
 func (a *acting) FirstActionTime() (time.Duration, bool) { return a.at, a.at > 0 }
 
-// A strike says how long it took from the first thing that it did to when it was in effect: looking
+// An injection says how long it took from the first thing that it did to when it was in effect: looking
 // for the leader is not part of that, nor is an attempt that came to nothing. Its lateness is what
 // it was, to when it was in effect.
 func TestInjectionsSayWhenTheyBegan(t *testing.T) {
@@ -314,7 +316,7 @@ func TestInjectionsSayWhenTheyBegan(t *testing.T) {
 		})
 		tries := 0
 		s := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
-			time.Sleep(300 * time.Millisecond) // looks for whom to strike
+			time.Sleep(300 * time.Millisecond) // looks for its target
 			c.at = clock.Now()
 			time.Sleep(70 * time.Millisecond)
 			if tries++; tries == 1 {

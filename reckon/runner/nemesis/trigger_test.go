@@ -16,9 +16,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
 
-// A strike with a condition is injected when it holds, into the cluster as it is then; it keeps its
+// A fault with a condition is injected when it holds, into the cluster as it is then; it keeps its
 // length, and what follows it in its queue its distance. Where the condition does not come about in
-// time, the strike has missed and the others of its queue are not injected.
+// time, the injection has missed and the others of its queue are not injected.
 func TestConditions(t *testing.T) {
 	for _, c := range []struct {
 		name  string

@@ -82,7 +82,7 @@ func (t *Testbed) createDisk(
 	return v.Dir(), nil
 }
 
-// Inject applies a node or disk fault to a member. It implements cluster.Harmer.
+// Inject applies a node or disk fault to a member. It implements cluster.NodeInjector.
 func (t *Testbed) Inject(p cluster.Process, h reckon.NodeFault) (end func() (string, error), seen string, err error) {
 	switch h.Kind {
 	case reckon.FaultyDisk:

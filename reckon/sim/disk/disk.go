@@ -1,12 +1,12 @@
 // Package disk is a simulated disk with a file system on it, in the virtual time of package loop.
 //
-// Its real face is what a program uses: read, write, sync, rename, remove, sync of a directory. A
+// A program uses it to read, write, sync, rename and remove files, and to sync a directory. A
 // write goes to a cache that every later read sees; only a sync that is complete puts it on the
 // medium, sector by sector. Names are cached too: a file that was created, renamed or removed is so
 // on the medium only after a sync of its directory, as POSIX has it. Killing a program keeps the
 // cache; a power cut loses it, or leaves any part of it.
 //
-// Its test face (face.go, cut.go) is for faults, tests and people: bad sectors, random failures,
+// Its fault hooks (hook.go, cut.go) are for faults, tests and people: bad sectors, random failures,
 // torn writes, syncs that do nothing, bit rot, a disk that is full, slow or detached.
 package disk
 
@@ -34,7 +34,7 @@ var (
 	ErrDetached  = errors.New("no such device: detached")
 )
 
-// Injected reports whether the error is one that the test face causes.
+// Injected reports whether the error is one that a fault hook causes.
 func Injected(err error) bool {
 	for _, e := range []error{ErrBadSector, ErrFailed, ErrFull, ErrDetached} {
 		if errors.Is(err, e) {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// This file is the disk's test face, but for the power cut (cut.go). What can be undone returns
+// This file has the disk's fault hooks, but for the power cut (cut.go). What can be undone returns
 // how.
 
 // hookState is what has been done to a disk. Whatever overlaps is undone in any order.

@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// This file has what test faces need to know of etcd.
+// This file has what fault hooks need to know of etcd.
 
 var (
 	_ node.Cloner = (*system)(nil)

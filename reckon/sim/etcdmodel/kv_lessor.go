@@ -19,7 +19,7 @@ type lessor struct {
 // (lease/lessor.go, defaultExpiredleaseRetryInterval).
 const revokeAgain = 3 * time.Second
 
-// Promote makes the lessor the leader's: every lease of the store begins anew, and lives longer by
+// Promote makes the lessor the leader's: every lease of the store begins again, and lives longer by
 // extend, in which clients may not have known the leader.
 func (l *lessor) Promote(s *kv, now, extend time.Duration) {
 	l.primary, l.expiry, l.retry = true, map[int64]time.Duration{}, map[int64]time.Duration{}

@@ -32,7 +32,7 @@ func (v *Server) tickTo(n int64) {
 	}
 }
 
-// hears notes a message from the leader, by which raft begins to wait anew.
+// hears notes a message from the leader, by which raft begins to wait again.
 func (v *Server) hears(m *raftpb.Message) {
 	if t := m.GetType(); (t == raftpb.MsgHeartbeat || t == raftpb.MsgApp || t == raftpb.MsgSnap) && m.GetTerm() == v.hard.GetTerm() && m.GetFrom() == v.lead {
 		v.heard = v.done

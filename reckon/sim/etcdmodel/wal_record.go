@@ -99,7 +99,7 @@ func next(segment []byte, at int) (kind byte, payload []byte, after int, err err
 	return kind, payload, after, nil
 }
 
-// again returns a record that next has returned before, without its checksum being checked anew.
+// again returns a record that next has returned before, without its checksum being checked again.
 func again(segment []byte, at int) (kind byte, payload []byte, after int) {
 	bodyAt := at + frameHead
 	after = bodyAt + int(binary.LittleEndian.Uint32(segment[at:]))

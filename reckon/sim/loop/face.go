@@ -1,6 +1,6 @@
 package loop
 
-// This file is the scheduler's test face.
+// This file has the scheduler's fault hooks.
 
 // Shuffle has events that are due at the same time run in an order drawn from the stream of that
 // name, instead of the order in which they were queued. It affects events queued from now on.

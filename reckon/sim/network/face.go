@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
-// This file is the network's test face. Shapes, cuts among them, are laid through Apply.
+// This file has the network's fault hooks. Shapes, cuts among them, are laid through Apply.
 
 // pathHookState is what has been done to one path.
 type pathHookState struct {
@@ -18,7 +18,7 @@ type pathHookState struct {
 	ignore int
 }
 
-// intercept does with the packet what the test face was asked to do, and reports whether that was
+// intercept does with the packet what a fault hook was asked to do, and reports whether that was
 // the end of it.
 func (r *route) intercept(p Packet) (taken bool) {
 	switch {

@@ -6,7 +6,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
-// A Clock is a host's clock. Its real face is Now; the rest is its test face.
+// A Clock is a host's clock. Programs call Now; the other methods are its fault hooks.
 //
 // Timers run at the clock's rate as it was when they were set. They are monotonic: skew and jumps
 // do not move them.

@@ -6,7 +6,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 )
 
-// This file is the node's test face.
+// This file has the node's fault hooks.
 
 // hookState is what has been done to a node.
 type hookState struct {

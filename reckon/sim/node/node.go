@@ -5,7 +5,7 @@
 // of disk requests, and sends, writes and sets timers through its Env. It keeps nothing elsewhere,
 // so killing it loses exactly what it held in memory.
 //
-// The node's test face (face.go, clock.go) kills and restarts the program, cuts the power, freezes
+// The node's fault hooks (hook.go, clock.go) kill and restart the program, cut the power, freeze
 // it, swaps disks, and skews the clock.
 package node
 

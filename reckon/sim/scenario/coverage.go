@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// The code in coverage*.go counts what scenarios of simulated etcd exercise: raft's messages and states, strikes, calls
-// of test faces, and which strikes were in effect at the same time. What random scenarios never reach is not tested by
+// The code in coverage*.go counts what scenarios of simulated etcd exercise: raft's messages and states, injections, calls
+// of fault hooks, and which injections were in effect at the same time. What random scenarios never reach is not tested by
 // them, however many there are.
 
 // A CoverageGroup is a kind of thing that is counted.
@@ -25,8 +25,8 @@ const (
 	CoverageTwice     CoverageGroup = "twice"  // arrivals of a message that had arrived before
 	CoverageStep      CoverageGroup = "step"   // from one of raft's states to another
 	CoverageInjection CoverageGroup = "strike" // by kind
-	CoveragePair      CoverageGroup = "pair"   // of kinds of strikes, one of which began while the other was in effect
-	CoverageCall      CoverageGroup = "call"   // of a test face, by its name
+	CoveragePair      CoverageGroup = "pair"   // of kinds of injections that overlapped
+	CoverageCall      CoverageGroup = "call"   // of a fault hook, by its name
 )
 
 // An CoverageItem is one thing that a scenario may reach.
@@ -145,7 +145,7 @@ func (c *counter) trip(t network.Trip) {
 	}
 }
 
-// after compares what raft is on the event's host with what it was. A strike may have killed the
+// after compares what raft is on the event's host with what it was. An injection may have killed the
 // program as soon as it did something, and before this is called.
 func (c *counter) after(e loop.Event) {
 	if e.Subject < 0 || e.Subject >= len(c.members) {
@@ -168,7 +168,7 @@ func (c *counter) after(e loop.Event) {
 	m.last = now
 }
 
-// countInjections counts what the record has of strikes.
+// countInjections counts what the record has of injections.
 func (c *counter) countInjections(events []history.Event) {
 	active := map[int]Kind{}
 	for _, e := range events {

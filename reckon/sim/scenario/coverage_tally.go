@@ -50,7 +50,7 @@ func (t *CoverageTally) Of(g CoverageGroup, name string) CoverageReach {
 	return t.reached[CoverageItem{g, name}]
 }
 
-// all lists what can be reached in the group. Of pairs these are those of kinds that struck.
+// all lists what can be reached in the group. Of pairs these are those of kinds that were injected.
 func (t *CoverageTally) all(g CoverageGroup) (names []string) {
 	switch g {
 	case CoverageSent, CoverageLost, CoverageTwice:
@@ -117,7 +117,7 @@ func (t *CoverageTally) Print(out io.Writer) {
 	t.printNever(out)
 }
 
-// rarest is how many pairs of strikes are shown.
+// rarest is how many pairs of injections are shown.
 const rarest = 5
 
 func (t *CoverageTally) printPairs(out io.Writer) {

@@ -147,7 +147,7 @@ func logged(n *node.Node, c Coverage) func(string) {
 	}
 }
 
-// overlaps counts strikes, and compares each with every other.
+// overlaps counts injections, and compares each with every other.
 func overlaps(t *testing.T, events []history.Event, c Coverage) {
 	type injection struct {
 		kind     Kind
@@ -203,7 +203,7 @@ func TestGapsAreNamed(t *testing.T) {
 		tally.Add(reached)
 	}
 	if got, want := tally.Never(CoverageInjection), []string{"freeze", "twin", "swap-disks"}; !slices.Equal(got, want) {
-		t.Errorf("strikes never reached: %v, want %v", got, want)
+		t.Errorf("injections never reached: %v, want %v", got, want)
 	}
 	for _, step := range []string{toPreCandidate, preElected, preRefused} {
 		if !slices.Contains(tally.Never(CoverageStep), step) {
@@ -221,18 +221,18 @@ func TestGapsAreNamed(t *testing.T) {
 		}
 	}
 	if strings.Contains(out.String(), "freeze + ") {
-		t.Errorf("pairs with a kind that never struck are named:\n%s", out.String())
+		t.Errorf("pairs with a kind that was never injected are named:\n%s", out.String())
 	}
 }
 
-// Two strikes overlap where one begins before the other ends.
+// Two injections overlap where one begins before the other ends.
 func TestPairs(t *testing.T) {
 	s := Trial{Seed: 1, Nodes: 3, Duration: 2 * time.Second}.Draw()
 	s.Timeline = []Entry{
 		{At: 100 * time.Millisecond, For: 300 * time.Millisecond, Do: "n1 freeze"},
 		{At: 300 * time.Millisecond, For: 300 * time.Millisecond, Do: "n2 disk slow 10"},
 		{At: 500 * time.Millisecond, For: 300 * time.Millisecond, Do: "n3 replay"},
-		{At: time.Second, For: 300 * time.Millisecond, Do: "n1>n2 hold"}, // no kind of strike
+		{At: time.Second, For: 300 * time.Millisecond, Do: "n1>n2 hold"}, // no kind of injection
 	}
 	_, got, err := coveragePlay(s)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// churn strikes so often that leaders change all the time, some of them with a log that is written late.
+// churn injects faults so often that leaders change all the time, some of them with a log that is written late.
 var churn = []Kind{Isolate, Kill, Freeze, OneWay, Split, SlowDisk}
 
 // Each planted defect is found by trials of consecutive seeds, and named by an invariant or check

@@ -63,7 +63,7 @@ func TestDigestsDiffer(t *testing.T) {
 	for name, change := range map[string]func(*world.World, *Scenario){
 		"another jitter":     func(w *world.World, _ *Scenario) { _, _ = w.Jitter.Read(make([]byte, 9)) },
 		"an operation fewer": func(_ *world.World, s *Scenario) { s.Lasts -= 10 * ms },
-		"a strike fewer":     func(_ *world.World, s *Scenario) { s.Timeline = s.Timeline[1:] },
+		"an injection fewer": func(_ *world.World, s *Scenario) { s.Timeline = s.Timeline[1:] },
 		"a slower disk":      func(w *world.World, _ *Scenario) { w.Nodes[0].Disk.Slow(1.01) },
 	} {
 		if run(change) == base {

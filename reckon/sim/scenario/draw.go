@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// A Kind of strike is what a random scenario may do to the cluster.
+// A Kind of injection is what a random scenario may do to the cluster.
 type Kind string
 
 // The kinds, each with the call that it makes.
@@ -49,7 +49,7 @@ func Kinds() []Kind { return append(honest(), Twin, SwapDisks) }
 // lose.
 const writing = 100 * time.Millisecond
 
-// draw draws strikes on the members within the load.
+// draw draws injections on the members within the load.
 type draw struct {
 	*rand.Rand
 	members         []string
@@ -57,7 +57,7 @@ type draw struct {
 	electionTimeout time.Duration
 }
 
-// injections draws n strikes of the kinds, most of them short, so that several are healed and struck
+// injections draws n faults of the kinds, most of them short, so that several are healed and injected
 // again. Times are whole milliseconds.
 func (d draw) injections(kinds []Kind, n int) []Entry {
 	all := make([]Entry, n)

@@ -6,7 +6,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// byHook is the kind of strike that calls the face. Those that share a face with another are told
+// byHook is the kind of injection that calls the hook. Those that share a hook with another are told
 // apart by KindOf.
 var byHook = map[string]Kind{
 	"kill": Kill, "power-cut": PowerCut, "freeze": Freeze, "cut": Isolate, "shape": Lossy, "replay": Replay, "false": False, "twin": Twin, "swap-disks": SwapDisks,
@@ -14,7 +14,7 @@ var byHook = map[string]Kind{
 	"clock drift": Drift, "clock jump": Jump,
 }
 
-// KindOf returns the kind of strike that makes the call, "" where none does. A split that parts a
+// KindOf returns the kind of injection that makes the call, "" where none does. A split that parts a
 // single member from the others is one that isolates it.
 func KindOf(c world.Call) Kind {
 	who, what, _ := strings.Cut(c.String(), " ")

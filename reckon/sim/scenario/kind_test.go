@@ -9,7 +9,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// The kind of a drawn strike is found again from its call.
+// The kind of a drawn injection is found again from its call.
 func TestKindOf(t *testing.T) {
 	d := draw{rand.New(rand.NewPCG(1, 2)), []string{"n1", "n2", "n3", "n4", "n5"}, time.Second, 100 * ms}
 	for _, k := range Kinds() {

@@ -170,7 +170,7 @@ func (w *player) holdsOf(predicate string, who []string) func() bool {
 	return func() bool { return err == nil && c.Holds(w.World) == nil }
 }
 
-// damages are the faces by which a member may forget what it knew, as checks have to know.
+// damages are the hooks by which a member may forget what it knew, as checks have to know.
 var damages = map[string]history.State{"disk bad-sector": history.BadSector, "disk rot": history.BitRot}
 
 // do makes the call, and undoes it in time.

@@ -1,5 +1,5 @@
 // Package scenario plays scenarios: files that say which cluster there is, what its clients do, what
-// is done to it through the test faces, and what must hold.
+// is done to it through the fault hooks, and what must hold.
 //
 // Random ones are drawn from a seed (Trial). Those that once failed, or that somebody crafted, are
 // kept in reckon/sim/testdata. docs/simulator.md describes the format.
@@ -95,7 +95,7 @@ type Entry struct {
 	// Within bounds the wait for After, and what comes after it is done in any case. Without it the
 	// scenario fails where the condition never comes about.
 	Within time.Duration `yaml:"within,omitempty"`
-	// Do is a call of a test face, which is undone after For, and at the end of the load at the
+	// Do is a call of a fault hook, which is undone after For, and at the end of the load at the
 	// latest.
 	Do   string        `yaml:"do,omitempty"`
 	For  time.Duration `yaml:"for,omitempty"`

@@ -28,6 +28,6 @@ func TestReduce(t *testing.T) {
 	}
 	h.Stop = func() bool { return true }
 	if same, _, err := h.Reduce(s); err != nil || len(same.Timeline) != len(s.Timeline) {
-		t.Errorf("without time: %v, %d strikes of %d", err, len(same.Timeline), len(s.Timeline))
+		t.Errorf("without time: %v, %d injections of %d", err, len(same.Timeline), len(s.Timeline))
 	}
 }

@@ -15,7 +15,7 @@ type Trial struct {
 	Seed       uint64
 	Nodes      int // 3 or 5 are drawn
 	Defect     etcdmodel.Defect
-	Kinds      []Kind        // of strikes; Honest where there are none
+	Kinds      []Kind        // of injections; Honest where there are none
 	Injections int           // from 4 to 24 are drawn
 	Duration   time.Duration // of the load; 6 s
 	Rate       float64       // operations a second; 100

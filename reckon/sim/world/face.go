@@ -11,10 +11,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// The code in face*.go has the simulator's test faces as text: "n2 disk slow 100", "n1<>rest cut". Scenario files are
+// The code in hook*.go has the simulator's fault hooks as text: "n2 disk slow 100", "n1<>rest cut". Scenario files are
 // written in it, and so is what people type at the prompt of a simulated cluster.
 //
-// A call is a subject, the name of a face, and its arguments:
+// A call is a subject, the name of a hook, and its arguments:
 //
 //	n2 kill                  one host
 //	n1,n3 freeze             several
@@ -23,7 +23,7 @@ import (
 //	n1>n2 hold               what n1 sends to n2
 //	n1<>rest cut             both directions between n1 and all other members
 //
-// Each face is a row in one of the tables of this package: node.go, disk.go, links.go.
+// Each hook is a row in one of the tables of this package: hook_node.go, hook_disk.go, hook_path.go.
 
 // A Hook is one entry of the tables: what can be done to a host, or to paths.
 type Hook struct {
@@ -39,7 +39,7 @@ type Hook struct {
 	parse func(args []string) (act, error)
 }
 
-// Subject returns what the face's subject looks like, for people.
+// Subject returns what the hook's subject looks like, for people.
 func (f Hook) Subject() string {
 	if f.paths {
 		return "A>B"
@@ -58,10 +58,10 @@ type scene struct {
 	paths []link.Path
 }
 
-// Hooks lists all faces: those of hosts, disks, clocks and memory first, then those of paths.
+// Hooks lists all hooks: those of hosts, disks, clocks and memory first, then those of paths.
 func Hooks() []Hook { return slices.Concat(nodeHooks, diskHooks, pathHooks) }
 
-// A Call is a face with its subject and arguments.
+// A Call is a hook with its subject and arguments.
 type Call struct {
 	text    string
 	hook    string
@@ -90,7 +90,7 @@ func ParseCall(text string) (Call, error) {
 	return Call{strings.Join(words, " "), f.Name, who, do}, nil
 }
 
-// find returns the face that the words name, and what follows the name.
+// find returns the hook that the words name, and what follows the name.
 func find(words []string, paths bool) (f Hook, args []string, err error) {
 	var known []string
 	for _, f := range Hooks() {
@@ -112,7 +112,7 @@ func find(words []string, paths bool) (f Hook, args []string, err error) {
 
 func (c Call) String() string { return c.text }
 
-// Hook returns the name of the face.
+// Hook returns the name of the hook.
 func (c Call) Hook() string { return c.hook }
 
 // OfPaths reports whether the call's subject is paths, and not hosts.

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// none is the parse function of a face without arguments.
+// none is the parse function of a hook without arguments.
 func none(do act) func([]string) (act, error) {
 	return func(args []string) (act, error) {
 		if len(args) > 0 {
@@ -17,7 +17,7 @@ func none(do act) func([]string) (act, error) {
 	}
 }
 
-// number is the parse function of a face with one number from lo to hi.
+// number is the parse function of a hook with one number from lo to hi.
 func number(lo, hi float64, do func(float64) act) func([]string) (act, error) {
 	return one(func(s string) (act, error) {
 		x, err := strconv.ParseFloat(s, 64)
@@ -28,7 +28,7 @@ func number(lo, hi float64, do func(float64) act) func([]string) (act, error) {
 	})
 }
 
-// whole is the parse function of a face with one whole number from lo up.
+// whole is the parse function of a hook with one whole number from lo up.
 func whole(lo int, do func(int) act) func([]string) (act, error) {
 	return one(func(s string) (act, error) {
 		n, err := strconv.Atoi(s)
@@ -39,7 +39,7 @@ func whole(lo int, do func(int) act) func([]string) (act, error) {
 	})
 }
 
-// length is the parse function of a face with one length of time, which may be negative.
+// length is the parse function of a hook with one length of time, which may be negative.
 func length(do func(time.Duration) act) func([]string) (act, error) {
 	return one(func(s string) (act, error) {
 		d, err := time.ParseDuration(s)
@@ -50,7 +50,7 @@ func length(do func(time.Duration) act) func([]string) (act, error) {
 	})
 }
 
-// one is the parse function of a face with one argument.
+// one is the parse function of a hook with one argument.
 func one(read func(string) (act, error)) func([]string) (act, error) {
 	return func(args []string) (act, error) {
 		if len(args) != 1 {

@@ -74,7 +74,7 @@ func failing(do func(*disk.Disk, float64) func()) func(float64) act {
 	}
 }
 
-// inFile is the parse function of a face with a place in a file. A name may be the beginning of
+// inFile is the parse function of a hook with a place in a file. A name may be the beginning of
 // one; it then stands for the last that begins so: wal is the newest segment of the log.
 func inFile(do func(d *disk.Disk, name string, offset int) (func(), error)) func([]string) (act, error) {
 	return func(args []string) (act, error) {

@@ -59,7 +59,7 @@ func writeKey(t *testing.T, w *world.World) {
 // first is what must have been done for an example to make sense.
 var first = map[string]string{"start": "n2 kill", "deliver": "n1>n2 hold"}
 
-// Every face does what its example says, and once that is undone, and whoever ended is started, the
+// Every hook does what its example says, and once that is undone, and whoever ended is started, the
 // cluster serves.
 func TestExamples(t *testing.T) {
 	for _, f := range world.Hooks() {
@@ -167,9 +167,9 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-var update = flag.Bool("update", false, "write the table of faces into reckon/sim/testdata/README.md")
+var update = flag.Bool("update", false, "write the table of hooks into reckon/sim/testdata/README.md")
 
-// The document lists every face with its example.
+// The document lists every hook with its example.
 func TestTheDocumentListsAllHooks(t *testing.T) {
 	const file = "../testdata/README.md"
 	doc, err := os.ReadFile(file)
@@ -193,6 +193,6 @@ func TestTheDocumentListsAllHooks(t *testing.T) {
 		return
 	}
 	if string(doc) != want {
-		t.Errorf("the table of faces in %s is not up to date: go test ./reckon/sim/world -run Document -update", file)
+		t.Errorf("the table of hooks in %s is not up to date: go test ./reckon/sim/world -run Document -update", file)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// This file has the test faces that need more than one component.
+// This file has the fault hooks that need more than one component.
 
 // Node returns the member or spare host of that name, nil where there is none.
 func (w *World) Node(name string) *node.Node {

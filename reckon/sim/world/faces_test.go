@@ -20,7 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// These tests show how Go code calls the test face of each component: disk, network, node with its
+// These tests show how Go code calls the fault hooks of each component: disk, network, node with its
 // memory, clock and scheduler. What can be undone returns a function that undoes it.
 
 const segment = "wal/0000000000000000.wal"

@@ -11,7 +11,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// This file is the simulated system of the words memory and memory-liar: one server that keeps registers in memory and
+// This file is the simulated model of the systems memory and memory-liar: one server that keeps registers in memory and
 // nothing on its disk, so that a restart loses every acknowledged write. A liar does worse.
 
 // MemorySystem returns the program of the one member. lieRate is the share of operations that it answers

@@ -17,7 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/node"
 )
 
-// This file makes the stores that scenarios name by their word, such as gossip, and judges each by the checks of what
+// This file makes the stores that scenarios name, such as gossip, and judges each by the checks of what
 // it guarantees. It knows them only by their contracts: reckon.System and Simulable.
 
 // Simulable is a reckon.System that the simulator can run.
@@ -32,7 +32,7 @@ type Simulable interface {
 // not be named, and memory.
 func Native(system string) bool { return system == "" || system == "etcd" || system == "memory" }
 
-// NamedStore returns the system of the word, with these values of its flags; nil for a native one.
+// NamedStore returns the system of that name, with these values of its flags; nil for a native one.
 func NamedStore(arg string, options map[string]string) (Simulable, error) {
 	if Native(arg) {
 		if len(options) > 0 {
@@ -60,7 +60,7 @@ func NamedStore(arg string, options map[string]string) (Simulable, error) {
 	return system, nil
 }
 
-// StoreOptions returns, of the given flags, those of the word that have other values than their defaults. The
+// StoreOptions returns, of the given flags, those of the system that have other values than their defaults. The
 // seed is none of them.
 func StoreOptions(system string, given map[string][]string) map[string]string {
 	w, err := reckon.Systems.Lookup(system)

@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// A FaultGroup has the injections that are named together, as indexes in Summary.Strikes.
+// A FaultGroup has the injections that are named together, as indexes in Summary.Injections.
 type FaultGroup []int
 
 // FaultGroups returns the injections that took effect, with one group for each fault of the command line or entry of a

@@ -7,7 +7,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// observedApp returns a run whose application is in trouble from second 10 until that second. Meanwhile it is
+// observedApp returns a run whose application fails from second 10 until that second. Meanwhile it is
 // unregistered, floods etcd, and leaks a watcher and a lease in each second.
 func observedApp(until int, updates apprecord.Finding) *record {
 	return synthetic(func(h *history.History) {

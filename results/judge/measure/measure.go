@@ -68,7 +68,7 @@ type Measure struct {
 	Control bool
 	// Compared: every comparison tests it. The others are tested where they are named.
 	Compared bool
-	// ByLimit: it depends on within what time an operation is good.
+	// ByLimit: it depends on the SLO's limit.
 	ByLimit bool
 	// OfWatches: it is of watch streams, which few workloads have.
 	OfWatches bool

@@ -160,7 +160,7 @@ func (o Outcome) part() (found *results.Part) {
 	return found
 }
 
-// judgeSlices is Hold for a sliced measure. Every slice must meet the threshold, and the reason names the worst.
+// judgeSlices is Apply for a sliced measure. Every slice must meet the threshold, and the reason names the worst.
 func (t Threshold) judgeSlices(o Outcome, election time.Duration) check.Result {
 	m := t.Measure
 	all := m.slicesOf(o)

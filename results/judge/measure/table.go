@@ -250,7 +250,7 @@ func gap(g *results.Gap, end float64) (float64, int) {
 	return g.Length, 0
 }
 
-// shareWithinSLO returns the measure of a share of good operations, in percent.
+// shareWithinSLO returns the measure of a share of operations within SLO, in percent.
 func shareWithinSLO(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
 		if o.Degradation == nil || in(p, o.Degradation.WithinSLO) == nil {
@@ -260,7 +260,7 @@ func shareWithinSLO(p phase) func(Outcome) (float64, int) {
 	}
 }
 
-// missedSLO returns the complement of good. It is rounded, so that a value at a limit equals that limit.
+// missedSLO returns the complement of shareWithinSLO. It is rounded, so that a value at a limit equals that limit.
 func missedSLO(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
 		percent, few := shareWithinSLO(p)(o)

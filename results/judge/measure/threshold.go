@@ -105,7 +105,7 @@ func (t Threshold) Apply(o Outcome, election time.Duration) (check.Verdict, stri
 	return r.Verdict, r.Detail
 }
 
-// judge is Hold with the reason in its parts.
+// judge is Apply with the reason in its parts.
 func (t Threshold) judge(o Outcome, election time.Duration) check.Result {
 	worst := t.judgeWhole(o, election)
 	if worst.Verdict == check.Invalid || t.valueOnly || !t.limitsWorse() || (t.Elections && election <= 0) {
@@ -131,7 +131,7 @@ func (t Threshold) IsValueOnly() bool { return t.valueOnly }
 // limitsWorse reports whether a worse value misses the threshold. One on the other side expects damage.
 func (t Threshold) limitsWorse() bool { return t.Below != t.Measure.Higher }
 
-// judgeWhole is Hold without a look at single clients and faults.
+// judgeWhole is Apply without a look at single clients and faults.
 func (t Threshold) judgeWhole(o Outcome, election time.Duration) check.Result {
 	if t.Measure.whole != nil {
 		return t.judgeSlices(o, election)
@@ -167,7 +167,7 @@ func (t Threshold) limitFor(election time.Duration) float64 {
 	return t.Limit
 }
 
-// judgeMissing is Hold for a run that has no value for the measure.
+// judgeMissing is Apply for a run that has no value for the measure.
 func (t Threshold) judgeMissing(o Outcome) check.Result {
 	recovered := slices.ContainsFunc(o.Unavailability.TTR, func(ms *float64) bool { return ms != nil })
 	isSliced := o.slice != nil || t.Measure.whole != nil
@@ -197,7 +197,7 @@ func (t Threshold) judgeMissing(o Outcome) check.Result {
 	return result(check.Unknown, t.Measure.Title()+" was not measured")
 }
 
-// judgeUnfinished is Hold for a duration that had not ended when the load did.
+// judgeUnfinished is Apply for a duration that had not ended when the load did.
 func (t Threshold) judgeUnfinished(o Outcome, limit float64) check.Result {
 	m := t.Measure
 	finding, remark := m.Title()+": "+cmp.Or(m.never, "service did not recover"), o.workloadValue(m.Name).Remark
@@ -214,7 +214,7 @@ func (t Threshold) judgeUnfinished(o Outcome, limit float64) check.Result {
 	return result(check.Invalid, finding, remark)
 }
 
-// judgeValue is Hold for a finite value.
+// judgeValue is Apply for a finite value.
 func (t Threshold) judgeValue(o Outcome, r Reading, limit float64) check.Result {
 	v, unit := r.Value, t.Measure.Unit
 	finding, limitText := t.was(human.Beside(unit, v, limit)), human.Beside(unit, limit, v)
@@ -276,7 +276,7 @@ func ApplyThresholds(all []Threshold, s results.Summary, election time.Duration)
 	return held
 }
 
-// storedResult is Hold for a measure that was redefined since the summary was written. A run keeps the result that it
+// storedResult is Apply for a measure that was redefined since the summary was written. A run keeps the result that it
 // got for the same limit. Any other limit is undecided.
 func (t Threshold) storedResult(s results.Summary) check.Result {
 	for _, held := range s.Thresholds {
@@ -304,7 +304,7 @@ func (t Threshold) Beside(held []check.Result) Threshold {
 // IsThreshold reports whether a text that names a check or a threshold is the latter.
 func IsThreshold(text string) bool { return strings.ContainsAny(text, "<>=") }
 
-// ApplyText is Hold for the text of one threshold, beside the run's own. The result is Unknown where that cannot be read.
+// ApplyText is Apply for the text of one threshold, beside the run's own. The result is Unknown where that cannot be read.
 func ApplyText(text string, s results.Summary, election time.Duration) check.Result {
 	t, err := ParseThreshold(text)
 	if err != nil {

@@ -145,7 +145,7 @@ func TestFaultOfAMember(t *testing.T) {
 	}
 }
 
-// Of two faults at almost the same time, the outage belongs to the one that harmed the leader, unless the other took it.
+// Of two faults at almost the same time, the outage belongs to the one that impaired the leader, unless the other took it.
 func TestImpairedLeader(t *testing.T) {
 	at := func(t float64) results.Injection { return results.Injection{Acted: &t, InEffect: &t} }
 	injections := []results.Injection{at(7.051), at(7.055)}
@@ -208,17 +208,17 @@ func TestAmidFaults(t *testing.T) {
 		other float64 // when it acted
 		amid  bool
 	}{
-		"it took the leader":                           {results.Injection{TookLeader: true}, 5, false},
-		"it took the majority":                         {results.Injection{TookMajority: true}, 5, false},
-		"a member exited under it":                     {results.Injection{TookMajority: true, Felled: new(7.1)}, 5, false},
-		"that was much later":                          {results.Injection{TookMajority: true, Felled: new(9.0)}, 5, true},
-		"it slowed the leader's disk":                  {results.Injection{ImpairedLeader: true}, 5, false},
-		"it harmed a follower, and another came later": {results.Injection{}, 9, true},
-		"it harmed a follower":                         {results.Injection{}, 5, true},
-		"another came a moment after it":               {results.Injection{ImpairedLeader: true}, 7.3, true},
-		"it took the leader just after another":        {results.Injection{TookLeader: true, Action: killed}, 6.9, true},
-		"it took the leader just before another":       {results.Injection{TookLeader: true, Action: killed}, 7.1, false},
-		"another came long after it":                   {results.Injection{ImpairedLeader: true}, 9, false},
+		"it took the leader":                             {results.Injection{TookLeader: true}, 5, false},
+		"it took the majority":                           {results.Injection{TookMajority: true}, 5, false},
+		"a member exited under it":                       {results.Injection{TookMajority: true, Felled: new(7.1)}, 5, false},
+		"that was much later":                            {results.Injection{TookMajority: true, Felled: new(9.0)}, 5, true},
+		"it slowed the leader's disk":                    {results.Injection{ImpairedLeader: true}, 5, false},
+		"it impaired a follower, and another came later": {results.Injection{}, 9, true},
+		"it impaired a follower":                         {results.Injection{}, 5, true},
+		"another came a moment after it":                 {results.Injection{ImpairedLeader: true}, 7.3, true},
+		"it took the leader just after another":          {results.Injection{TookLeader: true, Action: killed}, 6.9, true},
+		"it took the leader just before another":         {results.Injection{TookLeader: true, Action: killed}, 7.1, false},
+		"another came long after it":                     {results.Injection{ImpairedLeader: true}, 9, false},
 	} {
 		c.own.Acted, c.own.InEffect = new(7.0), new(7.0)
 		s := results.Summary{Injections: []results.Injection{c.own, {Acted: &c.other, InEffect: &c.other}}}
@@ -229,7 +229,7 @@ func TestAmidFaults(t *testing.T) {
 	}
 }
 
-// A deposed leader that is heard again is no change of leader; a cluster that is made anew counts its terms anew.
+// A deposed leader that is heard again is no change of leader; a cluster that is made again counts its terms again.
 func TestDeposedLeaderIsNoChange(t *testing.T) {
 	const s = time.Second
 	got := served(func(*history.Op) {},

@@ -36,7 +36,7 @@ func (e *episode) overlaps(at Span) bool {
 }
 
 // AddFaultSlices adds a slice for each injection to a summary that has its findings. If there are several, it also
-// sets their Strike.Cost.
+// sets their Injection.Cost.
 //
 // An injection has the operations that overlap it, or an outage of clients that it caused. Those that already hung
 // before it do not count. The cuts and pauses of an intermittent fault are one injection.

@@ -331,7 +331,7 @@ func (f *faultState) timeSinceRejoin(member string, from, to time.Duration) (sin
 }
 
 // Faults converts the injections that took effect to the form in which package outage searches for a cause. indexes
-// holds the index of each in strikes. Times are since the start of the load.
+// holds the index of each in injections. Times are since the start of the load.
 func Faults(injections []results.Injection) (faults []outage.Fault, indexes []int) {
 	for i, k := range injections {
 		if k.TookEffect() {

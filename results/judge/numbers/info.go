@@ -72,8 +72,8 @@ type Planned struct {
 	Entry       int    // as in reckon.Strike
 	Prepares    bool   // as in reckon.Strike
 	Continues   bool   // as in reckon.Strike
-	Queue       string // as in plan.Strike
-	AllNodes    bool   // as in results.Strike
+	Queue       string // as in plan.Injection
+	AllNodes    bool   // as in results.Injection
 
 	ShortGrace time.Duration // as in reckon.Strike
 }

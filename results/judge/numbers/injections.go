@@ -15,7 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/outage"
 )
 
-// injectionLog are the fault injections of a run, as planned and as recorded.
+// An injectionLog has the fault injections of a run, as planned and as recorded.
 type injectionLog struct {
 	rec           *record
 	injections    []results.Injection   // by fault number

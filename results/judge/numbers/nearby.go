@@ -132,11 +132,11 @@ func pick[T any](all []T, indexes []int) []T {
 	return picked
 }
 
-// A injectionIndex is a faultIndex for the strikes of a summary.
+// An injectionIndex is a faultIndex for the injections of a summary.
 type injectionIndex struct {
 	faults     *faultIndex
-	indexes    []int // of each fault among the strikes
-	unfinished []int // the strikes that were only tried, or never healed
+	indexes    []int // of each fault among the injections
+	unfinished []int // the injections that were only tried, or never healed
 }
 
 func newInjectionIndex(injections []results.Injection) *injectionIndex {
@@ -154,7 +154,7 @@ func newInjectionIndex(injections []results.Injection) *injectionIndex {
 const explainMargin = 3
 
 // explain calls the package-level explain with only the faults near the outage. It then converts the fault indexes in d
-// back to indexes into s.Strikes.
+// back to indexes into s.Injections.
 func (x *injectionIndex) explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	margin := explainMargin + floor/1e3
 	from, to := min(d.From-d.Unseen/1e3, failed)-margin, max(d.To(), failed)+margin

@@ -200,7 +200,7 @@ func TestWaitAsTheLoadEnds(t *testing.T) {
 	}
 }
 
-// A run records that nobody leads, then that the member is held dead, and then the strike.
+// A run records that nobody leads, then that the member is held dead, and then the injection.
 func TestKilledLeader(t *testing.T) {
 	at := func(e history.Event) history.Event { return e.When(10 * time.Second) }
 	for killed, want := range map[string]bool{"n1": true, "n2": false} {

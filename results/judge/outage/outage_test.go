@@ -39,7 +39,7 @@ func inOrder(ops []history.Op, end time.Duration) (all []plain) {
 	return all
 }
 
-// byTheWords finds stretches as the definition has them: for every instant it counts anew from the
+// byTheWords finds stretches as the definition has them: for every instant it counts again from the
 // stretch's beginning.
 func byTheWords(all []plain, end time.Duration) (found []Stretch) {
 	count := func(from, to int) (n int) {
@@ -500,7 +500,7 @@ func TestBegan(t *testing.T) {
 	}
 }
 
-// A member fails until 11 s, is not asked until 14 s, and fails again until 15 s: one outage, with a doubt in its middle.
+// A member fails until 11 s, is not asked until 14 s, and fails again until 15 s: one outage, with an unknown time in its middle.
 func TestUnaskedInTheMiddle(t *testing.T) {
 	const s = time.Second
 	load := NewLoad(Config{})

@@ -5,7 +5,7 @@
 //
 // It is pure. It decides nothing about the store: the checks' verdicts are handed to it. And it
 // hides nothing: a run whose fault was not injected, or whose load driver died, is inconclusive
-// (harness) whatever its numbers look like.
+// whatever its numbers look like.
 //
 // Package numbers computes the numbers, findings*.go selects the findings from them, results/judge/verdict decides the
 // verdict, and results/judge/headline puts the result into one line.

@@ -298,7 +298,7 @@ func TestDownBeforeTheFault(t *testing.T) {
 		t.Errorf("the share before is to be kept, and not shown: %+v", s.Degradation.WithinSLO)
 	}
 	if !slices.Contains(s.Findings.WarningKinds, results.WarnDownBeforeFault) || s.Findings.Measured() {
-		t.Errorf("the doubts are %q", s.Findings.WarningKinds)
+		t.Errorf("the warnings are %q", s.Findings.WarningKinds)
 	}
 }
 

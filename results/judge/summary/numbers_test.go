@@ -47,13 +47,13 @@ func TestNumbersOfRandomHistories(t *testing.T) {
 	}
 	for _, k := range []results.RecoveryKind{results.RecoveredNoOutage, results.RecoveredInFault, results.RecoveredAfterHeal, results.NotRecovered} {
 		if kinds[k] == 0 {
-			t.Errorf("no history has a strike with the recovery %q: %v", k, kinds)
+			t.Errorf("no history has an injection with the recovery %q: %v", k, kinds)
 		}
 	}
 }
 
 // randomRun makes a run of two clients and three members in which outages of all, of a client, of a
-// member and of writes come and go, with strikes that have nothing to do with them.
+// member and of writes come and go, with injections that have nothing to do with them.
 func randomRun(rng *rand.Rand) (*history.History, summary.Info) {
 	length := time.Duration(2000+rng.IntN(4000)) * ms
 	info := summary.Info{

@@ -15,7 +15,7 @@ import (
 // OfRecord makes the summary of a run, given the results of its checks. Every way of judging a run ends here; programs
 // call Again or package judge. It writes nothing, and also returns what the report needs.
 //
-// If hold is nil, the run is judged by its stored thresholds. A run without a history keeps its stored numbers.
+// If thresholds is nil, the run is judged by the stored ones. A run without a history keeps its stored numbers.
 func OfRecord(r *Record, checks []check.Result, thresholds ThresholdFunc) (results.Summary, Info) {
 	if r.History == nil {
 		s := r.Stored
@@ -60,7 +60,7 @@ func (r *Record) readOps(yield func(*history.Op) bool) error {
 }
 
 // judgeThresholds finishes a summary: it judges the thresholds, and updates the warnings, the verdict and the headline.
-// If hold is nil, the thresholds keep their results.
+// If thresholds is nil, the stored ones keep their results.
 func judgeThresholds(dir *results.Dir, s *results.Summary, thresholds ThresholdFunc) {
 	if thresholds != nil {
 		s.Thresholds = thresholds(*s)

@@ -58,7 +58,7 @@ func (r *Record) KeepNumbers(s *results.Summary) {
 	}
 }
 
-// StoredThresholds returns a Hold that judges the stored thresholds by a summary's numbers. One that a program defined for
+// StoredThresholds returns a ThresholdFunc that judges the stored thresholds by a summary's numbers. One that a program defined for
 // itself cannot be read, and keeps its result.
 func (r *Record) StoredThresholds(stored []check.Result) ThresholdFunc {
 	return func(s results.Summary) []check.Result {

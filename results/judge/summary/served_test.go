@@ -60,7 +60,7 @@ func TestStillHeld(t *testing.T) {
 	s.Injections[3].Action, s.Injections[3].Healed = s.Injections[2].Action, new(13.0)
 	s.Injections[3].Served = []results.ServedAgain{{Member: "n1", At: 20.5, After: 7.5}}
 	if by, held := summary.StillHeld(s, 3); !held || by != 2 || summary.ServedAgain(s, 3) != nil {
-		t.Errorf("held: %v, by strike %d; served again: %v", held, by, summary.ServedAgain(s, 3))
+		t.Errorf("held: %v, by injection %d; served again: %v", held, by, summary.ServedAgain(s, 3))
 	}
 	if _, held := summary.StillHeld(s, 2); held {
 		t.Error("the fault that ends last is said to restart nobody")

@@ -130,7 +130,7 @@ func TestAllowedLosses(t *testing.T) {
 	}
 }
 
-// A strike that found nothing to act on was not injected, and there is nothing to recover from.
+// An injection that found nothing to act on was not injected, and there is nothing to recover from.
 func TestInjectionsThatDidNothing(t *testing.T) {
 	for idle, want := range map[int]string{0: "every planned fault was injected", 1: "1 of 7 planned faults was skipped", 7: "all planned faults were skipped"} {
 		h, info := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1}.ManyFaults()
@@ -152,7 +152,7 @@ func TestInjectionsThatDidNothing(t *testing.T) {
 		}
 		for i, ttr := range s.Unavailability.TTR {
 			if (ttr == nil) != (i < idle) {
-				t.Errorf("%d did nothing: the time to recover from strike %d is %v", idle, i+1, ttr)
+				t.Errorf("%d did nothing: the time to recover from injection %d is %v", idle, i+1, ttr)
 			}
 		}
 		if (s.FaultFrom == nil) != (idle == 7) || idle == 1 && *s.FaultFrom < 1.9 {

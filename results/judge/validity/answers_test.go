@@ -76,7 +76,7 @@ func TestWrittenAgain(t *testing.T) {
 	}
 	r = asked(nil, read, put(40), put(50))
 	if r.checkClocks(); len(r.violations) == 0 {
-		t.Error("read before any write: no premise is violated")
+		t.Error("read before any write: no validity check is violated")
 	}
 }
 

@@ -54,7 +54,7 @@ func recorded(tb testing.TB) []string {
 	return all
 }
 
-// Honest recordings violate no premise.
+// Honest recordings violate no validity check.
 func TestHonestRecords(t *testing.T) {
 	for _, path := range recorded(t) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
@@ -66,8 +66,8 @@ func TestHonestRecords(t *testing.T) {
 	}
 }
 
-// A worker may be killed when its part is stored as done and its report is not written yet. Without a
-// strike on it, a missing report is a fault of the record.
+// A worker may be killed when its part is stored as done and its report is not written yet. Without an
+// injection on it, a missing report is a fault of the record.
 func TestKilledBeforeItsReport(t *testing.T) {
 	p, h := read(t, "../testdata/recorded/timeline")
 	ended := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Step == history.Finished })
@@ -80,20 +80,20 @@ func TestKilledBeforeItsReport(t *testing.T) {
 	report := h.Events[ended]
 	h.Events[ended] = history.NewVerified(0, history.EndInjected, "c99", "another worker is gone").When(report.At)
 	if !violated() {
-		t.Error("a report is missing, and nothing says why: no premise is violated")
+		t.Error("a report is missing, and nothing says why: no validity check is violated")
 	}
 	h.Events[ended] = history.NewVerified(0, history.EndInjected, report.Subject, "its process is gone").When(report.At)
 	if violated() {
-		t.Error("the worker was killed before it could report: a premise is violated")
+		t.Error("the worker was killed before it could report: a validity check is violated")
 	}
 }
 
-// A stream that was opened at an impossible time violates the premise, and nothing else happens.
+// A stream that was opened at an impossible time violates the validity check, and nothing else happens.
 func TestStreamOpenedTooEarly(t *testing.T) {
 	p, h := read(t, "../testdata/kinds/lease")
 	h.Notices[0].At = -time.Hour
 	if !slices.ContainsFunc(validity.Violated(p, h), func(d validity.Defect) bool { return d.Check == validity.Watches }) {
-		t.Error("no premise is violated")
+		t.Error("no validity check is violated")
 	}
 }
 

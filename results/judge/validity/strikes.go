@@ -33,7 +33,7 @@ func (r *validator) checkInjections() {
 	}
 }
 
-// checkFaultEvents checks a fault's Struck and Healed events, except for when they happened.
+// checkFaultEvents checks a fault's Injected and Healed events, except for when they happened.
 func (r *validator) checkFaultEvents(s plan.Injection) {
 	f := r.faults[s.Index]
 	if f.wasSkipped() { // checkFaultQueue checks that it could be
@@ -236,7 +236,7 @@ func (r *validator) checkUndone(s plan.Injection, f *faultRecord) {
 	}
 }
 
-// checkEffectTimes checks that the fault acted shortly before its Struck event, and was undone shortly before its
+// checkEffectTimes checks that the fault acted shortly before its Injected event, and was undone shortly before its
 // Healed event.
 func (r *validator) checkEffectTimes(s plan.Injection, f *faultRecord) {
 	injected, healed := f.injected[0].At, f.healed[0].At

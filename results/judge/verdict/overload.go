@@ -27,7 +27,8 @@ func Overload(s *results.Summary) map[results.WarningKind]string {
 		evidence[results.WarnBusy] = strings.Join(why, ", ")
 	}
 	if generatorLagged(s) {
-		evidence[results.WarnLateGenerator] = human.Length(s.Load.Lag.P99/1e3) + " at p99, which is part of every latency"
+		evidence[results.WarnLateGenerator] = human.Length(s.Load.Lag.P99/1e3) +
+			" at p99, which is part of every latency"
 	}
 	return evidence
 }

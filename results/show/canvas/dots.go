@@ -14,7 +14,7 @@ type Dot struct {
 	X, Y       float64
 	Link, Text string
 	Shape      Shape
-	Hollow     bool // its measurements are doubtful
+	Hollow     bool // its measurements have a warning
 }
 
 // Shape is how a dot is drawn, so that what it stands for can be seen without colours.

@@ -23,7 +23,7 @@ const (
 )
 
 // A flush that takes long is a level until it returns. The time of a flush is what the member's own count and sum grew by, and a member that was started
-// again, and counts anew, has none for that second. While a member is dead it has none, and its line is interrupted.
+// again, and counts from 0, has none for that second. While a member is dead it has none, and its line is interrupted.
 func TestFlushTimes(t *testing.T) {
 	const load = 2 * time.Second
 	sample := func(member string, at, count, seconds float64) history.Event {
@@ -40,7 +40,7 @@ func TestFlushTimes(t *testing.T) {
 		sample("n2", 1.5, 10, 5),                               // none
 		sample("n1", 2.5, 20, 0.1), sample("n1", 3.5, 30, 0.2), // started again; 10 in 0.1 s
 		sample("n2", 4, 15, 7), // 5 in 2 s
-		history.NewHeld(0, "n2", history.Dead).When(load + 4500e6), sample("n2", 6, 20, 8), sample("n2", 7, 30, 8.1), // counts anew, and already has more than before
+		history.NewHeld(0, "n2", history.Dead).When(load + 4500e6), sample("n2", 6, 20, 8), sample("n2", 7, 30, 8.1), // counts from 0, and already has more than before
 		again("n2", 8, 99, 9), again("n2", 9, 109, 10), // and once more
 		history.NewPhase("drain").When(load + 10e9), history.NewPhase("done").When(load + 11e9),
 	}}

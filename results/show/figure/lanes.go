@@ -323,7 +323,7 @@ func (b bar) label(c draw.Canvas, x0, x1, y vg.Length) {
 	case paused:
 		sty.Color = canvas.OnPale
 	case cut, degraded:
-		return // the strip is too thin; the table of strikes says what was done
+		return // the strip is too thin; the table of injections says what was done
 	}
 	sty.XAlign = draw.XCenter
 	for _, text := range texts {

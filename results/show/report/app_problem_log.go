@@ -102,7 +102,7 @@ func (r *run) logLines(p apprecord.Problem, own []AppProblemLine) (lines []AppPr
 	return lines[:min(len(lines), maxQuotes)]
 }
 
-// unusualLines returns the first line of each shape that the instance had not logged before the trouble began.
+// unusualLines returns the first line of each shape that the instance had not logged before the problem began.
 func (r *run) unusualLines(instance string) []AppProblemLine {
 	lines, known := r.unusual[instance]
 	if known {

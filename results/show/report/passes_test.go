@@ -97,7 +97,7 @@ func TestPassesAlone(t *testing.T) {
 	must(t, err)
 	checkPage(t, d, string(page), []string{"No operation was sent", "Passes over time"})
 	if s, _, _ := alone(resultstest.Worked()[5:]); s.Verdict != results.StatusInconclusive {
-		t.Errorf("no pass succeeded before the strike, and the run is %s", s.Verdict)
+		t.Errorf("no pass succeeded before the injection, and the run is %s", s.Verdict)
 	}
 }
 

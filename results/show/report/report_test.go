@@ -235,8 +235,8 @@ func BenchmarkSummariseAndRender(b *testing.B) {
 	}
 }
 
-// A run recovers as slowly as from its slowest strike. Where nothing was asked of the store after a
-// strike, it is not said never to have.
+// A run recovers as slowly as from its slowest injection. Where nothing was asked of the store after an
+// injection, it is not said never to have.
 func TestSlowestRecovery(t *testing.T) {
 	ms := func(v float64) *float64 { return &v }
 	for _, c := range []struct {
@@ -245,13 +245,13 @@ func TestSlowestRecovery(t *testing.T) {
 		injection int
 		ms        float64
 	}{
-		{"nothing struck", results.Unavailability{}, -1, 0},
+		{"nothing injected", results.Unavailability{}, -1, 0},
 		{"nothing was asked afterwards", results.Unavailability{TTR: []*float64{nil}, Censored: []bool{false}}, -1, 0},
 		{"the second of three, of which one was not asked after", results.Unavailability{TTR: []*float64{ms(30), ms(550), nil}, Censored: make([]bool, 3)}, 1, 550},
 		{"censored", results.Unavailability{TTR: []*float64{ms(30), nil, ms(9)}, Censored: []bool{false, true, false}}, 1, math.Inf(1)},
 	} {
 		if injection, ms := c.u.Slowest(); injection != c.injection || ms != c.ms {
-			t.Errorf("%s: strike %d, %v ms; want strike %d, %v ms", c.name, injection, ms, c.injection, c.ms)
+			t.Errorf("%s: injection %d, %v ms; want injection %d, %v ms", c.name, injection, ms, c.injection, c.ms)
 		}
 	}
 }

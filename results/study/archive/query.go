@@ -17,7 +17,7 @@ import (
 
 // A Query says which runs are wanted, and in which order. The zero value wants all, the newest first.
 type Query struct {
-	Args    []string       // each must be one of the run's words; "etcd" stands for "etcd@v3.5" as well
+	Args    []string       // each must be one of the run's arguments; "etcd" stands for "etcd@v3.5" as well
 	Verdict results.Status // a verdict, or a value of Run.Status; "" for any
 	From    time.Time      // began then or later
 	Before  time.Time      // began earlier

@@ -27,7 +27,7 @@ import (
 type Record struct {
 	Plan    Plan
 	Summary Summary
-	// Outdated is why the numbers of the summary, which are by other definitions, could not be computed anew: they
+	// Outdated is why the numbers of the summary, which are by other definitions, could not be computed again: they
 	// stay as they were. Nil where they are by today's.
 	Outdated error
 }
@@ -144,7 +144,7 @@ func whyNoSummary(dir string) string {
 	return "it is still running, or has not been checked (reckon check does that)"
 }
 
-// Within returns the numbers of a run as they are if an operation is good that was acknowledged within the limit.
+// Within returns the numbers of a run with that limit as its SLO.
 func Within(dir string, limit time.Duration) (measure.Outcome, error) {
 	d, err := results.Open(dir)
 	if err != nil {

@@ -1,5 +1,5 @@
 // Package archive finds the recorded runs and matrices below a directory. What it read of them is kept
-// in the user's cache, so that ten thousand runs are listed at once; what changed since is read anew.
+// in the user's cache, so that ten thousand runs are listed at once; what changed since is read again.
 //
 // It also finds when a series of measurements changed for good.
 package archive
@@ -45,7 +45,7 @@ type Run struct {
 	WarningKinds []results.WarningKind
 	// HadNoOutage reports that operations were sent, and their clients certainly had no outage.
 	HadNoOutage bool
-	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed anew.
+	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed again.
 	Outdated string
 	// Redefined names the measures of an outdated run whose values may differ by today's definitions.
 	Redefined []string
@@ -217,7 +217,7 @@ func (r *Run) mark() string {
 	return ""
 }
 
-// Differences returns for each run what tells it from the others, beside its words and date: flags
+// Differences returns for each run what tells it from the others, beside its arguments and date: flags
 // that not all of them have, and the system's version where it varies.
 func Differences(all []*Run) []string {
 	count := map[string]int{}
@@ -284,7 +284,7 @@ func (r *Run) Shown() Shown {
 	}
 }
 
-// WarningSummary says of how many of the runs each doubt is; "" for none.
+// WarningSummary says how many of the runs have each warning; "" for none.
 func WarningSummary(all []*Run) string {
 	warnings := results.WarningCounts{}
 	for _, r := range all {

@@ -315,7 +315,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// Summaries that reckon wrote by definitions 2 and 3 open: their numbers are computed anew from the operations and, where
+// Summaries that reckon wrote by definitions 2 and 3 open: their numbers are computed again from the operations and, where
 // these are gone, stay as they are.
 func TestFormerDefinitions(t *testing.T) {
 	for from, was := range map[string]struct {

@@ -280,8 +280,8 @@ func TestWhatARunMeasures(t *testing.T) {
 		{"970 operations", "p99 after", some(970, 970), nil, 66, 0},
 		{"97 operations", "p99 after", some(97, 97), nil, nan, 100},
 		{"1000 operations, of which not all were acknowledged", "p99.9 after", some(1000, 940), nil, 88, 0},
-		{"three strikes", measure.TimeToRecover, nil, []float64{30, 550, 23}, 550, 0},
-		{"one strike of three is censored", measure.TimeToRecover, nil, []float64{30, nan, 23}, inf, 0},
+		{"three injections", measure.TimeToRecover, nil, []float64{30, 550, 23}, 550, 0},
+		{"one injection of three is censored", measure.TimeToRecover, nil, []float64{30, nan, 23}, inf, 0},
 		{"an outage that ended", measure.Unavailability, nil, []float64{700}, 700, 0},
 		{"an outage that outlasts the load", measure.Unavailability, toTheEnd(500), []float64{nan}, inf, 0},
 		{"a wait at the end that is no outage", measure.Unavailability, toTheEnd(800), []float64{700}, 700, 0},
@@ -339,7 +339,7 @@ func TestMediansAndRanksMayDisagree(t *testing.T) {
 	}
 }
 
-// A cell's name leaves out the flags that its words do not have.
+// A cell's name leaves out the flags that its arguments do not have.
 func TestCellNames(t *testing.T) {
 	cell := Cell{Values: []string{"simple", "", "3"}}
 	if got := cell.name([]string{"topology", "--mtbf", "--number-nodes"}, nil); got != "simple, number-nodes 3" {
@@ -401,7 +401,7 @@ func TestCopiesAreRefused(t *testing.T) {
 	}
 }
 
-// What runs found, and what makes them doubtful, is said of the comparison.
+// A comparison shows the findings and warnings of its runs.
 func TestFindingsGoUp(t *testing.T) {
 	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 1))
 	side := func(name string, f results.Findings) Side {
@@ -418,7 +418,7 @@ func TestFindingsGoUp(t *testing.T) {
 	wantText(t, textOf(c), "note: warning for A, of 3 runs: the run was disturbed (2 runs)\n",
 		"note: lost, stale or late in B, of 3 runs: in 2, such as "+b.Runs[1].Dir+": 225 writes lost\n")
 	if got := fmt.Sprint(c.WarningKinds); got != "[busy-machine few-repeats]" {
-		t.Errorf("the doubts are %s", got)
+		t.Errorf("the warnings are %s", got)
 	}
 }
 

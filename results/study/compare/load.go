@@ -20,7 +20,7 @@ type Run struct {
 	Dir     string
 	Verdict results.Status
 	Seed    uint64
-	// Axes are the run's plan: the four words and every flag but the seed, by name ("system",
+	// Axes are the run's plan: the four arguments and every flag but the seed, by name ("system",
 	// "--rate").
 	Axes  map[string]string
 	given map[string]bool // the flags that were given, by the names of axes
@@ -55,7 +55,7 @@ type Run struct {
 	redefined   map[string]bool
 	definitions int
 	outdated    error // as in archive.Record
-	// limit is within how many milliseconds an operation was good; 0 where none was offered.
+	// limit is the SLO's limit in milliseconds; 0 where none was offered.
 	limit float64
 	// offered is its load.
 	offered offeredLoad
@@ -93,7 +93,7 @@ type Left struct {
 }
 
 // Load reads the runs of the directories, each of which is a run's own or holds runs, as a matrix's
-// does. Inconclusive runs (harness, interrupted, incomplete) are left out and named. A directory
+// does. Inconclusive runs (a failed validity check, interrupted, incomplete) are left out and named. A directory
 // without any run is an error. A run that has only an older summary lacks the measures that were redefined since.
 func Load(paths []string) (Side, error) { return loadAndShrink(paths, func(*Run) {}) }
 
@@ -276,7 +276,7 @@ func (r *Run) setValues(all ...measure.Measure) {
 }
 
 // axesOf returns the run's plan by axis. The system's version is an axis of its own, so that the
-// same words with different versions of the built-in etcd can be compared.
+// same arguments with different versions of the built-in etcd can be compared.
 func axesOf(p archive.Plan) map[string]string {
 	axes := map[string]string{"system": p.Args.System, "topology": p.Args.Topology, "workload": p.Args.Workload, "fault": p.Args.Fault}
 	for name, values := range p.Flags {

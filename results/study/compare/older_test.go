@@ -21,7 +21,7 @@ func read(dir string) (Run, string) {
 	return runOf(dir, r, err)
 }
 
-// The summary of a run may have numbers of older definitions: they are worked out anew from its
+// The summary of a run may have numbers of older definitions: they are worked out again from its
 // operations, whatever it says.
 func TestOlderDefinitionsAreComputedAgain(t *testing.T) {
 	const recorded = "../../judge/testdata/recorded/isolate"
@@ -49,7 +49,7 @@ func TestOlderDefinitionsAreComputedAgain(t *testing.T) {
 	}
 }
 
-// The limit on good operations follows from what is usual in a run. Both sides are judged by the strictest, however slow
+// The SLO's limit follows from what is usual in a run. Both sides are judged by the strictest, however slow
 // one of them is.
 func TestBothSidesHaveOneLimit(t *testing.T) {
 	const recorded = "../../judge/testdata/recorded/isolate"

@@ -192,7 +192,7 @@ func (p *pairing) prune(cells []*Cell) {
 	}
 }
 
-// name returns the cell's values on the axes. It leaves out flags that the cell's words do not
+// name returns the cell's values on the axes. It leaves out flags that the cell's arguments do not
 // have, unless the name would be empty.
 func (c *Cell) name(axes []string, aliases axisAliases) string {
 	var parts, none []string

@@ -54,7 +54,7 @@ func (f Fault) fixed(key string, drawn time.Duration) time.Duration {
 	return drawn
 }
 
-// faultName returns the fault's word of an entry.
+// faultName returns the name of an entry's fault.
 func faultName(entry string) string {
 	w, _, _ := strings.Cut(entry, " ")
 	return w
@@ -101,7 +101,7 @@ const attempts = 50
 type drawing struct {
 	matrix.Area
 	rng   *rand.Rand
-	tried func(fault string) Tally // the area's runs that had the fault's word
+	tried func(fault string) Tally // the area's runs that had the fault
 }
 
 func pick[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
@@ -126,7 +126,7 @@ func (d drawing) entry() string {
 	})]
 }
 
-// fresh returns a try that owes nothing to earlier ones. Its first fault is drawn before words and flags, so that one
+// fresh returns a try that owes nothing to earlier ones. Its first fault is drawn before arguments and flags, so that one
 // which fits few of them is not tried less.
 func (d drawing) fresh(number uint64) (t Try, err error) {
 	for range min(attempts, 3*len(d.Faults)) {
@@ -248,7 +248,7 @@ func (d drawing) has(t Try) bool {
 	return slices.Contains(d.Systems, t.Args[0]) && slices.Contains(d.Topologies, t.Args[1]) && slices.Contains(d.Workloads, t.Args[2])
 }
 
-// Samples returns a plan for each fault, word and value of a flag of the area, or an error for one that fits none of its runs.
+// Samples returns a plan for each fault, argument and value of a flag of the area, or an error for one that fits none of its runs.
 func Samples(a matrix.Area) (all []*plan.Plan, err error) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	sample := func(what string, narrow func(*matrix.Area)) {

@@ -1,4 +1,4 @@
-// Package hunt chooses the runs of a search for unknown bugs, and keeps what came of them. It draws words, flags and a
+// Package hunt chooses the runs of a search for unknown bugs, and keeps what came of them. It draws arguments, flags and a
 // timeline of faults from the areas of a file (matrix.Space), and prefers what has shown something new. It starts nothing:
 //
 //	s, err := search.Parse(text)       // of the state's file; empty at first
@@ -60,7 +60,7 @@ func (s *State) Next(areas []matrix.Area) (Try, error) {
 
 // An Outcome is what came of a try.
 type Outcome struct {
-	Summary results.Summary // with the verdict harness where the run left none
+	Summary results.Summary // inconclusive where the run left none
 	Traits  []string        // as traitsOf returns them
 	Command string
 	Began   time.Time
@@ -97,7 +97,7 @@ func (s *State) Add(t Try, o Outcome, known []matrix.Known) (fresh []string, fai
 	return fresh, failure
 }
 
-// faultNames returns those of the try's faults, each once.
+// faultNames returns the names of the try's faults, each once.
 func (t Try) faultNames() (all []string) {
 	for _, f := range t.Faults {
 		all = append(all, faultName(f.Entry))

@@ -17,7 +17,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
-// newFault is a fault word that no matrix file names: one that somebody has just added.
+// newFault is a fault that no matrix file names: one that somebody has just added.
 const newFault = "new-fault"
 
 func init() {
@@ -30,7 +30,7 @@ type inert struct{}
 
 func (inert) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike { return nil }
 
-// faultsOf returns the fault words of the cells, each once, in order.
+// faultsOf returns the faults of the cells, each once, in order.
 func faultsOf(cells []*Cell) (faults []string) {
 	for _, c := range cells {
 		if !slices.Contains(faults, c.Args.Fault) {
@@ -40,7 +40,7 @@ func faultsOf(cells []*Cell) (faults []string) {
 	return faults
 }
 
-// `all` is every registered word with which a run can be planned, and what it leaves out is noted
+// `all` is every registered fault with which a run can be planned, and what it leaves out is noted
 // with the reason.
 func TestAllFaults(t *testing.T) {
 	f, cells := parsed(t, "{system: etcd, topology: simple, workload: uniform, fault: all, flags: {number-nodes: 3, duration: 9s}}")
@@ -122,7 +122,7 @@ func TestAllLeavesTheSpikeOutOfCellsThatRefuseIt(t *testing.T) {
 	}
 }
 
-// `others` are the words that no product of the file names.
+// `others` are the faults that no product of the file names.
 func TestOtherFaults(t *testing.T) {
 	const text = `
 system: etcd
@@ -147,7 +147,7 @@ include:
 	}
 }
 
-// Whoever excludes, limits or expects something of a word that `all` brings need not name it
+// Whoever excludes, limits or expects something of a fault that `all` brings need not name it
 // elsewhere.
 func TestAllMeetsPartialCells(t *testing.T) {
 	_, cells := parsed(t, `
@@ -167,7 +167,7 @@ expect: {invalid: [{fault: new-fault}]}
 	}
 }
 
-// With trials, a word that the product does not suit runs with the flags and workload that it
+// With trials, a fault that the product does not suit runs with the flags and workload that it
 // states itself, on every system of the product; planted damage must be found. Exclusions hold for
 // it too.
 func TestTrials(t *testing.T) {
@@ -236,7 +236,7 @@ func TestAllIsRefused(t *testing.T) {
 	}
 }
 
-// A fault word that is new has its cells in the nightly at once, and changes no cell of another.
+// A fault that is new has its cells in the nightly at once, and changes no cell of another.
 func TestNightlyTakesNewFaults(t *testing.T) {
 	t.Run("built in", func(t *testing.T) { checkTakesNewFault(t, "nightly.yaml", "etcd simple uniform") })
 	t.Run("older", func(t *testing.T) {

@@ -50,7 +50,7 @@ func (p *parser) failUnknownFlag(k *yaml.Node, what string, known []string) {
 	p.unknownFlags = append(p.unknownFlags, k.Value)
 }
 
-// everyFlag returns the flags of all words and runs.
+// everyFlag returns the flags of all registrations and runs.
 func everyFlag() []*pflag.Flag {
 	return slices.Concat(flagsIn(plan.OptionFlags()), flagsOf(&reckon.Systems), flagsOf(&reckon.Topologies), flagsOf(&reckon.Workloads), flagsOf(&reckon.Faults))
 }

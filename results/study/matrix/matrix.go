@@ -5,7 +5,7 @@
 //	cells, err := f.Cells()       // one cell a combination and repeat
 //	err = f.Plan(cells)           // refuses combinations that cannot be run
 //
-// A cell is one run: four words, flags, a repeat, and a seed that is derived from the file's seed
+// A cell is one run: four arguments, flags, a repeat, and a seed that is derived from the file's seed
 // and from what the cell is. The order of the cells is shuffled with the file's seed, so that a
 // machine that drifts (it warms up, a neighbour becomes busy) does not show as a difference between
 // two columns.
@@ -34,7 +34,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
-// Kinds returns the kinds of a run's four words, in order.
+// Kinds returns the kinds of a run's four arguments, in order.
 func Kinds() []string { return slices.Clone(kinds) }
 
 var kinds = []string{"system", "topology", "workload", "fault"}
@@ -67,7 +67,7 @@ type File struct {
 	planWarnings []string
 	warnings     []string // about the file's text
 	onDemand     bool     // runs that pass are not drawn
-	pair         string   // the word or flag in which cells may differ that have the same seed; "" for none
+	pair         string   // the argument or flag in which cells may differ that have the same seed; "" for none
 
 	wantsBlocks *bool // the key blocks; nil if the file lacks it
 }
@@ -78,17 +78,17 @@ func (f *File) Sum() string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Notes returns the fault words that the last call of Cells left out of `all` and `others`, a line
+// Notes returns the faults that the last call of Cells left out of `all` and `others`, a line
 // each with the reason. After Plan, it also says how the files that the cells name were read. Warnings about the
 // file's text come first.
 func (f *File) Notes() []string { return slices.Concat(f.warnings, f.notes, f.planWarnings) }
 
 // A product is all combinations of some axes.
 type product struct {
-	axes      []axis // the four words, then flags in the order of the file
+	axes      []axis // the four arguments, then flags in the order of the file
 	repeats   int
 	label     string // the name that the file gives to its one combination; "" for none
-	trials    bool   // a word that `all` or `others` brings runs with its own trial where it cannot run as the product says
+	trials    bool   // a fault that `all` or `others` brings runs with its own trial where it cannot run as the product says
 	invalid   bool   // every cell must be invalid: it is the trial of a fault that plants damage
 	include   bool   // it is one that the file includes, to which exclusions do not apply
 	entry     int    // the index of the file's product that it is, or that it was expanded from
@@ -96,20 +96,20 @@ type product struct {
 	simulated bool // its cells run in virtual time
 }
 
-// An axis is a word or flag with the values that it takes in turn.
+// An axis is an argument or flag with the values that it takes in turn.
 type axis struct {
 	name   string
 	values []value
-	set    string // allFaults or otherFaults: registered words that come after the values; "" for none
+	set    string // allFaults or otherFaults: registered faults that come after the values; "" for none
 	line   int
 }
 
-// A value is what a word or flag is set to: one text, or several for a flag that may be repeated.
+// A value is what an argument or flag is set to: one text, or several for a flag that may be repeated.
 type value []string
 
 func (v value) String() string { return strings.Join(v, " ") }
 
-// isArgAxis reports whether the axis is one of the four words.
+// isArgAxis reports whether the axis is one of the four arguments.
 func isArgAxis(name string) bool { return slices.Contains(kinds, name) }
 
 // axis returns the product's axis of that name.
@@ -121,7 +121,7 @@ func (b product) axis(name string) (axis, bool) {
 	return b.axes[i], true
 }
 
-// names returns all words and flags that the file sets, in order.
+// names returns all arguments and flags that the file sets, in order.
 func (f *File) names() []string {
 	names := slices.Clone(kinds)
 	for _, b := range f.products {
@@ -134,7 +134,7 @@ func (f *File) names() []string {
 	return names
 }
 
-// values returns all values that the word or flag may take in the file.
+// values returns all values that the argument or flag may take in the file.
 func (f *File) values(name string) (all []string) {
 	seen := map[string]bool{}
 	add := func(v string) {

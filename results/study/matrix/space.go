@@ -121,7 +121,7 @@ func (p *parser) area(n *yaml.Node, top product) Area {
 
 var areaName = regexp.MustCompile(`^\w[-\w.]*$`)
 
-// areaOf gives the area the product's words and flags.
+// areaOf gives the area the product's arguments and flags.
 func (p *parser) areaOf(n *yaml.Node, b product, a Area) Area {
 	for i, into := range []*[]string{&a.Systems, &a.Topologies, &a.Workloads, &a.Faults} {
 		x, ok := b.axis(kinds[i])

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// A Dimension is a word or flag of which not all cells have the same value.
+// A Dimension is an argument or flag of which not all cells have the same value.
 type Dimension struct {
 	Name   string   `json:"name"`
 	Values []string `json:"values"` // in the order of the cells; "" where the flag is not set
@@ -22,7 +22,7 @@ type Dimension struct {
 // usually is how many of four cells must have a value, at least, for titles to leave it out.
 const usually = 3
 
-// Dimensions returns what tells the cells apart, repeats aside: the words in order, then flags by
+// Dimensions returns what tells the cells apart, repeats aside: the arguments in order, then flags by
 // name.
 func Dimensions(all []*Cell) (dims []Dimension) {
 	set := map[string]bool{}
@@ -69,7 +69,7 @@ func (d Dimension) IsArgument() bool { return isArgAxis(d.Name) }
 // ShownName returns the alias, or else the name.
 func (d Dimension) ShownName() string { return cmp.Or(d.Alias, d.Name) }
 
-// Title names the cell for people: its words, the flags that vary, and its repeat.
+// Title names the cell for people: its arguments, the flags that vary, and its repeat.
 func (c *Cell) Title(dims []Dimension) string {
 	return fmt.Sprintf("%s #%d", c.Configuration(dims), c.Repeat)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// A where is a partial cell: words and flags, each with the values that it may have. It matches
+// A where is a partial cell: arguments and flags, each with the values that it may have. It matches
 // every cell that has them; without terms it matches every cell.
 type where struct {
 	what  string // the list that holds it, for errors
@@ -58,7 +58,7 @@ func (x cellIndex) matching(w where) []*Cell {
 	return slices.DeleteFunc(slices.Concat(fewest...), func(c *Cell) bool { return !w.matches(c) })
 }
 
-// cellsWith returns the cells that have that value of the word or flag.
+// cellsWith returns the cells that have that value of the argument or flag.
 func (x cellIndex) cellsWith(name, value string) []*Cell {
 	if x.byValue[name] == nil {
 		x.byValue[name] = map[string][]*Cell{}
@@ -121,7 +121,7 @@ func (f *File) wheres() []where {
 	return all
 }
 
-// checkWheres refuses partial cells that name words, flags or values that the file does not have.
+// checkWheres refuses partial cells that name arguments, flags or values that the file does not have.
 func (f *File) checkWheres() error {
 	names := f.names()
 	known := map[string]map[string]bool{} // the values of each name

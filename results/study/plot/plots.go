@@ -165,7 +165,7 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 }
 
 // varying returns the axes on which the runs differ, with their values in order. The seed is none, and
-// neither is the version if each word for a system has only one.
+// neither is the version if each system argument has only one.
 func varying(runs []compare.Run) map[string][]string {
 	all, version, told := map[string]map[string]bool{}, map[string]string{}, true
 	for _, r := range runs {

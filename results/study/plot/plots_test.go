@@ -203,7 +203,7 @@ func TestPointsWithWarningsAreHollow(t *testing.T) {
 	f := newFigure(&group{runs: all}, x, "", ttr, map[string][]string{x: {"250ms", "500ms", "1s"}})
 	for _, p := range f.series[0].points {
 		if p.hasWarning != (p.x == all[0].Axes[x]) {
-			t.Errorf("%s is doubtful: %v", p.x, p.hasWarning)
+			t.Errorf("%s has a warning: %v", p.x, p.hasWarning)
 		}
 		var drawn recorder.Canvas
 		style{color: colours[0]}.mark(draw.NewCanvas(&drawn, 100, 100), vg.Point{X: 50, Y: 50}, p.hasWarning)

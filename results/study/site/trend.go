@@ -90,7 +90,7 @@ func (s *sheet) panel(one *archive.Series) panel {
 		d := s.dot(pt, float64(i), y(pt.Value))
 		d.Hollow = s.hadNone(pt)
 		if dots = append(dots, d); d.Shape == canvas.Wedge {
-			d.Y = math.NaN() // the line ends, and begins anew behind it
+			d.Y = math.NaN() // the line ends, and begins again behind it
 		}
 		line.Pts = append(line.Pts, plotter.XY{X: d.X, Y: d.Y})
 	}

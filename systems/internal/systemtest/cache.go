@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// EmptyCache gives reckon an empty cache, and leaves Go's own: to compile the standard library anew takes long.
+// EmptyCache gives reckon an empty cache, and leaves Go's own: to compile the standard library again takes long.
 func EmptyCache(t *testing.T) {
 	t.Helper()
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()

@@ -192,7 +192,7 @@ func TestAdvanceTouchesOnlyWhatChanges(t *testing.T) {
 	}
 }
 
-// A call that was cut short says so, and the same call goes on and does not begin anew.
+// A call that was cut short says so, and the same call goes on and does not begin again.
 func TestInterruptedCallsGoOn(t *testing.T) {
 	s := spec()
 	dir := filepath.Join(t.TempDir(), "tree")

@@ -47,7 +47,7 @@ func (w *resting) AtRest(_ context.Context, do func(string) (string, error)) (er
 	return err
 }
 
-// corrupt returns the strike of corrupt-data that does damage of this kind.
+// corrupt returns the injection of corrupt-data that does damage of this kind.
 func corrupt(t *testing.T, kind string, number uint64) reckon.Strike {
 	t.Helper()
 	reg, err := reckon.Faults.Lookup("corrupt-data")

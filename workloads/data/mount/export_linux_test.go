@@ -75,7 +75,7 @@ func (h handle) opens(t *testing.T, dir string) {
 }
 
 // A server of NFS keeps handles when the kernel has forgotten what they name, and when it is mounted
-// anew; only what was restored is gone then.
+// again; only what was restored is gone then.
 func TestHandlesStayValid(t *testing.T) {
 	s := newScene(t, expect.Options{RecordOnly: true})
 	var all []handle

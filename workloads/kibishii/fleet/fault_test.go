@@ -363,7 +363,7 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
-// TestDeadlineStays: a aggregator that takes over, or reads all anew, gives no operation its whole
+// TestDeadlineStays: an aggregator that takes over, or reads all again, gives no operation its whole
 // time again.
 func TestDeadlineStays(t *testing.T) {
 	now := time.Now()

@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// runs returns summaries of a cluster that is down for some time after one strike: from least on, evenly
+// runs returns summaries of a cluster that is down for some time after one injection: from least on, evenly
 // spread over as much as spread says. A negative one recovers only after the heal.
 func runs(n int, least, spread float64, changes int) (all []results.Summary) {
 	rng := rand.New(rand.NewPCG(1, uint64(n)))

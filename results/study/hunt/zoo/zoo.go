@@ -47,7 +47,7 @@ type Bug struct {
 	// limit that the run misses in its place ([measure.ParseThreshold]).
 	Check     string `yaml:"check"`
 	Threshold string `yaml:"threshold"`
-	// Control is that of a bug that is open: a version from before it, "etcd@v3.5.21", or else the fault word of the
+	// Control is that of a bug that is open: a version from before it, "etcd@v3.5.21", or else the fault of the
 	// same run without what provokes it.
 	Control string `yaml:"control"`
 	// Symptom, if set, identifies other runs that may show the bug.
@@ -134,13 +134,13 @@ func (b Bug) FixedIn() string {
 	return "not in the changelog"
 }
 
-// Args returns the words of a run that provokes the bug in the system: "etcd@v3.5.2".
+// Args returns the arguments of a run that provokes the bug in the system: "etcd@v3.5.2".
 func (b Bug) Args(system string) plan.Args {
 	w := strings.Fields(b.Run)
 	return plan.Args{System: system, Topology: w[0], Workload: w[1], Fault: w[2]}
 }
 
-// Controlled returns the words of the run that must not show the bug: that of the mended version, or
+// Controlled returns the arguments of the run that must not show the bug: that of the mended version, or
 // of an open bug its control.
 func (b Bug) Controlled() plan.Args {
 	if b.Mended != "" {
@@ -157,7 +157,7 @@ func (b Bug) Controlled() plan.Args {
 // Regressed reports whether the bug is open, and its control an earlier version.
 func (b Bug) Regressed() bool { return strings.HasPrefix(b.Control, "etcd@") }
 
-// With returns the bug with the flags that a run of the words takes: a control without faults has no timeline.
+// With returns the bug with the flags that a run of the arguments takes: a control without faults has no timeline.
 func (b Bug) With(w plan.Args) Bug {
 	if w.Fault == b.Control {
 		b.Flags = maps.Clone(b.Flags)

@@ -23,7 +23,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
 )
 
-// ran returns a run of 100 operations, one strike, and the verdict.
+// ran returns a run of 100 operations, one injection, and the verdict.
 func ran(v results.Status, ok int, ttr *float64) results.Summary {
 	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: v, Reason: "Said the run.", Ops: results.Ops{Offered: 100, OK: ok}}
 	s.Unavailability.LongestGap = 1500

@@ -74,7 +74,8 @@ func invented(c *index.Cell) results.Summary {
 		s.Verdict, s.Reason = results.StatusInvalid, "Durability violated: 1 acknowledged write is missing."
 		s.Checks[0] = check.Result{Name: "durable", Verdict: check.Invalid, Detail: "key 7: a write was acknowledged at revision 44 but is not in n1's record"}
 	case 1, 2:
-		s.Verdict, s.Reason = results.StatusInconclusive, "The run was not what its plan says: the load generator lagged."
+		s.Verdict = results.StatusInconclusive
+		s.Reason = "The run was not what its plan says: the load generator lagged."
 		s.Inconclusive = []string{"the load generator lagged: 140ms behind its schedule at p99, the bound is 100ms"}
 	}
 	return s

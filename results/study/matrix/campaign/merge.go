@@ -201,8 +201,8 @@ type merging struct {
 	shards   []*Dir
 	from     map[string]*Dir        // the shard that finished the cell, by the cell's name
 	done     map[string]*index.Cell // the finished cell, by name
-	exact    map[string]string      // the system's word with its exact version, by the cell's name
-	versions map[string][]string    // the exact versions that the shards used, by the system's word
+	exact    map[string]string      // the system's argument with its exact version, by the cell's name
+	versions map[string][]string    // the exact versions that the shards used, by the system's argument
 }
 
 // index returns one index for all shards.

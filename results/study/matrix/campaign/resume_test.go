@@ -111,7 +111,7 @@ func TestInterruptedRuns(t *testing.T) {
 	}
 }
 
-// What a system's word named exactly when a matrix was begun is what every run is of, and what a
+// What a system's argument named exactly when a matrix was begun is what every run is of, and what a
 // run must be of to be taken in.
 func TestExactSystem(t *testing.T) {
 	f, cells := parsed(t, "{system: etcd@v3.5, topology: simple, workload: uniform, fault: none, repeats: 3}")
@@ -200,7 +200,7 @@ func interrupted(t *testing.T) *Dir {
 	return d
 }
 
-// A cell whose verdict was harness is run again by a later session that allows more attempts, and a
+// A cell whose verdict was inconclusive is run again by a later session that allows more attempts, and a
 // session of limited time leaves cells to the next.
 func TestLaterSessionRetriesInconclusiveRuns(t *testing.T) {
 	d, _ := run(t, small, Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
@@ -210,7 +210,7 @@ func TestLaterSessionRetriesInconclusiveRuns(t *testing.T) {
 		}
 		return &out
 	})
-	for session, want := range []int{1, 0} { // cells with a harness verdict that are left
+	for session, want := range []int{1, 0} { // cells with an inconclusive verdict that are left
 		again, err := Resume(d.Path())
 		must(t, err)
 		s := &starter{t: t, dir: again, comes: func(c *index.Cell, _ int) *results.Summary { s := invented(c); return &s }, tried: map[string]int{}}

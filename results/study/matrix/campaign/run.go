@@ -18,7 +18,7 @@ import (
 type Options struct {
 	Jobs              int  // cells at a time
 	FailFast          bool // begin no cell after one that is not valid
-	RetryInconclusive int  // how often a cell whose verdict is harness is run again, in all sessions
+	RetryInconclusive int  // how often a cell whose verdict is inconclusive is run again, in all sessions
 	// Within limits the session: but for the first, no cell begins that is not estimated to end by
 	// then. 0 means no limit.
 	Within time.Duration
@@ -85,7 +85,7 @@ func (d *Dir) series() *series.Series {
 	return &series.Series{Location: d.path, Runs: index.CellsDir}
 }
 
-// reopen has a finished cell run again whose verdict is harness, unless it was tried often enough.
+// reopen has a finished cell run again whose verdict is inconclusive, unless it was tried often enough.
 func (d *Dir) reopen(c *index.Cell, retries int) error {
 	if !mayRetry(c, retries) {
 		return nil

@@ -9,7 +9,7 @@ import (
 
 // A Group is the cells of one configuration: only their repeats differ.
 type Group struct {
-	Name  string // words, and the flags that vary
+	Name  string // arguments, and the flags that vary
 	Flags string // the flags that vary
 	Cells []*Cell
 }

@@ -108,7 +108,7 @@ func (c *Cell) Expected() bool {
 }
 
 // Conclusive reports whether the cell's run has measurements that count. Those of a run whose own
-// verdict is harness or unknown do not, and neither do those of Outcome.Uncounted.
+// verdict is inconclusive or unknown do not, and neither do those of Outcome.Uncounted.
 func (c *Cell) Conclusive() bool {
 	return c.State == Finished && c.Outcome != nil && c.Outcome.Metrics != nil && !c.Outcome.Uncounted &&
 		(c.Outcome.Run == results.StatusValid || c.Outcome.Run == results.StatusInvalid)

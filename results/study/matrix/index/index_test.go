@@ -19,7 +19,7 @@ func must(tb testing.TB, err error) {
 	}
 }
 
-// ran returns a run of 100 operations, one strike, and the verdict.
+// ran returns a run of 100 operations, one injection, and the verdict.
 func ran(v results.Status, ok int, ttr *float64) results.Summary {
 	s := results.Summary{Verdict: v, Reason: "Said the run.", Ops: results.Ops{Offered: 100, OK: ok}}
 	s.Unavailability.LongestGap = 1500
@@ -60,7 +60,7 @@ func TestSpoiledTimesAreInNoMedian(t *testing.T) {
 	}
 }
 
-// unasked returns a run with a strike and without operations of a client, such as Kibishii's alone.
+// unasked returns a run with an injection and without operations of a client, such as Kibishii's alone.
 func unasked(v results.Status) results.Summary {
 	s := ran(v, 0, nil)
 	s.Ops, s.Unavailability.LongestGap, s.Unavailability.Censored = results.Ops{}, 0, []bool{false}

@@ -78,7 +78,7 @@ func (o *Outcome) hold(t check.Result) {
 }
 
 // reverse reverses the verdict of a cell that must fail, which a missed threshold is as well.
-// Harness and unknown stay what they are.
+// Inconclusive and unknown stay what they are.
 func (o *Outcome) reverse() {
 	missed := o.Thresholds == ThresholdMissed
 	switch {
@@ -95,7 +95,7 @@ func (o *Outcome) reverse() {
 	}
 }
 
-// Crashed returns the outcome of a run that left no usable record: a harness verdict with the
+// Crashed returns the outcome of a run that left no usable record: an inconclusive verdict with the
 // reason, and with the last lines that the run printed.
 func Crashed(why string, last []string) *Outcome {
 	return &Outcome{Run: results.StatusInconclusive, Verdict: results.StatusInconclusive, Reason: why, Excerpt: bounded(last, excerptLines)}

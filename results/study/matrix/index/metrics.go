@@ -36,8 +36,8 @@ type Metrics struct {
 	Member *float64 `json:"member_gap_ms"`
 	Reads  *float64 `json:"reads_gap_ms"`
 	Writes *float64 `json:"writes_gap_ms"`
-	// WithinSLODuring is the share of good operations during the fault, from 0 to 1; Degraded is how
-	// long less was good than before.
+	// WithinSLODuring is the share of operations within SLO during the fault, from 0 to 1; Degraded is how
+	// long that share was lower than before.
 	WithinSLODuring *float64 `json:"good_ratio_during"`
 	Degraded        *float64 `json:"degraded_ms"`
 	// AfterHeal is how long after a heal service came back, at the longest, where it did so only

@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
-// jUnit returns junit.xml. An invalid cell is a failure. A harness or unknown verdict is an error,
+// jUnit returns junit.xml. An invalid cell is a failure. An inconclusive or unknown verdict is an error,
 // because it must not pass, and so is a cell that was to run and did not: CI services do not report
 // a skipped test as a problem. Properties have the numbers of a run, by the names of matrix.csv.
 func jUnit(x *index.Index) ([]byte, error) { return NewSuite(x).Marshal() }
@@ -72,7 +72,7 @@ func newTestCase(c *index.Cell, dims []matrix.Dimension) JUnitCase {
 	case v == results.StatusValid && c.MustFail:
 		t.Output = &JUnitOutput{Text: evidence(c)}
 	case v == results.StatusValid:
-		if o.Answer != "" { // which has what was lost or doubtful all the same
+		if o.Answer != "" { // which has the losses and warnings all the same
 			t.Output = &JUnitOutput{Text: history.Printable(withWarnings(o.Answer, c.Findings()))}
 		}
 	case v == results.StatusInvalid:

@@ -177,7 +177,7 @@ func TestSummariesNameTheCause(t *testing.T) {
 	}
 }
 
-// What makes runs doubtful is said of their matrix.
+// A matrix shows the warnings of its runs.
 func TestWarningsPropagate(t *testing.T) {
 	x := &index.Index{Cells: index.Cells([]*matrix.Cell{{Name: "a"}, {Name: "b", Repeat: 2}, {Name: "c", Repeat: 3}})}
 	for i, c := range x.Cells {

@@ -15,7 +15,7 @@ import (
 )
 
 // CSV returns matrix.csv: a row for each cell, finished or not, in the order of the file, and a
-// column for each word and for each flag that the file sets. Every measure has a column. A field is empty where nothing
+// column for each argument and for each flag that the file sets. Every measure has a column. A field is empty where nothing
 // was measured.
 func CSV(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer

@@ -23,7 +23,7 @@ func TestIntervals(t *testing.T) {
 	}
 }
 
-// TestRise: counters are summed over members, and one that begins anew is not subtracted.
+// TestRise: counters are summed over members, and one that begins again is not subtracted.
 func TestRise(t *testing.T) {
 	h := &history.History{Events: []history.Event{{Kind: history.Phase, Subject: "load", At: 2}}}
 	for i, v := range []float64{5, 10, 30, 4, 9} {

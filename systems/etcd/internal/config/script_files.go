@@ -227,13 +227,13 @@ func heredocOf(stmt *syntax.Stmt) []*syntax.Word {
 	return nil
 }
 
-// precedes reports whether the write is not doubtful, and stands under no other conditions than the position does.
+// precedes reports whether the write is certain, and stands under no other conditions than the position does.
 func (w write) precedes(at position) bool {
 	return !w.isUncertain && len(w.branches) <= len(at.branches) &&
 		slices.Equal(w.branches, at.branches[:len(w.branches)])
 }
 
-// existingVersion returns the text that a written file has on this machine, and marks the writes that are doubtful
+// existingVersion returns the text that a written file has on this machine, and marks the writes that are uncertain
 // beside it. It reports false if there is no such file, or if the script surely replaces it before the position.
 func (s *script) existingVersion(file word, writes []write, at position) (content string, exists bool) {
 	isSure := func(w write) bool {

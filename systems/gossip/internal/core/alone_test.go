@@ -196,7 +196,7 @@ func TestJoinWhileTombstonesAreCollected(t *testing.T) {
 	}
 }
 
-// TestTheLastOneServes: a member that has to join anew serves with what it has once all others are
+// TestTheLastOneServes: a member that has to join again serves with what it has once all others are
 // forgotten.
 func TestTheLastOneServes(t *testing.T) {
 	w := calmWorld(2)

@@ -117,7 +117,7 @@ func (w *world) deletedSince(e *Entry) bool {
 	return slices.ContainsFunc(w.seen[e.Key], func(d Entry) bool { return d.Deleted && d.Compare(e) >= 0 })
 }
 
-// live lets a world have its trouble, heal, and judges it.
+// live injects faults into a world, heals them, and judges it.
 func (w *world) live() error {
 	until := w.now + w.spec.length
 	w.at(0, func() { w.client(until) })

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// injectFaults strikes at random.
+// injectFaults injects faults at random.
 func (w *world) injectFaults(until time.Duration) {
 	if w.now >= until {
 		return
@@ -101,7 +101,7 @@ func (w *world) partition() {
 	}
 }
 
-// heal ends all trouble.
+// heal ends all faults.
 func (w *world) heal() {
 	clear(w.cut)
 	w.calm = true

@@ -36,7 +36,7 @@ type world struct {
 type spec struct {
 	nodes     int
 	config    Config
-	length    time.Duration // of the troubled part
+	length    time.Duration // of the part with faults
 	keys      int
 	rate      time.Duration // between two operations
 	deletes   float64
@@ -351,7 +351,7 @@ func (w *world) write(h *host, key, value string) *op {
 	return o
 }
 
-// client writes at random for as long as the world is troubled.
+// client writes at random for as long as faults are injected.
 func (w *world) client(until time.Duration) {
 	if w.now >= until {
 		return
