@@ -131,7 +131,8 @@ var _ reckon.Validator = (*adminFault)(nil)
 
 func (f *adminFault) Validate(s reckon.Setting) error {
 	errs := []error{
-		s.CheckClusterKind(f), validateTarget(s, f.Targets()), requireNodes(s, f.minNodes, 0, "so that others are left"),
+		s.CheckClusterKind(f), validateTarget(s, f.Targets()),
+		requireNodes(s, f.minNodes, 0, "so that others are left"),
 	}
 	if from, _ := middleThird(s); f.replacesMember() && from < minConnectedTime {
 		errs = append(errs, fmt.Errorf("begins at %v, but a member can only be replaced once the others have been "+

@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 )
 
-// controlInjections returns the injections of a fault of size 0, which is the control of a sweep. The run has the fault's
-// phases and disks, but nothing is done to the cluster.
+// controlInjections returns the injections of a fault of size 0, which is the control of a sweep. The run has the
+// fault's phases and disks, but nothing is done to the cluster.
 func controlInjections(from, to time.Duration) []reckon.Strike {
 	mark := func(ctx context.Context, _ reckon.Cluster) (reckon.Injection, error) {
 		in, err := inject(ctx, "nothing injected")

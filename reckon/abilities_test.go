@@ -14,8 +14,8 @@ import (
 	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
-// Every field is set exactly where the registered value implements its interface: one that was added without being asked for
-// would make a store look as if it could not.
+// Every field is set exactly where the registered value implements its interface: one that was added without being
+// asked for would make a store look as if it could not.
 func TestAbilitiesAreWhatRegistrationsImplement(t *testing.T) {
 	seen := map[string]bool{"Requirer": true} // stores of other modules may have it
 	compare := func(arg string, value, abilities any) {

@@ -47,8 +47,8 @@ type Catalogue[T any] struct {
 	registered []Word[T]
 }
 
-// Register adds the registration; it panics where the name is taken. A name wins over another's alias, so that a new alias
-// does not break a program that registers that name.
+// Register adds the registration; it panics where the name is taken. A name wins over another's alias, so that a new
+// alias does not break a program that registers that name.
 func (c *Catalogue[T]) Register(w Word[T]) {
 	without := func(aliases []string, name string) []string {
 		return slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool { return alias == name })
@@ -137,7 +137,9 @@ func relatedName(name string, known []string) (related string) {
 }
 
 func (c *Catalogue[T]) find(name string) (Word[T], bool) {
-	i := slices.IndexFunc(c.registered, func(w Word[T]) bool { return w.Name == name || slices.Contains(w.Aliases, name) })
+	i := slices.IndexFunc(c.registered, func(w Word[T]) bool {
+		return w.Name == name || slices.Contains(w.Aliases, name)
+	})
 	if i < 0 {
 		return Word[T]{}, false
 	}

@@ -10,10 +10,10 @@ import (
 	"sync"
 )
 
-// This file holds the conditions at which a fault is injected, where that is not a planned time: "leader-change", "term >
-// 3", "revision > 1000", "ops > 500", "metric NAME > X", `log ~ "regexp"` and "uprobe SYMBOL". A Condition is what was
-// written; a Watch decides from observations when it holds. Whoever makes the observations, of a real or a simulated
-// cluster, is elsewhere.
+// This file holds the conditions at which a fault is injected, where that is not a planned time: "leader-change", "term
+// > 3", "revision > 1000", "ops > 500", "metric NAME > X", `log ~ "regexp"` and "uprobe SYMBOL". A Condition is what
+// was written; a Watch decides from observations when it holds. Whoever makes the observations, of a real or a
+// simulated cluster, is elsewhere.
 
 // TriggerKind is what a condition is about.
 type TriggerKind string

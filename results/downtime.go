@@ -21,8 +21,8 @@ type Downtime struct {
 	// an outage.
 	Possibly bool `json:"possibly,omitempty"`
 
-	// Injection is the index in Summary.Injections of the injection that the outage is attributed to. It is null if none had
-	// acted.
+	// Injection is the index in Summary.Injections of the injection that the outage is attributed to. It is null if
+	// none had acted.
 	Injection *int `json:"strike"`
 	Heal      bool `json:"heal,omitempty"` // it is attributed to the heal of that injection
 	// Restarted is the node that reckon restarted in order to inject a process fault. The outage began with that
@@ -39,8 +39,8 @@ type Downtime struct {
 	// Late is the time from the fault, heal or command to the start of the outage. It is absent unless there was
 	// service in between.
 	Late float64 `json:"late_ms,omitempty"`
-	// Others lists the other injections that were in effect during the outage, as indexes in Summary.Injections. They may
-	// have caused or prolonged it.
+	// Others lists the other injections that were in effect during the outage, as indexes in Summary.Injections. They
+	// may have caused or prolonged it.
 	Others []int `json:"strikes_meanwhile,omitempty"`
 	// Amid is true if other faults overlap the outage, and Injection is no more likely a cause than they are.
 	Amid bool `json:"amid_faults,omitempty"`

@@ -29,7 +29,8 @@ type Summary struct {
 
 	Checks       []check.Result `json:"checks"`
 	Inconclusive []string       `json:"harness"` // failed validity checks; with any, the numbers do not count
-	// StoreFindings repeats the entries of Inconclusive that only the store can cause. They do not make a run inconclusive.
+	// StoreFindings repeats the entries of Inconclusive that only the store can cause. They do not make a run
+	// inconclusive.
 	StoreFindings []string `json:"store_findings,omitempty"`
 	// Defects has what the comparison of the record with its plan found. It is kept for a later check that cannot
 	// repeat the comparison; Inconclusive says what counts. It is absent in the summaries of earlier releases.
@@ -187,8 +188,8 @@ type Injection struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// Skipped is true for the last cut of an intermittent fault, if the load ended before it was injected.
 	Skipped bool `json:"skipped,omitempty"`
-	// Action is its action on hosts. It is absent if there were several actions, or if the record has no structured data
-	// on them.
+	// Action is its action on hosts. It is absent if there were several actions, or if the record has no structured
+	// data on them.
 	Action *Action `json:"did,omitempty"`
 	// Impaired lists the nodes that it gave a disk, clock or process fault without stopping them.
 	Impaired []string `json:"troubled,omitempty"`

@@ -182,7 +182,8 @@ func TestGuarantees(t *testing.T) {
 		want   bool
 	}{
 		{systemtest.New(t, "gossip"), "converges", true}, {systemtest.New(t, "gossip"), "linearizable", false}, {systemtest.New(t, "etcd"), "linearizable", true},
-		{systemtest.New(t, "etcd", "--reads=serializable"), "linearizable", false}, {systemtest.New(t, "etcd", "--reads=serializable"), "durable", true}, {systemtest.New(t, "memory"), "linearizable", true},
+		{systemtest.New(t, "etcd", "--reads=serializable"), "linearizable", false}, {systemtest.New(t, "etcd",
+			"--reads=serializable"), "durable", true}, {systemtest.New(t, "memory"), "linearizable", true},
 	} {
 		if got := reckon.Guarantees(c.system, c.check); got != c.want {
 			t.Errorf("%T guarantees %s: %v", c.system, c.check, got)

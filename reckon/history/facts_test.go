@@ -95,11 +95,13 @@ func TestKillsOfOldRecords(t *testing.T) {
 // Records of before facts were typed have them in the text, and are read as the same facts.
 func TestFactsOfOldRecords(t *testing.T) {
 	for line, want := range map[string]Event{
-		`{"kind":"verified","detail":"struck: 30 probes were cut"}`:        {Kind: Verified, Detail: "struck: 30 probes were cut", End: EndInjected},
-		`{"kind":"verified","detail":"healed: probes pass"}`:               {Kind: Verified, Detail: "healed: probes pass", End: EndHealed},
-		`{"kind":"verified","detail":"probes pass"}`:                       {Kind: Verified, Detail: "probes pass"},
-		`{"kind":"verified","detail":"struck: as said","end":"healed"}`:    {Kind: Verified, Detail: "struck: as said", End: EndHealed},
-		`{"kind":"struck","detail":"healed: by nobody"}`:                   {Kind: Injected, Detail: "healed: by nobody"},
+		`{"kind":"verified","detail":"struck: 30 probes were cut"}`:     {Kind: Verified, Detail: "struck: 30 probes were cut", End: EndInjected},
+		`{"kind":"verified","detail":"healed: probes pass"}`:            {Kind: Verified, Detail: "healed: probes pass", End: EndHealed},
+		`{"kind":"verified","detail":"probes pass"}`:                    {Kind: Verified, Detail: "probes pass"},
+		`{"kind":"verified","detail":"struck: as said","end":"healed"}`: {Kind: Verified, Detail: "struck: as said", End: EndHealed},
+		`{"kind":"struck","detail":"healed: by nobody"}`: {
+			Kind: Injected, Detail: "healed: by nobody",
+		},
 		`{"kind":"held","subject":"n2","detail":"paused"}`:                 {Kind: Held, Subject: "n2", Detail: "paused", State: Paused},
 		`{"kind":"released","subject":"n2","detail":"dead"}`:               {Kind: Released, Subject: "n2", Detail: "dead", State: Dead},
 		`{"kind":"worked","subject":"c1","detail":"lost 17"}`:              {Kind: Worked, Subject: "c1", Detail: "lost 17", Step: Lost, Pass: "17"},

@@ -55,9 +55,11 @@ func TestAccountEndsAtAHole(t *testing.T) {
 		revisions []int64
 		event     history.EventKind
 	}{
-		"moved":        {[]history.Notice{changed(2), lost, changed(9)}, []int64{2, 9}, history.Collected},
-		"compacted":    {[]history.Notice{changed(2), compacted, changed(9)}, []int64{2}, history.Inconclusive},
-		"twice":        {[]history.Notice{changed(2), compacted, changed(9), compacted}, []int64{2}, history.Inconclusive},
+		"moved":     {[]history.Notice{changed(2), lost, changed(9)}, []int64{2, 9}, history.Collected},
+		"compacted": {[]history.Notice{changed(2), compacted, changed(9)}, []int64{2}, history.Inconclusive},
+		"twice": {
+			[]history.Notice{changed(2), compacted, changed(9), compacted}, []int64{2}, history.Inconclusive,
+		},
 		"at its start": {[]history.Notice{compacted, changed(9)}, nil, history.Inconclusive},
 	} {
 		r := &memoryRecord{}

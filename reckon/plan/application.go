@@ -23,7 +23,9 @@ func (p *Plan) applyApplication() {
 
 // checkAppChange rejects the fault change-keys without its command, which is a flag of the workload.
 func (p *Plan) checkAppChange() error {
-	changesKeys := slices.ContainsFunc(p.Injections, func(s Injection) bool { return trait.Has(s.Fault, reckon.RunsCommand) })
+	changesKeys := slices.ContainsFunc(p.Injections, func(s Injection) bool {
+		return trait.Has(s.Fault, reckon.RunsCommand)
+	})
 	if changesKeys && p.Flags["app-change"] == nil {
 		return errors.New("fault change-keys: it needs a command, such as --app-change 'etcdctl del cfg/mode'")
 	}

@@ -8,5 +8,7 @@ const RepeatSkippedKind history.EventKind = "skipped"
 
 // NewRepeatSkipped returns an event of SkippedKind.
 func NewRepeatSkipped(injection int, fault string) history.Event {
-	return history.Event{Kind: RepeatSkippedKind, Subject: fault, Data: map[string]float64{"strike": float64(injection)}}
+	return history.Event{
+		Kind: RepeatSkippedKind, Subject: fault, Data: map[string]float64{"strike": float64(injection)},
+	}
 }

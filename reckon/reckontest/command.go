@@ -141,7 +141,9 @@ func (r *request) testCommand(t testing.TB) results.Summary {
 func (r *request) verdictOf(t testing.TB, err error) results.Status {
 	t.Helper()
 	status, hasMessage := cli.ExitCode(err)
-	all := []results.Status{results.StatusValid, results.StatusInvalid, results.StatusInconclusive, results.StatusUnknown}
+	all := []results.Status{
+		results.StatusValid, results.StatusInvalid, results.StatusInconclusive, results.StatusUnknown,
+	}
 	i := slices.IndexFunc(all, func(s results.Status) bool { return s.Exit() == status })
 	if hasMessage || i < 0 {
 		t.Fatalf("reckon %s: %v", strings.Join(r.args, " "), err)

@@ -215,7 +215,8 @@ func (v *view) verify(end history.End, overlay link.Matrix) {
 	links := v.Links()
 	for _, p := range overlay.Paths() {
 		if got := v.s.Network.Shape(p); got != links[p] {
-			v.s.Event(history.NewUnseen(v.injection, end, "links", fmt.Errorf("%s does %v, and not %v", p, got, links[p])))
+			v.s.Event(history.NewUnseen(v.injection, end, "links",
+				fmt.Errorf("%s does %v, and not %v", p, got, links[p])))
 			return
 		}
 	}

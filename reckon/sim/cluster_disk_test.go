@@ -38,7 +38,8 @@ func TestSlowDisk(t *testing.T) {
 		}
 	}
 	slow.Spread = 50 * time.Millisecond
-	if h, err := c.injectDiskFault(n, slow); err != nil || !slices.Equal(h.calls, []string{"n1 disk slow-syncs 100ms 50ms"}) {
+	if h, err := c.injectDiskFault(n, slow); err != nil ||
+		!slices.Equal(h.calls, []string{"n1 disk slow-syncs 100ms 50ms"}) {
 		t.Fatalf("%q, %v", h.calls, err)
 	}
 }

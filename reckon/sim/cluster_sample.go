@@ -62,7 +62,8 @@ func (s *Cluster) Watch(leaderless bool) (look func()) {
 	return look
 }
 
-// seenLeader returns the leader for an injection, and has it on record: the injection may end the term before the next sample.
+// seenLeader returns the leader for an injection, and has it on record: the injection may end the term before the next
+// sample.
 func (s *Cluster) seenLeader() *node.Node {
 	if s.RecordLeader != nil {
 		s.RecordLeader()

@@ -13,8 +13,8 @@ type Frontend interface {
 	Launcher
 	// DialFront makes a client that uses the servers beside the members, and balances between them.
 	DialFront(ctx context.Context, members []reckon.Member, dial reckon.Dial) (reckon.Client, error)
-	// ConvertChange converts a change of the store into the change that the frontend's clients see. stored is the value as the
-	// store has it. ok is false for the servers' other data.
+	// ConvertChange converts a change of the store into the change that the frontend's clients see. stored is the value
+	// as the store has it. ok is false for the servers' other data.
 	ConvertChange(c history.Change, stored string) (converted history.Change, ok bool)
 	// TargetFor returns the name of the server to target instead of the member, or "" to target the member.
 	TargetFor(member string) string

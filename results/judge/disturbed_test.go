@@ -80,7 +80,8 @@ func TestRealBurstsExcuseOnlyWhatTheyCaused(t *testing.T) {
 			// Gates set starved runs aside, which would hide the regressions among these.
 			warned := slices.Contains(inMemory.Findings.WarningKinds, results.WarnDisturbed)
 			if want := tc.burst[1] > 0; warned != want || inMemory.Findings.Starved() {
-				t.Errorf("got the warnings %q, want disturbed: %v, and not starved", inMemory.Findings.WarningKinds, want)
+				t.Errorf("got the warnings %q, want disturbed: %v, and not starved",
+					inMemory.Findings.WarningKinds, want)
 			}
 			r, checks, err := stream(dir, partSize)
 			if err != nil {

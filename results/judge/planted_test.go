@@ -75,7 +75,8 @@ var planted = []plant{
 		edit(h, history.Leads, func(int, *history.Event) bool { return false })
 	}},
 	{"healed 56 s late", validity.Injections, func(h *history.History) { at(h, history.Healed, 56*time.Second) }},
-	{"injected at another time", validity.Injections, func(h *history.History) { at(h, history.Injected, -2*time.Second) }},
+	{"injected at another time", validity.Injections,
+		func(h *history.History) { at(h, history.Injected, -2*time.Second) }},
 	{"another fault", validity.Injections, func(h *history.History) {
 		edit(h, history.Injected, func(_ int, e *history.Event) bool { e.Subject = "quorum-loss"; return true })
 	}},

@@ -123,7 +123,8 @@ func readAny(t *testing.T, path string) (v any) {
 func forPeople(of map[string]any, key string) bool {
 	_, isCheck := of["detail"]
 	_, isInjection := of["planned_s"]
-	return key == "reason" || key == "notes" || isCheck && !isInjection && key == "detail" || isInjection && key == "name"
+	return key == "reason" || key == "notes" || isCheck && !isInjection && key == "detail" ||
+		isInjection && key == "name"
 }
 
 // differences lists where got does not hold what want does.

@@ -181,7 +181,8 @@ func (c *recount) convict(a *away, ops []*history.Op) {
 func (c *recount) idle(injection int) bool {
 	acted, seen := false, false
 	for _, e := range c.h.Events {
-		if n, ok := e.InjectionNumber(); ok && n == injection && (e.Kind == history.Held || e.Kind == history.Degraded) {
+		if n, ok := e.InjectionNumber(); ok && n == injection &&
+			(e.Kind == history.Held || e.Kind == history.Degraded) {
 			acted, seen = acted || e.Kind == history.Held || len(e.Overlay) > 0, true
 		}
 	}

@@ -8,8 +8,8 @@ import (
 )
 
 // recovered returns the longest outage after the injection, or the one without an end, and how long it took, at least,
-// from when the injection acted or was healed; where there was none, the longest gap, and its length. It is for runs with
-// one injection.
+// from when the injection acted or was healed; where there was none, the longest gap, and its length. It is for runs
+// with one injection.
 func (c *recount) recovered(k *recountedInjection) (a away, took time.Duration, outage bool) {
 	all, floor := c.felt(c.served)
 	since := func(a away) time.Duration {
@@ -55,10 +55,12 @@ func (c *recount) inPause(k *recountedInjection, a away) bool {
 		}
 	}
 	paused := c.info.InFlight == 0 && last < k.acted && last <= a.from-time.Second
-	return paused && (c.s.Injections[0].TookLeader || c.s.Injections[0].TookMajority) && k.acted < a.from && a.from < k.healed
+	return paused && (c.s.Injections[0].TookLeader || c.s.Injections[0].TookMajority) &&
+		k.acted < a.from && a.from < k.healed
 }
 
-// cause returns when the injection acted, or was healed if the outage belongs to that. It is for runs with one injection.
+// cause returns when the injection acted, or was healed if the outage belongs to that. It is for runs with one
+// injection.
 func (c *recount) cause(k *recountedInjection, a away, floor time.Duration) (at time.Duration, heal bool) {
 	if k.healed < c.end && a.from >= k.healed-floor/2 && a.from-k.acted > floor/2 {
 		return k.healed, true

@@ -125,8 +125,9 @@ func (s Scene) Vanished() (*history.History, summary.Info) {
 			h.Events[i].Data["offered"] += 10
 		}
 	}
-	h.Events = append(h.Events, history.Event{At: h.Events[len(h.Events)-1].At, Kind: history.Inconclusive, Subject: "n1",
-		Detail: "n1 ended by itself (exit status 2); it last printed:\n    panic: Detail of <b>a failure</b>"})
+	h.Events = append(h.Events,
+		history.Event{At: h.Events[len(h.Events)-1].At, Kind: history.Inconclusive, Subject: "n1",
+			Detail: "n1 ended by itself (exit status 2); it last printed:\n    panic: Detail of <b>a failure</b>"})
 	info.Notes = []string{"ops.jsonl ends in half a line, which was left out: the recorder was cut off"}
 	return h, info
 }
@@ -157,7 +158,9 @@ func (s Scene) Down() (*history.History, summary.Info) {
 	}
 	h.Events = sortByTime(append(h.Events,
 		history.Event{At: injectedAt, Kind: history.Leads},
-		history.Event{At: injectedAt + 1, Kind: history.Injected, Subject: "kill-n", Detail: "killed n2, n3", Data: injection},
+		history.Event{
+			At: injectedAt + 1, Kind: history.Injected, Subject: "kill-n", Detail: "killed n2, n3", Data: injection,
+		},
 		history.NewReleased(0, "n2", history.Dead).When(end+5e6),
 		history.Event{At: end + 6e6, Kind: history.Healed, Subject: "kill-n", Data: injection},
 		history.NewVerified(0, history.EndHealed, "n2", "n2 answers again after 890ms").When(end+9e8)))

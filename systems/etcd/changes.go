@@ -41,8 +41,8 @@ func (e *etcd) Changes(ctx context.Context, m reckon.Member, dial reckon.Dial) i
 
 var _ worker.ChangeConverter = (*etcd)(nil)
 
-// ConvertChanges sets a function through which Changes passes each change and its stored value. The function may rewrite the
-// change, or return false to drop it.
+// ConvertChanges sets a function through which Changes passes each change and its stored value. The function may
+// rewrite the change, or return false to drop it.
 func (e *etcd) ConvertChanges(mapChange func(c history.Change, stored string) (history.Change, bool)) {
 	e.mapChange = mapChange
 }

@@ -23,8 +23,8 @@ func (p *Plane) Hold(server string, s reckon.State) (seen string, release func()
 
 var _ worker.FaultListener = (*Plane)(nil)
 
-// NotifyHold is called when a fault kills or pauses a member, and when that fault ends. With WholeHost, it does the same to
-// the components on the member's host.
+// NotifyHold is called when a fault kills or pauses a member, and when that fault ends. With WholeHost, it does the
+// same to the components on the member's host.
 func (p *Plane) NotifyHold(e history.Event) {
 	state, applies := map[history.State]reckon.State{history.Dead: reckon.Dead, history.Paused: reckon.Paused}[e.State]
 	if !p.WholeHost || !applies {

@@ -40,9 +40,9 @@ func newConfigMap(name, value string) configMap {
 // object is an untyped JSON object for a request.
 type object = map[string]any
 
-// ConvertChange translates a change in etcd to the change that clients of the API servers see. It drops the key's version and
-// create revision, which only etcd knows. ok is false for an object that is not part of the load. Changes outside
-// etcdPrefix, the API servers' key prefix, are returned as they are.
+// ConvertChange translates a change in etcd to the change that clients of the API servers see. It drops the key's
+// version and create revision, which only etcd knows. ok is false for an object that is not part of the load. Changes
+// outside etcdPrefix, the API servers' key prefix, are returned as they are.
 func ConvertChange(etcdPrefix string, c history.Change, object string) (translated history.Change, ok bool) {
 	if !strings.HasPrefix(c.Key, etcdPrefix) {
 		return c, true

@@ -15,7 +15,8 @@ func TestNewFaultReachesEveryCommand(t *testing.T) {
 		t.Skip("make test-real registers one")
 	}
 	t.Parallel()
-	err := newfault.Run("brand-new", "TestFlagsOfOneNameMeanTheSame", "TestRegistrationsAreDocumented", "TestNightlyPlans",
+	err := newfault.Run("brand-new", "TestFlagsOfOneNameMeanTheSame",
+		"TestRegistrationsAreDocumented", "TestNightlyPlans",
 		"TestNightlyHasEveryFault", "TestNightlyIsPairwise", "TestScenariosAreComplete", "TestNewFaultIsDrawnAndListed")
 	if err != nil {
 		t.Error(err)

@@ -86,7 +86,8 @@ func (c *call) bind(fs *pflag.FlagSet) {
 	fs.BoolVar(&c.keepData, "keep-data", false,
 		"keep each scenario's private data: that of etcd, and the lines in which views differ")
 	fs.IntVar(&c.options.Jobs, "jobs", 1, "how many scenarios to run at a time; their instances must share no files")
-	fs.IntVar(&c.options.RetryInconclusive, "retry-harness", 2, "how often to repeat a scenario whose run was inconclusive")
+	fs.IntVar(&c.options.RetryInconclusive, "retry-harness", 2,
+		"how often to repeat a scenario whose run was inconclusive")
 }
 
 // withDrillDefault returns the flag with the default that it has in a drill, for the help.

@@ -142,7 +142,8 @@ var (
 	writesHang = effect{"acknowledges no write until the heal", func(s results.Summary) string {
 		injectedAt, healed := window(s)
 		if w := s.Outages.Writes; w == nil || w.At[0] > (injectedAt+healed)/2 || w.At[1] < healed {
-			return fmt.Sprintf("injected from %.2f to %.2f s, and the longest gap of writes is %+v", injectedAt, healed, w)
+			return fmt.Sprintf("injected from %.2f to %.2f s, and the longest gap of writes is %+v",
+				injectedAt, healed, w)
 		}
 		return ""
 	}}

@@ -164,7 +164,8 @@ func TestObserveJob(t *testing.T) {
 			t.Errorf("zone-b alone was cut off, from %v to %v: %+v", from.Sub(both.From), to.Sub(both.From), both.Parts)
 		}
 		if math.Abs(b.Ahead-float64(ahead.Milliseconds())) > b.Uncertainty+50 { // wall clocks are slewed
-			t.Errorf("a clock that is ahead by %v is said to be by %v ms, give or take %v", ahead, b.Ahead, b.Uncertainty)
+			t.Errorf("a clock that is ahead by %v is said to be by %v ms, give or take %v",
+				ahead, b.Ahead, b.Uncertainty)
 		}
 		c.says(both.Answer, "Outage ", " for zone-b", ". 0 of ", " acknowledged writes lost")
 	}

@@ -460,7 +460,8 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 	}
 	s.mark(2, run, "too late")
 	sum, _ := s.recorded(run)
-	if len(sum.Injections) != 1 || sum.Injections[0].Fault != "cut the link to <b>dc2</b>" || sum.Injections[0].Healed == nil {
+	if len(sum.Injections) != 1 || sum.Injections[0].Fault != "cut the link to <b>dc2</b>" ||
+		sum.Injections[0].Healed == nil {
 		t.Errorf("injections %+v", sum.Injections)
 	}
 	page, err := os.ReadFile(filepath.Join(run, results.ReportFile))

@@ -30,7 +30,8 @@ type JointPart struct {
 	Name    string         `json:"name"` // of its directory
 	Verdict results.Status `json:"verdict"`
 	Writes  results.Writes `json:"acknowledged_writes"`
-	// Ahead is how much its machine's clock was ahead of the first one's, and Uncertainty by how much that may be wrong.
+	// Ahead is how much its machine's clock was ahead of the first one's, and Uncertainty by how much that may be
+	// wrong.
 	Ahead       float64 `json:"clock_ahead_ms"`
 	Uncertainty float64 `json:"clock_doubt_ms"`
 	JointService

@@ -46,7 +46,8 @@ func TestJudge(t *testing.T) {
 		if err := b.align(a); err != nil {
 			t.Fatal(err)
 		}
-		if wrong := (b.ahead.By - ahead).Abs(); wrong > b.ahead.Uncertainty || b.ahead.Uncertainty > 20*time.Millisecond {
+		if wrong := (b.ahead.By - ahead).Abs(); wrong > b.ahead.Uncertainty ||
+			b.ahead.Uncertainty > 20*time.Millisecond {
 			t.Errorf("a clock that is ahead by %v is said to be by %+v", ahead, b.ahead)
 		}
 		j, err := judgeJoint([]*run{a, b})

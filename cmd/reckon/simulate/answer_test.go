@@ -241,7 +241,8 @@ func TestWronglyRefusedKeepAlives(t *testing.T) {
 func TestWhoAcknowledgedLostWrites(t *testing.T) {
 	_, _, s := simulated(t, "gossip wan set random", 6712, "duration=24s")
 	l, cut, rot := s.Findings.Lost, s.Injections[1], s.Injections[3]
-	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Impaired) || l.At[0] < *cut.Acted || l.At[1] > *rot.InEffect ||
+	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Impaired) || l.At[0] < *cut.Acted ||
+		l.At[1] > *rot.InEffect ||
 		!slices.Contains(l.Then, 3) {
 		t.Errorf("%+v: %s", l, s.Answer)
 	}

@@ -123,7 +123,8 @@ func (t *Tracker) expectHeld() {
 }
 
 // findExpected returns the holdings that fulfil a scenario's expectations, and those that the application lacks.
-// uncertainty is for how long after the warm-up a better match may come: one with the survey's name, or one that is optional.
+// uncertainty is for how long after the warm-up a better match may come: one with the survey's name, or one that is
+// optional.
 func (t *Tracker) findExpected() (found, absent []expectedHolding, uncertainty time.Duration) {
 	var wanted []expectedHolding
 	for _, x := range t.Config.Expected.Holdings {

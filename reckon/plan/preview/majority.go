@@ -64,9 +64,9 @@ func timedInjections(p *plan.Plan) []plan.Injection {
 	return slices.DeleteFunc(all, func(s plan.Injection) bool { return waits[s.Queue] })
 }
 
-// shortenDefaults ends each entry without a length halfway to the next injection, if it would overlap that. The injections
-// are in order of time. It returns the changed ones as they were, by their Index. It leaves alone faults such as
-// rolling, whose length is not that of one injection.
+// shortenDefaults ends each entry without a length halfway to the next injection, if it would overlap that. The
+// injections are in order of time. It returns the changed ones as they were, by their Index. It leaves alone faults
+// such as rolling, whose length is not that of one injection.
 func shortenDefaults(p *plan.Plan, planned []plan.Injection) map[int]plan.Injection {
 	injections := map[int]int{}  // by entry
 	repetitions := map[int]int{} // after the first

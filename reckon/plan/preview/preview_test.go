@@ -216,9 +216,10 @@ n2           ✗   ·   ✗
 c1..c4 (4)   ✓   ✗   ✓
 `},
 		"cannot": {
-			previewed(t, 1, 1, script{injectionAt(1, 2, func(context.Context, reckon.Cluster) (reckon.Injection, error) {
-				return reckon.Injection{}, errors.New("no follower")
-			})}), `
+			previewed(t, 1, 1,
+				script{injectionAt(1, 2, func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+					return reckon.Injection{}, errors.New("no follower")
+				})}), `
 1s to 2s: f1: no follower
 from\to  n1
 n1       ·   leads

@@ -59,7 +59,9 @@ func FlagWarnings(p *plan.Plan) []string {
 // hasCombinedFaults reports whether the user listed several built-in faults that overlap. A single fault, such as
 // random, overlaps on purpose.
 func hasCombinedFaults(p *plan.Plan) bool {
-	hasSeveral := len(p.Faults) > 1 || slices.ContainsFunc(p.Injections, func(s plan.Injection) bool { return s.Entry > 1 })
+	hasSeveral := len(p.Faults) > 1 || slices.ContainsFunc(p.Injections, func(s plan.Injection) bool {
+		return s.Entry > 1
+	})
 	return hasSeveral && hasOnlyBuiltInFaults(p) && AnyOverlap(p.Injections)
 }
 

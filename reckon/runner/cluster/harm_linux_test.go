@@ -19,7 +19,9 @@ import (
 const exited = "down n1 signal: aborted, after: "
 
 // injectDiskFault applies a disk fault to n1 that does nothing, or fails with the error.
-func (b *bed) injectDiskFault(t *testing.T, diskFault reckon.DiskFault, fails error) (func(context.Context) error, error) {
+func (b *bed) injectDiskFault(
+	t *testing.T, diskFault reckon.DiskFault, fails error,
+) (func(context.Context) error, error) {
 	b.NodeInjector = injectFunc(func(Process) (func() (string, error), string, error) {
 		return func() (string, error) { return "mended", nil }, "injected", fails
 	})

@@ -11,9 +11,9 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// The code in coverage*.go counts what scenarios of simulated etcd exercise: raft's messages and states, injections, calls
-// of fault hooks, and which injections were in effect at the same time. What random scenarios never reach is not tested by
-// them, however many there are.
+// The code in coverage*.go counts what scenarios of simulated etcd exercise: raft's messages and states, injections,
+// calls of fault hooks, and which injections were in effect at the same time. What random scenarios never reach is not
+// tested by them, however many there are.
 
 // A CoverageGroup is a kind of thing that is counted.
 type CoverageGroup string

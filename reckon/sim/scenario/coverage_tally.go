@@ -68,7 +68,9 @@ func (t *CoverageTally) all(g CoverageGroup) (names []string) {
 			}
 		}
 	case CoveragePair:
-		injected := slices.DeleteFunc(Kinds(), func(k Kind) bool { return t.Of(CoverageInjection, string(k)).Runs == 0 })
+		injected := slices.DeleteFunc(Kinds(), func(k Kind) bool {
+			return t.Of(CoverageInjection, string(k)).Runs == 0
+		})
 		for i, a := range injected {
 			for _, b := range injected[i:] {
 				names = append(names, pair(a, b))

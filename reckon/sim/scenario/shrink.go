@@ -11,8 +11,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
-// The code in shrink*.go reduces a scenario that fails to a minimal one that still does: fewer injections, operations and
-// members, earlier, with simpler values. It is delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating
+// The code in shrink*.go reduces a scenario that fails to a minimal one that still does: fewer injections, operations
+// and members, earlier, with simpler values. It is delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating
 // Failure-Inducing Input", 2002) over what the scenario decides, and not over its seed.
 
 // A Shrinker reduces scenarios.

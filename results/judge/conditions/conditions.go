@@ -61,9 +61,12 @@ func IsClosedLoop(flags plan.Flags) bool { return slices.Contains(flags["arrival
 
 // OfRecord returns the conditions of a recorded run. The plan's Backend is the fabric that the run took. The setup, the
 // injections and the leaders are those of its summary, and may be nil.
-func OfRecord(f results.PlanFile, setup *results.Setup, injections []results.Injection, led []results.Leadership) Conditions {
+func OfRecord(
+	f results.PlanFile, setup *results.Setup, injections []results.Injection, led []results.Leadership,
+) Conditions {
 	c := Conditions{
-		Injections: injections, ClosedLoop: IsClosedLoop(f.Flags), PlansLeader: f.FirstLeader != "", fault: f.Args.Fault,
+		Injections: injections, ClosedLoop: IsClosedLoop(f.Flags),
+		PlansLeader: f.FirstLeader != "", fault: f.Args.Fault,
 	}
 	if setup != nil {
 		c.Setup = *setup

@@ -16,7 +16,9 @@ func TestFaultOnTheLinksOfOneHostNamesIt(t *testing.T) {
 		{"n2 n3", "", "slow-link"},
 		{"", "", "slow-link"},
 	} {
-		k := results.Injection{Fault: "slow-link", Acted: new(1.0), LinksOf: strings.Fields(tc.linksOf), Detail: tc.detail}
+		k := results.Injection{
+			Fault: "slow-link", Acted: new(1.0), LinksOf: strings.Fields(tc.linksOf), Detail: tc.detail,
+		}
 		if got := strings.Join(FaultLabels(&s, k), "|"); got != tc.want {
 			t.Errorf("links of %q: got %q, want %q", tc.linksOf, got, tc.want)
 		}

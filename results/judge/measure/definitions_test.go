@@ -43,7 +43,9 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 func TestDefinitions7ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	killedLeader := func() (o Outcome) {
 		o.LoadEnd, o.FaultFrom, o.Setup = 30, new(10.0), &results.Setup{LinkLatency: &[2]float64{20, 20}}
-		o.Injections = []results.Injection{{InEffect: new(10.0), Healed: new(20.0), Action: &results.Action{Kind: results.Killed}}}
+		o.Injections = []results.Injection{{
+			InEffect: new(10.0), Healed: new(20.0), Action: &results.Action{Kind: results.Killed},
+		}}
 		o.Unavailability.Outages = []results.Outage{{At: [2]float64{10, 12}}}
 		o.Outages.Members = []results.Part{{Name: "n1", Unable: [][2]float64{{10, 12}}}}
 		o.Answers.All, o.Latency.All = &results.AnswerStats{Sent: 100, Unanswered: 10}, &results.Quantiles{N: 90}

@@ -131,7 +131,8 @@ func expectMetLimitsInRecord(t *testing.T, r drawnRun, rng *rand.Rand) {
 	} {
 		for range 8 {
 			limit := min(100, max(0.01, min(recounted, 30))*(0.2+rng.Float64()))
-			if got := applyAll(t, r.Summary, fmt.Sprintf(form, limit))[0]; got.Verdict == met && recounted > limit+1e-3 {
+			if got := applyAll(t, r.Summary, fmt.Sprintf(form, limit))[0]; got.Verdict == met &&
+				recounted > limit+1e-3 {
 				t.Errorf("got %s met (%s), but the record has %.3f", got.Name, got.Detail, recounted)
 			}
 		}

@@ -60,7 +60,9 @@ func endedWellBefore(end *float64, lost float64) bool {
 // ShortFailover returns the failovers outside the outages of all clients, in order of time. Each is the longest gap in which
 // its leader was replaced. At a low rate, the first operation waits only some time after the loss, so the gap is
 // extended back to when the leader was known to be lost.
-func ShortFailover(u results.Unavailability, leaders []results.Leadership, injections []results.Injection) (all []Failover) {
+func ShortFailover(
+	u results.Unavailability, leaders []results.Leadership, injections []results.Injection,
+) (all []Failover) {
 	longest := map[int]Failover{} // by the index of the new leader
 	consider := func(gap [2]float64, i int, k results.Injection) {
 		if i < 0 {

@@ -52,7 +52,8 @@ func TestLawsOfInjections(t *testing.T) {
 		alone := runWithFaults(line, first).summarise(t)
 		own := alone.FaultSlices[0]
 		if got := runWithFaults(line, both).summarise(t).FaultSlices[0]; !reflect.DeepEqual(got, own) {
-			t.Errorf("%s, %s: got %+v, want %+v as without the second fault", line, both, got.WithinSLO.All, own.WithinSLO.All)
+			t.Errorf("%s, %s: got %+v, want %+v as without the second fault",
+				line, both, got.WithinSLO.All, own.WithinSLO.All)
 		}
 		outlasts := func(d results.Downtime) bool { return d.Scope != results.OfMember && d.To() > *alone.FaultTo }
 		if slices.ContainsFunc(alone.Findings.Outages, outlasts) {

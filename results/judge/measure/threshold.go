@@ -251,8 +251,8 @@ func (t Threshold) keeps(v, limit float64) bool {
 	return (t.Below && v < limit) || (!t.Below && v > limit) || (t.Equal && v == limit)
 }
 
-// ApplyThresholds judges a run by each of the thresholds. All results are Unknown if the run's measurements do not count: it is
-// inconclusive or was interrupted, or it failed a validity check.
+// ApplyThresholds judges a run by each of the thresholds. All results are Unknown if the run's measurements do not
+// count: it is inconclusive or was interrupted, or it failed a validity check.
 func ApplyThresholds(all []Threshold, s results.Summary, election time.Duration) (held []check.Result) {
 	for _, t := range all {
 		t.beside = slices.Concat(t.beside, all)
@@ -304,7 +304,8 @@ func (t Threshold) Beside(held []check.Result) Threshold {
 // IsThreshold reports whether a text that names a check or a threshold is the latter.
 func IsThreshold(text string) bool { return strings.ContainsAny(text, "<>=") }
 
-// ApplyText is Apply for the text of one threshold, beside the run's own. The result is Unknown where that cannot be read.
+// ApplyText is Apply for the text of one threshold, beside the run's own. The result is Unknown where that cannot be
+// read.
 func ApplyText(text string, s results.Summary, election time.Duration) check.Result {
 	t, err := ParseThreshold(text)
 	if err != nil {

@@ -127,7 +127,8 @@ func TestFaultOnTheMemberItself(t *testing.T) {
 	}{
 		{"a kill of another member", faultList{did(10, killOf("n2"))}, 0, -1},
 		{"a kill before a partition", faultList{isolation, did(11, killOf("n1"))}, 0, 1},
-		{"a redundant kill", faultList{faultAt(10, 11, results.Injection{Action: killOf("n1"), Redundant: true})}, 0, -1},
+		{"a redundant kill",
+			faultList{faultAt(10, 11, results.Injection{Action: killOf("n1"), Redundant: true})}, 0, -1},
 		{"the first partition", faultList{isolation, isolation}, 0, 0},
 		{"a partition before a disk fault", faultList{isolation, disk(10, unhealed)}, 0, 0},
 		{"an exit at the disk fault", faultList{isolation, disk(10, unhealed)}, 10, 1},
@@ -145,7 +146,9 @@ func TestFaultOnTheMemberItself(t *testing.T) {
 		{"an election just before it", election(10.25, 10.5), 0, 0},
 		{"an earlier election", election(9.5, 10.5), 0, 0},
 	} {
-		s := results.Summary{Injections: tc.injections, Leaders: results.Leaders{List: []results.Leadership{{Node: "n2"}}}}
+		s := results.Summary{
+			Injections: tc.injections, Leaders: results.Leaders{List: []results.Leadership{{Node: "n2"}}},
+		}
 		s.Outages.Exits = []results.Exit{{Member: "n1", At: tc.exit}, {Member: "n3", At: 10}}
 		expect(t, tc.name, faultOnMember(s, downtime("n1", 10, 15), 1), tc.want)
 	}

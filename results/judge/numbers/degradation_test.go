@@ -97,7 +97,9 @@ func TestDegradedPeriod(t *testing.T) {
 
 // The fault acts at 5 s, and the floor is 1 s. Window 0 is from 4 to 5 s.
 func TestBaselineIgnoresEarlierOutages(t *testing.T) {
-	windows := map[int]*results.Share{0: {WithinSLO: 7, Offered: 10}, 1: {WithinSLO: 6, Offered: 10}, 2: {WithinSLO: 8, Offered: 10}}
+	windows := map[int]*results.Share{
+		0: {WithinSLO: 7, Offered: 10}, 1: {WithinSLO: 6, Offered: 10}, 2: {WithinSLO: 8, Offered: 10},
+	}
 	for at, want := range map[[2]float64]float64{{3, 4}: 0.7, {3, 4.5}: 0.8, {2, 3}: 0.6, {4.5, 6}: 0.6, {1, 6}: 1} {
 		r := readingOf(Info{}, nil, faultEvents(0, 5, 10)...)
 		r.cachedService = &outage.Parts{All: outage.Part{Service: outage.Service{

@@ -110,7 +110,9 @@ func (s sample) suggests(cause results.DisturbanceCause, injections []results.In
 			s.values[throttled] >= MinDisturbanceThrottledPercent
 		return s.Length() >= minLength && !mayBeStore
 	}
-	isNodeFault := func(k results.Injection) bool { return len(k.Impaired) > 0 && (k.InForce(s.From) || k.InForce(s.To)) }
+	isNodeFault := func(k results.Injection) bool {
+		return len(k.Impaired) > 0 && (k.InForce(s.From) || k.InForce(s.To))
+	}
 	return waitedForDisk && series{s}.hasFewOwnWrites() && !slices.ContainsFunc(injections, isNodeFault)
 }
 

@@ -208,17 +208,23 @@ func TestAmidFaults(t *testing.T) {
 		other float64 // when it acted
 		amid  bool
 	}{
-		"it took the leader":                             {results.Injection{TookLeader: true}, 5, false},
-		"it took the majority":                           {results.Injection{TookMajority: true}, 5, false},
-		"a member exited under it":                       {results.Injection{TookMajority: true, Felled: new(7.1)}, 5, false},
-		"that was much later":                            {results.Injection{TookMajority: true, Felled: new(9.0)}, 5, true},
+		"it took the leader":       {results.Injection{TookLeader: true}, 5, false},
+		"it took the majority":     {results.Injection{TookMajority: true}, 5, false},
+		"a member exited under it": {results.Injection{TookMajority: true, Felled: new(7.1)}, 5, false},
+		"that was much later": {
+			results.Injection{TookMajority: true, Felled: new(9.0)}, 5, true,
+		},
 		"it slowed the leader's disk":                    {results.Injection{ImpairedLeader: true}, 5, false},
 		"it impaired a follower, and another came later": {results.Injection{}, 9, true},
 		"it impaired a follower":                         {results.Injection{}, 5, true},
 		"another came a moment after it":                 {results.Injection{ImpairedLeader: true}, 7.3, true},
-		"it took the leader just after another":          {results.Injection{TookLeader: true, Action: killed}, 6.9, true},
-		"it took the leader just before another":         {results.Injection{TookLeader: true, Action: killed}, 7.1, false},
-		"another came long after it":                     {results.Injection{ImpairedLeader: true}, 9, false},
+		"it took the leader just after another": {
+			results.Injection{TookLeader: true, Action: killed}, 6.9, true,
+		},
+		"it took the leader just before another": {
+			results.Injection{TookLeader: true, Action: killed}, 7.1, false,
+		},
+		"another came long after it": {results.Injection{ImpairedLeader: true}, 9, false},
 	} {
 		c.own.Acted, c.own.InEffect = new(7.0), new(7.0)
 		s := results.Summary{Injections: []results.Injection{c.own, {Acted: &c.other, InEffect: &c.other}}}

@@ -98,7 +98,8 @@ func findEpisodes(
 	caused := map[int][]Span{}
 	for _, d := range outages {
 		if d.Injection != nil && d.Scope != results.OfMember {
-			caused[*d.Injection] = append(caused[*d.Injection], Span{From: r.instantAt(d.From), To: r.instantAt(d.To())})
+			caused[*d.Injection] = append(caused[*d.Injection],
+				Span{From: r.instantAt(d.From), To: r.instantAt(d.To())})
 		}
 	}
 	returns := newReturnFinder(r, injected, outages)

@@ -199,7 +199,8 @@ func (f *faultState) attributeExit(exit history.Event) {
 
 // faultBegun reports whether the fault had begun to act at the given time.
 func faultBegun(r *record, injections []results.Injection, injection int, at time.Duration) bool {
-	return injection < len(injections) && injections[injection].Acted != nil && at >= r.instantAt(*injections[injection].Acted)
+	return injection < len(injections) && injections[injection].Acted != nil &&
+		at >= r.instantAt(*injections[injection].Acted)
 }
 
 // noteEffect adds one event of a fault to its effect. The state is that before the event.
@@ -338,7 +339,9 @@ func Faults(injections []results.Injection) (faults []outage.Fault, indexes []in
 			indexes = append(indexes, i)
 		}
 	}
-	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(*injections[a].Acted, *injections[b].Acted) })
+	slices.SortStableFunc(indexes, func(a, b int) int {
+		return cmp.Compare(*injections[a].Acted, *injections[b].Acted)
+	})
 	for _, i := range indexes {
 		k := injections[i]
 		f := outage.Fault{

@@ -52,7 +52,8 @@ func TestActionOfAFault(t *testing.T) {
 		{"a triangle", list{cutting("n1-n2 n2-n3 n1-n3")}, nil},
 	} {
 		info := Info{Clients: names("c1 c2"), Regions: map[string]string{"n1": "eu", "n2": "eu", "n3": "us"}}
-		expect(t, tc.name, readingOf(info, nil, faultEvents(0, 5, unhealed, tc.effects...)...).injections[0].Action, tc.want)
+		expect(t, tc.name,
+			readingOf(info, nil, faultEvents(0, 5, unhealed, tc.effects...)...).injections[0].Action, tc.want)
 	}
 }
 
@@ -190,7 +191,8 @@ func TestFaultBehindAnExit(t *testing.T) {
 		injections faultList
 		want       results.Exit
 	}{
-		{"the only one", faultList{lastingFrom(2), hit(2, results.Injection{Clock: true}), hit(11, plain), hit(2, plain)},
+		{"the only one",
+			faultList{lastingFrom(2), hit(2, results.Injection{Clock: true}), hit(11, plain), hit(2, plain)},
 			results.Exit{Injection: new(3)}},
 		{"two old ones", faultList{hit(2, plain), hit(9.5, plain)}, results.Exit{}},
 		{"a recent one", faultList{hit(2, plain), hit(9.75, plain)}, results.Exit{Injection: new(1)}},

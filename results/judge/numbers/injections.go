@@ -231,5 +231,7 @@ func (inj *injectionLog) faults() (faults []outage.Fault, indexes []int) {
 
 // wasCutOff reports whether a fault had isolated the host at that time.
 func (inj *injectionLog) wasCutOff(host string, at float64) bool {
-	return slices.ContainsFunc(inj.injections, func(k results.Injection) bool { return k.CutOff(host) && k.InForce(at) })
+	return slices.ContainsFunc(inj.injections, func(k results.Injection) bool {
+		return k.CutOff(host) && k.InForce(at)
+	})
 }

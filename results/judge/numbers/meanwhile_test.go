@@ -217,7 +217,9 @@ func TestMembersThatWereAlreadyDown(t *testing.T) {
 		m, d := memberDownIn("n1", [2]float64{5, 15}), downtime("", 10, 12)
 		m.Absences, d.Injection = []results.Absence{{Failed: 5}}, new(0)
 		tc.change(&m, &d)
-		s := results.Summary{Injections: faultList{lastingFrom(9)}, Outages: results.Outages{Members: []results.Part{m}}}
+		s := results.Summary{
+			Injections: faultList{lastingFrom(9)}, Outages: results.Outages{Members: []results.Part{m}},
+		}
 		expect(t, tc.name, len(alreadyDown(s, d)) == 1, tc.want)
 	}
 }

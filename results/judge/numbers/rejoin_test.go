@@ -23,18 +23,21 @@ func TestRejoin(t *testing.T) {
 		}
 	}
 	stop := func(injection int, node string, state history.State, from, to float64) events {
-		return fault(injection, from, to, history.NewHeld(injection, node, state), history.NewReleased(injection, node, state))
+		return fault(injection, from, to, history.NewHeld(injection, node, state),
+			history.NewReleased(injection, node, state))
 	}
 	impair := func(injection int, cut bool, from, to float64) events {
 		path := []history.Layer{{From: "n2", To: "n1", Cut: cut}}
-		return fault(injection, from, to, history.NewDegraded(injection, path, ""), history.NewRestored(injection, path, ""))
+		return fault(injection, from, to, history.NewDegraded(injection, path, ""),
+			history.NewRestored(injection, path, ""))
 	}
 	shape := func(injection int, l history.Layer, from, to float64) events {
 		if l.From == "" {
 			l.From, l.To = "n2", "n1"
 		}
 		path := []history.Layer{l}
-		return fault(injection, from, to, history.NewDegraded(injection, path, ""), history.NewRestored(injection, path, ""))
+		return fault(injection, from, to, history.NewDegraded(injection, path, ""),
+			history.NewRestored(injection, path, ""))
 	}
 	loss := func(share float64) history.Layer { return history.Layer{Lossy: true, Loss: share} }
 	carried := events{{At: instant(4), Kind: link.TrafficKind, Data: map[string]float64{"span_s": 1, "n2>n1": 10e3}}}

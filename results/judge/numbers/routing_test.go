@@ -83,9 +83,11 @@ func TestMemberThatExplainsAClientsOutage(t *testing.T) {
 		answered, ofAll float64 // ofAll is how many seconds all clients were down
 		want            string
 	}{
-		{"it was down before", results.Injection{}, list{n1, downtime("n2", 14, 15), downtime("c2", 5, 14)}, 0, 1, "n1"},
+		{"it was down before", results.Injection{},
+			list{n1, downtime("n2", 14, 15), downtime("c2", 5, 14)}, 0, 1, "n1"},
 		{"it failed at about that time", results.Injection{}, list{downtime("n1", 9.5, 14)}, 0, 0, ""},
-		{"the client got some answers", results.Injection{}, list{downtime("n1", 10, 12), downtime("n1", 12, 14)}, 0.2, 0,
+		{"the client got some answers", results.Injection{},
+			list{downtime("n1", 10, 12), downtime("n1", 12, 14)}, 0.2, 0,
 			"n1"},
 		{"it was back sooner", results.Injection{}, list{downtime("n1", 5, 13.5)}, 0, 0, ""},
 		{"two members", results.Injection{}, list{n1, downtime("n2", 5, 14)}, 0, 0, ""},

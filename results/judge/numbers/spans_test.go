@@ -26,7 +26,8 @@ func TestSpanArithmetic(t *testing.T) {
 func TestLeadersOverTime(t *testing.T) {
 	s := results.Summary{LoadEnd: 20, Leaders: results.Leaders{List: []results.Leadership{
 		{At: 1, Node: "n1", Term: 2}, {At: 2}, {At: 4, Node: "n2", Term: 3}, {At: 6, Node: "n2", Term: 4},
-		{At: 7, Node: "n2", Term: 4, Rebuilt: true}, {At: 8, Node: "n3", Term: 4}, {At: 9, Node: "n3", Term: 4}, {At: 18},
+		{At: 7, Node: "n2", Term: 4, Rebuilt: true}, {At: 8, Node: "n3", Term: 4},
+		{At: 9, Node: "n3", Term: 4}, {At: 18},
 	}}}
 	for at, want := range map[[2]float64]float64{{0, 20}: 4000, {3, 5}: 1000, {1, 3}: 1000, {4, 18}: 0,
 		{19, 25}: 1000} {

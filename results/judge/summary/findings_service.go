@@ -31,7 +31,8 @@ func degradedService(s *results.Summary, r reading, f results.Findings) *results
 	if service.During == nil && service.After == nil {
 		return nil
 	}
-	if before := d.WithinSLO.Before; before != nil && !slices.Contains(f.WarningKinds, results.WarnDownBeforeFault) { // see Shown
+	if before := d.WithinSLO.Before; before != nil && !slices.Contains(f.WarningKinds, results.WarnDownBeforeFault) {
+		// see Shown
 		service.Before = &before.Ratio
 	}
 	return service
@@ -118,7 +119,8 @@ func dropMixedOutages(listed, found []results.Downtime) []results.Downtime {
 			spans = foundSpans
 		}
 		isAsLong := func(at [2]float64) bool { return d.Length-1e3*(at[1]-at[0]) < history.MinOutageMillis }
-		return results.Overlap(d.Span(), spans...) >= results.MinPartShare*d.Length && slices.ContainsFunc(spans, isAsLong)
+		return results.Overlap(d.Span(), spans...) >= results.MinPartShare*d.Length &&
+			slices.ContainsFunc(spans, isAsLong)
 	})
 }
 

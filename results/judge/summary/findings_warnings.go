@@ -81,5 +81,7 @@ func lacksBaseline(s *results.Summary) bool {
 
 // plansNoBaseline reports whether the run is meant to have no healthy phase: a fault is planned to begin with the load.
 func plansNoBaseline(s *results.Summary) bool {
-	return slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return k.Planned[0] <= s.Warmup && !k.Marked })
+	return slices.ContainsFunc(s.Injections, func(k results.Injection) bool {
+		return k.Planned[0] <= s.Warmup && !k.Marked
+	})
 }

@@ -253,7 +253,8 @@ func TestGapBeforeTheFault(t *testing.T) {
 func TestFaultsThatNobodyMarked(t *testing.T) {
 	observed := func(h *history.History, info *summary.Info) {
 		info.Elsewhere, info.Planned, info.Args = true, nil, []string{"etcd", "observed", "uniform", "marked"}
-		h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { _, isInjection := e.InjectionNumber(); return isInjection })
+		h.Events = slices.DeleteFunc(h.Events,
+			func(e history.Event) bool { _, isInjection := e.InjectionNumber(); return isInjection })
 	}
 	s := scenario{length: at(30), every: 10 * ms, answered: except([2]float64{12.3, 13.9}), record: observed}.run()
 	shows(t, s, "Longest outage 1.60 s.", "outage: 1.60 s, all clients, from 12.3 s")

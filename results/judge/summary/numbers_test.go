@@ -74,10 +74,14 @@ func randomRun(rng *rand.Rand) (*history.History, summary.Info) {
 	for i := range rng.IntN(4) {
 		from := some(length)
 		to := from + some(length/2)
-		injection := map[string]float64{"strike": float64(i), "planned_from": from.Seconds(), "planned_to": to.Seconds()}
-		h.Events = append(h.Events, history.Event{At: 77*ms + from, Kind: history.Injected, Subject: "f", Data: injection})
+		injection := map[string]float64{
+			"strike": float64(i), "planned_from": from.Seconds(), "planned_to": to.Seconds(),
+		}
+		h.Events = append(h.Events,
+			history.Event{At: 77*ms + from, Kind: history.Injected, Subject: "f", Data: injection})
 		if rng.IntN(5) > 0 {
-			h.Events = append(h.Events, history.Event{At: 77*ms + to, Kind: history.Healed, Subject: "f", Data: injection})
+			h.Events = append(h.Events,
+				history.Event{At: 77*ms + to, Kind: history.Healed, Subject: "f", Data: injection})
 		}
 		info.Planned = append(info.Planned, summary.Planned{Fault: "f", From: from, To: to})
 	}

@@ -153,7 +153,8 @@ func TestAgainKeepsOnlyAStarvedRunStarved(t *testing.T) {
 		stored.Findings.WarningKinds = warnings
 		must(t, r.Dir.WriteSummary(stored))
 		if got, err := Again(r.Dir); err != nil || got.Findings.Starved() != (warnings != nil) {
-			t.Errorf("stored with %v: got %v and %v, want the same starvation", warnings, got.Findings.WarningKinds, err)
+			t.Errorf("stored with %v: got %v and %v, want the same starvation",
+				warnings, got.Findings.WarningKinds, err)
 		}
 	}
 }

@@ -80,7 +80,9 @@ func TestOlderSummariesKeepTheirDefects(t *testing.T) {
 		},
 		{
 			"one that overrode a violation",
-			results.Summary{Verdict: results.StatusInconclusive, Checks: violated, Inconclusive: []string{"final: key 3"}},
+			results.Summary{
+				Verdict: results.StatusInconclusive, Checks: violated, Inconclusive: []string{"final: key 3"},
+			},
 			[]validity.Defect{{Check: validity.Final, Why: "key 3", Record: true}},
 		},
 		{

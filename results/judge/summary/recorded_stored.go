@@ -58,15 +58,16 @@ func (r *Record) KeepNumbers(s *results.Summary) {
 	}
 }
 
-// StoredThresholds returns a ThresholdFunc that judges the stored thresholds by a summary's numbers. One that a program defined for
-// itself cannot be read, and keeps its result.
+// StoredThresholds returns a ThresholdFunc that judges the stored thresholds by a summary's numbers. One that a program
+// defined for itself cannot be read, and keeps its result.
 func (r *Record) StoredThresholds(stored []check.Result) ThresholdFunc {
 	return func(s results.Summary) []check.Result {
 		held := slices.Clone(stored)
 		for i := range held {
 			if t, err := measure.ParseThreshold(held[i].Name); err == nil {
 				t.Calm = r.File.Origin.Control
-				held[i] = measure.ApplyThresholds([]measure.Threshold{t.Beside(stored)}, s, r.Plan.Options.FailureTimeout)[0]
+				held[i] = measure.ApplyThresholds([]measure.Threshold{t.Beside(stored)}, s,
+					r.Plan.Options.FailureTimeout)[0]
 			}
 		}
 		return held

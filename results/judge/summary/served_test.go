@@ -71,12 +71,15 @@ func TestStillHeld(t *testing.T) {
 func overlapping(outages ...results.Downtime) results.Summary {
 	s := told()
 	injection := func(fault string, at float64, did *results.Action, impaired ...string) results.Injection {
-		return results.Injection{Fault: fault, Acted: &at, InEffect: &at, Healed: new(at + 5), Action: did, Impaired: impaired}
+		return results.Injection{
+			Fault: fault, Acted: &at, InEffect: &at, Healed: new(at + 5), Action: did, Impaired: impaired,
+		}
 	}
 	s.Injections = []results.Injection{
 		injection("lossy", 7, nil), injection("full-disk", 8, nil, "n2"), s.Injections[0],
 		injection("pause", 12, &results.Action{Kind: results.Paused, Hosts: []string{"n3"}}),
-		injection("chained", 13, &results.Action{Kind: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
+		injection("chained", 13,
+			&results.Action{Kind: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
 		injection("one-way", 14, nil), injection("slow-link", 15, nil),
 	}
 	s.Injections[5].TookLeader, s.Injections[5].Healed = true, new(15.7)

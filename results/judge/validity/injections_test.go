@@ -17,7 +17,9 @@ func (x *testRun) addKill(node string, from, to float64) {
 	x.Injections = append(x.Injections, s)
 	x.add(from, history.NewHeld(n, node, history.Dead))
 	x.add(from,
-		history.NewInjected(history.Injection{Number: n, Fault: "kill", PlannedFrom: s.From, PlannedTo: s.To, Tries: 1}))
+		history.NewInjected(history.Injection{
+			Number: n, Fault: "kill", PlannedFrom: s.From, PlannedTo: s.To, Tries: 1,
+		}))
 	x.add(from, history.NewVerified(n, history.EndInjected, node, ""))
 	x.add(to, history.NewReleased(n, node, history.Dead))
 	x.add(to, history.NewHealed(n, "kill"))

@@ -69,7 +69,8 @@ func (r *validator) checkFaultEvents(s plan.Injection) {
 	}
 	badDuration := took < 0 || injection.Took > longest
 	if badDuration || tries < 1 || tries > r.maxTries(s) {
-		r.harnessDefect(Injections, "fault %d (%s) took %.2f s to inject, at try %d; at most %v and %d tries are allowed",
+		r.harnessDefect(Injections,
+			"fault %d (%s) took %.2f s to inject, at try %d; at most %v and %d tries are allowed",
 			s.Index+1, s.Fault, took, tries, longest.Round(time.Millisecond), r.maxTries(s))
 	}
 }
@@ -130,7 +131,8 @@ func (r *validator) checkFaultQueue(queue []plan.Injection) {
 func (r *validator) checkSkipped(s plan.Injection, isLast bool, earliest time.Duration) {
 	switch {
 	case !s.Continues || !isLast:
-		r.harnessDefect(Injections, "fault %d (%s) was skipped, and is not the last cut of a series", s.Index+1, s.Fault)
+		r.harnessDefect(Injections,
+			"fault %d (%s) was skipped, and is not the last cut of a series", s.Index+1, s.Fault)
 	case earliest+r.maxLateness() < r.loadEnd:
 		r.harnessDefect(Injections, "fault %d (%s) was skipped, and was due at %s",
 			s.Index+1, s.Fault, r.loadTime(earliest))

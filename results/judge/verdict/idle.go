@@ -15,7 +15,8 @@ import (
 func WorkersFailed(s *results.Summary, record *numbers.Reading) bool {
 	r := reading{record}
 	onlyWorkers := s.Ops.Offered == 0 && len(r.passesBeforeFault()) > 0
-	return onlyWorkers && s.Verdict == results.StatusInconclusive && len(s.Inconclusive) == 1 && len(r.idleDefects(s)) > 0
+	return onlyWorkers && s.Verdict == results.StatusInconclusive && len(s.Inconclusive) == 1 &&
+		len(r.idleDefects(s)) > 0
 }
 
 // passesBeforeFault returns the passes of the load that were called before the first fault, if there was one.

@@ -22,7 +22,8 @@ func TestNetworkFaultThatLastedTooLongIsADefect(t *testing.T) {
 	}{
 		{name: "on time", fault: "intermittent-full", injectedAt: from, healed: to},
 		{name: "within the limit", fault: "intermittent-full", injectedAt: from, healed: 2299 * ms},
-		{name: "a late heal", fault: "intermittent-full", injectedAt: from, healed: 2310 * ms, want: "instead of 0.1 s"},
+		{name: "a late heal", fault: "intermittent-full", injectedAt: from, healed: 2310 * ms,
+			want: "instead of 0.1 s"},
 		{name: "a stall after the cut", fault: "cut", injectedAt: 4460 * ms, healed: 4560 * ms, want: "lasted 2.56 s"},
 		{name: "packet loss", fault: "lossy", injectedAt: from, healed: 3000 * ms, want: "lasted 1.00 s"},
 		{name: "a heal that waits for the store", fault: "replace-member", injectedAt: from, healed: 3000 * ms},

@@ -19,8 +19,8 @@ import (
 // reading is a history whose verdict is to be found.
 type reading struct{ *numbers.Reading }
 
-// Decide sets Verdict, Reason, Inconclusive, StoreFindings, TooBusy and Interrupted in a summary that has its numbers and
-// checks.
+// Decide sets Verdict, Reason, Inconclusive, StoreFindings, TooBusy and Interrupted in a summary that has its numbers
+// and checks.
 //
 // A defect makes the run inconclusive, unless a check found a violation. Suppose that the generator lagged, and that
 // two reads contradict each other. The lag spoils the numbers, but it cannot make a correct store answer that way.

@@ -67,7 +67,8 @@ func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
 				history.NewPhase("done").When(time.Second),
 			},
 		}
-		r := numbers.NewReading(h, numbers.Info{Duration: time.Second, Clients: []string{"c1"}, FailedChecks: tc.defects})
+		r := numbers.NewReading(h,
+			numbers.Info{Duration: time.Second, Clients: []string{"c1"}, FailedChecks: tc.defects})
 		s := r.Numbers()
 		s.Checks = []check.Result{{Name: "durable", Verdict: tc.check}}
 		Decide(&s, r)

@@ -34,8 +34,9 @@ func repeatedLabels(r run, c Card) map[string]bool {
 	hasPasses := inHeadline[headline.PassesSlot]
 	filesAreIntact := checkPassed(r, check.KindKibishii) || checkPassed(r, check.KindFiletree)
 	return map[string]bool{
-		labelOf(measure.Unanswered):    inHeadline[headline.UnansweredSlot] && suspectNode(r) == nil,
-		labelOf(measure.MissedSLO):     inTable && !slices.Contains(r.Findings.WarningKinds, results.WarnDownBeforeFault),
+		labelOf(measure.Unanswered): inHeadline[headline.UnansweredSlot] && suspectNode(r) == nil,
+		labelOf(measure.MissedSLO): inTable &&
+			!slices.Contains(r.Findings.WarningKinds, results.WarnDownBeforeFault),
 		labelOf(measure.LeaderChanges): leaderChangesAreExpected(r),
 		labelOf("lost writes"):         hasLostWrites && lateAcks(r) == 0,
 		labelOf("stale reads"):         checkPassed(r, check.KindLinearizable) && !hasStaleReads(r),

@@ -115,7 +115,8 @@ func warningRows(r run) (rows []Row) {
 	evidence[results.WarnDisturbed] = disturbanceDetails(r, evidence)
 	for _, d := range results.ShownWarnings(r.Findings.WarningKinds) {
 		switch {
-		case d == results.WarnInconclusive, d == results.WarnLateGenerator && r.TooBusy: // the status and its reason say so
+		case d == results.WarnInconclusive, d == results.WarnLateGenerator && r.TooBusy:
+			// the status and its reason say so
 		case evidence[d] != "":
 			warn(d.Text() + ": " + evidence[d])
 		default:

@@ -45,7 +45,8 @@ type Run struct {
 	WarningKinds []results.WarningKind
 	// HadNoOutage reports that operations were sent, and their clients certainly had no outage.
 	HadNoOutage bool
-	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed again.
+	// Outdated says by which definitions the values are, where not by today's, and why they could not be computed
+	// again.
 	Outdated string
 	// Redefined names the measures of an outdated run whose values may differ by today's definitions.
 	Redefined []string

@@ -318,7 +318,8 @@ func TestStarvedRunsAndTheGate(t *testing.T) {
 		{"worse in one other run", func(s *settings) { s.starvedRuns, s.timeout = 4, 3 }, results.StatusInconclusive},
 		{"worse in four other runs", func(s *settings) { s.starvedRuns, s.timeout = 1, 3 }, results.StatusInvalid},
 		{"worse, with a burst in every run", func(s *settings) { s.disturbed, s.timeout = true, 3 }, results.StatusInvalid},
-		{"worse and accepted", func(s *settings) { starve(s); tripleTimeout(s); accept(s) }, results.StatusInconclusive},
+		{"worse and accepted", func(s *settings) { starve(s); tripleTimeout(s); accept(s) },
+			results.StatusInconclusive},
 		{
 			"worse without a gate", func(s *settings) { s.starvedRuns, s.timeout, s.request.Gate = 5, 3, false },
 			results.StatusValid,

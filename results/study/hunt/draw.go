@@ -126,8 +126,8 @@ func (d drawing) entry() string {
 	})]
 }
 
-// fresh returns a try that owes nothing to earlier ones. Its first fault is drawn before arguments and flags, so that one
-// which fits few of them is not tried less.
+// fresh returns a try that owes nothing to earlier ones. Its first fault is drawn before arguments and flags, so that
+// one which fits few of them is not tried less.
 func (d drawing) fresh(number uint64) (t Try, err error) {
 	for range min(attempts, 3*len(d.Faults)) {
 		if t, err = d.around(d.entry(), number); err != nil {

@@ -1,5 +1,6 @@
-// Package hunt chooses the runs of a search for unknown bugs, and keeps what came of them. It draws arguments, flags and a
-// timeline of faults from the areas of a file (matrix.Space), and prefers what has shown something new. It starts nothing:
+// Package hunt chooses the runs of a search for unknown bugs, and keeps what came of them. It draws arguments, flags
+// and a timeline of faults from the areas of a file (matrix.Space), and prefers what has shown something new. It starts
+// nothing:
 //
 //	s, err := search.Parse(text)       // of the state's file; empty at first
 //	t, err := s.Next(areas)            // run reckon with t.Arguments()

@@ -153,7 +153,9 @@ func TestOverviewSaysWhenEachFaultEnds(t *testing.T) {
 		{"a b c d e f", []float64{11, 12, 13, 14, 15, 16}, "between 10 and 16 s"},
 	} {
 		runs := editedRuns(t, strings.Fields(tc.faults), func(i int, s *results.Summary) {
-			s.Injections = []results.Injection{{Planned: [2]float64{10, tc.ends[i]}, Acted: new(10.0), InEffect: new(10.0)}}
+			s.Injections = []results.Injection{{
+				Planned: [2]float64{10, tc.ends[i]}, Acted: new(10.0), InEffect: new(10.0),
+			}}
 		})
 		if got, want := timingNotes(runs)[1], "Faults: "+tc.want+"."; got != want {
 			t.Errorf("%s: got %q, want %q", tc.faults, got, want)

@@ -182,7 +182,8 @@ func (s *sheet) explainLine(runs []compare.Run, line timeLine) {
 func faultsDiffer(runs []compare.Run, seconds float64) bool {
 	coincide := func(a, b canvas.Span) bool { return max(math.Abs(a.From-b.From), math.Abs(a.To-b.To)) <= seconds }
 	return slices.ContainsFunc(runs, func(r compare.Run) bool {
-		return !slices.EqualFunc(faultSpans(r.Conditions().Injections), faultSpans(runs[0].Conditions().Injections), coincide)
+		return !slices.EqualFunc(faultSpans(r.Conditions().Injections),
+			faultSpans(runs[0].Conditions().Injections), coincide)
 	})
 }
 

@@ -249,7 +249,9 @@ func TestNoteSaysThatFaultsDifferInTime(t *testing.T) {
 	} {
 		runs := editedRuns(t, []string{"random", "random"}, func(i int, s *results.Summary) {
 			if at := []canvas.Span{{From: 5, To: 8}, second}[i]; at.To > 0 {
-				s.Injections = []results.Injection{{Planned: [2]float64{at.From, at.To}, Acted: &at.From, InEffect: &at.From}}
+				s.Injections = []results.Injection{{
+					Planned: [2]float64{at.From, at.To}, Acted: &at.From, InEffect: &at.From,
+				}}
 			}
 		})
 		windows := []numbers.Window{windowOf(100, time.Second)}
@@ -328,7 +330,8 @@ func TestWindowFitsTheSliceAndHidesNoFault(t *testing.T) {
 			s.Slices = []results.Slice{{Kind: "write"}}
 			s.Slices[0].Answers.All = &results.AnswerStats{Sent: 750}
 			for _, at := range tc.faultsAt {
-				s.Injections = append(s.Injections, results.Injection{Planned: [2]float64{at, at + 1}, Acted: &at, InEffect: &at})
+				s.Injections = append(s.Injections,
+					results.Injection{Planned: [2]float64{at, at + 1}, Acted: &at, InEffect: &at})
 			}
 		})
 		runs[0].Axes["--rate"] = "100"

@@ -102,7 +102,9 @@ func withAllPasses(runs []compare.Run, s plotspec.Spec) []compare.Run {
 
 // conclusiveRuns returns the runs without those that withAllPasses added.
 func conclusiveRuns(runs []compare.Run) []compare.Run {
-	return slices.DeleteFunc(slices.Clone(runs), func(r compare.Run) bool { return r.Verdict == results.StatusInconclusive })
+	return slices.DeleteFunc(slices.Clone(runs), func(r compare.Run) bool {
+		return r.Verdict == results.StatusInconclusive
+	})
 }
 
 // countUnfinished counts the incomplete passes whose end was not observed.

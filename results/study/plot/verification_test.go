@@ -27,7 +27,8 @@ func TestPassesOfInconclusiveRunsAreDrawn(t *testing.T) {
 	}
 	write("0", resultstest.ComparedRun{Verdict: results.StatusValid}, results.PassOutcomes{Passed: 9})
 	write("5", resultstest.ComparedRun{Verdict: results.StatusValid}, results.PassOutcomes{Passed: 4})
-	write("20", resultstest.ComparedRun{Verdict: results.StatusInconclusive}, results.PassOutcomes{Passed: 1, Failed: 3})
+	write("20", resultstest.ComparedRun{Verdict: results.StatusInconclusive},
+		results.PassOutcomes{Passed: 1, Failed: 3})
 	write("30", resultstest.ComparedRun{Verdict: results.StatusUnknown, Interrupted: true}, results.PassOutcomes{Failed: 5})
 	side, err := compare.Load([]string{root})
 	if err != nil {

@@ -18,7 +18,9 @@ func Conclusive(runs []results.Summary) (conclusive []results.Summary, verdicts 
 		}
 	}
 	var counts []string
-	order := []results.Status{results.StatusValid, results.StatusInvalid, results.StatusUnknown, results.StatusInconclusive}
+	order := []results.Status{
+		results.StatusValid, results.StatusInvalid, results.StatusUnknown, results.StatusInconclusive,
+	}
 	for _, v := range order {
 		if by[v] > 0 || v == results.StatusValid {
 			counts = append(counts, fmt.Sprintf("%d %s", by[v], v.Label()))

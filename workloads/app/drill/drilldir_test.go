@@ -17,7 +17,9 @@ func TestHeadlineWarnsOfABusyMachine(t *testing.T) {
 		results.WarnAppRule: "",
 	} {
 		c := index.Cells([]*matrix.Cell{{Name: "c", Label: "cut-off", Flags: plan.Flags{"app-drill": {"survey"}}}})[0]
-		s := results.Summary{Verdict: results.StatusValid, Findings: results.Findings{WarningKinds: []results.WarningKind{warning}}}
+		s := results.Summary{
+			Verdict: results.StatusValid, Findings: results.Findings{WarningKinds: []results.WarningKind{warning}},
+		}
 		c.State, c.Outcome = index.Finished, index.Judge(c, s)
 		x := &index.Index{Cells: []*index.Cell{c}, Verdict: results.StatusValid, FailOnWarning: true}
 		r := ReportOf(t.TempDir(), x)

@@ -59,7 +59,8 @@ func timeOutsideLoad(b *testing.B, program string, nodes int) [3]float64 {
 	began := time.Now()
 	out, err := run.CombinedOutput()
 	took := time.Since(began)
-	if err != nil && run.ProcessState.ExitCode() != results.StatusInconclusive.Exit() { // it has still started and ended
+	if err != nil && run.ProcessState.ExitCode() != results.StatusInconclusive.Exit() {
+		// it has still started and ended
 		b.Fatalf("%v: %v\n%s", run, err, out)
 	}
 	record, err := results.Open(dir)

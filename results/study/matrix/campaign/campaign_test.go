@@ -86,7 +86,8 @@ func TestCrashAndRetry(t *testing.T) {
 	} else if _, err := os.Stat(d.Path(o.Attempts[0].Dir, "summary.json")); err != nil {
 		t.Errorf("the earlier attempt was not kept: %v", err)
 	}
-	if x := d.Index; x.Verdict != results.StatusInconclusive || x.Counts[results.StatusValid] != 7 || x.Unfinished != 0 {
+	if x := d.Index; x.Verdict != results.StatusInconclusive ||
+		x.Counts[results.StatusValid] != 7 || x.Unfinished != 0 {
 		t.Errorf("%s: %s", x.Verdict, x.Reason)
 	}
 	// Resumed, nothing that is finished is run again, a crash neither.

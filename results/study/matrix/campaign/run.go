@@ -102,7 +102,8 @@ func (d *Dir) reopen(c *index.Cell, retries int) error {
 
 // mayRetry reports whether the cell is finished and inconclusive, and has a retry left.
 func mayRetry(c *index.Cell, retries int) bool {
-	return c.State == index.Finished && c.Outcome.Verdict == results.StatusInconclusive && len(c.Outcome.Attempts) < retries
+	return c.State == index.Finished && c.Outcome.Verdict == results.StatusInconclusive &&
+		len(c.Outcome.Attempts) < retries
 }
 
 // attempt describes a run that was set aside in where.

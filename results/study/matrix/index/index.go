@@ -242,7 +242,9 @@ type Attempt struct {
 
 // statuses returns all verdicts, the worst first.
 func statuses() []results.Status {
-	return []results.Status{results.StatusInvalid, results.StatusInconclusive, results.StatusUnknown, results.StatusValid}
+	return []results.Status{
+		results.StatusInvalid, results.StatusInconclusive, results.StatusUnknown, results.StatusValid,
+	}
 }
 
 // Settle sets counts, verdict and reason from the cells: the verdict is their worst. A cell that

@@ -160,7 +160,8 @@ func TestColumnsAnswerTheQuestion(t *testing.T) {
 			}, nil, "Runs: 1 inconclusive, 1 valid.\n" + all + " | passes passed | damaged files\n" +
 				"none | 0 ms | 0 | 0 % | " + first + " | 0 of 1 | 2 in total"},
 		{"a warning", "fault: none, " + rates,
-			func(n int, s *results.Summary) { s.Findings.WarningKinds = []results.WarningKind{results.WarnBusy}[:n] }, nil,
+			func(n int, s *results.Summary) { s.Findings.WarningKinds = []results.WarningKind{results.WarnBusy}[:n] },
+			nil,
 			plain + after("warnings", "-", "disturbed")},
 		{"regions", "fault: none, figures: [{name: f, color: region, panel: p50}], " + rates, withSlices, nil,
 			plain + before("rate | p50, frankfurt | p50, tokyo", "10 | 100 ms | 200 ms", "20 | 101 ms | 201 ms")},

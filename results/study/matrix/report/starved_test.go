@@ -15,7 +15,9 @@ func TestJUnitHasTheWarnings(t *testing.T) {
 	const warning = "warning: the run was disturbed"
 	for _, verdict := range []results.Status{results.StatusValid, results.StatusInconclusive, results.StatusInvalid} {
 		for want, warnings := range [][]results.WarningKind{nil, {results.WarnStarved}} {
-			s := results.Summary{Verdict: verdict, Answer: "A headline.", Findings: results.Findings{WarningKinds: warnings}}
+			s := results.Summary{
+				Verdict: verdict, Answer: "A headline.", Findings: results.Findings{WarningKinds: warnings},
+			}
 			c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 			c.State, c.Outcome = index.Finished, index.Judge(c, s)
 			ofMatrix, err := jUnit(&index.Index{Cells: []*index.Cell{c}})

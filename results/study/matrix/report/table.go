@@ -15,8 +15,8 @@ import (
 )
 
 // CSV returns matrix.csv: a row for each cell, finished or not, in the order of the file, and a
-// column for each argument and for each flag that the file sets. Every measure has a column. A field is empty where nothing
-// was measured.
+// column for each argument and for each flag that the file sets. Every measure has a column. A field is empty where
+// nothing was measured.
 func CSV(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)

@@ -48,7 +48,8 @@ func TestWorstOff(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	from, to := 2.0, 6.0
-	if got := worstClientShare(h, []results.Injection{{InEffect: &from, Healed: &to}}); got.WithinSLO != 1 || got.Offered != 4 {
+	if got := worstClientShare(h, []results.Injection{{InEffect: &from, Healed: &to}}); got.WithinSLO != 1 ||
+		got.Offered != 4 {
 		t.Errorf("%+v", got)
 	}
 }
