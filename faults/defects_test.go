@@ -38,9 +38,9 @@ var defects = []struct {
 		"reckon/runner/load/generator_test.go":  {"TestArrivalsDoNotWaitForAStalledStore"},
 	}},
 	{"no key, value, revision, fault time, leader, seed or version in the results", map[string][]string{
-		"reckon/history/encode_test.go":    {"TestOpLinesRoundTrip"},
-		"results/dir_test.go":              {"TestWhatIsRecordedIsRead"},
-		"cmd/reckon/command/words_test.go": {"TestCommandLineMakesTheSamePlan"},
+		"reckon/history/encode_test.go":            {"TestOpLinesRoundTrip"},
+		"results/dir_test.go":                      {"TestWhatIsRecordedIsRead"},
+		"cmd/reckon/command/registrations_test.go": {"TestCommandLineMakesTheSamePlan"},
 	}},
 	{"packets were dropped in the sender's OUTPUT chain, so that the sender got an error", map[string][]string{
 		"reckon/runner/cluster/links_linux_test.go": {"TestCutWhichTheSenderIsToldOfIsFoundOut"},
