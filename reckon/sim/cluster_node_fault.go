@@ -49,9 +49,8 @@ func (s *Cluster) inflict(n *node.Node, h reckon.NodeFault) (activeFault, error)
 	case reckon.FalseMessage: // in its neighbour's name, the order to stand for election at once
 		p := link.Path{From: s.Nodes[(n.ID+1)%len(s.Nodes)].Name, To: n.Name}
 		calls := []string{fmt.Sprintf("%s false %s", p, node.OrderToStand)}
-		return activeFault{
-			func() {}, p.From + " is said to have ordered an election", calls,
-		}, s.Forge(node.OrderToStand, p)
+		seen := p.From + " is said to have ordered an election"
+		return activeFault{func() {}, seen, calls}, s.Forge(node.OrderToStand, p)
 	case reckon.Twin:
 		if n.State() != node.Running {
 			return activeFault{}, errors.New("its program does not run, so there is nothing to copy")

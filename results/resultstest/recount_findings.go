@@ -63,8 +63,8 @@ func (c *recount) findings() {
 	partial := slices.ContainsFunc(c.load, func(o *history.Op) bool { return !reported[o.Client] })
 	hasWarning := slices.Contains(f.WarningKinds, results.WarnInconclusive) ||
 		slices.Contains(f.WarningKinds, results.WarnShortRecord)
-	if early := partial ||
-		!done && len(f.Violated) > 0; early != hasWarning && c.s.Verdict != results.StatusInconclusive {
+	early := partial || !done && len(f.Violated) > 0
+	if early != hasWarning && c.s.Verdict != results.StatusInconclusive {
 		c.wrong = append(c.wrong,
 			fmt.Sprintf("the record ends early: %v, and the warnings are %q", early, f.WarningKinds))
 	}

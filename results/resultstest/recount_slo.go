@@ -49,7 +49,7 @@ func (c *recount) shares() {
 			got := results.Share{}
 			if of.s != nil {
 				got = *of.s
-				c.is("share of good operations "+name+" of "+what, got.Ratio,
+				c.is("share within SLO "+name+" of "+what, got.Ratio,
 					float64(want.WithinSLO)/float64(want.Offered))
 			}
 			got.Ratio = 0

@@ -31,8 +31,8 @@ func degradedService(s *results.Summary, r reading, f results.Findings) *results
 	if service.During == nil && service.After == nil {
 		return nil
 	}
-	if before := d.WithinSLO.Before; before != nil && !slices.Contains(f.WarningKinds, results.WarnDownBeforeFault) {
-		// see Shown
+	wasDownBefore := slices.Contains(f.WarningKinds, results.WarnDownBeforeFault) // see Shown
+	if before := d.WithinSLO.Before; before != nil && !wasDownBefore {
 		service.Before = &before.Ratio
 	}
 	return service

@@ -66,8 +66,8 @@ func (r *Record) StoredThresholds(stored []check.Result) ThresholdFunc {
 		for i := range held {
 			if t, err := measure.ParseThreshold(held[i].Name); err == nil {
 				t.Calm = r.File.Origin.Control
-				held[i] = measure.ApplyThresholds([]measure.Threshold{t.Beside(stored)}, s,
-					r.Plan.Options.FailureTimeout)[0]
+				one := []measure.Threshold{t.Beside(stored)}
+				held[i] = measure.ApplyThresholds(one, s, r.Plan.Options.FailureTimeout)[0]
 			}
 		}
 		return held

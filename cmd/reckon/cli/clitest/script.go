@@ -112,7 +112,7 @@ func wantSummary(ts *testscript.TestScript, neg bool, args []string) {
 	for _, want := range args[1:] {
 		key, value, _ := strings.Cut(want, "=")
 		if have[key] != value {
-			ts.Fatalf("summary has %s=%s, want %s; harness %q, checks %v",
+			ts.Fatalf("summary has %s=%s, want %s; inconclusive %q, checks %v",
 				key, have[key], value, s.Inconclusive, s.Checks)
 		}
 	}
