@@ -5,6 +5,8 @@ import (
 	"os"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -21,7 +23,10 @@ func init() {
 	if err != nil {
 		panic(err)
 	}
-	reckon.Workloads.Register(reckon.Word[reckon.Workload]{Name: "ledger", Doc: "a user's workload", New: set.New})
+	reckon.Workloads.Register(reckon.Word[reckon.Workload]{
+		Name: "ledger", Aliases: []string{"books"}, Doc: "a user's workload", New: set.New, Arguments: []string{"YEAR"},
+		With: func(year string) (string, func(*pflag.FlagSet) reckon.Workload, error) { return year, set.New, nil },
+	})
 	countLate := func(ops iter.Seq[*history.Op]) (n float64) {
 		for o := range ops {
 			isLate := o.Outcome != history.OK || o.Latency() > 500*time.Millisecond

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -38,9 +39,11 @@ func workloadRows(measures []results.WorkloadMeasure) (rows []Measure, err error
 	return rows, nil
 }
 
+// checkWorkload returns an error unless a workload is registered under exactly that name.
 func checkWorkload(name string) error {
-	reg, err := reckon.Workloads.Lookup(name)
-	if err == nil && reg.Name != name { // runs do not record an alias
+	withoutArgument, _, _ := strings.Cut(name, "@")
+	reg, err := reckon.Workloads.Lookup(withoutArgument)
+	if err == nil && reg.Name != name {
 		return fmt.Errorf("the workload's name is %q, not %q", reg.Name, name)
 	}
 	return err

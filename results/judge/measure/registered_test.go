@@ -16,6 +16,7 @@ func TestRegisteredNames(t *testing.T) {
 	for _, tc := range []struct{ workload, name, want string }{
 		{"set", "late entries", "<nil>"},
 		{"sett", "late entries", "sett"},
+		{"set@1", "late entries", `the workload's name is "set"`},
 		{"uniform", "steps", taken},
 		{"set", "steps ms", taken}, // the same column
 		{"set", "p99", taken},

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -17,13 +18,25 @@ func workloadValues(r *record, answers *results.AnswerStats) (all []results.Work
 	if len(r.Info.Args) <= workloadArg {
 		return nil
 	}
-	workloads := strings.Split(r.Info.Args[workloadArg], ",")
+	workloads := registeredNames(r.Info.Args[workloadArg])
 	for _, m := range results.WorkloadMeasures() {
 		if slices.Contains(workloads, m.Workload) {
 			all = append(all, workloadValue(r, m, answers))
 		}
 	}
 	return all
+}
+
+// registeredNames returns the names under which a run's workloads are registered. The run has them as they were typed,
+// which may be an alias, or have an argument after an @.
+func registeredNames(workloads string) (names []string) {
+	for typed := range strings.SplitSeq(workloads, ",") {
+		name, _, _ := strings.Cut(typed, "@")
+		if reg, err := reckon.Workloads.Lookup(name); err == nil {
+			names = append(names, reg.Name)
+		}
+	}
+	return names
 }
 
 func workloadValue(r *record, m results.WorkloadMeasure, answers *results.AnswerStats) results.WorkloadValue {
