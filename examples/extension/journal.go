@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -67,8 +68,15 @@ func (journal) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 
 // Checks verifies that every node has every acknowledged entry.
 func (journal) Checks(reckon.Setting) []reckon.Check {
-	run := func(_ context.Context, h *reckon.History) check.Result { return check.Set(h, false) }
-	return []reckon.Check{{Name: "entries kept", Run: run}}
+	return []reckon.Check{{Name: "entries kept", Run: checkEntriesKept}}
+}
+
+// checkEntriesKept judges only the journal's keys. Another workload of the run may delete its own.
+func checkEntriesKept(_ context.Context, h *reckon.History) check.Result {
+	isOther := func(op reckon.Op) bool { return !strings.HasPrefix(op.Key, prefix) }
+	own := *h
+	own.Ops = slices.DeleteFunc(slices.Clone(h.Ops), isOther)
+	return check.Set(&own, false)
 }
 
 // countLateEntries also counts the entries that got no answer, so a store cannot improve by failing.
