@@ -45,6 +45,29 @@ func TestMakeTargetsReachTheirTests(t *testing.T) {
 	}
 }
 
+// A command that lists several tests still passes after one of them was renamed, so each name must select a test.
+func TestContributorsCommandsReachTheirTests(t *testing.T) {
+	t.Parallel()
+	command := regexp.MustCompile(`go test ((?:\./\S+ )+)-run '([^'()]+)'`)
+	for _, file := range []string{"CONTRIBUTING.md", "faults/README.md"} {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		commands := command.FindAllStringSubmatch(string(text), -1)
+		if len(commands) == 0 {
+			t.Errorf("%s: got no go test with -run, want one", file)
+		}
+		for _, m := range commands {
+			for pattern := range strings.SplitSeq(m[2], "|") {
+				for _, missing := range missingInTests(t, "", "", m[1]+"-run '"+pattern+"'") {
+					t.Errorf("%s: the tests lack %s:\n%s", file, missing, m[0])
+				}
+			}
+		}
+	}
+}
+
 func TestStaleRecipesAreFound(t *testing.T) {
 	got := missingInTests(t, "", "RECKON_"+"GONE=1", " ./scripts/ci/longtests -run '^TestGone$$' -count 1 -gone=$(X)")
 	if want := []string{"^TestGone$", "-gone", "RECKON_" + "GONE"}; !slices.Equal(got, want) {
