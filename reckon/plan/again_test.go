@@ -122,3 +122,15 @@ func TestRefusedUpgradeNamesWhatWorks(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestContradictoryFlagsAreReadButNotRepeated(t *testing.T) {
+	args := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"}
+	stored := plan.Flags{"wan-regions": {"a,b,c,d"}, "number-nodes": {"3"}, "link-latency": {"5ms"}}
+	given := []string{"wan-regions", "number-nodes", "link-latency"}
+	if _, err := plan.Stored(args, stored, given, false, nil); err != nil {
+		t.Error(err)
+	}
+	if _, err := plan.Again(args, stored, given, false); err == nil {
+		t.Error("the run is repeated, want a refusal")
+	}
+}
