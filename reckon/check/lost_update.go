@@ -13,6 +13,7 @@ import (
 // it.
 func LostUpdate(h *history.History) Result {
 	r := Result{Name: "lost-update"}
+	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	if invalid := p.checkUniqueValues(); invalid != nil {
 		return invalid.withName(r.Name)

@@ -15,6 +15,7 @@ import (
 // holds if the member never had the key, or lost its data with its disk and got the value from another member.
 func NoResurrection(h *history.History) Result {
 	r := Result{Name: "no-resurrection"}
+	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	var resurrected []string
 	judged := 0

@@ -10,6 +10,7 @@ import (
 // if a value was read before its write was called, because the recorded clocks then disagree.
 func NoThinAir(h *history.History) Result {
 	r := Result{Name: "no-thin-air"}
+	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	writeOfValue := map[string]int{}
 	for i := range h.Ops {

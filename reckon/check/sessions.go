@@ -22,6 +22,7 @@ import (
 // session is Invalid. Violations in roaming sessions are counted, and are Invalid only if strict is set.
 func Sessions(h *history.History, strict bool) Result {
 	r := Result{Name: "sessions"}
+	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	if invalid := p.checkUniqueValues(); invalid != nil {
 		return invalid.withName(r.Name)

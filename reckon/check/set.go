@@ -16,6 +16,7 @@ import (
 // the element's stable latency.
 func Set(h *history.History, fresh bool) Result {
 	r := Result{Name: "set"}
+	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	var t setTally
 	for _, key := range p.keys {
