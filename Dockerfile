@@ -1,4 +1,4 @@
-# The image of reckon: one static binary, the examples, and licences. See docs/container.md.
+# The image of reckon: one static binary, the examples, and licences. See docs/start/install.md.
 #
 #   docker build -t reckon --build-arg VERSION=... .    compiles the binary in the image golang; results record that version
 #   make image                                          takes the binary that make build has built, and needs no registry
@@ -12,7 +12,7 @@ ARG REVISION=unknown
 LABEL org.opencontainers.image.title="reckon" \
       org.opencontainers.image.description="Measures and verifies what a replicated store does while its network and processes fail" \
       org.opencontainers.image.source="https://github.com/reckon-bench/reckon" \
-      org.opencontainers.image.documentation="https://github.com/reckon-bench/reckon/blob/main/docs/container.md" \
+      org.opencontainers.image.documentation="https://github.com/reckon-bench/reckon/blob/main/docs/start/install.md" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"

@@ -1,5 +1,5 @@
 # One run, once make image and mkdir -p runs are done: docker compose up --exit-code-from reckon
-# Its results are in ./runs and belong to that directory's owner. docs/container.md says what each line is for.
+# Its results are in ./runs and belong to that directory's owner. docs/start/install.md says what each line is for.
 services:
   reckon:
     image: ${RECKON_IMAGE:-reckon}

@@ -3,7 +3,7 @@
 #   docker compose -f examples/gossip.yaml up -d
 #   docker compose -f examples/gossip.yaml exec m1 reckon gossip cli
 #
-# docs/gossip.md goes on from there. Clients outside reach the members at ports 6001 to 6003 of this machine.
+# docs/tools/gossip.md goes on from there. Clients outside reach the members at ports 6001 to 6003 of this machine.
 services:
   m1: &member
     image: ${RECKON_IMAGE:-reckon}

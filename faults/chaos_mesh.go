@@ -18,7 +18,7 @@ func refuseChaosMesh(docs []*yaml.Node) error {
 		}
 		if doc.Decode(&manifest) == nil && strings.HasPrefix(manifest.APIVersion, "chaos-mesh.org/") {
 			return errors.New("this is a Chaos Mesh manifest, not a timeline; " +
-				human.ManualPage("timelines") + " lists the fault for each of its actions")
+				human.ManualPage("tasks/faults") + " lists the fault for each of its actions")
 		}
 	}
 	return nil

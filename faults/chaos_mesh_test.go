@@ -23,7 +23,7 @@ func TestChaosMeshManifestsAreRefused(t *testing.T) {
 		kill      = head + "kind: PodChaos\nspec: {mode: one, duration: 5s}\n"
 		schedule  = head + "kind: Schedule\nspec: {type: PodChaos, podChaos: {action: pod-kill, mode: one}}\n"
 		namespace = "apiVersion: v1\nkind: Namespace\n"
-		refusal   = "docs/timelines.md lists the fault for each of its actions"
+		refusal   = "docs/tasks/faults.md lists the fault for each of its actions"
 	)
 	for _, tc := range []struct {
 		documents []string
@@ -44,7 +44,7 @@ func TestChaosMeshManifestsAreRefused(t *testing.T) {
 }
 
 func TestTheManualsEntriesForChaosMeshCanBePlanned(t *testing.T) {
-	page, err := os.ReadFile(testenv.Path("docs/timelines.md"))
+	page, err := os.ReadFile(testenv.Path("docs/tasks/faults.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

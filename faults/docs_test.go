@@ -24,9 +24,9 @@ const (
 	tableEnds   = "<!-- Here they end. -->\n"
 )
 
-// The tables in docs/faults.md say what the catalogue says and what the faults do, asked of them.
+// The tables in docs/reference/faults.md say what the catalogue says and what the faults do, asked of them.
 func TestDocumentation(t *testing.T) {
-	path := testenv.Path("docs/faults.md")
+	path := testenv.Path("docs/reference/faults.md")
 	b, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

@@ -50,7 +50,7 @@ func (idle) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 // A user's own fault needs no other file: the table and the transcript of churn,
 // which draws it, are written again, and then every test passes that asks something of every fault.
 func TestNewFaultNeedsNoOtherFile(t *testing.T) {
-	const table = "docs/faults.md"
+	const table = "docs/reference/faults.md"
 	dir := copied(t)
 	run := func(tests string, args ...string) string {
 		cmd := exec.Command(os.Args[0], append([]string{"-test.v", "-test.run", "^(" + tests + ")$"}, args...)...)

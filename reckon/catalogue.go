@@ -16,7 +16,7 @@ type Word[T any] struct {
 	Name    string
 	Aliases []string
 	Doc     string // one sentence, without a full stop
-	// Source is where the idea comes from, for docs/faults.md: a publication, or what it models.
+	// Source is where the idea comes from, for docs/reference/faults.md: a publication, or what it models.
 	// Every fault states it; other kinds need not.
 	Source string
 	// New declares the flags that the registration understands, with their defaults, and returns the value

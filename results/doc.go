@@ -22,7 +22,7 @@
 //
 // # What may change freely
 //
-// Everything but Summary, and the keys and columns of files (docs/compatibility.md). The record (ops.jsonl,
+// Everything but Summary, and the keys and columns of files (docs/reference/compatibility.md). The record (ops.jsonl,
 // events.jsonl, changes.jsonl and passes.jsonl) is only appended to while the run lasts, and what is derived
 // from it can be thrown away. Nothing here knows a runner.
 package results

@@ -10,13 +10,13 @@ import (
 )
 
 func TestWarningsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile(testenv.Path("docs/results.md"))
+	page, err := os.ReadFile(testenv.Path("docs/concepts/scorecard.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, w := range warningTexts {
 		if !strings.Contains(string(page), "`"+string(w.WarningKind)+"`") {
-			t.Errorf("the table of warnings in docs/results.md lacks %s", w.WarningKind)
+			t.Errorf("the table of warnings in docs/concepts/scorecard.md lacks %s", w.WarningKind)
 		}
 	}
 }
@@ -26,13 +26,13 @@ func TestVersionsAreDocumented(t *testing.T) {
 	for page, want := range map[string][]string{
 		"compatibility.md": {fmt.Sprintf("`format`: %d |", CurrentFormat), fmt.Sprintf("`definitions`: %d |", DefinitionsVersion)},
 	} {
-		text, err := os.ReadFile(testenv.Path("docs", page))
+		text, err := os.ReadFile(testenv.Path("docs/reference", page))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, w := range want {
 			if !strings.Contains(string(text), w) {
-				t.Errorf("docs/%s does not say %q", page, w)
+				t.Errorf("docs/reference/%s does not say %q", page, w)
 			}
 		}
 	}

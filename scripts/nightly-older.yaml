@@ -55,7 +55,7 @@ include:
   - {system: etcd@v3.6.16, fault: reconfigure, flags: {to-setting: election-timeout=1000, duration: 12s}}
   - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: reconfigure, flags: {to-setting: election-timeout=1000, duration: 100s, fault-at: 4s, fault-for: 92s}}
 
-  # These versions can take three minutes to notice a silent peer connection: see docs/known-bugs.md.
+  # These versions can take three minutes to notice a silent peer connection: see docs/studies/known-bugs.md.
   - {system: etcd@v3.5.35, topology: wan, workload: "uniform,kibishii", fault: drop-connections, flags: &silent {duration: 180s, fault-at: 3s}}
   - {system: etcd@v3.6.16, fault: drop-connections, flags: *silent}
 

@@ -27,7 +27,7 @@ func init() {
 			s := &script{}
 			fs.StringVar(&s.text, "script", "",
 				"operations, one a line or separated by semicolons: put KEY [VALUE], get KEY, delete KEY, watch "+
-					"KEY, wait 2s; see "+human.ManualPage("load"))
+					"KEY, wait 2s; see "+human.ManualPage("tasks/load"))
 			patientVar(fs, &s.patient)
 			return s
 		},

@@ -87,7 +87,7 @@ spec:
           resources: # a cell keeps two cores busy, and measures nothing where others use them
             requests: {cpu: "2", memory: 2Gi}
             limits: {cpu: "2", memory: 4Gi}
-          securityContext: # docs/container.md says what each is for
+          securityContext: # docs/start/install.md says what each is for
             capabilities:
               drop: [ALL]
               add: [SYS_ADMIN, NET_ADMIN, NET_RAW, DAC_OVERRIDE, CHOWN, SYS_NICE, SYS_PTRACE]

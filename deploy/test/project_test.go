@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// A project is the machine on which the recipes of docs/ci.md run. These are below its root:
+// A project is the machine on which the recipes of docs/tasks/nightly.md run. These are below its root:
 //
 //	etcd/    a clone of origin/, which has a go.work, as etcd 3.7 has
 //	source/  stands in for reckon's repository: its Makefile and action build a program that starts bin/reckon

@@ -29,10 +29,10 @@ func section(t *testing.T, page, heading string) string {
 	return rest
 }
 
-// block returns the first fenced block in that language of a section of ci.md.
+// block returns the first fenced block in that language of a section of tasks/nightly.md.
 func block(t *testing.T, heading, language string) string {
 	t.Helper()
-	m := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(section(t, "ci.md", heading))
+	m := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(section(t, "tasks/nightly.md", heading))
 	if m == nil {
 		t.Fatalf("%q has no block of %s", heading, language)
 	}
@@ -151,7 +151,7 @@ func TestSlurmGatesANightThatMissesAThreshold(t *testing.T) {
 
 // GitHub gives the pull request of a fork neither variables nor secrets.
 func TestWorkflowsOfPullRequestsHaveTheirOwnValues(t *testing.T) {
-	pages, err := filepath.Glob("../../docs/*.md")
+	pages, err := filepath.Glob("../../docs/*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +238,7 @@ func TestTheWalkThroughPrintsItsSamples(t *testing.T) {
 	}
 	samples, output := 0, ""
 	indented := regexp.MustCompile(`(?m)^    (\$ )?(.*)$`)
-	for _, m := range indented.FindAllStringSubmatch(section(t, "ci.md", "Every night"), -1) {
+	for _, m := range indented.FindAllStringSubmatch(section(t, "tasks/nightly.md", "Every night"), -1) {
 		if m[1] != "" {
 			p.write("log", "")
 			status := p.shell(m[2])

@@ -46,9 +46,9 @@ func TestWorkflows(t *testing.T) {
 	}
 }
 
-// What docs/ci.md offers to paste is well formed.
+// What docs/tasks/nightly.md offers to paste is well formed.
 func TestSnippets(t *testing.T) {
-	page, err := os.ReadFile("../../docs/ci.md")
+	page, err := os.ReadFile("../../docs/tasks/nightly.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,11 +62,11 @@ func TestSnippets(t *testing.T) {
 			continue
 		}
 		workflows++
-		if found := lint(t, "docs/ci.md", m[1]); len(found) > 0 {
+		if found := lint(t, "docs/tasks/nightly.md", m[1]); len(found) > 0 {
 			t.Errorf("%d errors, see above, in\n%s", len(found), m[1])
 		}
 	}
 	if workflows == 0 {
-		t.Error("docs/ci.md has no workflow of GitHub Actions")
+		t.Error("docs/tasks/nightly.md has no workflow of GitHub Actions")
 	}
 }

@@ -1,4 +1,4 @@
-// Command scheduler is a small service on etcd, to try the workload app with (docs/applications.md). Each instance
+// Command scheduler is a small service on etcd, to try the workload app with (docs/tasks/application.md). Each instance
 // keeps a lease, and the one whose lease holds the key /scheduler/leader leads. All follow the jobs below
 // /scheduler/jobs/. With --bug it makes a common mistake.
 package main

@@ -6,7 +6,7 @@
 // # What to read first
 //
 // World.Conduct (world/conduct.go) executes the steps of a run in their order, and Simulation.Carry says what each
-// does with a plan. docs/simulator.md shows what users can do with it. Each package below says what it is for.
+// does with a plan. docs/tools/simulator.md shows what users can do with it. Each package below says what it is for.
 //
 // # How to test only this
 //
@@ -15,7 +15,7 @@
 //
 // # What may change freely
 //
-// Everything but the packages that docs/compatibility.md lists. A seed must go on giving the run that it gave, so
+// Everything but the packages that docs/reference/compatibility.md lists. A seed must go on giving the run that it gave, so
 // where that changes on purpose, TestFingerprint says what to do. Nothing here reads a clock, starts a goroutine or
 // draws from a random source of its own: time and chance come from the loop.
 package sim

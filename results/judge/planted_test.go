@@ -246,13 +246,13 @@ func TestPlantedDefects(t *testing.T) {
 			}
 		}
 	}
-	doc, err := os.ReadFile(testenv.Path("docs/checks.md"))
+	doc, err := os.ReadFile(testenv.Path("docs/reference/checks.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, n := range validity.Names {
 		if !strings.Contains(string(doc), fmt.Sprintf("\n| %s | ", n)) {
-			t.Errorf("docs/checks.md does not list the validity check %s", n)
+			t.Errorf("docs/reference/checks.md does not list the validity check %s", n)
 		}
 		if !slices.ContainsFunc(planted, func(p plant) bool { return p.want == n }) && !slices.ContainsFunc(stories, func(s story) bool { return s.want == string(n) }) {
 			t.Errorf("no violation of the validity check %s is planted", n)

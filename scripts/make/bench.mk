@@ -2,7 +2,7 @@
 
 # With QUICK=1, a benchmark measures a few small cases for a moment, and leaves the manual as it is.
 BENCH    = $(GO) test -run '^$$' -benchtime 1x $(if $(QUICK),-short)
-OVERHEAD = ./cmd/reckon/e2e/overhead -doc=$(CURDIR)/docs/performance.md $(if $(BASELINE),-baseline=$(abspath $(BASELINE)))
+OVERHEAD = ./cmd/reckon/e2e/overhead -doc=$(CURDIR)/docs/studies/performance.md $(if $(BASELINE),-baseline=$(abspath $(BASELINE)))
 
 .PHONY: bench
 bench: build bin/benchmark ## run all Go benchmarks

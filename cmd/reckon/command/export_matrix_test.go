@@ -57,7 +57,7 @@ func readNamedRows(t *testing.T, path string) (rows []map[string]string) {
 	return rows
 }
 
-// recountExported computes some columns of matrix.csv from a cell's exported operations, as docs/files.md describes.
+// recountExported computes some columns of matrix.csv from a cell's exported operations, as docs/reference/files.md describes.
 func recountExported(ops []map[string]string) map[string]float64 {
 	numbers := map[string]float64{}
 	for phase, columns := range map[string][2]string{

@@ -11,11 +11,11 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
-// The walk-through of docs/figures.md runs as it is printed. Its matrix on real clusters is only planned.
+// The walk-through of docs/tasks/figures.md runs as it is printed. Its matrix on real clusters is only planned.
 func TestFigureWalkThrough(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
-	page := manual(t)["docs/figures.md"]
+	page := manual(t)["docs/tasks/figures.md"]
 	walk := strings.Split(page, "\n## ")[1]
 	dir := t.TempDir()
 	var printed []byte

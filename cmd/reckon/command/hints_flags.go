@@ -80,7 +80,7 @@ func foreignFlagError(name string, line []string) error {
 				advice = append(advice, fmt.Sprintf("%s (%s)", flag, text))
 			}
 		}
-		return fmt.Errorf("leave out the first reckon's %s; see %s", strings.Join(advice, ", "), human.ManualPage("migrating"))
+		return fmt.Errorf("leave out the first reckon's %s; see %s", strings.Join(advice, ", "), human.ManualPage("reference/compatibility"))
 	}
 	if systems.BuiltInFlags().Lookup(name) != nil {
 		return fmt.Errorf("unknown flag %q: it is a flag of etcd; use --etcd-flag %s=VALUE, or --etcd-config FILE",

@@ -45,9 +45,9 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 }
 
 func TestBrokenLinksAreFound(t *testing.T) {
-	pages := map[string]string{"docs/ci.md": "# Run in CI\n\n## Exit status\n"}
+	pages := map[string]string{"docs/tasks/nightly.md": "# Run in CI\n\n## Exit status\n"}
 	for link, isBroken := range map[string]bool{
-		"docs/ci.md#exit-status": false, "docs/ci.md#exit": true, "docs/no-such-page.md": true,
+		"docs/tasks/nightly.md#exit-status": false, "docs/tasks/nightly.md#exit": true, "docs/no-such-page.md": true,
 	} {
 		if why := broken(pages, "README.md", link); (why != "") != isBroken {
 			t.Errorf("%s: got %q, expected broken = %t", link, why, isBroken)
@@ -91,7 +91,7 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 	}
 	line := regexp.MustCompile("(?m)(?:`|^    (?:\\$ )?)reckon ([a-z][^`\n]*)")
 	quoted := regexp.MustCompile(`'[^']*'`) // may hold the flags of another program
-	shellBlock := regexp.MustCompile("(?s)```sh\n.*?```")
+	shellBlock := regexp.MustCompile("(?s)```sh[ \n].*?```")
 	for path, text := range manual(t) {
 		text = shellBlock.ReplaceAllStringFunc(text, func(block string) string {
 			return strings.ReplaceAll(block, "\n", "\n    ")

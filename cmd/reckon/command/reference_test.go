@@ -22,9 +22,9 @@ import (
 
 // TestReference compares the generated tables of the manual with the code. With -update it writes them.
 func TestReference(t *testing.T) {
-	checkGenerated(t, "flags.md", "arguments", argumentTables())
-	checkGenerated(t, "flags.md", "flags", flagTables())
-	checkGenerated(t, "measures.md", "measures", measureTables())
+	checkGenerated(t, "reference/flags.md", "arguments", argumentTables())
+	checkGenerated(t, "reference/flags.md", "flags", flagTables())
+	checkGenerated(t, "reference/measures.md", "measures", measureTables())
 }
 
 func checkGenerated(t *testing.T, page, part, want string) {
@@ -151,7 +151,7 @@ func codeList(names []string) string {
 	return strings.Join(spans, ", ")
 }
 
-// latencyVariant matches the latency measures that docs/measures.md explains in one sentence, and does not list.
+// latencyVariant matches the latency measures that docs/reference/measures.md explains in one sentence, and does not list.
 var latencyVariant = regexp.MustCompile(` (before|during|after|reads|writes)$`)
 
 func measureTables() string {

@@ -16,10 +16,10 @@ import (
 	"github.com/reckon-bench/reckon/results/show/export"
 )
 
-// docs/files.md names, in the section of each file, every key, event and column that the file
+// docs/reference/files.md names, in the section of each file, every key, event and column that the file
 // has. The keys of summary.json are in its schema, which scripts/ci/schema tests.
 func TestResultsAreDocumented(t *testing.T) {
-	b, err := os.ReadFile(testenv.Path("docs/files.md"))
+	b, err := os.ReadFile(testenv.Path("docs/reference/files.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func TestResultsAreDocumented(t *testing.T) {
 		}
 		for _, n := range names {
 			if !strings.Contains(sections[title], "`"+n+"`") {
-				t.Errorf("docs/files.md, section %s, does not name `%s`", title, n)
+				t.Errorf("docs/reference/files.md, section %s, does not name `%s`", title, n)
 			}
 		}
 	}

@@ -13,10 +13,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
-// surfaceOfPackages has the exported names of the packages that docs/compatibility.md lists. The manual shows a field
+// surfaceOfPackages has the exported names of the packages that docs/reference/compatibility.md lists. The manual shows a field
 // or a method if it has that word, and names its type.
 func surfaceOfPackages(t *testing.T) surface {
-	_, section, _ := strings.Cut(manual(t)["docs/compatibility.md"], "## Go packages")
+	_, section, _ := strings.Cut(manual(t)["docs/reference/compatibility.md"], "## Go packages")
 	section, _, _ = strings.Cut(section, "\n## ")
 	s := surface{}
 	for _, m := range regexp.MustCompile("`([a-z/]+)`").FindAllStringSubmatch(section, -1) {

@@ -3,7 +3,7 @@
 //
 // # What to read first
 //
-// docs/data.md is the user's guide. generate_linux.go is the shortest path through all layers.
+// docs/tools/data.md is the user's guide. generate_linux.go is the shortest path through all layers.
 //
 // # Where things are
 //

@@ -50,7 +50,7 @@ func New(group string, runFlags *pflag.FlagSet) *cobra.Command {
 It then starts it again for each scenario, and expects them back after the faults. It needs no probe.
 SYSTEM is the built-in etcd unless you name another, such as etcd@v3.5, which shows less.
 
-` + human.ManualPage("applications") + ` describes the scenarios and the rules.
+` + human.ManualPage("tasks/application") + ` describes the scenarios and the rules.
 The exit status is 0 if all scenarios pass, 1 if one fails, 2 if the application cannot be judged,
 3 if a scenario is inconclusive, and 4 if one is not finished or this machine cannot run it.`,
 		Example: `  reckon drill --app './scheduler --etcd {endpoints}'

@@ -44,7 +44,7 @@ type guardedRun struct {
 	cmd   *exec.Cmd
 }
 
-// safeguards lists what docs/observe.md promises of a run in progress. After each, the run must also have removed its
+// safeguards lists what docs/tools/observe.md promises of a run in progress. After each, the run must also have removed its
 // keys and leases, have left all others alone, and have no secret in its directory. TestGuestPassesNoOrders and
 // TestVisitWritesNothingThatItCannotRemove cover the promises that do not depend on the phase.
 var safeguards = []struct {

@@ -125,7 +125,7 @@ var ordinaryRuns = []string{
 
 // TestStoreBugs runs each ordinary command on etcd with each bug. No run may end inconclusive, because reckon would
 // then blame itself and repeat it. Each bug that is not rare must be noticed in some run, and a correct change in
-// none. The test logs the table of docs/evidence.md.
+// none. The test logs the table of docs/concepts/trust.md.
 // RECKON_STORE_BUGS is a pattern of the bugs (make test-store-bugs).
 func TestStoreBugs(t *testing.T) {
 	pattern := os.Getenv("RECKON_STORE_BUGS")

@@ -3,7 +3,7 @@
 //
 // # What to read first
 //
-// docs/gossip.md has what users see. The store is systems/gossip/server, whose package comment lists its
+// docs/tools/gossip.md has what users see. The store is systems/gossip/server, whose package comment lists its
 // parts; core is a whole member as a state machine without clock, disk or network.
 //
 // # How to test only this

@@ -64,7 +64,7 @@ is a cell, which is run in a directory of its own, in an order that the file's s
   repeats: 5
   thresholds: ["outage < 5s"]
 
-` + human.ManualPage("matrix") + ` describes the rest.
+` + human.ManualPage("tasks/matrix") + ` describes the rest.
 The exit status is that of the worst cell: invalid 1, inconclusive 3, unknown or not finished 4, valid 0.`,
 		Example: `  reckon matrix --example >matrix.yaml           a file to start from
   reckon matrix matrix.yaml --dry-run            the cells and the time they take

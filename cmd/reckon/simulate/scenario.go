@@ -37,7 +37,7 @@ func Scenarios() *cobra.Command {
 		Use:   "scenario FILE...",
 		Short: "Simulate scenarios that files describe",
 		Long: `Each file says which cluster there is, what its clients do, what is done to it and when, and what must hold.
-` + human.ManualPage("simulator") + ` describes the format, and has examples.`,
+` + human.ManualPage("tools/simulator") + ` describes the format, and has examples.`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			sim.CollectRarely()

@@ -332,7 +332,7 @@ func Available() error {
 	switch {
 	case errors.Is(err, fs.ErrPermission) || errors.Is(err, unix.EROFS):
 		return fmt.Errorf("limiting a process with cgroups needs root; a container needs --privileged --cgroupns host, "+
-			"or the settings in %s (%w)", human.ManualPage("container"), err)
+			"or the settings in %s (%w)", human.ManualPage("start/install"), err)
 	case errors.Is(err, unix.EOPNOTSUPP): // a group with processes cannot have subgroups with processes
 		return fmt.Errorf("a container's own processes are in the way: start it with --cgroupns host (%w)", err)
 	case err != nil:

@@ -249,7 +249,7 @@ func explain(err error) error {
 	case !errors.Is(err, unix.EPERM) && !errors.Is(err, unix.EACCES):
 		return err
 	case os.Geteuid() == 0 && !privileged():
-		return notPermitted("start the container with --privileged, or as "+human.ManualPage("container")+" describes",
+		return notPermitted("start the container with --privileged, or as "+human.ManualPage("start/install")+" describes",
 			"root needs CAP_SYS_ADMIN, CAP_NET_ADMIN and CAP_NET_RAW", err)
 	case errors.Is(err, unix.EACCES) && isContainerProfile(procFile("self/attr/current")):
 		return notPermitted("start the container with --security-opt apparmor=unconfined",

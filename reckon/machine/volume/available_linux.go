@@ -50,7 +50,7 @@ func tryVolume(device string) error {
 
 // explain adds a remedy to an error from the kernel.
 func explain(err error) error {
-	container := "a container needs --privileged, or the devices and capabilities that " + human.ManualPage("container") + " names"
+	container := "a container needs --privileged, or the devices and capabilities that " + human.ManualPage("start/install") + " names"
 	switch {
 	case errors.Is(err, unix.EPERM), errors.Is(err, unix.EACCES):
 		return fmt.Errorf("only root may give members disks of their own, and %s (%w)", container, err)

@@ -47,7 +47,7 @@ func InputNotes(p *plan.Plan) []string {
 	return slices.Concat(topology, faults, config, simulationNotes(p))
 }
 
-// simulationNotes warns of a simulation that needs much memory. See docs/performance.md for the measurement.
+// simulationNotes warns of a simulation that needs much memory. See docs/studies/performance.md for the measurement.
 func simulationNotes(p *plan.Plan) []string {
 	const manyOps, bytesPerOp = 1_000_000, 370
 	n := p.PlannedOperations()

@@ -2,7 +2,7 @@
 // is done to it through the fault hooks, and what must hold.
 //
 // Random ones are drawn from a seed (Trial). Those that once failed, or that somebody crafted, are
-// kept in reckon/sim/testdata. docs/simulator.md describes the format.
+// kept in reckon/sim/testdata. docs/tools/simulator.md describes the format.
 package scenario
 
 import (
@@ -136,7 +136,7 @@ func decode(text []byte) (s Scenario, err error) {
 	d.KnownFields(true)
 	if err := d.Decode(&s); err != nil {
 		if errors.Is(err, io.EOF) {
-			return s, errors.New("empty: want a scenario, as " + human.ManualPage("simulator") + " describes it")
+			return s, errors.New("empty: want a scenario, as " + human.ManualPage("tools/simulator") + " describes it")
 		}
 		return s, input.ExplainYAML(string(text), err)
 	}

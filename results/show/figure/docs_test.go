@@ -44,7 +44,7 @@ func planOf(t *testing.T, args string) *plan.Plan {
 
 func checkPicture(t *testing.T, f *canvas.Figure) {
 	t.Helper()
-	path := testenv.Path("docs", f.Name+".svg")
+	path := testenv.Path("docs/images", f.Name+".svg")
 	// The page around it may be dark.
 	want := strings.Replace(string(f.SVG(canvas.Page)), "<g ", `<rect width="100%" height="100%" fill="white"/><g `, 1)
 	if *update {

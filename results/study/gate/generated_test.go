@@ -89,7 +89,7 @@ func (r *rate) count(failed bool) {
 
 func (r rate) percent() float64 { return 100 * float64(r.failed) / float64(r.of) }
 
-// errorRates runs generated histories with the settings of the recipes in docs/ci.md, as far as adjust leaves them.
+// errorRates runs generated histories with the settings of the recipes in docs/tasks/nightly.md, as far as adjust leaves them.
 func errorRates(t testing.TB, seeds int, adjust func(*rand.Rand, *settings)) (good, doubled rate) {
 	var last settings
 	flagsTarget := func(c index.Change) bool {

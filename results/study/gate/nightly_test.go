@@ -44,7 +44,7 @@ flags: {rate: [%s], arrival-process: LOOP}, repeats: %d, thresholds: [%s]}`
 // numbers are what a synthetic run measures.
 type numbers struct{ outage, p99, errorPercent, backlog, throughput float64 }
 
-// settings describe one night. They start as those of the recipes in docs/ci.md.
+// settings describe one night. They start as those of the recipes in docs/tasks/nightly.md.
 type settings struct {
 	request     index.Baseline
 	rates       string

@@ -101,7 +101,7 @@ func TestCompareStopsAWorseSide(t *testing.T) {
 	}
 }
 
-// These are the files of README.md and docs/ci.md, without the workers, which cannot be simulated.
+// These are the files of README.md and docs/tasks/nightly.md, without the workers, which cannot be simulated.
 const (
 	study = `system: [etcd, etcd-no-pre-vote]
 topology: [simple, wan]
@@ -145,7 +145,7 @@ func TestEditsOfTheManualsFilesStopWithinTwoNights(t *testing.T) {
 		nights int        // of the good history
 		edits  [][]string // pairs of a text and its replacement
 	}{
-		// With three repeats, a few good nights in a hundred do not pass; see docs/gate.md. Here the twelfth is one.
+		// With three repeats, a few good nights in a hundred do not pass; see docs/tasks/nightly.md. Here the twelfth is one.
 		"study": {study, 10, [][]string{
 			{"slo:", "failure-timeout: 3s, slo:"}, {"link-loss: 1", "link-loss: 8"}, {"slo:", "kill-n: 2, slo:"},
 		}},

@@ -84,11 +84,11 @@ func TestSummariesMatchTheSchema(t *testing.T) {
 
 func TestManualsExampleMatchesTheSchema(t *testing.T) {
 	t.Chdir(testenv.Path())
-	page, err := os.ReadFile("docs/files.md")
+	page, err := os.ReadFile("docs/reference/files.md")
 	must(t, err)
 	_, example, found := strings.Cut(string(page), "```jsonc\n")
 	if !found {
-		t.Fatal("docs/files.md has no annotated summary.json")
+		t.Fatal("docs/reference/files.md has no annotated summary.json")
 	}
 	example, _, _ = strings.Cut(example, "```")
 	must(t, strictValidator(t)(regexp.MustCompile(`(?m)\s//.*$`).ReplaceAll([]byte(example), nil)))

@@ -1,4 +1,4 @@
-# Gossip and etcd over long links; docs/gossip.md has the results. Each client uses only its nearest node, so that each
+# Gossip and etcd over long links; docs/tools/gossip.md has the results. Each client uses only its nearest node, so that each
 # node's availability shows.
 #
 # There are four configurations. Gossip acknowledges after one durable copy (ack local, its default), or after a

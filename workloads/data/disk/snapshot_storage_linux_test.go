@@ -28,7 +28,7 @@ var storages = []storage{
 		`fsfreeze -f mnt; trap 'fsfreeze -u mnt' EXIT; cp --sparse=always disk copy`, `mkdir snap; mount -o loop,ro copy snap`, "snap/tree"},
 }
 
-// The snapshots of docs/data.md that this machine can take: unlike a copy, they are of one moment.
+// The snapshots of docs/tools/data.md that this machine can take: unlike a copy, they are of one moment.
 func TestSnapshotsOfStorage(t *testing.T) {
 	for _, s := range storages {
 		t.Run(s.name, func(t *testing.T) {

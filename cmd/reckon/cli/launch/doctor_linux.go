@@ -67,7 +67,7 @@ func Examine(only ...string) ([]Finding, error) {
 	}
 	first := Finding{
 		What: "private process tree", OK: err == nil, Needed: true, Detail: "PID, mount and network namespaces",
-		Cost: noRealRuns, Mend: "start the container with --privileged, or as " + human.ManualPage("container") + " describes",
+		Cost: noRealRuns, Mend: "start the container with --privileged, or as " + human.ManualPage("start/install") + " describes",
 	}
 	if os.Geteuid() != 0 {
 		first.Detail += " in a user namespace"

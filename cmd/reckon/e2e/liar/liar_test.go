@@ -44,7 +44,7 @@ const (
 	tries = uint64(10)
 )
 
-var tableFile = testenv.Path("docs/evidence.md")
+var tableFile = testenv.Path("docs/concepts/trust.md")
 
 // TestEveryLieIsCaught: no check calls the history of a liar valid, and all do that of an honest
 // store. With -short there is one lie.
@@ -217,7 +217,7 @@ func must(t *testing.T, err error) {
 }
 
 // TestTable measures how often each lie is caught, by how often it is told. Run with -table, it
-// writes it into docs/evidence.md; it takes some minutes.
+// writes it into docs/concepts/trust.md; it takes some minutes.
 func TestTable(t *testing.T) {
 	if !*table {
 		t.Skip("make liars makes the table")

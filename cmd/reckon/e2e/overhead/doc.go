@@ -6,5 +6,5 @@
 // BenchmarkGrowth gives commands ten times their input.
 //
 // The package has nothing but tests. make bench-overhead, make bench-scale, make bench-shards and make bench-growth
-// run it, and write the tables into docs/performance.md.
+// run it, and write the tables into docs/studies/performance.md.
 package overhead

@@ -115,11 +115,11 @@ func TestMissedCovers(t *testing.T) {
 	}
 }
 
-var rewrite = flag.Bool("rewrite", false, "write the table of docs/known-bugs.md")
+var rewrite = flag.Bool("rewrite", false, "write the table of docs/studies/known-bugs.md")
 
 // The table in the manual agrees with the files.
 func TestDocumentation(t *testing.T) {
-	path, begins, ends := testenv.Path("docs/known-bugs.md"), "-rewrite. -->\n", "<!-- Here it ends. -->\n"
+	path, begins, ends := testenv.Path("docs/studies/known-bugs.md"), "-rewrite. -->\n", "<!-- Here it ends. -->\n"
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

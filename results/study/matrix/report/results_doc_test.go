@@ -12,9 +12,9 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
-// docs/files.md names every column of matrix.csv, except those that are named after a measure.
+// docs/reference/files.md names every column of matrix.csv, except those that are named after a measure.
 func TestColumnsAreDocumented(t *testing.T) {
-	doc, err := os.ReadFile(testenv.Path("docs/files.md"))
+	doc, err := os.ReadFile(testenv.Path("docs/reference/files.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +31,7 @@ func TestColumnsAreDocumented(t *testing.T) {
 	for _, c := range columns {
 		ofMeasure := slices.ContainsFunc(measure.All(), func(m measure.Measure) bool { return m.Column() == c })
 		if !ofMeasure && !strings.Contains(section, "`"+c+"`") {
-			t.Errorf("docs/files.md does not name the column `%s` of matrix.csv", c)
+			t.Errorf("docs/reference/files.md does not name the column `%s` of matrix.csv", c)
 		}
 	}
 }
