@@ -31,7 +31,7 @@ jobs:
       - name: Allow ordinary programs user namespaces, which this system forbids and the tests as a user need
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Run the tests, as root
-        run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-user test-image race -- lint surface lies judges cross test-arm64 compile-race
+        run: sudo env "PATH=$PATH" "HOME=$HOME" "LIMIT=$LIMIT" .ci/run test-user test-image race -- lint surface test-manual lies judges cross test-arm64 compile-race
       - name: Keep the time of each test
         if: always()
         uses: actions/upload-artifact@v7

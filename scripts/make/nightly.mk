@@ -21,8 +21,12 @@ test-snapshot: ## run from a 1 GB snapshot, and check for leaked data
 	RECKON_ALL_ENDINGS=1 $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestPrivateData' -timeout 30m
 
 .PHONY: test-tutorial
-test-tutorial: build ## run the commands of docs/tutorial.md (5 min)
-	scripts/ci/test-tutorial
+test-tutorial: build ## run the commands of docs/start/tutorial.md (5 min)
+	scripts/ci/test-manual --with real docs/start/tutorial.md
+
+.PHONY: test-manual-real
+test-manual-real: build ## run the other pages' commands, with those that start a real cluster
+	scripts/ci/test-manual --with real $(filter-out docs/start/tutorial.md,$(MANUAL))
 
 .PHONY: test-app
 test-app: ## detect three bugs planted in an application (10 min)

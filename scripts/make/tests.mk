@@ -21,11 +21,16 @@ INTEGRATIONS = ^Test(Observe.*|Compose.*|AppInImage|KibishiiSnapshots|RunFromSna
 test-integrations: ## test observe, Compose and snapshots on real clusters
 	@GO='$(GO)' scripts/ci/test '-run=$(INTEGRATIONS)' ./cmd/reckon/e2e
 
+MANUAL = README.md $(wildcard docs/*/*.md)
+.PHONY: test-manual
+test-manual: build ## run the manual's commands that need no real cluster, and check their outputs
+	scripts/ci/test-manual $(MANUAL)
+
 .PHONY: test-slow
 test-slow: ## run the tests on one core beside a busy process
 	GO='$(GO)' scripts/ci/test-slow
 
-# LIES=-update writes the tables and the totals of docs/evidence.md.
+# LIES=-update writes the tables and the totals of docs/concepts/trust.md.
 LIES ?= -all
 .PHONY: lies
 lies: ## falsify recorded runs, and expect each to be detected
