@@ -32,7 +32,8 @@ func section(t *testing.T, page, heading string) string {
 // block returns the first fenced block in that language of a section of tasks/nightly.md.
 func block(t *testing.T, heading, language string) string {
 	t.Helper()
-	m := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(section(t, "tasks/nightly.md", heading))
+	fenced := regexp.MustCompile("(?s)```" + language + "(?: parsed)?\n(.*?)```")
+	m := fenced.FindStringSubmatch(section(t, "tasks/nightly.md", heading))
 	if m == nil {
 		t.Fatalf("%q has no block of %s", heading, language)
 	}
@@ -223,40 +224,14 @@ func TestThePullRequestRecipeFailsASlowerBranch(t *testing.T) {
 	}
 }
 
-// The samples' lines must be in the output, apart from their numbers.
-func TestTheWalkThroughPrintsItsSamples(t *testing.T) {
-	p := newProject(t, true)
-	p.commit("1s", "")
-	p.beginNight(1)
-	p.check(os.CopyFS(p.path("etcd", "examples"), os.DirFS("../../examples")))
-	if file := block(t, "Every night", "yaml"); !strings.HasSuffix(p.read("etcd/examples/nightly.yaml"), file) {
-		t.Errorf("examples/nightly.yaml does not end with\n%s", file)
+// scripts/ci/test-manual runs the walk-through's commands on that example, and checks their outputs.
+func TestTheWalkThroughShowsItsExample(t *testing.T) {
+	example, err := os.ReadFile("../../examples/nightly.yaml")
+	if err != nil {
+		t.Fatal(err)
 	}
-	numbers := regexp.MustCompile(`[0-9][0-9.e-]*`)
-	plain := func(text string) string {
-		return strings.Join(strings.Fields(numbers.ReplaceAllString(text, "0")), " ")
-	}
-	samples, output := 0, ""
-	indented := regexp.MustCompile(`(?m)^    (\$ )?(.*)$`)
-	for _, m := range indented.FindAllStringSubmatch(section(t, "tasks/nightly.md", "Every night"), -1) {
-		if m[1] != "" {
-			p.write("log", "")
-			status := p.shell(m[2])
-			output = p.read("log")
-			if isRed := strings.Contains(output, "\nFAILED"); (status == 1) != isRed || status > 1 {
-				t.Fatalf("%s: got the status %d", m[2], status)
-			}
-			continue
-		}
-		samples++
-		for part := range strings.SplitSeq(m[2], "...") {
-			if !strings.Contains(plain(output), plain(part)) {
-				t.Errorf("the output lacks %q", part)
-			}
-		}
-	}
-	if samples < 5 {
-		t.Errorf("found only %d lines of output on the page", samples)
+	if shown := block(t, "Every night", "yaml"); !strings.HasSuffix(string(example), shown) {
+		t.Errorf("examples/nightly.yaml does not end with\n%s", shown)
 	}
 }
 
