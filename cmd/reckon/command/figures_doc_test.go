@@ -18,10 +18,12 @@ func TestFigureWalkThrough(t *testing.T) {
 	page := manual(t)["docs/tasks/figures.md"]
 	walk := strings.Split(page, "\n## ")[1]
 	dir := t.TempDir()
+	var commands []string
+	for _, block := range regexp.MustCompile("(?s)```sh(?: real)?\n(.*?)```").FindAllStringSubmatch(walk, -1) {
+		commands = append(commands, strings.Split(strings.TrimSpace(block[1]), "\n")...)
+	}
 	var printed []byte
-	commands := regexp.MustCompile(`(?m)^    (\S.*)$`).FindAllStringSubmatch(walk, -1)
-	for _, m := range commands {
-		line := m[1]
+	for _, line := range commands {
 		if strings.HasPrefix(line, "reckon matrix") && !strings.Contains(line, "--simulate") {
 			line += " --dry-run"
 		}
@@ -38,13 +40,13 @@ func TestFigureWalkThrough(t *testing.T) {
 		t.Fatal(err)
 	}
 	blocks := regexp.MustCompile("(?s)```(yaml|text)\n(.*?)```").FindAllStringSubmatch(walk, -1)
-	if len(commands) != 5 || len(blocks) != 2 {
-		t.Fatalf("got %d commands and %d quotations, want 5 and 2", len(commands), len(blocks))
+	if len(commands) != 4 || len(blocks) != 3 {
+		t.Fatalf("got %d commands and %d quotations, want 4 and 3", len(commands), len(blocks))
 	}
 	sources := map[string][]byte{"yaml": example, "text": printed}
 	for _, block := range blocks {
 		for line := range strings.Lines(block[2]) {
-			if !strings.Contains(string(sources[block[1]]), line) {
+			if line != "...\n" && !strings.Contains(string(sources[block[1]]), line) {
 				t.Errorf("the page quotes %q, which is not in\n%s", line, sources[block[1]])
 			}
 		}
