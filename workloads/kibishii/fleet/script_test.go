@@ -77,7 +77,7 @@ func runManualExample(t *testing.T, c *cluster) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	example := regexp.MustCompile(`(?m)^    etcdctl put .*\n(    .*\n)+`).Find(page)
+	example := regexp.MustCompile("(?m)^etcdctl put [^`]+").Find(page) // up to the end of its block
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "sh", "-ec", string(example))
