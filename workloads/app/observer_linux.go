@@ -34,6 +34,8 @@ type observer struct {
 	running sync.WaitGroup
 
 	hasRevoked, hasSparedProbe, hasBegunLoad atomic.Bool
+	// heldWatches counts the watches that wait for their write. The tracker learns of one only after that write.
+	heldWatches atomic.Int32
 
 	requesting sync.Mutex    // held during a snapshot or a fault's requests; taken before mu
 	member     int           // the index of the member that answered last

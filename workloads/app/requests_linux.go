@@ -96,7 +96,8 @@ func (a *Application) EndRound(ctx context.Context, f apprecord.RequestFault) (s
 	o.tell(apprecord.Input{Kind: apprecord.RoundEnded, Fault: f})
 	err = poll(ctx, func() (done bool, _ error) {
 		o.withTracker(func(t *rules.Judge) {
-			confirmed, done = len(t.ConfirmedKinds(f)), a.env.Clock.Now() > t.InjectedUntil()+time.Second
+			confirmed = len(t.ConfirmedKinds(f))
+			done = o.heldWatches.Load() == 0 && a.env.Clock.Now() > t.InjectedUntil()+time.Second
 		})
 		return done, nil
 	})
@@ -151,6 +152,7 @@ func (o *observer) answer(ctx context.Context, q apprecord.Question) (a apprecor
 			o.hasSparedProbe.Store(true)
 		case q.Fault == apprecord.WatchGap:
 			input.Instance = in.name
+			o.heldWatches.Add(1)
 		default:
 			input.Instance, input.Timeout = in.name, 5*time.Second+2*o.env.Setting.ElectionTimeout // as in etcd
 			o.feedTracker(input)
@@ -158,6 +160,7 @@ func (o *observer) answer(ctx context.Context, q apprecord.Question) (a apprecor
 		}
 	})
 	if q.Fault == apprecord.WatchGap && input.Instance != "" {
+		defer o.heldWatches.Add(-1)
 		// After an error the kind stays open for the next watch, and is otherwise listed as spared.
 		_ = o.askMember(ctx, func(ctx context.Context, _ reckon.Member, _ reckon.Dial) error {
 			return o.writeInGap(ctx, q.Node, input)
