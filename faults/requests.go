@@ -76,7 +76,9 @@ func (f requestFault) Validate(s reckon.Setting) error {
 var _ reckon.Trialer = (*requestFault)(nil)
 
 func (requestFault) Trial() reckon.Trial {
-	const app = "sh -c 'while :; do etcdctl put out v; etcdctl get in; timeout 1 etcdctl watch in; done'"
+	// The watch ends at its first event. A time limit could end it before it is sent.
+	const watch = "etcdctl watch --rev 1 in -- false"
+	const app = "sh -c 'while :; do etcdctl put out v; etcdctl get in; " + watch + "; sleep 0.5; done'"
 	return reckon.Trial{Workload: "app", Flags: map[string][]string{
 		"app": {"ETCDCTL_COMMAND_TIMEOUT=1s " + app}, "app-setup": {"etcdctl put in v"}, "app-ignore": {"watches"},
 		"fault-at": {"1s"}, "fault-for": {"6s"},

@@ -45,7 +45,7 @@ include:
     workload: app
     fault: [drop-requests, drop-replies, watch-gap]
     flags:
-      app: sh -c 'while :; do etcdctl put out v; etcdctl get in; timeout 1 etcdctl watch in; done'
+      app: sh -c 'while :; do etcdctl put out v; etcdctl get in; etcdctl watch --rev 1 in -- false; sleep 0.5; done'
       app-setup: etcdctl put in v
       app-ignore: watches
       fault-at: 1s
