@@ -22,6 +22,7 @@ import (
 
 // TestReference compares the generated tables of the manual with the code. With -update it writes them.
 func TestReference(t *testing.T) {
+	checkGenerated(t, "reference/commands.md", "commands", commandSections())
 	checkGenerated(t, "reference/flags.md", "arguments", argumentTables())
 	checkGenerated(t, "reference/flags.md", "flags", flagTables())
 	checkGenerated(t, "reference/measures.md", "measures", measureTables())
