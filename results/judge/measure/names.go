@@ -37,7 +37,7 @@ func Find(name string) (Measure, error) {
 	for _, p := range phases {
 		whole := strings.TrimSuffix(name, p.name)
 		if _, ok := indexByName[whole]; ok {
-			return Measure{}, fmt.Errorf("unknown measure %q; the nearest is %q", name, whole)
+			return Measure{}, fmt.Errorf("unknown measure %q; the nearest is %q", name, nearestInPhase(whole, p))
 		}
 	}
 	var known []string
@@ -119,6 +119,17 @@ func nearestToColumn(heading string) (Measure, bool) {
 	}
 	m, err := findSliced(whole + "{" + selector + "}")
 	return m, err == nil
+}
+
+// nearestInPhase returns the name to suggest for a measure that does not take the phase. That of a latency of reads or
+// writes has a selector, and keeps the phase.
+func nearestInPhase(name string, p phase) string {
+	for _, kind := range []string{"read", "write"} {
+		if latency, isOfKind := strings.CutSuffix(name, " "+kind+"s"); isOfKind && all[indexByName[name]].IsLatencyOfOps() {
+			return latency + "{kind=" + kind + "}" + p.name
+		}
+	}
+	return name
 }
 
 // spelledAs returns the measure with "errors" in place of "unanswered" in its texts, if the user typed that.
