@@ -374,7 +374,6 @@ func TestCallersThatWait(t *testing.T) {
 	}
 }
 
-// TestExample is the example of docs/concepts/scorecard.md.
 func TestExample(t *testing.T) {
 	at := func(s float64) time.Duration { return time.Duration(s * 1e9) }
 	load := NewLoad(Config{})
