@@ -42,11 +42,15 @@ done; exit 3`)
 		"half a line":        {shown("outage 1.2"), "another output", 1},
 		"a missing line":     {shown("a\nb"), "another output", 1},
 		"another order":      {shown("c\n...\na"), "another output", 1},
+		"parts of two lines": {shown("outage ...b"), "another output", 1},
+		"signs are text":     {shown("outage 1.2[5] s"), "another output", 1},
+		"a slow simulation":  {block("sh slow", prints) + block("text", "outage 2 s"), "another output", 1},
+		"an earlier command": {block("sh", "false\nreckon 1 # exits with status 1"), "not from the last command", 1},
 		"a real sample":      {block("sh real", prints) + block("text", "outage 2 s"), "all 1 blocks passed", 0},
 		"a file":             {block("yaml file=a/b.yaml", "c: d") + block("sh", "grep -x 'c: d' a/b.yaml"), "passed", 0},
 		"only parsed":        {block("sh parsed", "reckon 2") + block("sh", "true"), "all 1 blocks passed", 0},
 		"does not parse":     {block("sh parsed", "reckon 'a") + block("sh", "true"), "do not parse", 1},
-		"an unknown kind":    {block("sh rael", "true"), "expected sh, sh real, sh image or sh parsed", 1},
+		"an unknown kind":    {block("sh rael", "true"), "expected sh, sh slow, sh real, sh image or sh parsed", 1},
 	} {
 		dir := t.TempDir()
 		page := filepath.Join(dir, "page.md")
