@@ -20,7 +20,9 @@ import (
 // bindOptions declares the flags for the disk options.
 func bindOptions(fs *pflag.FlagSet, o *disk.Options) {
 	flags.CountVar(fs, &o.Workers, "workers", 1000, "files at a time (default twice the number of cores)")
-	fs.BoolVar(&o.NoOwners, "no-owners", os.Geteuid() != 0, "leave owners alone, which only root can set")
+	fs.BoolVar(&o.NoOwners, "no-owners", os.Geteuid() != 0,
+		"leave owners alone, which only root can set (default true, except for root)")
+	fs.Lookup("no-owners").DefValue = "false" // so that the help is the same for every user
 	fs.BoolVar(&o.NoXattrs, "no-xattrs", false, "leave out extended attributes")
 	fs.BoolVar(&o.NoHoles, "no-holes", false, "write or accept zeros in place of holes")
 }
