@@ -56,7 +56,7 @@ func TestEveryRecipeFailsOnItsSecondNight(t *testing.T) {
 		{"Docker and cron", runDocker, "", gated, false},
 		{"Jenkins", runJenkins, "", gated, false},
 		{"GitLab", runGitLab, "", gated, true},
-		{"GitHub", runGitHub, "", gated, true},
+		{"GitHub", runGitHub, "", "## reckon matrix: FAILED\n\nWorse: ", true},
 		{"Slurm", runSlurm, "", gated, false},
 		{"Kubernetes", runKubernetes, "outage < 4s", "Thresholds missed", false},
 	} {
@@ -259,6 +259,7 @@ func runDocker(p *project) int {
 	}
 	status := p.shell(fmt.Sprintf("cd %s\nPATH=$PWD/missing:$PATH\n%s", p.root, cronCommand(p, heading)))
 	p.read("nightly", "reckon-site", "index.html")
+	p.write("log", p.read("nightly", "nightly.log"))
 	return status
 }
 
