@@ -31,14 +31,15 @@ func commandSections() string {
 }
 
 func availableCommands(parent *cobra.Command) []*cobra.Command {
-	return slices.DeleteFunc(slices.Clone(parent.Commands()), func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
+	isHidden := func(c *cobra.Command) bool { return !c.IsAvailableCommand() }
+	return slices.DeleteFunc(slices.Clone(parent.Commands()), isHidden)
 }
 
 // writeCommand writes the section of the command, and those of its subcommands.
 func writeCommand(b *strings.Builder, cmd *cobra.Command, heading string) {
 	fmt.Fprintf(b, "\n%s %s\n\n%s.\n", heading, cmd.CommandPath(), tableCell(cmd.Short))
 	if cmd.Name() == "completion" { // its help is cobra's
-		fmt.Fprintf(b, "\n```text\n%s %s\n```\n", cmd.CommandPath(), "bash|zsh|fish|powershell")
+		fmt.Fprintf(b, "\n```text\n%s bash|zsh|fish|powershell\n```\n", cmd.CommandPath())
 		return
 	}
 	usage := cmd.Parent().CommandPath() + " " + cmd.Use
@@ -46,7 +47,8 @@ func writeCommand(b *strings.Builder, cmd *cobra.Command, heading string) {
 	if cmd.Example != "" {
 		parts = append(parts, "Examples:\n"+strings.TrimRight(cmd.Example, "\n"))
 	}
-	fmt.Fprintf(b, "\n```text\n%s\n```\n", strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), "\n\n"))
+	parts = slices.DeleteFunc(parts, func(p string) bool { return p == "" })
+	fmt.Fprintf(b, "\n```text\n%s\n```\n", strings.Join(parts, "\n\n"))
 
 	ofRun := newRoot().Flags()
 	takesRunFlags := cmd.Flags().Lookup("link-latency") != nil
