@@ -25,7 +25,7 @@ test-tutorial: build ## run the commands of docs/start/tutorial.md (5 min)
 	scripts/ci/test-manual --with real docs/start/tutorial.md
 
 .PHONY: test-manual-real
-test-manual-real: build ## run the other pages' commands, also the real and slow ones (35 min)
+test-manual-real: build ## run the other pages' commands, also the real and slow ones (30 min)
 	scripts/ci/test-manual --with real $(filter-out docs/start/tutorial.md,$(MANUAL))
 
 .PHONY: test-app
