@@ -142,22 +142,30 @@ func (s *vswitch) run() {
 }
 
 // runCalls makes the pending calls. Packets that entered a path before it is reshaped meet the old
-// shape, so all that have arrived by now are read first.
+// shape, so all that have arrived by then are read before each call.
 func (s *vswitch) runCalls() {
-	now := s.clock.now()
-	for _, p := range s.ports {
-		for s.receive(p) == batch {
-			if s.clock.arrival(s.reader.stamp(batch-1), now) == now {
-				break // a host that never stops sending must not block the call
-			}
-		}
-	}
 	for {
 		select {
 		case f := <-s.calls:
+			s.receiveArrived()
 			f()
 		default:
 			return
+		}
+	}
+}
+
+// stampError is more than the error of converting the kernel's timestamps to the switch's clock, in nanoseconds.
+const stampError = 1e6
+
+// receiveArrived reads all packets that have arrived by now.
+func (s *vswitch) receiveArrived() {
+	until := s.clock.now() + stampError
+	for _, p := range s.ports {
+		for s.receive(p) == batch {
+			if s.clock.arrival(s.reader.stamp(batch-1), s.clock.now()) > until {
+				break // a host that never stops sending must not block the call
+			}
 		}
 	}
 }
