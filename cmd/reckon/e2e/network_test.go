@@ -119,21 +119,25 @@ func expectSilentPowerCut(t *testing.T, control string, env ...string) {
 	if ended, err := os.ReadFile(log); string(ended) != "n3\n" {
 		t.Errorf("the idle client saw its connections to %q end (%v), want only n3", ended, err)
 	}
-	old, asked := map[[2]netip.AddrPort]bool{}, map[[2]netip.AddrPort]bool{} // by n2's end and the peer's
+	type ends = [2]netip.AddrPort // n2's end and the peer's
+	old, closed, asked := map[ends]bool{}, map[ends]bool{}, map[ends]bool{}
 	cut, resets := false, 0
 	for _, s := range readSegments(t, filepath.Join(dir, "pcap", "n2.pcapng")) {
 		cut = cut || strings.Contains(s.comments, "injected power-cut")
-		connection := [2]netip.AddrPort{s.from, s.to}
+		connection := ends{s.from, s.to}
 		switch {
 		case s.from.Addr() != netip.MustParseAddr("10.1.0.2"):
-			asked[[2]netip.AddrPort{s.to, s.from}] = cut
-		case !cut || s.syn:
+			asked[ends{s.to, s.from}] = cut
+		case !cut || s.flags&flagSYN != 0:
 			old[connection] = !cut
+			closed[connection] = closed[connection] || s.flags&flagFIN != 0
 		case !old[connection]:
-		case s.rst && asked[connection]:
+		case closed[connection]: // etcd closed it before the cut, and the kernel may keep it in TIME_WAIT
+		case s.flags&flagRST != 0 && asked[connection]:
 			resets++
 		default:
-			t.Errorf("after its power cut, n2 sent %v to %v a segment that is no reset in reply", s.from, s.to)
+			t.Errorf("after its power cut, n2 sent a segment with the flags %#x from %v to %v (in reply: %t), "+
+				"want only resets in reply", s.flags, s.from, s.to, asked[connection])
 		}
 	}
 	if resets == 0 {
@@ -141,10 +145,13 @@ func expectSilentPowerCut(t *testing.T, control string, env ...string) {
 	}
 }
 
+// Flags of a TCP segment (RFC 9293, section 3.1).
+const flagFIN, flagSYN, flagRST = 1, 2, 4
+
 // A segment is a captured TCP segment, with the comments on it and on the other packets since the previous segment.
 type segment struct {
 	from, to netip.AddrPort
-	syn, rst bool
+	flags    byte
 	comments string
 }
 
@@ -168,7 +175,7 @@ func readSegments(t *testing.T, pcapng string) (all []segment) {
 		end := func(addr, port []byte) netip.AddrPort {
 			return netip.AddrPortFrom(netip.AddrFrom4([4]byte(addr)), binary.BigEndian.Uint16(port))
 		}
-		all = append(all, segment{end(ip[12:], tcp), end(ip[16:], tcp[2:]), tcp[13]&2 != 0, tcp[13]&4 != 0, comments})
+		all = append(all, segment{end(ip[12:], tcp), end(ip[16:], tcp[2:]), tcp[13], comments})
 		comments = ""
 	}
 	return all
