@@ -103,6 +103,10 @@ esac`})
 			if !regexp.MustCompile(`(?m)^`+row).MatchString(text) || !strings.Contains(text, "this is "+tier) {
 				t.Errorf("%s: there is no row %q, or not what the tier printed:\n%s", c.tiers, row, text)
 			}
+			repeated := strings.Contains(text, "The last lines of "+tier+":\nthis is "+tier)
+			if want := tier == "bad"; repeated != want {
+				t.Errorf("%s: the last lines of %s are repeated: %t, want %t:\n%s", c.tiers, tier, repeated, want, text)
+			}
 		}
 	}
 }
