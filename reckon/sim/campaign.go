@@ -3,9 +3,12 @@ package sim
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"runtime/debug"
+	"slices"
 	"sync"
+	"sync/atomic"
 )
 
 // CollectRarely sets the garbage collector as suits a process that simulates, unless the user has set it: a run's
@@ -17,15 +20,15 @@ func CollectRarely() {
 	}
 }
 
-// A Campaign runs many seeds, as many at a time as there are workers.
-type Campaign struct {
+// A Campaign runs many seeds, as many at a time as there are workers. Each run has a result of type R.
+type Campaign[R any] struct {
 	From, Runs uint64
 	Workers    int
 	// Run runs one seed. Several goroutines call it at the same time.
-	Run func(ctx context.Context, seed uint64) error
-	// Done is called after each run, one at a time, and reports whether to go on. The error is
-	// Run's, or a *Crash.
-	Done func(seed uint64, err error) bool
+	Run func(ctx context.Context, seed uint64) (R, error)
+	// Done gets the results one at a time, and reports whether to go on. It gets them in the order of their seeds, so
+	// that the end of a campaign does not depend on the workers' speed. A panic of Run becomes its error.
+	Done func(seed uint64, result R, err error) bool
 }
 
 // A crash is a panic of the simulator itself, which ends the run of one seed and no other.
@@ -34,47 +37,53 @@ type crash struct {
 	Stack string
 }
 
-// Go runs the campaign until its seeds are used up, Done ends it, or ctx does; it returns how many
-// runs were made.
-func (c Campaign) Go(ctx context.Context) (runs uint64) {
+// Go runs the campaign until its seeds are used up, Done ends it, or ctx does. It returns how many results Done got.
+// If ctx ends it, Done gets the runs that had ended before, and none that was cut short.
+func (c Campaign[R]) Go(ctx context.Context) (runs uint64) {
+	type ending struct {
+		result R
+		err    error
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var mu sync.Mutex
-	var wg sync.WaitGroup
-	next := uint64(0)
-	take := func() (uint64, bool) {
-		mu.Lock()
-		defer mu.Unlock()
-		if next == c.Runs || ctx.Err() != nil {
-			return 0, false
+	waiting := map[uint64]ending{} // for an earlier run, by the run's number
+	deliver := func(n uint64) {
+		e := waiting[n]
+		delete(waiting, n)
+		runs++
+		if !c.Done(c.From+n, e.result, e.err) {
+			cancel()
+			clear(waiting)
 		}
-		next++
-		return c.From + next - 1, true
 	}
+	var taken atomic.Uint64
+	var wg sync.WaitGroup
 	for range max(1, c.Workers) {
 		wg.Go(func() {
-			for {
-				seed, ok := take()
-				if !ok {
-					return
-				}
-				err := c.one(ctx, seed)
+			for n := taken.Add(1) - 1; n < c.Runs && ctx.Err() == nil; n = taken.Add(1) - 1 {
+				result, err := c.one(ctx, c.From+n)
 				mu.Lock()
 				if ctx.Err() == nil {
-					runs++
-					if !c.Done(seed, err) {
-						cancel()
-					}
+					waiting[n] = ending{result, err}
+				}
+				for _, ok := waiting[runs]; ok; _, ok = waiting[runs] {
+					deliver(runs)
 				}
 				mu.Unlock()
 			}
 		})
 	}
 	wg.Wait()
+	for _, n := range slices.Sorted(maps.Keys(waiting)) {
+		if _, ok := waiting[n]; ok {
+			deliver(n)
+		}
+	}
 	return runs
 }
 
-func (c Campaign) one(ctx context.Context, seed uint64) (err error) {
+func (c Campaign[R]) one(ctx context.Context, seed uint64) (result R, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = &crash{r, string(debug.Stack())}

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"runtime"
 	"strconv"
 	"time"
 
@@ -296,20 +295,7 @@ func simulateMany(cmd *cobra.Command, p *plan.Plan, o Options) error {
 	defer stop()
 	t := newTally(cmd.ErrOrStderr(), o.Runs)
 	t.limits = o.Limits
-	c := sim.Campaign{
-		From: p.Options.Seed, Runs: o.Runs, Workers: runtime.GOMAXPROCS(0),
-		Run: func(_ context.Context, seed uint64) error {
-			return t.simulate(ctx, p, seed) // also once another has ended the campaign, as this one may be the first that fails
-		},
-		Done: func(seed uint64, err error) bool {
-			if err != nil {
-				t.fail(seed, err)
-			}
-			t.progress()
-			return !o.Stop || !t.bad()
-		},
-	}
-	c.Go(ctx)
+	t.simulate(ctx, p, o.Stop)
 	t.print(cmd.OutOrStdout(), p)
 	if t.bad() && (o.Stop || o.Shrink != "") {
 		return simulateFirst(cmd, p, o, t)

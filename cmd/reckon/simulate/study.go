@@ -152,21 +152,17 @@ func MissingFromStudy[R any](all []R, shard matrix.Shard, done func(R) bool) (le
 	return left
 }
 
-// SimulateStudy makes the runs over all cores, calls add with each as it ends, one at a time, and says
+// SimulateStudy makes the runs over all cores, calls add with each in their order, and says
 // every ten seconds how long it will take. The first error ends it.
 func SimulateStudy[R, O any](ctx context.Context, runs []R, one func(context.Context, R) (O, error), add func(R, O) error, progress io.Writer) (failed error) {
 	began := time.Now()
 	said, done := began, 0
-	came := make([]O, len(runs))
-	sim.Campaign{
+	sim.Campaign[O]{
 		Runs: uint64(len(runs)), Workers: runtime.GOMAXPROCS(0),
-		Run: func(ctx context.Context, i uint64) (err error) {
-			came[i], err = one(ctx, runs[i])
-			return err
-		},
-		Done: func(i uint64, err error) bool {
+		Run: func(ctx context.Context, i uint64) (O, error) { return one(ctx, runs[i]) },
+		Done: func(i uint64, came O, err error) bool {
 			if err == nil {
-				err = add(runs[i], came[i])
+				err = add(runs[i], came)
 			}
 			if err != nil {
 				failed = fmt.Errorf("%v: %w", runs[i], err)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -14,18 +15,18 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
-// A tally counts what the runs of a campaign came to. It is safe for concurrent use.
+// A tally counts what the runs of a campaign came to.
 type tally struct {
 	out    io.Writer // for progress
 	want   uint64
 	began  time.Time
 	limits *launch.Thresholds
 
-	mu       sync.Mutex
 	said     time.Time
 	runs     int
 	by       map[results.Status]int
@@ -62,19 +63,25 @@ func talliedValues(s results.Summary) map[string]float64 {
 	return values
 }
 
-// simulate counts what the seed comes to. A run that an interrupt cuts short is not counted: its checks have not been
-// decided.
-func (t *tally) simulate(ctx context.Context, p *plan.Plan, seed uint64) error {
-	came, err := simulateSeed(ctx, p, seed, t.limits)
-	if err == nil && ctx.Err() == nil {
-		t.add(came)
-	}
-	return err
+// simulate counts what the wanted runs come to, from the plan's seed on. With stop, it ends at the first that is not
+// valid. A run that an interrupt cuts short is not counted: its checks have not been decided.
+func (t *tally) simulate(ctx context.Context, p *plan.Plan, stop bool) {
+	sim.Campaign[outcome]{
+		From: p.Options.Seed, Runs: t.want, Workers: runtime.GOMAXPROCS(0),
+		Run: func(ctx context.Context, seed uint64) (outcome, error) { return simulateSeed(ctx, p, seed, t.limits) },
+		Done: func(seed uint64, o outcome, err error) bool {
+			if err != nil {
+				t.fail(seed, err)
+			} else {
+				t.add(o)
+			}
+			t.progress()
+			return !stop || !t.bad()
+		},
+	}.Go(ctx)
 }
 
 func (t *tally) add(o outcome) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
 	t.runs++
 	if o.limited {
 		t.by[results.StatusValid]++
@@ -102,8 +109,6 @@ func firstLine(s string) string {
 }
 
 func (t *tally) bad() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
 	return len(t.wrong) > 0
 }
 
@@ -115,8 +120,6 @@ func (t *tally) first() uint64 {
 
 // progress prints a line every second.
 func (t *tally) progress() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
 	if now := time.Now(); now.Sub(t.said) >= time.Second {
 		t.said = now
 		fmt.Fprintf(t.out, "%d of %d runs, %.1f a second, %d not valid\n", t.runs, t.want, float64(t.runs)/now.Sub(t.began).Seconds(), len(t.wrong))
@@ -149,7 +152,6 @@ func (t *tally) print(out io.Writer, p *plan.Plan) {
 	if valid := t.by[results.StatusValid]; t.by[results.StatusInvalid] == 0 && valid >= 10 { // fewer say nothing
 		fmt.Fprintf(out, "  none is invalid, which leaves a probability of at most %.2g %% that a run is (at 95 %%)\n", leftOpen(valid))
 	}
-	slices.SortFunc(t.wrong, func(a, b outcome) int { return int(a.seed) - int(b.seed) })
 	for _, o := range t.wrong[:min(shown, len(t.wrong))] {
 		fmt.Fprintf(out, "  seed %d: %s: %s\n", o.seed, o.problem(), firstLine(o.reason))
 	}

@@ -75,9 +75,7 @@ func TestManySeedsShowTheOutageOfOneClient(t *testing.T) {
 	p := planOf(t, "etcd wan uniform partial-partition",
 		plan.Flags{"duration": {"18s"}, "balance": {"pinned"}, "seed": {"1"}})
 	c := newTally(io.Discard, 1)
-	if err := c.simulate(t.Context(), p, 1); err != nil {
-		t.Fatal(err)
-	}
+	c.simulate(t.Context(), p, false)
 	var out bytes.Buffer
 	c.print(&out, p)
 	_, _, s := simulated(t, "etcd wan uniform partial-partition", 1, "duration=18s", "balance=pinned")
@@ -110,12 +108,12 @@ func TestSeedsThatWereInterrupted(t *testing.T) {
 	p := planOf(t, "etcd simple uniform none", plan.Flags{"duration": {"5s"}, "seed": {"1"}})
 	ctx, stop := context.WithCancel(t.Context())
 	c := newTally(io.Discard, 2)
-	if err := c.simulate(ctx, p, 1); err != nil || c.runs != 1 || c.bad() {
-		t.Errorf("%v, %d runs, bad %t", err, c.runs, c.bad())
+	if c.simulate(ctx, p, false); c.runs != 2 || c.bad() {
+		t.Errorf("got %d runs and the failures %v, want 2 and none", c.runs, c.wrong)
 	}
 	stop()
-	if err := c.simulate(ctx, p, 2); err != nil || c.runs != 1 || c.bad() {
-		t.Errorf("interrupted: %v, %d runs, bad %t", err, c.runs, c.bad())
+	if c.simulate(ctx, p, false); c.runs != 2 || c.bad() {
+		t.Errorf("interrupted: got %d runs and the failures %v, want no more than before", c.runs, c.wrong)
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -98,9 +97,14 @@ func (t *trials) validate() error {
 	return nil
 }
 
+// A trialEnd is the state of a trial's simulation at its end.
+type trialEnd struct {
+	virtual        time.Duration
+	events, digest uint64
+}
+
 // trialTally counts what trials came to.
 type trialTally struct {
-	mu      sync.Mutex
 	began   time.Time
 	said    time.Time
 	virtual time.Duration
@@ -137,20 +141,21 @@ func (t *trials) run(cmd *cobra.Command) error {
 	if t.reach {
 		play = tally.reached.Play
 	}
-	runs := sim.Campaign{
+	runs := sim.Campaign[trialEnd]{
 		From: t.Seed, Runs: t.runs, Workers: runtime.GOMAXPROCS(0),
-		Run: func(_ context.Context, seed uint64) error {
+		Run: func(_ context.Context, seed uint64) (trialEnd, error) {
 			one := t.Trial
 			one.Seed = seed
 			w, err := play(one.Draw())
-			if w != nil {
-				tally.add(w, err != nil)
+			if w == nil {
+				return trialEnd{}, err
 			}
-			return err
+			return trialEnd{w.Loop.Now(), w.Loop.Steps(), w.Loop.Digest()}, err
 		},
-		Done: func(seed uint64, err error) bool {
+		Done: func(seed uint64, end trialEnd, err error) bool {
 			done++
-			tally.see(cmd.ErrOrStderr(), seed, err, done, t.runs)
+			tally.add(seed, end, err)
+			tally.progress(cmd.ErrOrStderr(), done, t.runs)
 			return err == nil || !t.stop
 		},
 	}.Go(ctx)
@@ -173,28 +178,22 @@ func (t *trials) run(cmd *cobra.Command) error {
 	return nil
 }
 
-func (y *trialTally) add(w *world.World, failed bool) {
-	y.mu.Lock()
-	defer y.mu.Unlock()
-	if failed {
-		y.digests[w.Seed] = w.Loop.Digest()
-	}
-	y.virtual += w.Loop.Now()
-	y.events += w.Loop.Steps()
-}
-
-// see takes the outcome of a seed, and prints a line every second.
-func (y *trialTally) see(out io.Writer, seed uint64, err error, done, want uint64) {
-	y.mu.Lock()
-	defer y.mu.Unlock()
+// add counts the outcome of a seed.
+func (y *trialTally) add(seed uint64, end trialEnd, err error) {
+	y.virtual += end.virtual
+	y.events += end.events
 	if err != nil {
-		y.failed[seed] = err
+		y.failed[seed], y.digests[seed] = err, end.digest
 		if f, ok := errors.AsType[*world.Failure](err); ok {
 			y.names[f.Name]++
 		} else {
 			y.names["the simulator itself"]++
 		}
 	}
+}
+
+// progress prints a line every second.
+func (y *trialTally) progress(out io.Writer, done, want uint64) {
 	if now := time.Now(); now.Sub(y.said) >= time.Second {
 		y.said = now
 		fmt.Fprintf(out, "%d of %d seeds, %.1f a second, %d failed\n", done, want, float64(done)/now.Sub(y.began).Seconds(), len(y.failed))

@@ -140,14 +140,14 @@ func (o *Options) printDryRun(p *plan.Plan, realRuns int) error {
 // simulateAll makes the simulated runs on all cores. It never reuses earlier ones: they take less time than one real
 // run, and the simulator may have changed.
 func simulateAll(ctx context.Context, p *plan.Plan, runs uint64, m sim.Machine) (all []results.Summary, err error) {
-	all = make([]results.Summary, runs)
-	sim.Campaign{
+	sim.Campaign[results.Summary]{
 		From: p.Options.Seed, Runs: runs, Workers: runtime.GOMAXPROCS(0),
-		Run: func(ctx context.Context, seed uint64) (err error) {
-			all[seed-p.Options.Seed], _, _, err = simulate.Seed(ctx, p, seed, m)
-			return err
+		Run: func(ctx context.Context, seed uint64) (results.Summary, error) {
+			s, _, _, err := simulate.Seed(ctx, p, seed, m)
+			return s, err
 		},
-		Done: func(seed uint64, failed error) bool {
+		Done: func(seed uint64, s results.Summary, failed error) bool {
+			all = append(all, s)
 			if failed != nil {
 				err = cli.HarnessError(fmt.Errorf("simulate seed %d: %w", seed, failed))
 			}
