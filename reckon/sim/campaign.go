@@ -57,11 +57,11 @@ func (c Campaign[R]) Go(ctx context.Context) (runs uint64) {
 			clear(waiting)
 		}
 	}
-	var taken atomic.Uint64
+	var begun atomic.Uint64
 	var wg sync.WaitGroup
 	for range max(1, c.Workers) {
 		wg.Go(func() {
-			for n := taken.Add(1) - 1; n < c.Runs && ctx.Err() == nil; n = taken.Add(1) - 1 {
+			for n := begun.Add(1) - 1; n < c.Runs && ctx.Err() == nil; n = begun.Add(1) - 1 {
 				result, err := c.one(ctx, c.From+n)
 				mu.Lock()
 				if ctx.Err() == nil {

@@ -51,7 +51,8 @@ func TestARoundEndsAfterTheWriteOfAHeldWatch(t *testing.T) {
 			env: env, tracker: rules.New(tracking), recorder: apprecord.NewRecorder(io.Discard, tracking),
 			instances: map[netip.Addr]followedInstance{from.Addr(): {name: "app on c1", host: "c1"}},
 		}
-		o.Store, o.IsOwnKey = &slowStore{key: key, modified: 2}, func(string) bool { return false }
+		o.Store = &slowStore{key: key, modified: 2}
+		o.IsOwnKey = func(string) bool { return false }
 		o.tell(apprecord.Input{Kind: apprecord.RoundBegan, Fault: apprecord.WatchGap})
 		o.running.Go(func() {
 			o.answer(t.Context(), apprecord.Question{Fault: apprecord.WatchGap, Node: "n1", From: from, Request: watch})

@@ -160,9 +160,9 @@ func SimulateStudy[R, O any](ctx context.Context, runs []R, one func(context.Con
 	sim.Campaign[O]{
 		Runs: uint64(len(runs)), Workers: runtime.GOMAXPROCS(0),
 		Run: func(ctx context.Context, i uint64) (O, error) { return one(ctx, runs[i]) },
-		Done: func(i uint64, came O, err error) bool {
+		Done: func(i uint64, result O, err error) bool {
 			if err == nil {
-				err = add(runs[i], came)
+				err = add(runs[i], result)
 			}
 			if err != nil {
 				failed = fmt.Errorf("%v: %w", runs[i], err)

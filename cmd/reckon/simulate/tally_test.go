@@ -108,11 +108,13 @@ func TestSeedsThatWereInterrupted(t *testing.T) {
 	p := planOf(t, "etcd simple uniform none", plan.Flags{"duration": {"5s"}, "seed": {"1"}})
 	ctx, stop := context.WithCancel(t.Context())
 	c := newTally(io.Discard, 2)
-	if c.simulate(ctx, p, false); c.runs != 2 || c.bad() {
+	c.simulate(ctx, p, false)
+	if c.runs != 2 || c.bad() {
 		t.Errorf("got %d runs and the failures %v, want 2 and none", c.runs, c.wrong)
 	}
 	stop()
-	if c.simulate(ctx, p, false); c.runs != 2 || c.bad() {
+	c.simulate(ctx, p, false)
+	if c.runs != 2 || c.bad() {
 		t.Errorf("interrupted: got %d runs and the failures %v, want no more than before", c.runs, c.wrong)
 	}
 }

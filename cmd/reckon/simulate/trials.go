@@ -101,6 +101,7 @@ func (t *trials) validate() error {
 type trialEnd struct {
 	virtual        time.Duration
 	events, digest uint64
+	reached        scenario.Coverage // only with --coverage
 }
 
 // trialTally counts what trials came to.
@@ -137,21 +138,9 @@ func (t *trials) run(cmd *cobra.Command) error {
 	now := time.Now()
 	tally := &trialTally{began: now, said: now, failed: map[uint64]error{}, names: map[string]int{}, digests: map[uint64]uint64{}}
 	done := uint64(0)
-	play := scenario.Scenario.Run
-	if t.reach {
-		play = tally.reached.Play
-	}
 	runs := sim.Campaign[trialEnd]{
 		From: t.Seed, Runs: t.runs, Workers: runtime.GOMAXPROCS(0),
-		Run: func(_ context.Context, seed uint64) (trialEnd, error) {
-			one := t.Trial
-			one.Seed = seed
-			w, err := play(one.Draw())
-			if w == nil {
-				return trialEnd{}, err
-			}
-			return trialEnd{w.Loop.Now(), w.Loop.Steps(), w.Loop.Digest()}, err
-		},
+		Run: t.runSeed,
 		Done: func(seed uint64, end trialEnd, err error) bool {
 			done++
 			tally.add(seed, end, err)
@@ -178,12 +167,34 @@ func (t *trials) run(cmd *cobra.Command) error {
 	return nil
 }
 
+// runSeed simulates the trial that the seed draws.
+func (t *trials) runSeed(_ context.Context, seed uint64) (end trialEnd, err error) {
+	one := t.Trial
+	one.Seed = seed
+	var w *world.World
+	if t.reach {
+		w, end.reached, err = one.Draw().RunWithCoverage()
+	} else {
+		w, err = one.Draw().Run()
+	}
+	if w != nil {
+		end.virtual = w.Loop.Now()
+		end.events = w.Loop.Steps()
+		end.digest = w.Loop.Digest()
+	}
+	return end, err
+}
+
 // add counts the outcome of a seed.
 func (y *trialTally) add(seed uint64, end trialEnd, err error) {
 	y.virtual += end.virtual
 	y.events += end.events
+	if end.reached != nil {
+		y.reached.Add(end.reached)
+	}
 	if err != nil {
-		y.failed[seed], y.digests[seed] = err, end.digest
+		y.failed[seed] = err
+		y.digests[seed] = end.digest
 		if f, ok := errors.AsType[*world.Failure](err); ok {
 			y.names[f.Name]++
 		} else {

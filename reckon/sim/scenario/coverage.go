@@ -106,9 +106,8 @@ type member struct {
 	last   etcdmodel.Standing
 }
 
-// coveragePlay plays the scenario in a world of its own, which is closed, and returns what it reached. The
-// error is as Run's.
-func coveragePlay(s Scenario) (*world.World, Coverage, error) {
+// RunWithCoverage is like Run, and also returns what the run reached.
+func (s Scenario) RunWithCoverage() (*world.World, Coverage, error) {
 	w, err := s.World()
 	if err != nil {
 		return nil, nil, err

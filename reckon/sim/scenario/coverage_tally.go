@@ -6,7 +6,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/sim/world"
@@ -15,26 +14,14 @@ import (
 // A CoverageReach is how often an item was reached, and by how many runs.
 type CoverageReach struct{ Times, Runs int }
 
-// A CoverageTally is what many runs reached. Several may be added at once; it is read after that.
+// A CoverageTally is what many runs reached.
 type CoverageTally struct {
 	Runs    int
-	mu      sync.Mutex
 	reached map[CoverageItem]CoverageReach
-}
-
-// Play plays the scenario as its Run does, and adds what it reached.
-func (t *CoverageTally) Play(s Scenario) (*world.World, error) {
-	w, reached, err := coveragePlay(s)
-	if w != nil {
-		t.Add(reached)
-	}
-	return w, err
 }
 
 // Add adds a run.
 func (t *CoverageTally) Add(c Coverage) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
 	if t.reached == nil {
 		t.reached = map[CoverageItem]CoverageReach{}
 	}

@@ -20,7 +20,7 @@ func TestCountsAreThoseOfTheTrace(t *testing.T) {
 	var seen CoverageTally
 	for seed := uint64(18); seed < 30; seed++ {
 		s := Trial{Seed: seed, Duration: 2 * time.Second}.Draw()
-		counted, got, err := coveragePlay(s)
+		counted, got, err := s.RunWithCoverage()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -196,7 +196,7 @@ func TestGapsAreNamed(t *testing.T) {
 		kinds := slices.DeleteFunc(honest(), func(k Kind) bool { return k == Freeze })
 		s := Trial{Seed: seed, Kinds: kinds, Injections: 60, Duration: 2 * time.Second}.Draw()
 		s.Cluster.PreVote = false
-		_, reached, err := coveragePlay(s)
+		_, reached, err := s.RunWithCoverage()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -234,7 +234,7 @@ func TestPairs(t *testing.T) {
 		{At: 500 * time.Millisecond, For: 300 * time.Millisecond, Do: "n3 replay"},
 		{At: time.Second, For: 300 * time.Millisecond, Do: "n1>n2 hold"}, // no kind of injection
 	}
-	_, got, err := coveragePlay(s)
+	_, got, err := s.RunWithCoverage()
 	if err != nil {
 		t.Fatal(err)
 	}
