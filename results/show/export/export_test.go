@@ -249,6 +249,7 @@ func BenchmarkMillion(b *testing.B) {
 			r.Each = func(do func(*history.Op) error) error {
 				for i := range 1_000_000 {
 					o := small[1]
+					o.Store = o.Revision // etcd-robustness needs it
 					o.Key, o.Value = fmt.Sprint(i%100), fmt.Sprintf("%010d", i)
 					if err := do(&o); err != nil {
 						return err

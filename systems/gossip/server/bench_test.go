@@ -20,6 +20,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
+	"go.uber.org/goleak"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 
@@ -154,6 +155,14 @@ func nothingPuts(b *testing.B, span time.Duration) (rate, cost float64) {
 // this process and in one run.
 func BenchmarkPuts(b *testing.B) {
 	const span = 2 * time.Second
+	earlier := goleak.IgnoreCurrent()
+	b.Cleanup(func() { // the connections between etcd's members outlast them until a read times out
+		for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
+			if goleak.Find(earlier) == nil {
+				return
+			}
+		}
+	})
 	for b.Loop() {
 		most, floor := nothingPuts(b, span)
 		b.ReportMetric(most, "nothing-puts/s")
