@@ -157,11 +157,7 @@ func BenchmarkPuts(b *testing.B) {
 	const span = 2 * time.Second
 	earlier := goleak.IgnoreCurrent()
 	b.Cleanup(func() { // the connections between etcd's members outlast them until a read times out
-		for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
-			if goleak.Find(earlier) == nil {
-				return
-			}
-		}
+		eventually(b, "the end of etcd's connections", func() error { return goleak.Find(earlier) })
 	})
 	for b.Loop() {
 		most, floor := nothingPuts(b, span)

@@ -95,7 +95,7 @@ func ctx(t *testing.T) context.Context {
 }
 
 // eventually waits, 20 s at most, until the condition holds.
-func eventually(t *testing.T, what string, condition func() error) {
+func eventually(t testing.TB, what string, condition func() error) {
 	t.Helper()
 	deadline := time.Now().Add(20 * time.Second)
 	for {
