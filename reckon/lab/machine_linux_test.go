@@ -15,6 +15,8 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"golang.org/x/sys/unix"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -61,9 +63,7 @@ func work() {
 // The same seed gives the same output, files, console and times, to the byte and to the nanosecond;
 // another seed gives others. Being stopped and asked changes nothing, whichever of QEMU's threads comes first.
 func TestMachineRepeats(t *testing.T) {
-	if os.Getenv("RECKON_LAB_TESTS") == "" {
-		t.Skip("boots machines: make test-lab runs it")
-	}
+	testenv.NeedExhaustive(t, "test-lab")
 	kernel, err := Find(t.Context(), "trixie", os.Stderr)
 	if err != nil {
 		t.Fatal(err)

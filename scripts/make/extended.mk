@@ -1,15 +1,16 @@
 ### Searches and studies
 
-ZOO ?= 18089 19179
+# ZOO is a regular expression that selects the bugs, by their issues.
+ZOO ?= 18089|19179
 .PHONY: test-zoo
 test-zoo: ## find the known etcd bugs that ZOO names
-	RECKON_ZOO="$(ZOO)" $(GO) test ./cmd/reckon/e2e -run '^TestBlind$$' -v -timeout 40m
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e -run '^TestBlind$$/($(ZOO))' -v -timeout 40m
 
 # KINDS is a regular expression that selects the kinds of fault.
 KINDS ?= .
 .PHONY: test-planted
 test-planted: ## plant bugs in etcd, and search for them (30 min)
-	RECKON_PLANTED="$(KINDS)" $(GO) test ./cmd/reckon/e2e -count 1 -run '^TestSearchFindsPlantedBugs$$' -v -timeout 170m
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e -count 1 -run '^TestSearchFindsPlantedBugs$$/(control|$(KINDS))' -v -timeout 170m
 
 .PHONY: test-failover
 test-failover: build ## build etcd with the experimental changes, and expect half the failover time (13 min)
@@ -24,7 +25,7 @@ fuzz: ## run each fuzz target for FUZZTIME
 # This writes its table into docs/concepts/trust.md.
 .PHONY: liars
 liars: ## measure how often the checks catch a faulty store
-	$(GO) test ./cmd/reckon/e2e/liar -run '^TestTable$$' -parallel 8 -timeout 40m -v -args -table
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e/liar -run '^TestTable$$' -parallel 8 -timeout 40m -v
 
 .PHONY: guarantees
 guarantees: ## run every workload under every fault (3 h)
@@ -32,7 +33,7 @@ guarantees: ## run every workload under every fault (3 h)
 
 .PHONY: outages
 outages: ## recompute the outages of 1,000 simulated runs
-	RECKON_OUTAGE_RUNS=1000 $(GO) test ./cmd/reckon/simulate -run '^TestOutages(OfRandomRuns|WithSelectors)' -timeout 60m
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/simulate -run '^TestOutages(OfRandomRuns|WithSelectors)' -timeout 60m
 
 # The seeds begin with SEED. The first scenario that fails is reduced in FOUND.
 SEED ?= $(shell date +%s)000000

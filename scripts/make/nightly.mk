@@ -17,8 +17,8 @@ test-older: build ## run the faults on the two older versions of etcd (43 min)
 
 .PHONY: test-snapshot
 test-snapshot: ## run from a 1 GB snapshot, and check for leaked data
-	RECKON_SNAPSHOT_MB=1000 $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestRunFromSnapshot$$' -timeout 30m
-	RECKON_ALL_ENDINGS=1 $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestPrivateData' -timeout 30m
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestRunFromSnapshot$$' -timeout 30m
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestPrivateData' -timeout 30m
 
 .PHONY: test-tutorial
 test-tutorial: build ## run the commands of docs/start/tutorial.md (5 min)
@@ -36,19 +36,12 @@ test-app: ## detect three bugs planted in an application (10 min)
 BUGS ?= .
 .PHONY: test-store-bugs
 test-store-bugs: ## plant replication bugs in etcd, and expect no run to be inconclusive (45 min)
-	RECKON_STORE_BUGS="$(BUGS)" $(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 2 -run '^TestStoreBugs$$' -timeout 60m
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 2 -run '^TestStoreBugs$$/($(BUGS))' -timeout 60m
 
-.PHONY: test-host-rate
-test-host-rate: ## measure --host-rate with three, five and nine nodes
-	$(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 1 -run '^TestHostRateLimitsTheLeader$$' -large-clusters
-
-.PHONY: test-bottlenecks
-test-bottlenecks: ## plant twenty limits, and expect their rows; expect none in healthy runs (10 min)
-	$(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 1 -run '^TestBottleneck' -timeout 60m -all-bottlenecks
-
-.PHONY: test-bursts
-test-bursts: ## overload the CPUs and the disk beside runs; expect no warning in quiet ones (7 min, on an idle machine)
-	$(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 1 -run '^TestAlone' -timeout 30m -alone
+.PHONY: test-alone
+test-alone: ## measure --host-rate, plant twenty limits, and overload the CPUs and the disk (20 min, on an idle machine)
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e -count 1 -v -parallel 1 -timeout 90m \
+		-run '^Test(HostRateLimitsTheLeader$$|Bottleneck|Alone)'
 
 .PHONY: test-twin
 test-twin: ## compare the simulator with recorded real runs of 40 lines
@@ -57,10 +50,7 @@ test-twin: ## compare the simulator with recorded real runs of 40 lines
 .PHONY: test-fabrics
 test-fabrics: build ## compare netem with the switch under the main faults, in the lab (20 min)
 	scripts/ci/lab -n
-	$(GO) test ./scripts/ci/fabrics -count 1 -v -run '^TestFabricsAgree' -timeout 90m -reckon "$(CURDIR)/bin/reckon"
-
-.PHONY: test-root
-test-root: test ## run all of make test as root; CI runs it as a user
+	$(EXHAUSTIVE) $(GO) test ./scripts/ci/fabrics -count 1 -v -run '^TestFabricsAgree' -timeout 90m
 
 .PHONY: test-container
 test-container: ## run make test in a container without privileges
@@ -72,20 +62,20 @@ test-distro: build ## run reckon as a user, as root and in Docker, on a stock De
 
 .PHONY: test-sweep
 test-sweep: build ## run etcd with thirty combinations of common features (20 min)
-	$(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestReal$$' -timeout 90m -reckon "$(CURDIR)/bin/reckon"
+	$(EXHAUSTIVE) $(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestReal$$' -timeout 90m
 
 .PHONY: test-healthy
 test-healthy: build ## expect a healthy etcd to pass on any links; SEEDS=40 real and 2,000 new simulated runs are drawn (30 min)
-	$(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestHealthy' -timeout 180m -reckon "$(CURDIR)/bin/reckon" \
-		-seeds $(or $(SEEDS),40) -cells 2000 -first-seed $(SEED)
+	$(EXHAUSTIVE) $(GO) test ./scripts/ci/sweep -count 1 -v -run '^TestHealthy' -timeout 180m \
+		-seeds $(or $(SEEDS),40) -first-seed $(SEED)
 
 .PHONY: test-grid
 test-grid: build ## expect thresholds, the gate and compare to stop simulated broken systems
-	$(GO) test ./scripts/ci/grid -count 1 -timeout 60m -reckon "$(CURDIR)/bin/reckon"
+	$(EXHAUSTIVE) $(GO) test ./scripts/ci/grid -count 1 -timeout 60m
 
 .PHONY: test-numbers
 test-numbers: ## recompute the numbers of 5,000 simulated command lines
-	RECKON_NUMBER_RUNS=5000 $(GO) test ./cmd/reckon/simulate -count 1 -run '^TestNumbersOf' -timeout 60m
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/simulate -count 1 -run '^TestNumbersOf' -timeout 60m
 
 .PHONY: test-workers
 test-workers: ## inject each disk fault into a Kibishii worker ten times (5 min)
@@ -93,11 +83,11 @@ test-workers: ## inject each disk fault into a Kibishii worker ten times (5 min)
 
 .PHONY: test-worker-drill
 test-worker-drill: ## drill Kibishii's worker, and expect no warning (4 min)
-	$(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestKibishiiWorkerPassesTheDrill$$' -timeout 40m -drills
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestKibishiiWorkerPassesTheDrill$$' -timeout 40m
 
 .PHONY: test-drill
 test-drill: ## drill small programs with and without bugs, and run three whole drills (55 to 75 min)
-	$(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestNightlyDrill' -parallel 4 -timeout 90m -drills
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e -count 1 -v -run '^TestNightlyDrill' -parallel 4 -timeout 90m
 
 .PHONY: vet-modules
 vet-modules: ## vet every nested Go module, and the tools that it pins
@@ -110,5 +100,5 @@ release-verdicts: build ## compare today's verdicts with those of each release (
 .PHONY: upgrade-rehearsal
 upgrade-rehearsal: build ## continue the gates, sites and trees of the two latest releases with today's build (18 min)
 	GO='$(GO)' scripts/release/rehearsal bin/reckon
-	$(GO) test ./cmd/reckon/command -count 1 -run '^TestDamagedFiles' -all-files
-	$(GO) test ./workloads/data/config -count 1 -run '^TestEncodersAreUnchanged$$' -all-encoders
+	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/command -count 1 -run '^TestDamagedFiles'
+	$(EXHAUSTIVE) $(GO) test ./workloads/data/config -count 1 -run '^TestEncodersAreUnchanged$$'

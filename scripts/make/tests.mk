@@ -16,6 +16,11 @@ cover: ## write the quick tests' coverage of PACKAGES to bin/cover.html
 test-user: ## run make test as an ordinary user on tmpfs, and as root what that skips
 	@GO='$(GO)' scripts/ci/test-as user $(PACKAGES)
 
+FAULTS = ^Test(Faults|FaultsOnWorkers|Tampering|KillLeavesNothing)$$
+.PHONY: test-faults
+test-faults: ## inject every fault into a real cluster
+	@GO='$(GO)' scripts/ci/test '-run=$(FAULTS)' ./cmd/reckon/e2e
+
 INTEGRATIONS = ^Test(Observe.*|Compose.*|AppInImage|KibishiiSnapshots|RunFromSnapshot|SnapshotData.*|PrivateData.*)$$
 .PHONY: test-integrations
 test-integrations: ## test observe, Compose and snapshots on real clusters
@@ -31,10 +36,9 @@ test-slow: ## run the tests on one core beside a busy process
 	GO='$(GO)' scripts/ci/test-slow
 
 # LIES=-update writes the tables and the totals of docs/concepts/trust.md.
-LIES ?= -all
 .PHONY: lies
 lies: ## falsify recorded runs, and expect each to be detected
-	$(GO) test ./results/judge -run '^TestLies$$' $(LIES) -timeout 30m
+	$(EXHAUSTIVE) $(GO) test ./results/judge -run '^TestLies$$' $(LIES) -timeout 30m
 
 .PHONY: judges
 judges: ## compare the checks with porcupine and etcd's validators
@@ -64,12 +68,12 @@ test-arm64: ## check that arm64 generates the same data (needs QEMU)
 
 .PHONY: test-lab
 test-lab: build ## check that the lab repeats a run byte for byte
-	RECKON_LAB_TESTS='$(CURDIR)/bin/reckon' $(GO) test -count 1 -timeout 40m -v ./reckon/lab ./cmd/reckon/lab
+	$(EXHAUSTIVE) $(GO) test -count 1 -timeout 40m -v ./reckon/lab ./cmd/reckon/lab
 
 .PHONY: test-netem
 test-netem: build ## test the netem links in a virtual machine
 	scripts/ci/lab -t 1800 test ./reckon/link/netem
-	$(GO) test ./scripts/ci/fabrics -count 1 -v -run '^TestNetem' -timeout 30m -reckon "$(CURDIR)/bin/reckon"
+	$(EXHAUSTIVE) $(GO) test ./scripts/ci/fabrics -count 1 -v -run '^TestNetem' -timeout 30m
 
 .PHONY: test-kubernetes
 test-kubernetes: build ## run a Kubernetes control plane while its etcd fails

@@ -1,12 +1,13 @@
 package command
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 const (
@@ -14,8 +15,6 @@ const (
  flags: {duration: 1s, rate: 30, link-latency: [1ms, 5ms]}, figures: {name: a, panel: cdf}}`
 	damagedRun = "m/cells/1-etcd-simple-watch-none-link-latency=1ms-r1"
 )
-
-var allFiles = flag.Bool("all-files", false, "damage every file of the stored matrix, and not only one")
 
 // Each file of a matrix and of one of its runs is deleted or truncated in turn.
 func TestDamagedFilesLoseNoResult(t *testing.T) {
@@ -57,7 +56,7 @@ func TestDamagedFilesLoseNoResult(t *testing.T) {
 		}
 	}
 	for file, whole := range stored {
-		if !*allFiles && filepath.Base(file) != "ops.jsonl" {
+		if !testenv.Exhaustive() && filepath.Base(file) != "ops.jsonl" {
 			continue
 		}
 		wantStored := func(when string, files ...string) {

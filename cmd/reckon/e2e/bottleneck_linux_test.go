@@ -1,18 +1,16 @@
 package e2e_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
-
-var allBottlenecks = flag.Bool("all-bottlenecks", false, "plant all twenty limits, and make the healthy runs")
 
 const (
 	linkRow    = "busiest link"
@@ -118,7 +116,7 @@ func TestBottleneckIsShown(t *testing.T) {
 			diskRow, "on n4, during", false,
 		},
 	} {
-		if !tc.always && !*allBottlenecks {
+		if !tc.always && !testenv.Exhaustive() {
 			continue
 		}
 		t.Run(tc.name, func(t *testing.T) {
@@ -136,9 +134,7 @@ func TestBottleneckIsShown(t *testing.T) {
 
 // needQuietMachine skips a test that a busy CPU or disk would fail.
 func needQuietMachine(t *testing.T) {
-	if !*allBottlenecks {
-		t.Skip("make test-bottlenecks runs this")
-	}
+	testenv.NeedExhaustive(t, "test-alone")
 	needHosts(t)
 }
 

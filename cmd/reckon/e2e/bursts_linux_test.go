@@ -3,7 +3,6 @@ package e2e_test
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -19,20 +18,17 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/systems"
 )
-
-var wholeMachine = flag.Bool("alone", false, "run the tests that overload the CPUs and the disk")
 
 // measureOtherWork turns the detection of other work on again.
 var measureOtherWork = []string{resources.CommandVariable + "="}
 
 func needWholeMachine(t *testing.T) {
 	t.Helper()
-	if !*wholeMachine {
-		t.Skip("make test-bursts runs this")
-	}
+	testenv.NeedExhaustive(t, "test-alone")
 	needHosts(t)
 	syscall.Sync() // or the build's writes reach the disk during a run
 }

@@ -1,7 +1,6 @@
 package e2e_test
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,11 +12,10 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
-
-var allDrills = flag.Bool("drills", false, "run the drills of make test-drill")
 
 // builder returns a function that builds a program of testdata into binDir, once.
 func builder(dir, name string) func() ([]byte, error) {
@@ -211,9 +209,7 @@ func needAllDrills(t *testing.T) {
 	if !strings.HasPrefix(t.Name(), "TestNightlyDrill") {
 		t.Fatal("make test-drill runs only tests whose names begin with TestNightlyDrill")
 	}
-	if !*allDrills {
-		t.Skip("make test-drill runs this")
-	}
+	testenv.NeedExhaustive(t, "test-drill")
 }
 
 func TestNightlyDrillFindsTheOtherBugs(t *testing.T) {

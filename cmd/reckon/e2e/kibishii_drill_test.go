@@ -5,13 +5,13 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // The name does not begin with TestNightlyDrill, because this drill has a night of its own.
 func TestKibishiiWorkerPassesTheDrill(t *testing.T) {
-	if !*allDrills {
-		t.Skip("make test-worker-drill runs this")
-	}
+	testenv.NeedExhaustive(t, "test-worker-drill")
 	needHosts(t)
 	reckon := commandLink(t)
 	// By default, a worker exits if etcd is down for the first ten seconds, which is shorter than cold-start.

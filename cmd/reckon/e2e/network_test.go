@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"math"
 	"net/netip"
@@ -17,12 +16,11 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/validity"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
-
-var largeClusters = flag.Bool("large-clusters", false, "also measure --host-rate with five and nine nodes")
 
 // networkRun makes a run of etcd in which n1 leads at first, and expects it to be valid. The timeline may be "".
 func networkRun(t *testing.T, arguments, timeline string, more ...string) (dir string, s results.Summary) {
@@ -225,7 +223,7 @@ func TestHostRateLimitsTheLeader(t *testing.T) {
 	needHosts(t)
 	const rate = 4e6
 	limits := []string{"--host-rate 4mbit", "--link-rate 4mbit"}
-	if *largeClusters {
+	if testenv.Exhaustive() {
 		limits = append(limits, "--host-rate 4mbit --number-nodes 5", "--host-rate 4mbit --number-nodes 9")
 	}
 	for _, limit := range limits {

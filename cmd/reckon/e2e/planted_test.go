@@ -51,19 +51,13 @@ const plantedBudget = 120
 // TestSearchFindsPlantedBugs searches as scripts/studies/search/run does, from the beginning, but in a store with one planted bug.
 // A bug counts as found when a run with a fault of its kind is invalid, and the bug has acted in that run. Runs
 // overlap, so the number of runs needed differs from one search to the next.
-// RECKON_PLANTED is a pattern of the kinds (make test-planted).
 func TestSearchFindsPlantedBugs(t *testing.T) {
-	kinds := os.Getenv("RECKON_PLANTED")
-	if kinds == "" {
-		t.Skip("RECKON_PLANTED names no kind of fault; make test-planted does")
-	}
+	testenv.NeedExhaustive(t, "test-planted")
 	needHosts(t)
 	server := plantedEtcd(t)
 	t.Run("control", func(t *testing.T) { plantedBugsNeedFaults(t, server) })
 	for _, p := range plantedBugs {
-		if regexp.MustCompile(kinds).MatchString(p.kind) {
-			t.Run(p.kind, func(t *testing.T) { p.search(t, server) })
-		}
+		t.Run(p.kind, func(t *testing.T) { p.search(t, server) })
 	}
 }
 

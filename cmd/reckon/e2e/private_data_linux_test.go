@@ -20,10 +20,10 @@ import (
 // A privateCase is one way in which a command gets private data, and ends.
 type privateCase struct{ command, source, place, ending string }
 
-// privateCases returns a case for each early ending, or all combinations if RECKON_ALL_ENDINGS is set.
+// privateCases returns a case for each early ending, or all combinations in an exhaustive test.
 func privateCases() []privateCase {
 	all := []privateCase{{"drill", "app", "scratch", "two-interrupts"}, {"run", "app", "scratch", "full-disk"}}
-	if os.Getenv("RECKON_ALL_ENDINGS") == "" {
+	if !testenv.Exhaustive() {
 		return append(all, []privateCase{
 			{"matrix", "app", "work-dir", "interrupt"},
 			{"matrix", "snapshot", "node-dirs", "two-interrupts"},

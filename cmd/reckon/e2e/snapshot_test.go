@@ -2,7 +2,6 @@ package e2e_test
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
@@ -31,12 +30,10 @@ import (
 const secret = "s3cr3tXq7"
 
 // A cluster that starts from a snapshot replaces a member, is valid, and leaves the secret in no file of the result.
-// RECKON_SNAPSHOT_MB sets the snapshot's size.
 func TestRunFromSnapshot(t *testing.T) {
 	needHosts(t)
 	t.Parallel()
-	megabytes, err := strconv.Atoi(cmp.Or(os.Getenv("RECKON_SNAPSHOT_MB"), "2"))
-	noError(t, err)
+	megabytes := testenv.Scaled(2, 1000)
 	snapshot, revision := secretSnapshot(t, megabytes)
 	before := fileHash(t, snapshot)
 

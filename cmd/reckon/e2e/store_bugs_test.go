@@ -5,12 +5,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/series"
@@ -126,39 +125,31 @@ var ordinaryRuns = []string{
 // TestStoreBugs runs each ordinary command on etcd with each bug. No run may end inconclusive, because reckon would
 // then blame itself and repeat it. Each bug that is not rare must be noticed in some run, and a correct change in
 // none. The test logs the table of docs/concepts/trust.md.
-// RECKON_STORE_BUGS is a pattern of the bugs (make test-store-bugs).
 func TestStoreBugs(t *testing.T) {
-	pattern := os.Getenv("RECKON_STORE_BUGS")
-	if pattern == "" {
-		t.Skip("RECKON_STORE_BUGS names no bug; make test-store-bugs does")
-	}
+	testenv.NeedExhaustive(t, "test-store-bugs")
 	needHosts(t)
 	server := plantedEtcd(t)
-	bugs := slices.DeleteFunc(slices.Clone(storeBugs), func(b storeBug) bool {
-		return !regexp.MustCompile(pattern).MatchString(b.name)
-	})
 	var rows sync.Map
 	t.Cleanup(func() {
 		table := "\n| bug | acted in | invalid | unknown | valid | inconclusive |"
-		for _, b := range bugs {
-			row, _ := rows.Load(b.name)
-			table += fmt.Sprint("\n", row)
+		for _, b := range storeBugs {
+			if row, ran := rows.Load(b.name); ran {
+				table += fmt.Sprint("\n", row)
+			}
 		}
 		t.Log(table)
 	})
-	for _, b := range bugs {
+	for _, b := range storeBugs {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			rows.Store(b.name, b.runAll(t, server))
 		})
 	}
 	for name, changes := range branchControls {
-		if regexp.MustCompile(pattern).MatchString(name) {
-			t.Run(name, func(t *testing.T) {
-				t.Parallel()
-				checkBranchIsValid(t, server, changes)
-			})
-		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			checkBranchIsValid(t, server, changes)
+		})
 	}
 }
 

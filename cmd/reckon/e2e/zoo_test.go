@@ -8,11 +8,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -20,20 +20,12 @@ import (
 )
 
 // TestBlind gives reckon two servers without their versions, one with a bug and one in which it is mended,
-// and wants the bug's check to tell which is which. RECKON_ZOO names the bugs (make test-zoo): each may
-// take two builds of etcd.
+// and wants the bug's check to tell which is which. Each bug may take two builds of etcd.
 func TestBlind(t *testing.T) {
-	issues := strings.Fields(os.Getenv("RECKON_ZOO"))
-	if len(issues) == 0 {
-		t.Skip("RECKON_ZOO names no bug; make test-zoo does")
-	}
+	testenv.NeedExhaustive(t, "test-zoo")
 	needHosts(t)
-	for _, issue := range issues {
-		t.Run(issue, func(t *testing.T) {
-			b, err := zoo.Find(issue)
-			if err != nil {
-				t.Fatal(err)
-			}
+	for _, b := range zoo.All() {
+		t.Run(b.Issue, func(t *testing.T) {
 			if b.Mended == "" {
 				t.Fatal("this bug is open: there is no server without it")
 			}

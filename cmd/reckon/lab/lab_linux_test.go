@@ -11,15 +11,14 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // binary returns reckon's own, which make test-lab builds.
 func binary(t *testing.T) string {
-	path := os.Getenv("RECKON_LAB_TESTS")
-	if path == "" {
-		t.Skip("boots machines for minutes: make test-lab runs it")
-	}
-	return path
+	testenv.NeedExhaustive(t, "test-lab")
+	return testenv.Path("bin/reckon")
 }
 
 // run runs a short plan in the machine, and returns its directory.

@@ -4,15 +4,14 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -21,10 +20,9 @@ import (
 // A recount follows the same definitions as the summary, so it shares their mistakes. The laws in this file hold runs
 // against each other, and against what the faults must do.
 
-// forSeeds tests a law with a few seeds, and with one more for every fifty of RECKON_NUMBER_RUNS.
+// forSeeds tests a law with a few seeds, and with a hundred more in an exhaustive test.
 func forSeeds(t *testing.T, few int, law func(t *testing.T, seed int, rng *rand.Rand)) {
-	runs, _ := strconv.Atoi(os.Getenv("RECKON_NUMBER_RUNS"))
-	for seed := range few + runs/50 {
+	for seed := range few + testenv.Scaled(0, 100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			law(t, seed, rand.New(rand.NewPCG(uint64(seed), 2)))

@@ -3,11 +3,10 @@ package simulate
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
@@ -17,10 +16,9 @@ func hasRow(s results.Summary, label string) bool {
 }
 
 // TestNumbersOfRepeatedFaults checks that repeating a fault, or adding a harmless one later, hides no row of a limit.
-// It draws one fault for every hundred of RECKON_NUMBER_RUNS, and at least one of each kind.
+// It draws at least one fault of each kind.
 func TestNumbersOfRepeatedFaults(t *testing.T) {
-	runs, _ := strconv.Atoi(os.Getenv("RECKON_NUMBER_RUNS"))
-	for seed := range max(3, runs/100) {
+	for seed := range testenv.Scaled(3, 50) {
 		rng := rand.New(rand.NewPCG(uint64(seed), 1))
 		node := pick(rng, "n1", "n2", "n3")
 		limit := []struct{ fault, row string }{

@@ -5,15 +5,14 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
@@ -114,14 +113,12 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 	return l
 }
 
-// TestNumbersOfOrdinaryRuns checks what must hold wherever the faults fall. RECKON_NUMBER_RUNS says how many lines are
-// drawn (make test-numbers: 5000).
+// TestNumbersOfOrdinaryRuns checks what must hold wherever the faults fall.
 func TestNumbersOfOrdinaryRuns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-real runs it")
 	}
-	runs, _ := strconv.Atoi(os.Getenv("RECKON_NUMBER_RUNS"))
-	runs = cmp.Or(runs, 100)
+	runs := testenv.Scaled(100, 5000)
 	var heldUp, undisturbed, withoutMajority, calm, limited atomic.Int32
 	t.Run("runs", func(t *testing.T) {
 		for seed := range runs {

@@ -3,12 +3,12 @@ package simulate
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"sync/atomic"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -32,14 +32,8 @@ func drawPartialOutage(seed int) (args string, flags []string) {
 	return fmt.Sprintf("etcd %s uniform %s", pick("simple", "wan"), fault), flags
 }
 
-// RECKON_OUTAGE_RUNS says how many runs are simulated.
 func TestOutagesWithSelectorsAgreeWithARecount(t *testing.T) {
-	runs, _ := strconv.Atoi(os.Getenv("RECKON_OUTAGE_RUNS"))
-	if runs == 0 && testing.Short() {
-		runs = 4
-	} else if runs == 0 {
-		runs = 20
-	}
+	runs := testenv.Scaled(testenv.Sized(20, 4), 1000)
 	var partial atomic.Int32
 	t.Run("runs", func(t *testing.T) {
 		for seed := 1; seed <= runs; seed++ {

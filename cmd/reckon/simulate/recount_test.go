@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -52,15 +51,11 @@ func closed(h *history.History, callers int) {
 
 // TestOutagesOfRandomRuns: whatever befalls a store, a second program finds the same outages, losses and other
 // numbers in the record.
-// RECKON_OUTAGE_RUNS says how many runs are simulated (make outages: 1000).
 func TestOutagesOfRandomRuns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-real runs it")
 	}
-	runs, _ := strconv.Atoi(os.Getenv("RECKON_OUTAGE_RUNS"))
-	if runs == 0 {
-		runs = len(loads)
-	}
+	runs := testenv.Scaled(len(loads), 1000)
 	var down atomic.Int32
 	t.Run("runs", func(t *testing.T) {
 		for seed := range runs {

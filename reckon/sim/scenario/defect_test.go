@@ -2,10 +2,10 @@ package scenario
 
 import (
 	"errors"
-	"flag"
 	"slices"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
 	"github.com/reckon-bench/reckon/reckon/sim/invariant"
 	"github.com/reckon-bench/reckon/reckon/sim/world"
@@ -40,9 +40,6 @@ var defects = []struct {
 	}},
 }
 
-// Those that take many seeds are looked for in the last ten of these alone, but with this flag.
-var fromZero = flag.Bool("planted.all", false, "look for planted defects from seed 0 on")
-
 func TestPlantedDefectsAreFound(t *testing.T) {
 	for _, tt := range defects {
 		name := string(tt.trial.Defect)
@@ -51,7 +48,7 @@ func TestPlantedDefectsAreFound(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			first := uint64(0)
-			if tt.seeds > 20 && !*fromZero {
+			if tt.seeds > 20 && !testenv.Exhaustive() {
 				first = tt.seeds - 10
 			}
 			for seed := first; seed < 2*tt.seeds+10; seed++ {

@@ -14,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
@@ -26,7 +27,7 @@ import (
 )
 
 var (
-	hunts   = flag.Int("hunts", 0, "measure how long so many hunts take to find each planted defect, by seeds in turn and with a Picker")
+	hunts   = flag.Int("hunts", 40, "how many hunts are made for each planted defect, by seeds in turn and with a Picker")
 	defects = flag.String("defects", "skip-replay,keep-conflicts,local-reads", "which")
 	most    = flag.Uint64("most", 300, "after how many runs a hunt gives up")
 )
@@ -80,10 +81,10 @@ func simulate(t *testing.T, d etcdmodel.Defect, try NovelTry) (traits []string, 
 
 // TestMeasure prints how many runs a hunt needs to find each planted defect:
 //
-//	go test ./results/study/hunt -run Measure -v -hunts 40
+//	RECKON_EXHAUSTIVE=1 go test ./results/study/hunt -run Measure -v
 func TestMeasure(t *testing.T) {
-	if *hunts == 0 {
-		t.Skip("it takes minutes: -hunts 40")
+	if !testenv.Exhaustive() {
+		t.Skip("it takes minutes: RECKON_EXHAUSTIVE=1 runs it")
 	}
 	for d := range strings.SplitSeq(*defects, ",") {
 		var took [2][]float64

@@ -2,7 +2,6 @@ package fabrics
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"math"
 	"os"
@@ -14,17 +13,14 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
-
-var binary = flag.String("reckon", "", "the absolute path of the reckon that runs the lab")
 
 // runInLab returns the summary of a run with the fabric. The record stays if the test fails.
 func runInLab(t *testing.T, fabric, command string, more ...string) (s results.Summary) {
 	t.Helper()
-	if *binary == "" {
-		t.Skip("make test-netem or make test-fabrics runs this")
-	}
+	testenv.NeedExhaustive(t, "test-netem or make test-fabrics")
 	parent, err := os.MkdirTemp("", "reckon-fabrics-")
 	if err != nil {
 		t.Fatal(err)
@@ -39,7 +35,7 @@ func runInLab(t *testing.T, fabric, command string, more ...string) (s results.S
 	})
 	args := slices.Concat([]string{"lab"}, strings.Fields(command), more,
 		[]string{"--links", fabric, "--result-location", dir})
-	output, err := exec.CommandContext(t.Context(), *binary, args...).CombinedOutput()
+	output, err := exec.CommandContext(t.Context(), testenv.Path("bin/reckon"), args...).CombinedOutput()
 	t.Logf("reckon %q\n%s", args, output)
 	text, readErr := os.ReadFile(filepath.Join(dir, results.SummaryFile))
 	if readErr != nil {

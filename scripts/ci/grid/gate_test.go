@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 // A setup is a configuration with its usual faults, and changes of those.
@@ -65,7 +67,7 @@ func (c change) expect(t *testing.T, gate func(t *testing.T, measure string) (pa
 }
 
 func TestTheGateStopsWithinThreeNights(t *testing.T) {
-	needBinary(t)
+	testenv.NeedExhaustive(t, "test-grid")
 	for _, s := range setups {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
@@ -80,7 +82,7 @@ func TestTheGateStopsWithinThreeNights(t *testing.T) {
 }
 
 func TestCompareStopsAWorseSide(t *testing.T) {
-	needBinary(t)
+	testenv.NeedExhaustive(t, "test-grid")
 	for _, s := range setups {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
@@ -139,7 +141,7 @@ const (
 )
 
 func TestEditsOfTheManualsFilesStopWithinTwoNights(t *testing.T) {
-	needBinary(t)
+	testenv.NeedExhaustive(t, "test-grid")
 	for name, file := range map[string]struct {
 		text   string
 		nights int        // of the good history

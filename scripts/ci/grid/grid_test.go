@@ -1,22 +1,15 @@
 package grid
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
-
-var binary = flag.String("reckon", "", "the absolute path of the reckon to test")
-
-func needBinary(t *testing.T) {
-	if *binary == "" {
-		t.Skip("it takes minutes: make test-grid")
-	}
-}
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -28,7 +21,7 @@ func must(t *testing.T, err error) {
 // reckon runs a command line with further arguments in dir. It ends the test unless reckon gives a verdict.
 func reckon(t *testing.T, dir, line string, more ...string) (passed bool, output string) {
 	t.Helper()
-	cmd := exec.Command(*binary, append(strings.Fields(line), more...)...)
+	cmd := exec.Command(testenv.Path("bin/reckon"), append(strings.Fields(line), more...)...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg")
 	out, err := cmd.CombinedOutput()

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
@@ -24,7 +25,7 @@ const twoSites = "wan uniform --wan-regions site1,site1,site1,site2,site2 --bala
 
 // Each limit gets a run of its own, because one limit can cover what another leaves out.
 func TestNoLimitHidesSomeClients(t *testing.T) {
-	needBinary(t)
+	testenv.NeedExhaustive(t, "test-grid")
 	for _, system := range partlyDown {
 		t.Run(system.name, func(t *testing.T) {
 			t.Parallel()

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -164,7 +165,7 @@ func (s scenario) simulate(t *testing.T, l load, thresholds []string) results.Su
 }
 
 func TestThresholdsFollowTheFaults(t *testing.T) {
-	needBinary(t)
+	testenv.NeedExhaustive(t, "test-grid")
 	for _, l := range loads {
 		t.Run(l.name, func(t *testing.T) {
 			t.Parallel()

@@ -13,17 +13,15 @@ import (
 )
 
 var (
-	// goTest matches a recipe that runs go test on one package. It captures the directory of a nested module, the
-	// variables and the arguments.
-	goTest = regexp.MustCompile(`(?m)^\t(?:cd (\S+) && )?(?:.* && )?(.*)\$\((?:GO\) test|BENCH\))((?:\\\n|.)*)`)
+	// goTest matches a recipe that runs go test on one package. It captures the directory of a nested module, and
+	// the arguments.
+	goTest = regexp.MustCompile(`(?m)^\t(?:cd (\S+) && )?.*\$\((?:GO\) test|BENCH\))((?:\\\n|.)*)`)
 	// makeCall matches make's innermost variables and functions.
 	makeCall     = regexp.MustCompile(`\$\([^()]*\)`)
 	testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Benchmark)\w*)\(`)
-	testVariable = regexp.MustCompile(`RECKON_\w+`)
 )
 
-// go test passes if -run or -bench selects nothing, and a test that lacks its variable skips. Such a target would
-// stay green after its test was renamed or moved.
+// go test passes if -run or -bench selects nothing. Such a target would stay green after its test was renamed or moved.
 func TestMakeTargetsReachTheirTests(t *testing.T) {
 	t.Parallel()
 	files, _ := filepath.Glob("scripts/make/*.mk") // the pattern is well-formed
@@ -35,13 +33,41 @@ func TestMakeTargetsReachTheirTests(t *testing.T) {
 		}
 		for _, m := range goTest.FindAllStringSubmatch(string(text), -1) {
 			recipes++
-			for _, missing := range missingInTests(t, m[1], m[2], m[3]) {
+			for _, missing := range missingInTests(t, m[1], m[2]) {
 				t.Errorf("%s: the tests lack %s:\n%s", file, missing, m[0])
 			}
 		}
 	}
 	if recipes < 40 {
 		t.Errorf("got %d recipes with go test, want at least 40", recipes)
+	}
+}
+
+// A test that needs the switch skips without it, so the target that it names must set it.
+func TestExhaustiveTestsHaveTheirTargets(t *testing.T) {
+	t.Parallel()
+	var targets, tests strings.Builder
+	for _, name := range tracked(t) {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		switch {
+		case strings.HasSuffix(name, ".mk"):
+			targets.Write(text)
+		case strings.HasSuffix(name, "_test.go"):
+			tests.Write(text)
+		}
+	}
+	calls := regexp.MustCompile(`testenv\.NeedExhaustive\(t, "([a-z-]+)`).FindAllStringSubmatch(tests.String(), -1)
+	if len(calls) < 10 {
+		t.Errorf("got %d tests that need the switch, want at least 10", len(calls))
+	}
+	for _, call := range calls {
+		recipe := regexp.MustCompile(`(?m)^` + call[1] + `:.*(\n\t.*)+`).FindString(targets.String())
+		if !strings.Contains(recipe, "$(EXHAUSTIVE)") {
+			t.Errorf("make %s: got the recipe %q, want one with $(EXHAUSTIVE)", call[1], recipe)
+		}
 	}
 }
 
@@ -60,7 +86,7 @@ func TestContributorsCommandsReachTheirTests(t *testing.T) {
 		}
 		for _, m := range commands {
 			for pattern := range strings.SplitSeq(m[2], "|") {
-				for _, missing := range missingInTests(t, "", "", m[1]+"-run '"+pattern+"'") {
+				for _, missing := range missingInTests(t, "", m[1]+"-run '"+pattern+"'") {
 					t.Errorf("%s: the tests lack %s:\n%s", file, missing, m[0])
 				}
 			}
@@ -69,14 +95,14 @@ func TestContributorsCommandsReachTheirTests(t *testing.T) {
 }
 
 func TestStaleRecipesAreFound(t *testing.T) {
-	got := missingInTests(t, "", "RECKON_"+"GONE=1", " ./scripts/ci/longtests -run '^TestGone$$' -count 1 -gone=$(X)")
-	if want := []string{"^TestGone$", "-gone", "RECKON_" + "GONE"}; !slices.Equal(got, want) {
+	got := missingInTests(t, "", " ./scripts/ci/longtests -run '^TestGone$$' -count 1 -gone=$(X)")
+	if want := []string{"^TestGone$", "-gone"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-// missingInTests returns the test names, flags and variables of a recipe that its packages do not have.
-func missingInTests(t *testing.T, module, variables, arguments string) (missing []string) {
+// missingInTests returns the test names and flags of a recipe that its packages do not have.
+func missingInTests(t *testing.T, module, arguments string) (missing []string) {
 	t.Helper()
 	arguments = strings.ReplaceAll(arguments, "$(OVERHEAD)", "./cmd/reckon/e2e/overhead")
 	for arguments = strings.ReplaceAll(arguments, "$$", "\x01"); makeCall.MatchString(arguments); {
@@ -103,11 +129,6 @@ func missingInTests(t *testing.T, module, variables, arguments string) (missing 
 			}
 		case strings.HasPrefix(arg, "-") && !isGos && !strings.Contains(source, `("`+name+`", `):
 			missing = append(missing, "-"+name)
-		}
-	}
-	for _, name := range testVariable.FindAllString(variables, -1) {
-		if !strings.Contains(source, `"`+name+`"`) {
-			missing = append(missing, name)
 		}
 	}
 	return missing

@@ -31,6 +31,7 @@ func TestAWeekRunsEveryNightlyTarget(t *testing.T) {
 	t.Parallel()
 	want := tiersIn(t, "scripts/make/nightly.mk", `(?m)^([a-z0-9-]+):`)
 	want = slices.DeleteFunc(want, func(target string) bool { return target == "nightly" })
+	want = slices.Sorted(slices.Values(append(want, "test"))) // as root, since CI runs it as a user
 	var week []string
 	for day := range strings.FieldsSeq("Mon Tue Wed Thu Fri Sat Sun") {
 		week = append(week, nightlyTargets(t, "DAY="+day)...)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -171,9 +172,7 @@ func TestHealthySimulated(t *testing.T) {
 }
 
 func TestHealthyReal(t *testing.T) {
-	if *binary == "" {
-		t.Skip("make test-healthy runs this")
-	}
+	testenv.NeedExhaustive(t, "test-healthy")
 	starved := 0
 	for seed := 1; seed <= *healthySeeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

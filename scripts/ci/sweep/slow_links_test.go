@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	slowCells     = flag.Int("cells", 8, "how many simulated runs are drawn, on slow links and with disk faults")
+	slowCells     = flag.Int("cells", testenv.Scaled(8, 2000), "how many simulated runs are drawn, on slow links and with disk faults")
 	firstSlowSeed = flag.Int("first-seed", 1, "the seed of the first of them")
 )
 

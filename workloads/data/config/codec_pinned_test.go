@@ -1,7 +1,6 @@
 package config
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"os"
@@ -9,10 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
-
-var allEncoders = flag.Bool("all-encoders", false, "calibrate every encoder, which takes over a minute")
 
 // checkPinned compares compute with each line of a file that a release made: a codec, an input and the result.
 func checkPinned(t *testing.T, file string, compute func(c Codec, input float64) (uint64, error)) {
@@ -50,7 +48,7 @@ func TestEncodersAreUnchanged(t *testing.T) {
 		ratio, err := c.Ratio(b[:size])
 		return uint64(math.Round(size / ratio)), err
 	})
-	if *allEncoders {
+	if testenv.Exhaustive() { // calibrating every encoder takes over a minute
 		checkPinned(t, "redundancies.txt", func(c Codec, ratio float64) (uint64, error) {
 			redundancy, err := c.Calibrate(ratio)
 			return uint64(redundancy), err

@@ -32,10 +32,7 @@ import (
 	_ "github.com/reckon-bench/reckon/workloads"
 )
 
-var (
-	table = flag.Bool("table", false, "measure how often each lie is caught, by its rate, and write the table")
-	runs  = flag.Int("runs", 10, "runs for each kind of lie and rate")
-)
+var runs = flag.Int("runs", 10, "runs for each kind of lie and rate")
 
 const (
 	lasts = 2 * time.Second // each load
@@ -49,9 +46,6 @@ var tableFile = testenv.Path("docs/concepts/trust.md")
 // TestEveryLieIsCaught: no check calls the history of a liar valid, and all do that of an honest
 // store. With -short there is one lie.
 func TestEveryLieIsCaught(t *testing.T) {
-	if *table {
-		t.Skip("the table is being made")
-	}
 	t.Parallel()
 	lies := testenv.Sized(Lies, []Lie{DropWrite})
 	for _, lie := range append([]Lie{Honest}, lies...) {
@@ -216,12 +210,10 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// TestTable measures how often each lie is caught, by how often it is told. Run with -table, it
-// writes it into docs/concepts/trust.md; it takes some minutes.
+// TestTable measures how often each lie is caught, by how often it is told. It writes the table into
+// docs/concepts/trust.md.
 func TestTable(t *testing.T) {
-	if !*table {
-		t.Skip("make liars makes the table")
-	}
+	testenv.NeedExhaustive(t, "liars")
 	rates := []float64{0.001, 0.01, 0.1}
 	type cell struct {
 		lie  Lie

@@ -1,13 +1,12 @@
 package core
 
 import (
-	"flag"
 	"strings"
 	"testing"
 	"time"
-)
 
-var allWorlds = flag.Bool("all-worlds", false, "count every world of each tombstone policy")
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+)
 
 // policyWorlds is how many worlds each policy gets; those with crashes are cheap, and what goes
 // wrong in them is rare.
@@ -17,7 +16,7 @@ var policyWorlds = map[bool]int{false: 60, true: 150}
 // partitions, or of two with crashes and slow disks, that end in a wrong state (members that
 // differ, something lost or resurrected) and the tombstones that are left. Only the durable
 // stability cut has neither. A policy that is expected to have either needs no more worlds once it
-// has shown it; with -all-worlds all are counted.
+// has shown it; an exhaustive test counts them all.
 func TestTombstonePolicies(t *testing.T) {
 	type result struct{ wrong, left, worlds int }
 	count := func(d Defect, crashes, wrong, left bool) (r result) {
@@ -26,7 +25,7 @@ func TestTombstonePolicies(t *testing.T) {
 			worlds /= 10
 		}
 		for seed := range worlds {
-			if shown := (r.wrong > 0) == wrong && (r.left > 0) == left; shown && (wrong || left) && !*allWorlds {
+			if shown := (r.wrong > 0) == wrong && (r.left > 0) == left; shown && (wrong || left) && !testenv.Exhaustive() {
 				break
 			}
 			r.worlds++
