@@ -52,7 +52,8 @@ func TestSelectsTheTestsThatReachShort(t *testing.T) {
 	}
 }
 
-// make test-real skips the integrations and the surface in every package, but their own tiers name their packages.
+// make test-real skips the faults, the integrations and the surface in every package, but their own tiers name their
+// packages.
 func TestNoLongTestIsLeftOut(t *testing.T) {
 	all, err := readDeclarations(os.DirFS(testenv.Path()))
 	if err != nil {
@@ -62,15 +63,15 @@ func TestNoLongTestIsLeftOut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	definition := regexp.MustCompile(`(?m)^INTEGRATIONS = (.+)$`).FindSubmatch(targets)
-	if definition == nil {
-		t.Fatal("INTEGRATIONS is not defined")
+	definitions := regexp.MustCompile(`(?m)^(?:FAULTS|INTEGRATIONS) = (.+)$`).FindAllSubmatch(targets, -1)
+	if len(definitions) != 2 {
+		t.Fatalf("got the definitions %q, want FAULTS and INTEGRATIONS", definitions)
 	}
-	integrations := regexp.MustCompile(string(definition[1]))
+	realRuns := regexp.MustCompile(string(definitions[0][1]) + "|" + string(definitions[1][1]))
 	for _, d := range longTests(all) {
-		strayIntegration := integrations.MatchString(d.name) && d.dir != "cmd/reckon/e2e"
+		strayRun := realRuns.MatchString(d.name) && d.dir != "cmd/reckon/e2e"
 		straySurface := strings.HasPrefix(d.name, "TestSurface") && d.dir != "cmd/reckon/command"
-		if strayIntegration || straySurface {
+		if strayRun || straySurface {
 			t.Errorf("no tier runs %s of %s in full; want another name", d.name, d.dir)
 		}
 	}
