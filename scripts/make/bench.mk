@@ -5,7 +5,7 @@ BENCH    = $(GO) test -run '^$$' -benchtime 1x $(if $(QUICK),-short)
 OVERHEAD = ./cmd/reckon/e2e/overhead -doc=$(CURDIR)/docs/studies/performance.md $(if $(BASELINE),-baseline=$(abspath $(BASELINE)))
 
 .PHONY: bench
-bench: build bin/benchmark ## run all Go benchmarks
+bench: build bin/benchmark bin/reckon-without-deadlines ## run all Go benchmarks
 	$(GO) test -run '^$$' -bench . -benchmem -timeout 60m $(if $(QUICK),-short -benchtime 1x) ./...
 
 # The commands after the first are those of benchmarks that the manual names without a target.
@@ -39,9 +39,18 @@ bench-overhead: build ## measure the default links, and compare latency with pla
 	$(BENCH) -bench '^BenchmarkDefaultLinks$$' -timeout 10m $(OVERHEAD) -links=userspace -repeats=5 -seconds=5
 	$(BENCH) -bench '^BenchmarkOverhead$$' -timeout 30m $(OVERHEAD) -repeats=6
 
+# The compiler reads a changed copy of one file, so the product needs no switch for this.
+GENERATOR = reckon/runner/load/generator.go
+.PHONY: bin/reckon-without-deadlines
+bin/reckon-without-deadlines: build
+	sed '/ctx, cancel := context.WithTimeout(ctx, g.Timeout)/,+1d' $(GENERATOR) >$@.txt
+	! cmp -s $(GENERATOR) $@.txt
+	echo '{"Replace": {"$(GENERATOR)": "$@.txt"}}' >$@.json
+	$(GO) build -overlay $@.json -ldflags '$(LDFLAGS)' -o $@ ./cmd/reckon
+
 .PHONY: bench-peak
-bench-peak: build bin/benchmark ## compare peak throughput with etcd's benchmark (4 min)
-	$(BENCH) -bench '^BenchmarkPeak$$' -timeout 10m $(OVERHEAD) -seconds=4 -within=285s
+bench-peak: bin/benchmark bin/reckon-without-deadlines ## compare peak throughput with etcd's benchmark (and BASELINE, another reckon; 5 min)
+	$(BENCH) -bench '^BenchmarkPeak$$' -timeout 20m $(OVERHEAD)
 
 .PHONY: bench-scale
 bench-scale: build ## measure start-up (beside BASELINE, another reckon), large clusters and long records (15 min)

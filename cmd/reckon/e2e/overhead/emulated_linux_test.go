@@ -29,11 +29,7 @@ func emulatedBy(b *testing.B, program string, l load) result {
 		"--number-nodes", strconv.Itoa(l.nodes), "--links", l.links, "--link-latency", l.delay.String(),
 		"--duration", l.duration().String(), "--write-ratio", writes, "--payload-size", strconv.Itoa(l.size),
 		"--warmup", l.Warmup.String(),
-	}
-	if l.callers > 0 {
-		args = append(args, "--arrival-process", "closed", "--in-flight", strconv.Itoa(l.callers))
-	} else {
-		args = append(args, "--rate", strconv.FormatFloat(l.Rate, 'f', -1, 64))
+		"--rate", strconv.FormatFloat(l.Rate, 'f', -1, 64),
 	}
 	meter := startMeter()
 	out, err := exec.Command(program, args...).CombinedOutput() // also a run that kept no time is measured
@@ -56,14 +52,14 @@ func recorded(dir string, l load) (o offered, err error) {
 		return o, err
 	}
 	var epoch time.Time
-	var start, end time.Duration
+	var start time.Duration
 	for _, e := range events {
 		if t, ok := e.Epoch(); ok {
 			epoch = t
 		}
 		if e.Kind == history.Phase && e.Subject == "load" {
 			start = e.At + l.Warmup
-			o.Start, end = epoch.Add(start), start+l.duration()
+			o.Start = epoch.Add(start)
 		}
 		switch e.Kind {
 		case history.Links:
@@ -84,9 +80,6 @@ func recorded(dir string, l load) (o offered, err error) {
 		o.Offered++
 		if op.Outcome == history.OK {
 			o.Latencies = append(o.Latencies, op.Return-op.Due)
-			if op.Return <= end {
-				o.answered++
-			}
 		}
 		return nil
 	})

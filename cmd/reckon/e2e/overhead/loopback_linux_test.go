@@ -1,10 +1,11 @@
 package overhead
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -42,7 +43,6 @@ type offered struct {
 	Latencies []time.Duration // of what was acknowledged, from when it was due
 	Offered   int
 	warming   int // operations of the warm-up
-	answered  int // before the load ended
 	packets   float64
 	lag       float64 // 99th percentile, in milliseconds
 	late      lateness
@@ -51,6 +51,7 @@ type offered struct {
 // A cluster is members on loopback addresses.
 type cluster struct {
 	dir       string
+	members   []reckon.Member
 	endpoints []string
 	processes []*exec.Cmd
 }
@@ -75,7 +76,7 @@ func start(b *testing.B, n int) *cluster {
 			Addr: netip.AddrFrom4([4]byte{127, 1, 0, byte(i)}),
 		})
 	}
-	cluster := &cluster{dir: dir}
+	cluster := &cluster{dir: dir, members: all}
 	for _, m := range all {
 		c := system.Command(m, all)
 		p := exec.Command(binary(b))
@@ -108,17 +109,23 @@ func (c *cluster) stop() {
 func loopback(b *testing.B, l load) result {
 	members := start(b, l.nodes)
 	defer members.stop()
-	in, _ := json.Marshal(plainJob{Load: l, Endpoints: members.endpoints})
 	client := exec.Command("/proc/self/exe")
-	client.Args, client.Stdin, client.Stderr = []string{clientRole}, bytes.NewReader(in), os.Stderr
-	meter := startMeter()
-	out, err := client.Output()
-	meter.end()
-	var o offered
-	if err == nil {
-		err = json.Unmarshal(out, &o)
+	client.Args = []string{clientRole}
+	client.Stderr = os.Stderr
+	in, inErr := client.StdinPipe()
+	out, outErr := client.StdoutPipe()
+	if err := errors.Join(inErr, outErr); err != nil {
+		b.Fatal(err)
 	}
-	if err != nil {
+	meter := startMeter()
+	if err := client.Start(); err != nil {
+		b.Fatal(err)
+	}
+	var o offered
+	sendErr := json.NewEncoder(in).Encode(plainJob{Load: l, Endpoints: members.endpoints})
+	readErr := json.NewDecoder(out).Decode(&o)
+	meter.end() // while the client can still be sampled
+	if err := errors.Join(sendErr, readErr, in.Close(), client.Wait()); err != nil {
 		b.Fatalf("the plain client: %v\n%s", err, members.said())
 	}
 	return newResult(o, meter, l)
@@ -185,4 +192,5 @@ func plainClient() {
 	if err := json.NewEncoder(os.Stdout).Encode(o); err != nil {
 		panic(err)
 	}
+	_, _ = io.Copy(io.Discard, os.Stdin) // which ends after the meter's last sample
 }

@@ -31,6 +31,7 @@ func TestMain(m *testing.M) {
 
 var (
 	repeats = flag.Int("repeats", 10, "how often each side is measured")
+	rounds  = flag.Int("rounds", 200, "how many turns each client of BenchmarkPeak has")
 	within  = flag.Duration("within", 25*time.Minute, "do not begin a repeat that would end later than this")
 	seconds = flag.Float64("seconds", 3, "how long each load lasts")
 	warmup  = flag.Duration("warmup", time.Second, "how long both sides of BenchmarkOverhead send load before it is measured")
@@ -51,12 +52,11 @@ type load struct {
 	Seconds float64       // 0 for as long as the flag says
 	Warmup  time.Duration // of load before those seconds
 
-	callers int // that each wait for an answer, in place of the rate
-	system  string
-	nodes   int
-	size    int           // of a value, in bytes
-	delay   time.Duration // one way; loopback has none
-	links   string
+	system string
+	nodes  int
+	size   int           // of a value, in bytes
+	delay  time.Duration // one way; loopback has none
+	links  string
 }
 
 func (l load) duration() time.Duration { return time.Duration(l.Seconds * float64(time.Second)) }
@@ -67,7 +67,6 @@ type result struct {
 	lag          float64 // 99th percentile of how late reckon's driver dispatched, in milliseconds
 	late         lateness
 	acknowledged float64 // share
-	rate         float64 // operations that were acknowledged in a second of the load
 	offered      int
 	seconds      float64 // that the load took
 	packets      float64 // an operation
@@ -83,7 +82,7 @@ func newResult(o offered, m *meter, l load) result {
 	r := result{
 		offered: o.Offered, used: m.between(o.Start, end), lag: o.lag, late: o.late,
 		acknowledged: float64(len(o.Latencies)) / float64(o.Offered), packets: o.packets / float64(o.Offered+o.warming),
-		rate: float64(o.answered) / l.Seconds, seconds: l.Seconds,
+		seconds: l.Seconds,
 	}
 	if len(o.Latencies) > 0 {
 		slices.Sort(o.Latencies)
@@ -133,13 +132,6 @@ func BenchmarkOverhead(b *testing.B) {
 	}))
 	fmt.Printf("\n%s\n%s\n%s", targets(rows), causes(rows), cpuTable(rows))
 	publish(b, "overhead", latencies(rows))
-}
-
-// BenchmarkPeak prints reckon's peak throughput beside that of etcd's benchmark. Run it with -benchtime 1x.
-func BenchmarkPeak(b *testing.B) {
-	rows := measure(b, true, []*row{{name: "256 puts in flight", load: load{callers: 256}, least: 1}})
-	fmt.Printf("\nwanted: a ratio of at least %.2f\n", rows[0].least)
-	publish(b, "peak", peaks(rows))
 }
 
 // BenchmarkScale prints what runs of growing size cost. Run it with -benchtime 1x.
@@ -195,10 +187,6 @@ func (r *row) measure(b *testing.B, compare bool) {
 	if compare {
 		l.Warmup = *warmup
 	}
-	if l.callers > 0 {
-		r.measurePeak(b)
-		return
-	}
 	var plain result
 	if compare && l.delay == 0 {
 		plain = loopback(b, *l)
@@ -213,21 +201,6 @@ func (r *row) measure(b *testing.B, compare bool) {
 		if plain.offered > 0 {
 			r.add(control+name, ballasted(b, *l, plain, run))
 		}
-	}
-}
-
-// measurePeak measures one pair. The sides take turns to go first, so that a drifting machine favours neither.
-func (r *row) measurePeak(b *testing.B) {
-	r.load.links = "direct" // the peer has no switch in its way either
-	turns := []func(){
-		func() { r.add(peer, peerPuts(b, r.load)) },
-		func() { r.add(r.load.links, emulated(b, r.load)) },
-	}
-	if len(r.sides) > 0 && len(r.sides[0].results)%2 == 1 {
-		slices.Reverse(turns)
-	}
-	for _, turn := range turns {
-		turn()
 	}
 }
 

@@ -59,10 +59,11 @@ func startMeter() *meter {
 	return m
 }
 
-// end stops the sampling.
+// end takes the last sample.
 func (m *meter) end() {
 	close(m.stop)
 	m.done.Wait()
+	m.samples = append(m.samples, readProcesses())
 }
 
 // between returns what each process used from one instant to another, and the most memory that it

@@ -8,7 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 )
 
-var baseline = flag.String("baseline", "", "the path of another reckon, with which two benchmarks compare")
+var baseline = flag.String("baseline", "", "the path of another reckon, with which some benchmarks compare")
 
 // BenchmarkSwitch divides the switch's CPU time and its p99 of lateness by those of -baseline, in alternating pairs of
 // runs. Run it with -benchtime 1x.

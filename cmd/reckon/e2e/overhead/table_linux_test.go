@@ -16,7 +16,6 @@ type row struct {
 	load  load
 	most  map[string]ratios // by kind of links
 	share float64           // of the store's CPU that reckon's own processes may take
-	least float64           // of the peer's throughput
 	sides []*side
 }
 
@@ -58,12 +57,13 @@ func (s *side) over(number func(result) float64) float64 {
 func p50(r result) float64          { return float64(r.p50) / float64(time.Millisecond) }
 func p99(r result) float64          { return float64(r.p99) / float64(time.Millisecond) }
 func acknowledged(r result) float64 { return r.acknowledged }
-func rate(r result) float64         { return r.rate }
+
+const driverRole = "reckon-load"
 
 // The processes whose cost is shown, by the names of their roles.
 var (
 	store   = []string{"reckon-etcd", "reckon-memory"}
-	client  = []string{"reckon-load", clientRole, peer}
+	client  = []string{driverRole, clientRole}
 	carrier = []string{"reckon-switch"}
 	runner  = []string{"reckon-run", "reckon-check", "reckon"} // with what follows the record, and the command that started it
 )
@@ -219,7 +219,7 @@ func cpuTable(rows []*row) string {
 				line = append(line, percent(s.cpu(names)))
 			}
 			line = append(line, fmt.Sprintf("%.2f", s.over(own)), "", "")
-			if s.name != "loopback" && s.name != peer {
+			if s.name != "loopback" {
 				line[7] = fmt.Sprintf("%.1f", s.over(func(r result) float64 { return r.packets }))
 				line[8] = fmt.Sprintf("%.2f", s.over(func(r result) float64 { return r.lag }))
 			}
@@ -229,29 +229,6 @@ func cpuTable(rows []*row) string {
 	return "CPU time, as a share of one core:\n\n" + table([]string{
 		"load", "links", "etcd", "client", "switch", "runner", "all but etcd / etcd", "packets an operation",
 		"driver's lag, p99, ms",
-	}, cells)
-}
-
-// peaks returns the table of throughput beside the peer's.
-func peaks(rows []*row) string {
-	var cells [][]string
-	for _, r := range rows {
-		for _, s := range r.sides {
-			ratio := ""
-			if s != r.sides[0] {
-				ratio = r.beside(s, rate)
-			}
-			line := []string{s.name, fmt.Sprint(len(s.results)), human.Count(int(s.over(rate) + 0.5)), ratio}
-			for _, names := range [][]string{store, client, carrier, runner} {
-				perPut := func(x result) float64 { return 1e6 * x.of(names).cpu.Seconds() / float64(x.offered) }
-				line = append(line, fmt.Sprintf("%.1f", s.over(perPut)))
-			}
-			cells = append(cells, append(line, fmt.Sprintf("%.1f %%", 100*s.cpu(runner))))
-		}
-	}
-	return table([]string{
-		"side", "runs", "puts a second", "ratio (95 % interval)",
-		"etcd, µs a put", "client, µs", "switch, µs", "runner, µs", "runner, of a core",
 	}, cells)
 }
 
@@ -311,9 +288,9 @@ func (r *row) ratio(s *side, number func(result) float64) float64 {
 	return stats.Median(r.pairs(s, number))
 }
 
-// beside returns the ratio with its 95 % interval, where the first side is loopback or the peer.
+// beside returns the ratio with its 95 % interval, where the first side is loopback.
 func (r *row) beside(s *side, number func(result) float64) string {
-	if first := r.sides[0].name; first != "loopback" && first != peer {
+	if r.sides[0].name != "loopback" {
 		return ""
 	}
 	all := r.pairs(s, number)
