@@ -23,23 +23,32 @@ func TestMain(m *testing.M) {
 	})
 }
 
-// TestScripts runs testdata/script/*.txtar. Scripts that start a cluster are in cmd/reckon/e2e.
-func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
+// TestScripts runs the scripts of testdata/script that TestScriptsInProcess cannot. Scripts that start a cluster are in
+// cmd/reckon/e2e.
+func TestScripts(t *testing.T) {
+	t.Parallel()
+	p := scriptParams(t)
+	_, p.Files = splitScripts(t)
+	testscript.Run(t, p)
+}
 
 func TestLongScripts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-real runs them")
 	}
-	runScripts(t, "testdata/long-script")
+	t.Parallel()
+	p := scriptParams(t)
+	p.Dir = "testdata/long-script"
+	testscript.Run(t, p)
 }
 
-func runScripts(t *testing.T, dir string) {
-	t.Parallel()
+// scriptParams returns parameters that name no scripts yet.
+func scriptParams(t *testing.T) testscript.Params {
 	p := clitest.ScriptParams(t)
-	p.Dir = dir
+	p.Dir = ""
 	p.UpdateScripts = *update
 	p.Cmds["cdf"] = wantCDF
-	testscript.Run(t, p)
+	return p
 }
 
 // commandLink returns a link by whose name the test binary is the command.
