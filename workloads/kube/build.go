@@ -25,7 +25,7 @@ const (
 )
 
 // Tested is the version that reckon's own tests run.
-const Tested = "v1.37.4"
+const Tested = "v1.38.0"
 
 // minVersion is the oldest minor version that reckon tries to build.
 const minVersion = "v1.30"

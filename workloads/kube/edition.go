@@ -39,7 +39,7 @@ func (e *Edition) Set(s string) error {
 	}
 	v := "v" + strings.TrimPrefix(s, "v")
 	if minor := semver.MajorMinor(v); strings.Count(v, ".") == 0 || minor == "" || semver.Compare(minor, minVersion) < 0 {
-		return fmt.Errorf("want a version from %s on, such as v1.37, or the directory with the binaries of another",
+		return fmt.Errorf("want a version from %s on, such as v1.38, or the directory with the binaries of another",
 			minVersion)
 	}
 	*e = Edition{version: v}
@@ -63,7 +63,7 @@ func (e *Edition) Prepare(ctx context.Context, flags Flags, progress io.Writer) 
 		f, err := os.Open(path)
 		if errors.Is(err, os.ErrNotExist) {
 			return nil, fmt.Errorf(
-				"--kubernetes %s: there is no %s in it; want a version such as v1.37, or a directory with %s",
+				"--kubernetes %s: there is no %s in it; want a version such as v1.38, or a directory with %s",
 				e, name, strings.Join(Components, ", "))
 		}
 		if err != nil {

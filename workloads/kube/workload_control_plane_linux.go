@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"golang.org/x/mod/semver"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -57,7 +58,7 @@ const (
 func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 	k := &controlPlane{}
 	k.Change = 5 * time.Second
-	_ = k.edition.Set("v1.37")
+	_ = k.edition.Set(semver.MajorMinor(Tested))
 	fs.Var(&k.edition, "kubernetes",
 		"a version of Kubernetes, which is built once, or the directory with "+strings.Join(Components, ", "))
 	flags.ChoiceVar(fs, &k.etcd, "apiserver-etcd", ownMember, []string{ownMember, allMembers},
