@@ -11,9 +11,10 @@ import (
 // must come from a write, acknowledged or of unknown outcome, after which no other acknowledged write was called. Of
 // concurrent writes, any one may win. A key that was written and is absent at the end needs a deletion that explains
 // it.
-func LostUpdate(h *history.History) Result {
+func LostUpdate(h *history.History) Result { return onPlainKeys(h, checkLostUpdate) }
+
+func checkLostUpdate(h *history.History) Result {
 	r := Result{Name: "lost-update"}
-	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	if invalid := p.checkUniqueValues(); invalid != nil {
 		return invalid.withName(r.Name)

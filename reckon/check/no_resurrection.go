@@ -13,9 +13,10 @@ import (
 // must then be absent in every final read. Also, once a member that had a value reports the key absent, it must not
 // return a value again. A value from a member that has not yet applied the deletion is stale, not resurrected. The same
 // holds if the member never had the key, or lost its data with its disk and got the value from another member.
-func NoResurrection(h *history.History) Result {
+func NoResurrection(h *history.History) Result { return onPlainKeys(h, checkNoResurrection) }
+
+func checkNoResurrection(h *history.History) Result {
 	r := Result{Name: "no-resurrection"}
-	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	var resurrected []string
 	judged := 0

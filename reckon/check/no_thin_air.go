@@ -8,9 +8,10 @@ import (
 
 // NoThinAir checks that every value read was written to that key by a write that did not definitely fail. It is Unknown
 // if a value was read before its write was called, because the recorded clocks then disagree.
-func NoThinAir(h *history.History) Result {
+func NoThinAir(h *history.History) Result { return onPlainKeys(h, checkNoThinAir) }
+
+func checkNoThinAir(h *history.History) Result {
 	r := Result{Name: "no-thin-air"}
-	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	writeOfValue := map[string]int{}
 	for i := range h.Ops {

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -11,7 +12,9 @@ import (
 func inTurn(ops ...history.Op) *history.History {
 	for i := range ops {
 		o := &ops[i]
-		o.Client, o.Member, o.Outcome = "c1", "n1", history.OK
+		o.Client = "c1"
+		o.Member = "n1"
+		o.Outcome = history.OK
 		o.Call = time.Duration(2*i+1) * time.Second
 		o.Due, o.Return = o.Call, o.Call+time.Second
 	}
@@ -42,21 +45,41 @@ func TestChecksOfPlainWritesLeaveOtherKeysAlone(t *testing.T) {
 		"no-thin-air":     {NoThinAir, []history.Op{write("k/1", "a"), final("k/1", "x")}},
 		"no-resurrection": {NoResurrection, []history.Op{write("k/1", "a"), deletion, read("k/1", ""), final("k/1", "a")}},
 	}
+	put := history.Action{Do: history.Put, Key: "k/1", Value: "x"}
+	otherBranch := txn(put)
+	otherBranch.Txn.Held = true
+	otherBranch.Key = "k/1"
+	deleting := func(count int64) history.Op {
+		o := txn(history.Action{Do: history.Delete, Key: "k/", Prefix: true})
+		o.Txn.Answers = []history.Answer{{Count: count}}
+		return o
+	}
 	for other, tc := range map[string]struct {
 		op          history.Op
+		outcome     history.Outcome
 		wantInvalid bool
 	}{
-		"a put in a transaction":     {txn(history.Action{Do: history.Put, Key: "k/1", Value: "x"}), false},
-		"a deletion of its prefix":   {txn(history.Action{Do: history.Delete, Key: "k/", Prefix: true}), false},
-		"a deletion of a prefix k/1": {txn(history.Action{Do: history.Delete, Key: "k/1", Prefix: true}), false},
-		"a lease":                    {leased, false},
-		"a range":                    {txn(history.Action{Do: history.Get, Key: "k/", Prefix: true}), true},
-		"a deletion of another key":  {txn(history.Action{Do: history.Delete, Key: "k/"}), true},
-		"another prefix":             {txn(history.Action{Do: history.Delete, Key: "k/10", Prefix: true}), true},
+		"a put in a transaction":     {txn(put), history.OK, false},
+		"one of unknown outcome":     {otherBranch, history.Unknown, false},
+		"one that failed":            {txn(put), history.Failed, true},
+		"one in the other branch":    {otherBranch, history.OK, true},
+		"a deletion of its prefix":   {deleting(1), history.OK, false},
+		"one that deleted nothing":   {deleting(0), history.OK, true},
+		"a deletion of a prefix k/1": {txn(history.Action{Do: history.Delete, Key: "k/1", Prefix: true}), history.OK, false},
+		"a lease":                    {leased, history.OK, false},
+		"a leased write that failed": {leased, history.Failed, true},
+		"a range":                    {txn(history.Action{Do: history.Get, Key: "k/", Prefix: true}), history.OK, true},
+		"a deletion of another key":  {txn(history.Action{Do: history.Delete, Key: "k/"}), history.OK, true},
+		"another prefix":             {txn(history.Action{Do: history.Delete, Key: "k/10", Prefix: true}), history.OK, true},
 	} {
 		for name, b := range broken {
 			t.Run(name+" after "+other, func(t *testing.T) {
-				r := b.check(inTurn(append([]history.Op{tc.op}, b.ops...)...))
+				h := inTurn(append([]history.Op{tc.op}, b.ops...)...)
+				h.Ops[0].Outcome = tc.outcome
+				r := b.check(h)
+				if got := strings.Contains(r.Detail, "; left out 1 key that"); got == tc.wantInvalid {
+					t.Errorf("got the detail %q, want a count of one key: %t", r.Detail, !tc.wantInvalid)
+				}
 				if got := r.Verdict == Invalid; got != tc.wantInvalid {
 					t.Errorf("got %v (%s), want invalid = %t", r.Verdict, r.Detail, tc.wantInvalid)
 				}

@@ -21,8 +21,11 @@ import (
 // A session is pinned if one known member answered all its operations. Otherwise it is roaming. A violation in a pinned
 // session is Invalid. Violations in roaming sessions are counted, and are Invalid only if strict is set.
 func Sessions(h *history.History, strict bool) Result {
+	return onPlainKeys(h, func(h *history.History) Result { return checkSessions(h, strict) })
+}
+
+func checkSessions(h *history.History, strict bool) Result {
 	r := Result{Name: "sessions"}
-	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	if invalid := p.checkUniqueValues(); invalid != nil {
 		return invalid.withName(r.Name)

@@ -15,8 +15,11 @@ import (
 // Otherwise it is counted, with the time from the acknowledgement to the last stale read. Jepsen's set-full calls that
 // the element's stable latency.
 func Set(h *history.History, fresh bool) Result {
+	return onPlainKeys(h, func(h *history.History) Result { return checkSet(h, fresh) })
+}
+
+func checkSet(h *history.History, fresh bool) Result {
 	r := Result{Name: "set"}
-	h = withPlainKeys(h)
 	p := newValueIndex(h)
 	var t setTally
 	for _, key := range p.keys {
