@@ -37,7 +37,11 @@ func (t Threshold) allowsSlowOps() bool {
 // limitsStalls reports whether a single long wait under the fault misses the threshold.
 func (t Threshold) limitsStalls() bool {
 	m := t.Measure.Whole()
-	return t.Below && (m.Name == Outage || m.Name == Downtime || (m.isMaximum() && m.ops.phase.hasFault()))
+	// The outage of all clients misses a stall of only some, and after heal one that ends with the fault.
+	isOutage := slices.Contains([]string{Outage, PartOutage, Downtime}, m.Name)
+	isRecovery := m.Name == TimeToRecover && !t.IsValueOnly() // its value alone is that of all clients
+	isSlowest := m.isMaximum() && m.ops.phase.hasFault()
+	return t.Below && (isOutage || isRecovery || isSlowest)
 }
 
 // isMaximum reports whether the measure is the latency of the slowest operation.
