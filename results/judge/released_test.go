@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -115,5 +116,35 @@ func TestOtherValidityChecksStillRunIfTheFaultsHaveChanged(t *testing.T) {
 	isOfPhases := func(d results.Defect) bool { return d.Check == "phases" }
 	if err != nil || !slices.ContainsFunc(got.Defects, isOfPhases) {
 		t.Errorf("with a phase recorded twice: got the defects %v and %v", got.Defects, err)
+	}
+}
+
+func TestAStoredViolationStandsUntilItsCheckRunsAgain(t *testing.T) {
+	for _, tc := range []struct {
+		stored check.Result
+		want   results.Status
+	}{
+		{check.Result{Name: "dropped", Verdict: check.Invalid}, results.StatusInvalid},
+		{check.Result{Name: "dropped", Verdict: check.Unknown}, results.StatusValid},
+		{check.Result{Name: "dropped", Verdict: check.Invalid, NotGuaranteed: true}, results.StatusValid},
+		{check.Result{Name: "linearizable", Verdict: check.Invalid}, results.StatusValid},
+		{check.Result{Name: "uniform linearizable", Verdict: check.Invalid}, results.StatusValid},
+	} {
+		dir, stored := releasedRun(t, "zones")
+		stored.Checks = []check.Result{tc.stored}
+		for _, way := range []func(*results.Dir, ...ThresholdFunc) (results.Summary, error){
+			testJudge.Conclude, testJudge.Stream, testJudge.Conclude,
+		} {
+			err := dir.WithDraft("").WriteSummary(stored) // each way reads what the one before it found
+			if err == nil {
+				stored, err = way(dir)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			if stored.Verdict != tc.want {
+				t.Errorf("%+v: got %s (%s), want %s", tc.stored, stored.Verdict, stored.Reason, tc.want)
+			}
+		}
 	}
 }

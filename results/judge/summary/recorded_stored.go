@@ -9,8 +9,8 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
-// KeepViolations gives each undecided check its stored result, if that is a violation. It is for checks that had too
-// little memory or time. A stored pass is not kept, because the record or the check may have changed since.
+// KeepViolations gives each undecided check its stored result, if that is a violation. It is for checks that could not
+// judge the record. A stored pass is not kept, because the record or the check may have changed since.
 func (r *Record) KeepViolations(checks []check.Result) {
 	for _, stored := range r.Stored.Checks {
 		i := slices.IndexFunc(checks, func(c check.Result) bool { return c.Name == stored.Name })
