@@ -19,7 +19,7 @@ func nightOf(t *testing.T, name, keys string) *night {
 	if !strings.HasPrefix(keys, "topology") {
 		keys = "topology: simple, fault: none, " + keys
 	}
-	f, err := matrix.Parse(name, []byte("{system: etcd, workload: uniform, "+keys+"}"))
+	f, err := matrix.ParseStored(name, []byte("{system: etcd, workload: uniform, "+keys+"}"))
 	w.must(err)
 	cells, err := f.Cells()
 	w.must(err)
@@ -35,6 +35,7 @@ func nightOf(t *testing.T, name, keys string) *night {
 func TestWhichEditsKeepTheHistory(t *testing.T) {
 	const plain, axis = "flags: {rate: 40}", "flags: {rate: 40, number-nodes: [3, 5]}"
 	const both = "flags: {rate: 40}, include: [{flags: {number-nodes: 3}}]"
+	const formerAxis, renamedAxis = "flags: {endpoints: [balanced, pinned]}", "flags: {balance: [pinned, balanced]}"
 	const kills, spellings = "topology: simple, fault: [none, kill-n]", "topology: [simple, star], fault: none"
 	for _, tc := range []struct {
 		name, earlierFile, earlier, now string
@@ -52,6 +53,9 @@ func TestWhichEditsKeepTheHistory(t *testing.T) {
 		{"aliases", "m.yaml", "topology: simple, fault: leader", "topology: star, fault: kill", []int{1}},
 		{"both names", "m.yaml", spellings, spellings, []int{1, 2}},
 		{"another topology", "m.yaml", plain, "topology: wan, fault: none", []int{0}},
+		{"a renamed axis", "m.yaml", formerAxis, renamedAxis, []int{2, 1}},
+		{"a renamed axis of a renamed file", "old.yaml", formerAxis, renamedAxis, []int{2, 1}},
+		{"an old night after a new one", "m.yaml", renamedAxis, formerAxis, []int{2, 1}},
 		{"a renamed file", "old.yaml", plain, axis, []int{1, 0}},
 		{"another file", "old.yaml", "flags: {rate: 9}", axis, []int{0, 0}},
 	} {

@@ -11,7 +11,6 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/archive"
 	"github.com/reckon-bench/reckon/results/study/compare"
-	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -19,8 +18,9 @@ import (
 type result struct {
 	*index.Group
 	night     *night
-	shortName string             // for people; set only in the current night
-	axes      []matrix.Dimension // what varies among the night's cells with the same four arguments
+	shortName string     // for people; set only in the current night
+	written   plan.Flags // the flags that its file sets, by today's names
+	axes      []string   // what varies among the night's cells with the same four arguments, by today's names
 	changes   []index.Change
 	flags     plan.Flags // see recordedFlags
 	// failed is set if a run failed a check or missed a threshold, and that was neither expected nor accepted.
@@ -72,7 +72,7 @@ func (r *result) beganHistoryAfter(previous *result) bool {
 	if r.night.Baseline == nil || len(r.changes) > 0 {
 		return false
 	}
-	isEdited := a.Args != b.Args || !maps.EqualFunc(a.Flags, b.Flags, slices.Equal)
+	isEdited := a.Args != b.Args || !maps.EqualFunc(previous.written, r.written, slices.Equal)
 	return a.Args.System != b.Args.System || (isEdited && r.night.Baseline.WithoutHistory == 0)
 }
 
