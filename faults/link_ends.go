@@ -40,21 +40,15 @@ const (
 // minNodesForRole is the size of the smallest cluster in which a role exists.
 var minNodesForRole = map[string]int{roleFollower: 2, roleFollowers: 2, roleMinority: 3}
 
-// nodeRoles returns the names whose nodes are known only at the time of the injection. A region may be called random,
-// because that was a name like any other in stored runs.
-func nodeRoles(s reckon.Setting) []string {
-	if slices.Contains(slices.Collect(maps.Values(s.Regions)), resolveRegion(s, roleRandom)) {
-		return []string{roleLeader, roleFollower, roleFollowers, roleMinority, roleAppNode}
-	}
-	return []string{roleLeader, roleFollower, roleFollowers, roleRandom, roleMinority, roleAppNode}
-}
+// nodeRoles has the names whose nodes are known only at the time of the injection.
+var nodeRoles = []string{roleLeader, roleFollower, roleFollowers, roleRandom, roleMinority, roleAppNode}
 
 // names returns all names of the flags: those of --fault-between, or else the senders and then the receivers.
 func (f linkEnds) names() []string { return slices.Concat(f.between, f.from, f.to) }
 
 // checkHostNames returns an error for a name that is unknown or ambiguous, or a role that no node can have.
 func (f linkEnds) checkHostNames(s reckon.Setting) error {
-	groups := slices.Concat(nodeRoles(s), []string{allNodes, allClients, allOthers})
+	groups := slices.Concat(nodeRoles, []string{allNodes, allClients, allOthers})
 	groups = slices.DeleteFunc(groups, func(name string) bool { return name == roleAppNode })
 	known := slices.Concat(groups, sortedHosts(s.Nodes), sortedHosts(s.Clients))
 	for _, region := range s.Regions {
@@ -68,7 +62,7 @@ func (f linkEnds) checkHostNames(s reckon.Setting) error {
 		if !slices.Contains(known, resolveRegion(s, name)) && !isService(s, name) {
 			return flags.Suggest("host", name, known)
 		}
-		isRegion := slices.Contains(slices.Collect(maps.Values(s.Regions)), name)
+		isRegion := slices.Contains(slices.Collect(maps.Values(s.Regions)), resolveRegion(s, name))
 		if slices.Contains(groups, name) && isRegion && !s.Recorded {
 			return fmt.Errorf("%s is a region here, and also names other hosts; rename the region", name)
 		}
@@ -108,7 +102,7 @@ func (f linkEnds) candidatePaths(s reckon.Setting) []link.Path {
 	anyNode := func(names []string) []string {
 		names = slices.Clone(names)
 		for i, name := range names {
-			if slices.Contains(nodeRoles(s), name) {
+			if slices.Contains(nodeRoles, name) {
 				names[i] = allNodes
 			}
 		}
@@ -145,10 +139,9 @@ var namePhrases = map[string]string{
 func (f linkEnds) describeLinks(s reckon.Setting, hosts [][]string) string {
 	phrases := f.names()
 	for i, name := range phrases {
-		switch isRole := slices.Contains(nodeRoles(s), name); {
-		case isRole && hosts != nil:
+		if hosts != nil && slices.Contains(nodeRoles, name) {
 			phrases[i] = joinHosts(hosts[i])
-		case isRole || name != roleRandom:
+		} else {
 			phrases[i] = cmp.Or(namePhrases[name], name)
 		}
 	}
@@ -260,10 +253,9 @@ func hostsExcept(s reckon.Setting, hosts []string) []string {
 // hostsOfNames returns the hosts of each name. If it can, random takes a node that no other name stands for, so that
 // the ends of a link differ. others has the hosts that are left after that.
 func (r *resolver) hostsOfNames(ctx context.Context, names []string) (groups [][]string, err error) {
-	isRandom := func(name string) bool { return name == roleRandom && slices.Contains(nodeRoles(r.setting), name) }
 	groups = make([][]string, len(names))
 	for i, name := range names {
-		if name == allOthers || isRandom(name) {
+		if name == allOthers || name == roleRandom {
 			continue
 		}
 		if groups[i], err = r.hosts(ctx, name); err != nil {
@@ -271,7 +263,7 @@ func (r *resolver) hostsOfNames(ctx context.Context, names []string) (groups [][
 		}
 	}
 	for i, name := range names {
-		if !isRandom(name) {
+		if name != roleRandom {
 			continue
 		}
 		live, named := nodeNames(r.liveNodes()), slices.Concat(groups...)
