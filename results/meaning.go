@@ -66,6 +66,27 @@ func (f PlanFile) ChangedFlags(p *plan.Plan) (names []string) {
 	return names
 }
 
+// Readings returns what reckon made of each file that the run read, by the file's name. Two versions of reckon have read
+// a file in the same way if their runs have the same text for it.
+func (f PlanFile) Readings() map[string]string {
+	values := f.Flags
+	if then, err := f.storedPlan(); err == nil { // it has each value in today's spelling
+		values = then.Flags
+	}
+	readings := map[string]string{}
+	add := func(file, flag string) { readings[file] += fmt.Sprintf("%s=%q ", flag, values[flag]) }
+	for _, flag := range slices.Sorted(maps.Keys(f.Origin.Files)) {
+		add(f.Origin.Files[flag].Name, flag)
+	}
+	if f.Import != nil {
+		readings[f.Import.File] += f.Args.System + " "
+		for _, flag := range slices.Sorted(maps.Keys(f.Import.FlagsBefore)) {
+			add(f.Import.File, flag)
+		}
+	}
+	return readings
+}
+
 // Differences returns a sentence for each part of the experiment in which p, a plan of PlanAgain, differs from the run.
 func (f PlanFile) Differences(p *plan.Plan) (sentences []string) {
 	now := f.deriveComparable(p)
@@ -151,9 +172,19 @@ func (f PlanFile) isSameInjection(was, is PlannedInjection) bool {
 	case f.IsOfThisVersion(): // the same code has the same effect
 		return true
 	case was.Effect == "": // only the name says what it did
-		return was.Name == is.Name
+		return was.Name == is.Name || was.Name == f.formerName(is)
 	}
 	return was.Effect == is.Effect && was.Queue == is.Queue
+}
+
+// formerName returns the name that efff503f gave to an injection of the same effect. That of a partial-partition was
+// reworded, but the fault changed only for a target that does not lead.
+func (f PlanFile) formerName(s PlannedInjection) string {
+	if leader := f.Flags["leader"]; s.Fault == "partial-partition" && len(leader) == 1 {
+		target := "cut " + leader[0]
+		return strings.Replace(s.Name, target+" and the leader (or a follower, if it leads)", target+" and one follower", 1)
+	}
+	return s.Name
 }
 
 // triggerOf returns the condition that the injection waits for, or "". [reckon.Once] puts it before the name.

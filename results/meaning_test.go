@@ -105,6 +105,10 @@ func TestChangedPartsOfAStoredRun(t *testing.T) {
 		withFlag("fault-loss", "7")(f)
 		f.Injections[0].Name = strings.Replace(f.Injections[0].Name, "5%", "7%", 1)
 	}
+	formerWording := inVersion2(func(f *results.PlanFile) {
+		s := &f.Injections[0]
+		s.Name = strings.Replace(s.Name, "the leader (or a follower, if it leads)", "one follower", 1)
+	})
 	for _, tc := range []struct {
 		name, line string
 		edit       func(*results.PlanFile)
@@ -115,6 +119,10 @@ func TestChangedPartsOfAStoredRun(t *testing.T) {
 		{"random faults", "simple random --duration=40s", nothing, ""},
 		{"other words", timeline, reword, ""},
 		{"other words, in version 2", timeline, inVersion2(reword), "faults"},
+		{"the leader as the target", "simple partial-partition --leader=n2 --fault-target=n2", formerWording, ""},
+		{"a follower as the target", "simple partial-partition --leader=n1 --fault-target=n2", formerWording, "faults"},
+		{"a target that may lead", "simple partial-partition --fault-target=n2", formerWording, "faults"},
+		{"another fault's wording", "simple flaky-link --leader=n2 --fault-target=n2", formerWording, "faults"},
 		{"another effect", "simple lossy --fault-loss=5", otherLoss, "faults"},
 		{"another time", "simple leader", withFlag("fault-at", "3s"), "faults"},
 		{"another latency", "simple none", withFlag("link-latency", "3ms"), "links"},
