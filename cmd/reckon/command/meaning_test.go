@@ -93,26 +93,6 @@ func (m earlierMatrix) want(when, out string, parts ...string) {
 	}
 }
 
-func TestAMergeMixesNoMeanings(t *testing.T) {
-	t.Parallel()
-	m := newEarlierMatrix(t)
-	merge := func(output string) (string, int) {
-		cmd := exec.Command("reckon", "merge", "out", "--output", output)
-		cmd.Dir = m.root
-		out, _ := cmd.CombinedOutput()
-		return string(out), cmd.ProcessState.ExitCode()
-	}
-	if out, status := merge("earlier"); status != 0 {
-		t.Errorf("runs of one version: got status %d, want 0\n%s", status, out)
-	}
-	edit(t, filepath.Join(m.root, m.cells[4], results.PlanName), `"another"`, `"`+results.ThisVersions()["reckon"]+`"`)
-	out, status := merge("mixed")
-	m.want("mixed", out, "r3: this reckon plans other links, so its run was left out")
-	if status != 4 {
-		t.Errorf("runs of two versions: got status %d, want 4", status)
-	}
-}
-
 func TestOnlyAMatrixThatContinuesGetsTodaysMeaning(t *testing.T) {
 	t.Parallel()
 	m := newEarlierMatrix(t)

@@ -156,7 +156,7 @@ topology: simple
 workload: uniform
 fault: all
 exclude: [{fault: [corrupt-data, leader]}] # the first would be left out anyway
-thresholds: [{where: {fault: pause}, max_ttr_ms: 5}]
+thresholds: [{where: {fault: pause}, limits: ttr <= 5ms}]
 expect: {invalid: [{fault: new-fault}]}
 `)
 	for _, c := range cells {

@@ -17,6 +17,7 @@ func (f *File) Figures() []plotspec.Spec { return slices.Clone(f.figures) }
 
 // figures reads the list of figures, after the file's products.
 func (p *parser) figures(f *File, n *yaml.Node) {
+	p.refuseFormerNames(n, "figures")
 	for _, item := range p.list(n, "figures") {
 		s := p.figure(f, item)
 		if err := s.Check(); err != nil {

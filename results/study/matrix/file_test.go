@@ -183,8 +183,6 @@ func TestYAMLThatIsRefused(t *testing.T) {
 		{small + "---\nsystem: etcd\n", "m.yaml: a matrix file must hold a single document"},
 		{small + "exclude: memory\n", "m.yaml:9: exclude: want a list"},
 		{small + "exclude: [{}]\n", "m.yaml:9: exclude: an entry needs arguments or flags"},
-		{small + "thresholds: {max_ttr_ms: -1}\n", "m.yaml:9: thresholds: max_ttr_ms -1: want a number of at least 0"},
-		{small + "thresholds: {max_ttr_ms: .nan}\n", "m.yaml:9: thresholds: max_ttr_ms .nan: want a number of at least 0"},
 		{small + "thresholds: [{where: {system: memory}}]\n", "m.yaml:9: thresholds: an entry needs limits"},
 		{strings.Replace(small, "simple", "", 1), "m.yaml:3: topology: want a name or a number"},
 		{strings.Replace(small, "simple", "[]", 1), "m.yaml:3: topology: the list is empty"},
@@ -234,9 +232,9 @@ const knownCells = `
 func TestTheNarrowestThresholdCounts(t *testing.T) {
 	_, cells := parsed(t, small+`
 thresholds:
-  - {max_degraded_ms: 100, min_ok_ratio: 0.9}
-  - {where: {system: memory}, max_degraded_ms: 200}
-  - {where: {system: memory, number-nodes: [3]}, max_degraded_ms: 50}
+  - {limits: [outage <= 100ms, acknowledged >= 90%]}
+  - {where: {system: memory}, limits: outage <= 200ms}
+  - {where: {system: memory, number-nodes: [3]}, limits: outage <= 50ms}
 `)
 	for _, c := range cells {
 		want := 100.0

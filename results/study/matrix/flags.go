@@ -18,8 +18,10 @@ import (
 // knownFlags returns the names of the flags that some run understands, without those that the matrix gives to each cell.
 func (p *parser) knownFlags() []string {
 	set := map[string]bool{}
-	for _, name := range p.formerFlags {
-		set[name] = true
+	if p.isStored {
+		for _, name := range plan.FormerFlags() {
+			set[name] = true
+		}
 	}
 	for _, f := range everyFlag() {
 		set[f.Name] = true

@@ -40,7 +40,7 @@ flags: {duration: 9s, number-nodes: [3, 5], link-latency: [1, 10, 20, 40, 80]}
 repeats: 13
 exclude:
   - {fault: none, link-latency: 80, topology: wan, system: etcd}
-thresholds: {max_ttr_ms: 1580}
+thresholds: [ttr <= 1580ms]
 `
 
 // BenchmarkPlan reads and plans a thousand cells, as every call does first.

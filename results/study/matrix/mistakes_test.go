@@ -27,7 +27,6 @@ func TestMistakesInAFile(t *testing.T) {
 			`m.yaml:7: exclude: no cell matches system=memory fault=leader`},
 		{two + "exclude: [{rate: 5}]",
 			`m.yaml:5: exclude: this file sets no rate; it sets system, topology, workload, fault`},
-		{one + "thresholds: [{min_ok_ratio: 95}]", `m.yaml:5: thresholds: min_ok_ratio 95: a ratio is from 0 to 1`},
 		{one + "expect: {fail: []}", `m.yaml:5: expect: unknown key "fail"`},
 		{one + "repeats: many", `m.yaml:5: repeats many: want a whole number from 1 to 10000`},
 		{one + "include:\n  - {system: memory}",

@@ -10,7 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
-// former are the keys that limits had before any measure could have one, and what they stand for.
+// former are the keys that limits had before any measure could have one, and what they stand for. Only a stored file
+// may have them.
 var former = map[string]string{
 	"max_ttr_ms": "ttr <= %sms", "max_unavailability_ms": "outage of all clients <= %sms",
 	"max_client_outage_ms": "client outage <= %sms", "max_endpoint_outage_ms": "member outage <= %sms",
@@ -30,6 +31,7 @@ func (t threshold) key() string { return fmt.Sprint(t.Measure.Name, " ", t.Below
 
 // thresholds reads limits for all cells, or a list of limits, each with an optional where.
 func (p *parser) thresholds(n *yaml.Node) (all []threshold) {
+	p.refuseFormerNames(n, "thresholds")
 	if n.Kind == yaml.MappingNode {
 		return p.limits(n)
 	}
@@ -58,7 +60,11 @@ func (p *parser) rules(n *yaml.Node) (all []threshold) {
 // limits reads one entry of thresholds.
 func (p *parser) limits(n *yaml.Node) (all []threshold) {
 	w := where{what: "thresholds", line: n.Line}
-	for _, e := range p.mapping(n, "thresholds", append(sortedKeys(former), "where", "limits")) {
+	keys := []string{"limits", "where"}
+	if p.isStored {
+		keys = append(keys, sortedKeys(former)...)
+	}
+	for _, e := range p.mapping(n, "thresholds", keys) {
 		if e.key == "where" {
 			w = p.where(e.value, "thresholds")
 			continue

@@ -45,22 +45,18 @@ func TestWhichLimitsApply(t *testing.T) {
 		{star + ", " + leader, "p50 < 2s; p50 < 1s", "p50 < 1s (value only)"},
 		{on("fault: leader, topology: star", "p50 < 3s") + ", " + leader + ", " + star, "p50 < 3s", "p50 < 2s (value only)"},
 		{leader + ", " + on("system: etcd", "p50 < 2s"), "p50 < 1s; p50 < 2s", "p50 < 2s (value only)"},
-		{"{max_ttr_ms: 5, max_unavailability_ms: 7, min_good_ratio_during: 0.9}",
-			"good during >= 0.9; outage of all clients <= 7ms; ttr <= 5ms",
-			"good during >= 0.9 (value only); outage of all clients <= 7ms; ttr <= 5ms (value only)"},
 	} {
 		f := fileWithThresholds(t, "["+tc.thresholds+"]")
 		if got := limitsOfLeaderKill(f); got != tc.want {
 			t.Errorf("%s: got %q, want %q", tc.thresholds, got, tc.want)
 		}
 		f.Continue(&matrix.Basis{})
-		f.ReviseThresholds(fileWithThresholds(t, "["+tc.thresholds+"]"))
 		if got := limitsOfLeaderKill(f); got != tc.stored {
-			t.Errorf("%s in a matrix of an earlier release: got %q, want %q", tc.thresholds, got, tc.stored)
+			t.Errorf("%s in a finished matrix of an earlier release: got %q, want %q", tc.thresholds, got, tc.stored)
 		}
-		f.ReviseThresholds(fileWithThresholds(t, "[lost writes = 0]"))
+		f.Continue(f.Basis().WithTodaysRules())
 		if got := limitsOfLeaderKill(f); got != tc.want {
-			t.Errorf("%s as an edit of such a matrix: got %q, want %q", tc.thresholds, got, tc.want)
+			t.Errorf("%s if such a matrix continues: got %q, want %q", tc.thresholds, got, tc.want)
 		}
 	}
 }

@@ -15,8 +15,13 @@ import (
 const editAdvice = "edit the matrix file (a comment is enough), and name it beside --resume"
 
 // noteConditions begins the notes on the runs again, with a warning if the rows of the matrix differ in more than its
-// file varies. It also notes which runs hit the leader by chance.
+// file varies. It also notes which runs are outdated, and which hit the leader by chance.
 func (d *Dir) noteConditions() {
+	d.Index.Notes = slices.DeleteFunc(d.Index.Notes, d.isRunNote)
+	d.Index.RunNotes = nil
+	for _, note := range d.uncountOutdated() {
+		d.Index.NoteRuns(note)
+	}
 	groups := d.Index.Groups()
 	var dirs []string
 	var rowOf []int
@@ -55,8 +60,6 @@ func (d *Dir) noteConditions() {
 	case len(leases) > 1:
 		warning += ". To run the older cells again, " + editAdvice
 	}
-	d.Index.Notes = slices.DeleteFunc(d.Index.Notes, d.isRunNote)
-	d.Index.RunNotes = nil
 	if warning != "" {
 		d.Index.NoteRuns("Warning: " + warning + ".")
 	}

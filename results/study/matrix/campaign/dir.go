@@ -8,7 +8,7 @@
 // A resumed matrix keeps the faults and defaults that it began with, even in a later version of reckon. Its relative
 // paths refer to the directory in which it began. A revision keeps the seeds of its runs, but may rename their
 // directories. It sets aside runs whose input files or programs have changed, and the older runs of a matrix that
-// mixes versions of the simulator.
+// mixes versions of the simulator. A newer reckon alone sets aside no run with an unexpected violation.
 //
 // The package starts no process: Options.Start runs a cell.
 package campaign

@@ -42,7 +42,7 @@ func must(tb testing.TB, err error) {
 // parsed returns the file with its cells, planned.
 func parsed(tb testing.TB, text string) (*matrix.File, []*matrix.Cell) {
 	tb.Helper()
-	f, err := matrix.Parse("m.yaml", []byte(text))
+	f, err := matrix.ParseStored("m.yaml", []byte(text))
 	must(tb, err)
 	cells, err := f.Cells()
 	must(tb, err)
@@ -123,7 +123,7 @@ flags: {duration: 9s, number-nodes: [3, 5], link-latency: [1, 10, 20, 40, 80]}
 repeats: 13
 exclude:
   - {fault: none, link-latency: 80, topology: wan, system: etcd}
-thresholds: {max_ttr_ms: 1580}
+thresholds: [ttr <= 1580ms]
 `
 
 func largeMatrix(tb testing.TB) *Dir {

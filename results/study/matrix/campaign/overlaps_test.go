@@ -11,6 +11,41 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
+func TestOnlyAFinishedMatrixKeepsFormerRulesOfThresholds(t *testing.T) {
+	const text = "{system: etcd, topology: simple, workload: uniform, fault: leader, repeats: 2, thresholds: [ttr < 9s]}"
+	for name, tc := range map[string]struct {
+		open func(d *Dir) (*Dir, error)
+		want string
+	}{
+		"finished": {func(d *Dir) (*Dir, error) { return Resume(d.Path()) }, "ttr < 9s" + results.ValueOnly},
+		"unfinished": {func(d *Dir) (*Dir, error) {
+			must(t, os.RemoveAll(d.Path(index.CellsDir, d.Index.Cells[1].Name)))
+			return Resume(d.Path())
+		}, "ttr < 9s"},
+		"planned for a retry": {func(d *Dir) (*Dir, error) {
+			d, err := Resume(d.Path())
+			must(t, err)
+			return d, d.Plan()
+		}, "ttr < 9s"},
+		"edited": {func(d *Dir) (*Dir, error) {
+			f, _ := parsed(t, text+" # a comment")
+			d.Adapt(f)
+			cells, err := f.Cells()
+			d.Index.Cells = index.Cells(cells)
+			return d, err
+		}, "ttr < 9s"},
+	} {
+		d := finished(t, filepath.Join(t.TempDir(), "m"), text, matrix.Shard{})
+		d.Index.Basis = nil
+		must(t, d.Write())
+		d, err := tc.open(d)
+		must(t, err)
+		if got := d.Index.Cells[1].ThresholdArguments(); !slices.Equal(got, []string{"--threshold=" + tc.want}) {
+			t.Errorf("%s: got %q, want %q", name, got, tc.want)
+		}
+	}
+}
+
 func TestOnlyAFinishedMatrixKeepsADroppedLimit(t *testing.T) {
 	const text = `{system: etcd, topology: simple, workload: uniform, fault: leader, repeats: 8, thresholds: [
 		{where: {fault: leader}, limits: outage < 1ms}, {where: {topology: simple}, limits: outage < 1m}]}`
