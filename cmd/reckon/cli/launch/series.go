@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"iter"
 	"maps"
 	"os"
 	"path/filepath"
@@ -80,7 +81,53 @@ func claimLocked(location string, command []string) error {
 	if err := cmp.Or(JudgeUnjudged(location, "*"), JudgeUnjudged(location, "*/*")); err != nil {
 		return err
 	}
+	if err := checkViolationsStay(location); err != nil {
+		return err
+	}
 	return cmp.Or(SetAsideStale(location, "*"), SetAsideStale(location, "*/*"))
+}
+
+// checkViolationsStay returns an error if a newer reckon alone would set aside an invalid run. Another run might not
+// show its violation.
+func checkViolationsStay(location string) error {
+	now := conditions.InputSums{}
+	for _, pattern := range []string{"*", "*/*"} {
+		for name, run := range finishedRuns(location, pattern) {
+			changed := staleParts(now, run)
+			if len(changed) == 0 || len(now.Changed(run)) > 0 {
+				continue
+			}
+			// A summary that cannot be read shows no violation.
+			if s, _ := series.Summary(filepath.Join(location, name)); s.Verdict == results.StatusInvalid {
+				return fmt.Errorf("--result-location %s: its run %s is invalid, and %s changed since; "+
+					"choose another directory", location, name, strings.Join(changed, ", "))
+			}
+		}
+	}
+	return nil
+}
+
+// finishedRuns yields the directory and the plan of each run with a summary that the pattern matches below location.
+func finishedRuns(location, pattern string) iter.Seq2[string, results.PlanFile] {
+	summaries, _ := fs.Glob(os.DirFS(location), pattern+"/"+results.SummaryFile) // the patterns are well-formed
+	return func(yield func(string, results.PlanFile) bool) {
+		for _, path := range summaries {
+			if dir, err := results.Open(filepath.Join(location, filepath.Dir(path))); err == nil {
+				run, _ := dir.ReadPlan() // what is not recorded is no change
+				if !yield(filepath.Dir(path), run) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// staleParts names the files, programs, simulator or meaning that have changed since the run.
+func staleParts(now conditions.InputSums, run results.PlanFile) []string {
+	if len(run.ChangedParts()) > 0 {
+		return append(now.Stale(run), "the meaning of the command")
+	}
+	return now.Stale(run)
 }
 
 // CheckSameSecrets returns an error if the runs in the location were made with other secrets. What looks like one may
@@ -97,24 +144,15 @@ func CheckSameSecrets(location string, secrets plan.Secrets) error {
 // so. The pattern matches their directories below location.
 func SetAsideStale(location, pattern string) error {
 	now := conditions.InputSums{}
-	return SetAsideChanged(location, pattern, func(run results.PlanFile) []string {
-		if len(run.ChangedParts()) > 0 {
-			return append(now.Stale(run), "the meaning of the command")
-		}
-		return now.Stale(run)
-	})
+	return SetAsideChanged(location, pattern, func(run results.PlanFile) []string { return staleParts(now, run) })
 }
 
 // SetAsideChanged is SetAsideStale, given the function that names what has changed since a run.
 func SetAsideChanged(location, pattern string, changes func(results.PlanFile) []string) error {
-	summaries, _ := fs.Glob(os.DirFS(location), pattern+"/"+results.SummaryFile) // the patterns are well-formed
 	stale := map[string][]string{}
-	for _, path := range summaries {
-		if dir, err := results.Open(filepath.Join(location, filepath.Dir(path))); err == nil {
-			run, _ := dir.ReadPlan() // what is not recorded is no change
-			if changed := strings.Join(changes(run), ", "); changed != "" {
-				stale[changed] = append(stale[changed], filepath.Dir(path))
-			}
+	for name, run := range finishedRuns(location, pattern) {
+		if changed := strings.Join(changes(run), ", "); changed != "" {
+			stale[changed] = append(stale[changed], name)
 		}
 	}
 	for _, changed := range slices.Sorted(maps.Keys(stale)) {

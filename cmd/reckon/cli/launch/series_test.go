@@ -10,6 +10,8 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/series"
 )
@@ -43,6 +45,39 @@ func TestClaim(t *testing.T) {
 	}
 	if err := claimBriefly(dir, []string{"etcd", "simple"}); err == nil {
 		t.Error("a directory with other files is taken")
+	}
+}
+
+func TestANewerReckonAloneSetsNoInvalidRunAside(t *testing.T) {
+	for name, tc := range map[string]struct {
+		verdict   results.Status
+		inputs    map[string]string
+		isRefused bool
+	}{
+		"a valid run":                    {results.StatusValid, nil, false},
+		"an invalid run":                 {results.StatusInvalid, nil, true},
+		"an invalid run of another file": {results.StatusInvalid, map[string]string{"series.go": "a former sum"}, false},
+	} {
+		location := filepath.Join(t.TempDir(), "runs")
+		if err := claimBriefly(location, []string{"etcd"}); err != nil {
+			t.Fatal(err)
+		}
+		run, err := results.Create(filepath.Join(location, "seed-1"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		file := results.PlanFile{Versions: map[string]string{"system": results.Simulated, plan.SimVersionKey: "7"}}
+		file.Origin.Inputs = tc.inputs
+		err = errors.Join(run.WritePlan(file), run.WriteSummary(results.Summary{Verdict: tc.verdict}), run.Close())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := claimBriefly(location, []string{"etcd"}); (err != nil) != tc.isRefused {
+			t.Errorf("%s: got %v, want a refusal: %t", name, err, tc.isRefused)
+		}
+		if got := run.Has(results.SummaryFile); got != tc.isRefused {
+			t.Errorf("%s: the run stayed: got %t, want %t", name, got, tc.isRefused)
+		}
 	}
 }
 
