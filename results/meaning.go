@@ -66,8 +66,8 @@ func (f PlanFile) ChangedFlags(p *plan.Plan) (names []string) {
 	return names
 }
 
-// Readings returns what reckon made of each file that the run read, by the file's name. Two versions of reckon have read
-// a file in the same way if their runs have the same text for it.
+// Readings returns what reckon made of each file that the run read, by the file's name. Two versions of reckon have
+// read a file in the same way if their runs have the same text for it.
 func (f PlanFile) Readings() map[string]string {
 	values := f.Flags
 	if then, err := f.storedPlan(); err == nil { // it has each value in today's spelling
@@ -177,14 +177,15 @@ func (f PlanFile) isSameInjection(was, is PlannedInjection) bool {
 	return was.Effect == is.Effect && was.Queue == is.Queue
 }
 
-// formerName returns the name that efff503f gave to an injection of the same effect. That of a partial-partition was
+// formerName returns the name that efff503f gave to an injection of the same effect. That of a partial partition was
 // reworded, but the fault changed only for a target that does not lead.
 func (f PlanFile) formerName(s PlannedInjection) string {
-	if leader := f.Flags["leader"]; s.Fault == "partial-partition" && len(leader) == 1 {
-		target := "cut " + leader[0]
-		return strings.Replace(s.Name, target+" and the leader (or a follower, if it leads)", target+" and one follower", 1)
+	cut := "cut " + strings.Join(f.Flags["leader"], ",")
+	trigger, ok := strings.CutSuffix(s.Name, cut+" and the leader (or a follower, if it leads) from each other")
+	if !ok {
+		return s.Name
 	}
-	return s.Name
+	return trigger + cut + " and one follower from each other"
 }
 
 // triggerOf returns the condition that the injection waits for, or "". [reckon.Once] puts it before the name.

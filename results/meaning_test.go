@@ -123,6 +123,7 @@ func TestChangedPartsOfAStoredRun(t *testing.T) {
 		{"a follower as the target", "simple partial-partition --leader=n1 --fault-target=n2", formerWording, "faults"},
 		{"a target that may lead", "simple partial-partition --fault-target=n2", formerWording, "faults"},
 		{"another fault's wording", "simple flaky-link --leader=n2 --fault-target=n2", formerWording, "faults"},
+		{"repeated cuts", "simple intermittent-partial --leader=n2 --fault-target=n2", formerWording, ""},
 		{"another effect", "simple lossy --fault-loss=5", otherLoss, "faults"},
 		{"another time", "simple leader", withFlag("fault-at", "3s"), "faults"},
 		{"another latency", "simple none", withFlag("link-latency", "3ms"), "links"},

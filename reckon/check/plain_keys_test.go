@@ -49,8 +49,11 @@ func TestChecksOfPlainWritesLeaveOtherKeysAlone(t *testing.T) {
 	otherBranch := txn(put)
 	otherBranch.Txn.Held = true
 	otherBranch.Key = "k/1"
+	deletePrefix := func(prefix string) history.Op {
+		return txn(history.Action{Do: history.Delete, Key: prefix, Prefix: true})
+	}
 	deleting := func(count int64) history.Op {
-		o := txn(history.Action{Do: history.Delete, Key: "k/", Prefix: true})
+		o := deletePrefix("k/")
 		o.Txn.Answers = []history.Answer{{Count: count}}
 		return o
 	}
@@ -65,12 +68,12 @@ func TestChecksOfPlainWritesLeaveOtherKeysAlone(t *testing.T) {
 		"one in the other branch":    {otherBranch, history.OK, true},
 		"a deletion of its prefix":   {deleting(1), history.OK, false},
 		"one that deleted nothing":   {deleting(0), history.OK, true},
-		"a deletion of a prefix k/1": {txn(history.Action{Do: history.Delete, Key: "k/1", Prefix: true}), history.OK, false},
+		"a deletion of a prefix k/1": {deletePrefix("k/1"), history.OK, false},
 		"a lease":                    {leased, history.OK, false},
 		"a leased write that failed": {leased, history.Failed, true},
 		"a range":                    {txn(history.Action{Do: history.Get, Key: "k/", Prefix: true}), history.OK, true},
 		"a deletion of another key":  {txn(history.Action{Do: history.Delete, Key: "k/"}), history.OK, true},
-		"another prefix":             {txn(history.Action{Do: history.Delete, Key: "k/10", Prefix: true}), history.OK, true},
+		"another prefix":             {deletePrefix("k/10"), history.OK, true},
 	} {
 		for name, b := range broken {
 			t.Run(name+" after "+other, func(t *testing.T) {

@@ -41,9 +41,11 @@ const plainInterfaces = "reckon.Node worker.Process worker.Worker"
 
 // exemptMethods need no assertion.
 var exemptMethods = []string{
-	"network.Network.LimitHosts", // it only shares its name with the method of link.HostLimiter
-	"simstore.store.Changes",     // it belongs to the node's program, which embeds the system
-	"simstore.system.Simulate",   // users copy it, and package world is not promised; a wrong signature is refused
+	"network.Network.LimitHosts",     // it only shares its name with the method of link.HostLimiter
+	"plan.forgettingStore.Forgets",   // it tests the refusal of a part of an interface
+	"plan.frontedWorkload.DialFront", // so does this one
+	"simstore.store.Changes",         // it belongs to the node's program, which embeds the system
+	"simstore.system.Simulate",       // users copy it, and package world is not promised; a wrong signature is refused
 }
 
 // A method with a wrong signature compiles, and is never called. Only an assertion makes it an error.

@@ -73,15 +73,6 @@ func TestTheWarningOnLeadersNamesBlocksIfTheyAreOff(t *testing.T) {
 func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 	const text = studyHead + "repeats: 4\nthresholds: [outage < 1s]"
 	for older, wantKept := range map[int]int{0: 4, 1: 3, 3: 1, 4: 4} {
-		simulated := func(text string) (*matrix.File, []*matrix.Cell) {
-			f, err := matrix.Parse("m.yaml", []byte(text))
-			must(t, err)
-			f.Simulated = true
-			cells, err := f.Cells()
-			must(t, err)
-			must(t, f.Plan(cells))
-			return f, cells
-		}
 		withOlder := func(n int) func(*index.Cell, *results.PlanFile, *results.Summary) {
 			return func(c *index.Cell, file *results.PlanFile, s *results.Summary) {
 				file.Backend, s.Links.Backend = results.Simulated, results.Simulated
@@ -90,7 +81,7 @@ func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 				}
 			}
 		}
-		f, cells := simulated(text)
+		f, cells := simulatedFile(t, text)
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
 		must(t, err)
 		notes := notesAfter(t, d, withOlder(older))
@@ -99,7 +90,7 @@ func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 		}
 		d, err = OpenToRevise(d.Path())
 		must(t, err)
-		r, err := d.Revise(simulated(text + " # a comment"))
+		r, err := d.Revise(simulatedFile(t, text+" # a comment"))
 		must(t, err)
 		must(t, r.Apply())
 		d, err = Resume(d.Path())

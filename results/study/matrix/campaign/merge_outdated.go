@@ -46,8 +46,8 @@ func (d *Dir) finishedRuns(yield func(*index.Cell, *results.PlanFile) bool) {
 	}
 }
 
-// todaysReadings reports whether the shards' runs are of several versions of reckon. If so, it returns what this version
-// made of the files that its runs read.
+// todaysReadings reports whether the shards' runs are of several versions of reckon. If so, it returns what this
+// version made of the files that its runs read.
 func todaysReadings(shards []*Dir) (readings map[reading]bool, isMixed bool) {
 	versions := map[string]bool{}
 	for _, d := range shards {
