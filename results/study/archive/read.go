@@ -116,6 +116,9 @@ func Read(dir string) (r Record, err error) {
 		Definitions: recordedBy, Verdict: s.Verdict, Reason: s.Reason, Interrupted: s.Interrupted,
 		Inconclusive: s.Inconclusive, Thresholds: s.Thresholds,
 	}
+	if why := d.Outdated(); why != "" { // like a failed validity check, it leaves only the run's violation
+		r.Summary.Inconclusive = append(r.Summary.Inconclusive, why)
+	}
 	r.Summary.Links.Backend = s.Links.Backend
 	r.Summary.Outcome = measure.From(s)
 	r.Summary.Findings = s.Findings

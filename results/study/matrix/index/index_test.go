@@ -83,7 +83,7 @@ func planned(t *testing.T, thresholds string, fail bool) *Cell {
 // parsed returns the cells of a file.
 func parsed(t *testing.T, text string) []*Cell {
 	t.Helper()
-	f, err := matrix.Parse("m.yaml", []byte(text))
+	f, err := matrix.ParseStored("m.yaml", []byte(text))
 	must(t, err)
 	cells, err := f.Cells()
 	must(t, err)
