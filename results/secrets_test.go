@@ -74,7 +74,10 @@ func TestAnObservedRunOfAnEarlierReleaseLosesItsSecrets(t *testing.T) {
 	}
 	f := PlanFile{Command: "reckon observe --fault-cmd='TOKEN=planted-token ./break'", Observed: &Observed{}}
 	dir.readPrivate(&f)
-	if strings.Contains(f.Command, "planted-token") || !strings.Contains(f.Command, "./break") || !f.ExposesSecrets {
-		t.Errorf("got %q, and that it exposes secrets: %v; want the command without its token", f.Command, f.ExposesSecrets)
+	if want := "reckon observe --fault-cmd='REDACTED'"; f.Command != want {
+		t.Errorf("got %q, want %q", f.Command, want)
+	}
+	if !f.ExposesSecrets {
+		t.Error("got a run that exposes no secrets, want one that does")
 	}
 }

@@ -362,7 +362,7 @@ func TestObserve(t *testing.T) {
 			"--verbose",
 		}
 	})
-	if want := fmt.Sprintf(`("kill -STOP %d")`, pid); !strings.Contains(sum.Answer, want) {
+	if want := `("--fault-cmd")`; !strings.Contains(sum.Answer, want) {
 		t.Errorf("the answer lacks %s: %s", want, sum.Answer)
 	}
 	if len(sum.Injections) != 1 || !sum.Injections[0].Marked || sum.Injections[0].Healed == nil {
