@@ -1,19 +1,15 @@
 package command
 
 import (
-	"bufio"
 	"bytes"
 	"errors"
-	"io"
-	"net/http"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -35,23 +31,12 @@ func TestOnDemandPagesHaveNoDeadLinks(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	const run = "m/cells/1-etcd-simple-uniform-none-r1/"
-	files := crawl(t, &http.Client{Transport: http.NewFileTransport(http.Dir(root))}, "file:///m/index.html")
+	files := clitest.CrawlFiles(t, root, "m/index.html")
 	if page := files["/"+run+results.ReportFile]; !strings.Contains(page, "reckon report") {
 		t.Errorf("the run's page does not say how to draw it: %q", page)
 	}
 
-	serve := command("serve", ".", "--listen", "127.0.0.1:0")
-	stdout, err := serve.StdoutPipe()
-	if err := errors.Join(err, serve.Start()); err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = serve.Wait() }() // it was killed
-	defer func() { _ = serve.Process.Kill() }()
-	address, err := bufio.NewReader(stdout).ReadString('\n')
-	if err != nil {
-		t.Fatal(err)
-	}
-	served := crawl(t, http.DefaultClient, strings.TrimSpace(address)+"run/m/index.html")
+	served := clitest.CrawlServer(t, "reckon", root, "run/m/index.html")
 	for _, name := range []string{results.ReportFile, "plots/overview.svg"} {
 		if !strings.Contains(served["/run/"+run+name], "<svg") {
 			t.Errorf("%s was not drawn", name)
@@ -94,40 +79,4 @@ include: [{fault: leader, flags: {number-nodes: 5}}, {topology: wan, flags: {lin
 			}
 		}
 	}
-}
-
-// crawl follows all relative links from the page, and returns the content of each by its path.
-func crawl(t *testing.T, client *http.Client, start string) map[string]string {
-	t.Helper()
-	relativeLink := regexp.MustCompile(`href="([^"#:]+)[#"]`)
-	first, err := url.Parse(start)
-	if err != nil {
-		t.Fatal(err)
-	}
-	pages := map[string]string{}
-	for queue := []*url.URL{first}; len(queue) > 0; queue = queue[1:] {
-		at := queue[0]
-		if _, seen := pages[at.Path]; seen {
-			continue
-		}
-		response, err := client.Get(at.String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		body, err := io.ReadAll(response.Body)
-		if err := errors.Join(err, response.Body.Close()); err != nil || response.StatusCode != http.StatusOK {
-			t.Errorf("%s: got %s and %v, want 200: %.200s", at, response.Status, err, body)
-		}
-		pages[at.Path] = string(body)
-		for _, m := range relativeLink.FindAllStringSubmatch(string(body), -1) {
-			to, err := response.Request.URL.Parse(m[1]) // after any redirect
-			if err != nil {
-				t.Fatal(err)
-			}
-			if m[1] != "../" { // it leaves the matrix in the end
-				queue = append(queue, to)
-			}
-		}
-	}
-	return pages
 }

@@ -24,7 +24,7 @@ type kept struct {
 }
 
 // version rises when the meaning of what is kept changes, or the name of one of its fields.
-const version = 15
+const version = 16
 
 func names() (all []string) {
 	for _, m := range measure.All() {

@@ -51,6 +51,8 @@ type Plan struct {
 	Block string `json:"block,omitempty"`
 	// LoadVersion is as in results.PlanFile.
 	LoadVersion int `json:"load_version,omitempty"`
+	// ExposesSecrets and RunsUserPrograms are as in Run.
+	ExposesSecrets, RunsUserPrograms bool `json:"-"`
 }
 
 // A Summary is the part of summary.json that is read.
@@ -103,6 +105,7 @@ func Read(dir string) (r Record, err error) {
 		Format: p.Format, Started: p.Started, Args: p.Args, Flags: p.Flags, Given: p.Given, Seed: p.Seed,
 		Versions: p.Versions, Machine: p.Machine, Import: p.Import, Origin: p.Origin, Prepared: p.Prepared,
 		FirstLeader: p.FirstLeader, Block: p.Block, LoadVersion: p.LoadVersion,
+		ExposesSecrets: p.ExposesSecrets, RunsUserPrograms: p.HasApp() || p.Observed != nil,
 	}
 	s, err := d.ReadSummary()
 	if errors.Is(err, fs.ErrNotExist) {

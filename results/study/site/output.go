@@ -4,20 +4,15 @@ import (
 	"bytes"
 	"encoding/csv"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/study/archive"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -52,38 +47,6 @@ func readPlan(run string) (f results.PlanFile) {
 		f, _ = dir.ReadPlan() // the site lists a damaged run as left out
 	}
 	return f
-}
-
-// removeOutput removes what applications printed from the site that was written to out.
-func removeOutput(x *archive.Index, out string) error {
-	var errs []error
-	hasApp := false
-	for _, r := range x.Runs {
-		remover, ok := removerOfRun(filepath.Join(x.Root, r.Path))
-		if !ok {
-			continue
-		}
-		hasApp = true
-		for _, name := range runFiles {
-			errs = append(errs, remover.editFile(filepath.Join(out, runsDir, r.Path, name)))
-		}
-	}
-	for _, m := range x.Matrices {
-		remover, ok := removerOfMatrix(filepath.Join(x.Root, m.Path))
-		if !ok {
-			continue
-		}
-		hasApp = true
-		for _, name := range matrixFiles {
-			errs = append(errs, remover.editFile(filepath.Join(out, runsDir, m.Path, name)))
-		}
-	}
-	if hasApp { // the lists have the reasons of verdicts
-		for _, page := range files.Glob(out, "*.html") {
-			errs = append(errs, outputRemover{}.editFile(page))
-		}
-	}
-	return errors.Join(errs...)
 }
 
 // withoutOutput returns the content of the file at the path, without what an application printed.
@@ -149,21 +112,6 @@ func removerOfMatrix(dir string) (r outputRemover, hasApp bool) {
 		}
 	}
 	return r, hasApp
-}
-
-// editFile edits the file, if the site has it.
-func (r outputRemover) editFile(path string) error {
-	content, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	text, err := r.editContent(path, string(content))
-	if err != nil || text == string(content) {
-		return err
-	}
-	return os.WriteFile(path, []byte(text), 0o666)
 }
 
 // editContent returns the text of the file at the path without its quotations.

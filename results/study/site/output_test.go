@@ -2,10 +2,12 @@ package site
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -43,7 +45,7 @@ record: cells/1]]></error>`,
 }
 
 func TestQuotationsOfEarlierReleasesAreRemoved(t *testing.T) {
-	root, out := t.TempDir(), t.TempDir()
+	root := t.TempDir()
 	write := func(path, text string) {
 		must(t, os.MkdirAll(filepath.Dir(path), 0o777))
 		must(t, os.WriteFile(path, []byte(text), 0o666))
@@ -52,20 +54,19 @@ func TestQuotationsOfEarlierReleasesAreRemoved(t *testing.T) {
 	for name, marked := range formerFiles {
 		text := strings.NewReplacer("«", "", "»", "").Replace(marked)
 		write(filepath.Join(root, name), text)
-		write(filepath.Join(out, runsDir, name), text)
 	}
 	x := &archive.Index{
 		Root: root, Runs: []*archive.Run{{Path: "night/cells/1"}}, Matrices: []*archive.Matrix{{Path: "night"}},
 	}
-	must(t, removeOutput(x, out))
+	got := publishAll(t, x, slices.Collect(maps.Keys(formerFiles))...)
 	for name, marked := range formerFiles {
 		var want string
 		for part := range strings.SplitSeq(marked, "»") {
 			kept, _, _ := strings.Cut(part, "«")
 			want += kept
 		}
-		if got, err := os.ReadFile(filepath.Join(out, runsDir, name)); string(got) != want {
-			t.Errorf("%s: got (%v)\n%s\nwant\n%s", name, err, got, want)
+		if got[name] != want {
+			t.Errorf("%s: got\n%s\nwant\n%s", name, got[name], want)
 		}
 	}
 }

@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"testing/fstest"
+
+	"github.com/reckon-bench/reckon/results/study/archive"
 )
 
 func TestOldFiguresLoseTheShortHashesOfAConfiguration(t *testing.T) {
@@ -25,24 +26,16 @@ func TestOldFiguresLoseTheShortHashesOfAConfiguration(t *testing.T) {
 	}
 	for name, text := range published {
 		files["matrix/"+name] = &fstest.MapFile{Data: []byte(text)}
-		files["copy/"+name] = files["matrix/"+name]
 	}
 	t.Chdir(t.TempDir())
 	if err := os.CopyFS(".", files); err != nil {
 		t.Fatal(err)
 	}
-	if err := redactVersions("copy", "matrix", append(slices.Sorted(maps.Keys(published)), "junit.xml")); err != nil {
-		t.Fatal(err)
-	}
-	got := map[string]string{}
-	figures, _ := filepath.Glob("copy/plots/*")
-	for _, path := range append(figures, "copy/index.html") {
-		text, _ := os.ReadFile(path)
-		got[filepath.Base(path)] = string(text)
-	}
+	x := &archive.Index{Root: "matrix", Matrices: []*archive.Matrix{{Path: "."}}}
+	got := publishAll(t, x, slices.Collect(maps.Keys(published))...)
 	want := map[string]string{
-		"index.html": "plots/p50-v2.svg", "p50-v2.svg": "p50", "a.svg": "values.yaml (v2)", "b.svg": "other",
-		"b.pdf": "drawn",
+		"index.html": "plots/p50-v2.svg", "plots/p50-v2.svg": "p50", "plots/a.svg": "values.yaml (v2)",
+		"plots/b.svg": "other", "plots/b.pdf": "drawn",
 	}
 	if !maps.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -1,12 +1,14 @@
 package site
 
 import (
+	"maps"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results/study/archive"
 )
 
 func TestAPlainWordIsMaskedOnlyInQuotations(t *testing.T) {
@@ -32,17 +34,15 @@ func TestAPlainWordIsMaskedOnlyInQuotations(t *testing.T) {
 }
 
 func TestAFigureWithASecretLosesItsTable(t *testing.T) {
-	secrets := plan.Secrets{}
-	secrets.Mask("client-cmd", "DB_PASSWORD=top_secret_7 ./client")
-	figure := filepath.Join(t.TempDir(), "f")
-	files := map[string]string{".svg": "DB_PASSWORD=top_secret_7", "-table.tex": `DB\_PASSWORD=top\_secret\_7`}
-	for suffix, text := range files {
-		if err := os.WriteFile(figure+suffix, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	err := redactFile(figure+".svg", plan.NewSecretFilter(secrets))
-	if left, _ := filepath.Glob(figure + "*"); err != nil || len(left) != 1 {
-		t.Errorf("got the files %v and %v, want only the SVG", left, err)
+	root := t.TempDir()
+	must(t, os.CopyFS(root, fstest.MapFS{
+		"index.json":        {Data: []byte(`{"cells": [{"flags": {"client-cmd": ["DB_PASSWORD=top_secret_7 ./client"]}}]}`)},
+		"plots/f.svg":       {Data: []byte("DB_PASSWORD=top_secret_7")},
+		"plots/f-table.tex": {Data: []byte(`DB\_PASSWORD=top\_secret\_7`)},
+	}))
+	x := &archive.Index{Root: root, Matrices: []*archive.Matrix{{Path: "."}}}
+	got := publishAll(t, x, "plots/f.svg", "plots/f-table.tex")
+	if want := map[string]string{"plots/f.svg": "DB_PASSWORD=REDACTED"}; !maps.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -4,6 +4,7 @@ package site
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -27,6 +28,9 @@ type Site struct {
 	mu    sync.Mutex
 	index *archive.Index
 	read  time.Time
+
+	publisher *publisher     // of published
+	published *archive.Index // nil before the first page
 
 	drawer *drawer // a pointer, so that a Site stays comparable
 }
@@ -52,6 +56,17 @@ func (s *Site) Index() (*archive.Index, error) {
 		s.index, s.read = x, time.Now()
 	}
 	return s.index, err
+}
+
+// publisherOf returns the publisher of an index that Index has returned.
+func (s *Site) publisherOf(x *archive.Index) *publisher {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.published != x {
+		s.publisher = newPublisher(x, cmp.Or(s.publisher, new(publisher)))
+		s.published = x
+	}
+	return s.publisher
 }
 
 //go:embed pages.html.tmpl
@@ -101,7 +116,8 @@ type sheet struct {
 
 	Gated []*sheet // the first trends of each measure that the latest nights gated
 
-	comparison []byte // a whole page, which takes the place of the sheet
+	comparison []byte     // a whole page, which takes the place of the sheet
+	publisher  *publisher // of a page that is served
 
 	Warnings string // of the runs in Rows
 }
