@@ -27,7 +27,7 @@ func (r *run) assembleCluster() {
 	})
 	r.administrator = cluster.NewAdministrator(cluster.AdministratorConfig{
 		Cluster: r.cluster, Next: r.plan.Next, Hosts: r.bed.Hosts, Changes: changeLog{r}, Journal: r.journal.Recorder,
-		Certificates: r.drivers.Certificates, Clients: r.plan.Setting.Clients,
+		Certificates: r.drivers.Certificates, Clients: r.plan.Setting.Clients, RunCtx: r.runCtx,
 	})
 	r.detector = &triggerDetector{
 		System: r.plan.System, Members: r.plan.Members, Clock: r.journal.Clock, Dial: r.dial,

@@ -14,14 +14,14 @@ import (
 )
 
 // backUp starts to stream a snapshot from the member to the host, and returns when its first part has arrived. The undo
-// function waits for the rest.
+// function waits for the rest, unless the run is cut short.
 func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 	source, ok := t.System.(admin.System)
 	if !ok {
 		return "", nil, errors.New("this store sends no snapshots")
 	}
 	// The stream outlives ctx, which ends with the load.
-	streamCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	streamCtx, cancel := context.WithCancel(t.RunCtx)
 	begun, ended := make(chan struct{}), make(chan struct{})
 	start := t.Clock.Now()
 	var arrival history.Event
@@ -50,6 +50,11 @@ func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 		defer stop()
 		<-ended
 		switch {
+		case streamErr != nil && t.RunCtx.Err() != nil:
+			if context.Cause(t.RunCtx) == context.Canceled { // an abort has recorded its own cause
+				t.Event(history.NewInterrupted("before the backup had arrived, by a signal"))
+			}
+			return nil
 		case streamErr != nil && ctx.Err() != nil:
 			return fmt.Errorf("back up %s to %s: it has not ended after %v",
 				t.m.Name, to, (t.Clock.Now() - start).Round(time.Second))

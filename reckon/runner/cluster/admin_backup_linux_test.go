@@ -3,7 +3,9 @@ package cluster
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
@@ -64,5 +66,47 @@ func TestOnlyADamagedBackupIsAViolation(t *testing.T) {
 				t.Errorf("got %v (%s) and missed = %t, want %v and %t", got.Verdict, got.Detail, missed, tc.want, tc.wantMissed)
 			}
 		})
+	}
+}
+
+// An endlessSource is a store whose snapshots never end.
+type endlessSource struct {
+	dead
+	administered
+}
+
+var _ admin.System = endlessSource{}
+
+func (endlessSource) BackUp(ctx context.Context, _ reckon.Member, _ reckon.Dial, begun func()) (int64, error) {
+	begun()
+	<-ctx.Done()
+	return 0, ctx.Err()
+}
+
+func TestARunThatIsCutShortDoesNotWaitForItsBackup(t *testing.T) {
+	for cause, want := range map[error][]history.EventKind{
+		context.Canceled:             {history.Interrupted},
+		errors.New("a node crashed"): nil,
+	} {
+		var got []history.EventKind
+		runCtx, cutShort := context.WithCancelCause(t.Context())
+		a := operate(t, "n1", "n2")
+		a.System = endlessSource{}
+		a.Clock = clock.NewMonotonic(0)
+		a.RunCtx = runCtx
+		a.Event = func(e history.Event) { got = append(got, e.Kind) }
+		heal, err := a.Do(t.Context(), unseen{}, "n1", admin.BackUpTo("n2"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		cutShort(cause)
+		healCtx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		if err := heal(healCtx); err != nil || healCtx.Err() != nil {
+			t.Errorf("%v: the heal returned %v, and its context has %v; want neither error", cause, err, healCtx.Err())
+		}
+		cancel()
+		if !slices.Equal(got, want) {
+			t.Errorf("%v: got the events %v, want %v", cause, got, want)
+		}
 	}
 }

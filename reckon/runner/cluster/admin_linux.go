@@ -30,6 +30,8 @@ type AdministratorConfig struct {
 	// Certificates are those of the run, and Clients the hosts that show them to members.
 	Certificates certificate.Store
 	Clients      []string
+	// RunCtx ends when the run is interrupted or aborted.
+	RunCtx context.Context
 }
 
 // A ChangeLog is the store's change history, as far as the run has recorded it.

@@ -76,7 +76,10 @@ type After struct {
 
 // Execute runs all steps of the run, and records the reason if they end early. An error means that the run is
 // inconclusive.
-func (r *Run) Execute(ctx context.Context) error { return r.recordOutcome(ctx, r.steps(ctx)) }
+func (r *Run) Execute(ctx context.Context) error {
+	defer r.Journal.ReportAfterInterrupt(ctx)()
+	return r.recordOutcome(ctx, r.steps(ctx))
+}
 
 // Prepare executes only the given steps, for example for a session without a load.
 func (r *Run) Prepare(ctx context.Context, steps ...func(context.Context) error) error {

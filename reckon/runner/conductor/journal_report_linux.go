@@ -3,6 +3,9 @@ package conductor
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -34,6 +37,35 @@ func (j *Journal) Report(line func() string) (stop func()) {
 		}
 	})
 	return func() { cancel(); reporting.Wait() }
+}
+
+// ReportAfterInterrupt is Report for whatever the run still waits for once ctx has ended.
+func (j *Journal) ReportAfterInterrupt(ctx context.Context) (stop func()) {
+	done := make(chan struct{})
+	var reporting sync.WaitGroup
+	reporting.Go(func() {
+		select {
+		case <-ctx.Done():
+			defer j.Report(j.progress.stoppingLine)()
+			<-done
+		case <-done:
+		}
+	})
+	return func() {
+		close(done)
+		reporting.Wait()
+	}
+}
+
+// stoppingLine names the current phase, or the faults whose end it waits for.
+func (p *progress) stoppingLine() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	what := "the step " + p.now.Phase
+	if p.now.Phase == "drain" && len(p.activeFaults) > 0 {
+		what = "the end of " + strings.Join(slices.Sorted(maps.Values(p.activeFaults)), "; ")
+	}
+	return "stopping: waiting for " + what + " (a second interrupt does not wait)"
 }
 
 // ReportOps is Report for a step that needs total acknowledged operations. what names them, such as "keys written".

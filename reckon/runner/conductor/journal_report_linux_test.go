@@ -1,6 +1,7 @@
 package conductor
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -23,5 +24,27 @@ func TestALongStepShowsItsProgress(t *testing.T) {
 		if len(notes) != 1 || !strings.HasSuffix(notes[0], "preload: 153,253 of 1,000,000 keys written") {
 			t.Errorf("%q", notes)
 		}
+	})
+}
+
+func TestAnInterruptedRunSaysWhatItWaitsFor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		j := &Journal{Clock: clock.NewMonotonic(clock.Epoch())}
+		j.progress.activeFaults = map[int]string{1: "defrag: n2"}
+		ctx, interrupt := context.WithCancel(t.Context())
+		defer j.ReportAfterInterrupt(ctx)()
+		wantNotes := func(phase, want string) {
+			t.Helper()
+			j.progress.setPhase(phase)
+			time.Sleep(reportEvery + time.Millisecond)
+			got, _, _ := strings.Cut(strings.TrimSpace(strings.Join(j.progress.takeSnapshot(0).Notes, "\n")), " (")
+			if got != want {
+				t.Errorf("%s: got %q, want %q", phase, got, want)
+			}
+		}
+		wantNotes("load", "")
+		interrupt()
+		wantNotes("drain", "stopping: waiting for the end of defrag: n2")
+		wantNotes("settle", "stopping: waiting for the step settle")
 	})
 }
