@@ -74,9 +74,13 @@ func execute(args []string) int {
 	flags.ForgetOpened()
 	root := newRoot()
 	prepareCompletion(root, args)
-	root.SetOut(cli.Data(os.Stdout))
+	out := cli.NewOutput(os.Stdout)
+	root.SetOut(out.Writer())
 	root.SetErr(cli.Data(os.Stderr))
 	err := executeLine(root, args)
+	if err == nil {
+		err = out.Err()
+	}
 	status, unreported := cli.ExitCode(err)
 	if unreported {
 		fmt.Fprintln(os.Stderr, "reckon:", history.Printable(err.Error()))
