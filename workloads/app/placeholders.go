@@ -93,7 +93,10 @@ func (ps parameters) expandPlaceholders(c reckon.Command) reckon.Command {
 		args = append(args, ps.expand(arg))
 	}
 	for _, variable := range c.Env {
-		env = append(env, ps.expand(variable))
+		if _, _, isReference := parseReference(variable); !isReference { // ${user} is no placeholder
+			variable = ps.expand(variable)
+		}
+		env = append(env, variable)
 	}
 	c.Args, c.Env = args, env
 	return c
