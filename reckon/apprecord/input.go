@@ -52,6 +52,7 @@ type Input struct {
 	Timeout  time.Duration `json:"timeout_ns,omitzero"`
 	Failed   bool          `json:"failed,omitzero"`
 	Reason   string        `json:"reason,omitzero"`
+	NoFault  bool          `json:"no_fault,omitzero"`
 }
 
 // InputKind determines which fields of an Input are set.
@@ -68,7 +69,7 @@ const (
 	UsageSampled    InputKind = "sample"
 	PreloadBegan    InputKind = "preload"  // reckon's own load writes keys from now on
 	LoadBegan       InputKind = "load"     // findings count their seconds from here
-	BaselineNoted   InputKind = "baseline" // what is expected after the faults is fixed; only the first one counts
+	BaselineNoted   InputKind = "baseline" // a fault begins, unless NoFault; the first one fixes what is expected
 	ClusterSettled  InputKind = "settled"  // the faults are over, and the cluster has been settled since From
 	StepEnded       InputKind = "step"     // no fault is in effect, but more may come
 	StepJudged      InputKind = "judged"   // the next fault is about to come

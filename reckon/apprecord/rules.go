@@ -113,7 +113,7 @@ func checkRules(h *history.History, deciding []Rule, mustUseEtcd bool) check.Res
 	result := func(v check.Verdict, detail string) check.Result {
 		return check.Result{Name: RulesCheckName, Verdict: v, Detail: detail}
 	}
-	var failures, outcomes []string
+	var failures, broken, outcomes []string
 	usedEtcd, judged := false, 0
 	for _, e := range h.Events {
 		if e.Kind != Kind {
@@ -130,12 +130,14 @@ func checkRules(h *history.History, deciding []Rule, mustUseEtcd bool) check.Res
 			outcomes = append(outcomes, e.Subject+" "+string(e.Step))
 			if e.Step == RuleBroken {
 				failures = append(failures, e.Detail)
+				broken = append(broken, e.Subject)
 			}
 		}
 	}
 	switch {
 	case len(failures) > 0:
-		return result(check.Invalid, strings.Join(failures, "; "))
+		wayOut := "if that is intended, add --app-ignore " + strings.Join(broken, ",")
+		return result(check.Invalid, strings.Join(append(failures, wayOut), "; "))
 	case judged < commonRules:
 		return result(check.Unknown, "the run ended before the rules were judged")
 	case mustUseEtcd && !usedEtcd:

@@ -47,6 +47,7 @@ const (
 	WatchClosed   EntryKind = "watch closed" // Watch, and Refusal if etcd ended it
 	Served        EntryKind = "served"       // a response that has no other entry about the Range of its request
 	Locked        EntryKind = "locked"       // Range was absent, and was created with Lease at Revision
+	Released      EntryKind = "released"     // the client deleted keys in Range, or revoked Lease
 	TimedOut      EntryKind = "timed out"    // the request of the Injection with that number got no response
 )
 

@@ -14,6 +14,7 @@ type Deciding string
 const (
 	NoRules    Deciding = "false"
 	BasicRules Deciding = "basic" // see apprecord.CheckBasicRules
+	AutoRules  Deciding = "auto"  // see rules.CheckAuto
 	AllRules   Deciding = "true"
 )
 
@@ -22,13 +23,13 @@ func (d *Deciding) String() string { return string(*d) }
 // Type returns that of a switch, because the flag needs no value.
 func (*Deciding) Type() string { return "bool" }
 
-// Set parses a boolean, or BasicRules.
+// Set parses a boolean, BasicRules or AutoRules.
 func (d *Deciding) Set(text string) error {
 	switch all, err := flags.Truth(text); {
-	case text == string(BasicRules):
-		*d = BasicRules
+	case text == string(BasicRules), text == string(AutoRules):
+		*d = Deciding(text)
 	case err != nil:
-		return errors.New("want true, false or basic")
+		return errors.New("want auto, true, basic or false")
 	case all:
 		*d = AllRules
 	default:

@@ -49,14 +49,15 @@ func (a *Application) observe(ctx context.Context) (err error) {
 }
 
 // awaitSteady waits until it is clear which of the application's keys and watches last. It gives up before ctx ends.
-// An application that does not use etcd is an error, unless the basic rules decide and etcd may not show its requests.
+// An application that does not use etcd is an error, unless etcd may not show its requests and AllRules was not chosen.
 func (a *Application) awaitSteady(ctx context.Context) error {
 	start := a.env.Clock.Now()
 	limit := a.config.Ready + rules.SteadyBound(a.config.Rules.Tracking)
 	if deadline, ok := ctx.Deadline(); ok {
 		limit = min(limit, time.Until(deadline)-time.Second)
 	}
-	mayBeUnseen := a.config.Rules.Deciding == BasicRules && a.observer.TraceDir == ""
+	deciding := a.config.Rules.Deciding
+	mayBeUnseen := (deciding == BasicRules || deciding == AutoRules) && a.observer.TraceDir == ""
 	return pollEvery(ctx, snapshotInterval, func() (steady bool, err error) {
 		now, inUse := a.env.Clock.Now(), false
 		a.observer.withTracker(func(t *rules.Judge) { inUse, steady = t.IsInUse(), t.IsSteady() })
@@ -82,11 +83,11 @@ func (a *Application) Run(ctx context.Context) error {
 	case <-time.After(o.BaselineAt):
 	case <-ctx.Done():
 	}
-	a.NoteBaseline()
+	o.tell(apprecord.Input{Kind: apprecord.BaselineNoted, NoFault: true})
 	return nil
 }
 
-// NoteBaseline records what the application holds now, and is expected to hold after the faults.
+// NoteBaseline records that a fault begins. The application is expected to get back what it holds at the first one.
 func (a *Application) NoteBaseline() {
 	if o := a.observer; o != nil {
 		o.tell(apprecord.Input{Kind: apprecord.BaselineNoted})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/workloads"
 )
@@ -32,9 +33,9 @@ func (a *workload) ObserveAt(s apprecord.Source) { a.rules.source = s }
 func (*workload) IsOwnKey(key string) bool { return strings.HasPrefix(key, appLoadPrefix) }
 
 func (r *appRules) bind(fs *pflag.FlagSet) {
-	r.deciding = BasicRules
-	fs.VarPF(&r.deciding, "app-rules", "", "fail the run if the application breaks any rule of reckon drill; "+
-		"basic fails it for registrations and leader, and false only warns").NoOptDefVal = string(AllRules)
+	r.deciding = AutoRules
+	fs.VarPF(&r.deciding, "app-rules", "", "which broken rules fail the run: auto, those that fail a drill; "+
+		"true, all; basic, registrations and leader; false, none").NoOptDefVal = string(AllRules)
 	fs.StringSliceVar(&r.ignored, "app-ignore", nil,
 		"what not to check: a rule such as watches, or a key prefix such as locks/ or 'tmp-*'")
 	fs.StringVar(&r.request, "app-request", "",
@@ -85,8 +86,10 @@ func (r *appRules) config() Rules {
 func (r *appRules) checks(s reckon.Setting) []reckon.Check {
 	run := apprecord.CheckRules
 	switch {
-	case r.deciding == NoRules, r.deciding == BasicRules && !s.Administered:
+	case r.deciding == NoRules, r.deciding != AllRules && !s.Administered:
 		return nil
+	case r.deciding == AutoRules:
+		run = rules.CheckAuto
 	case r.deciding == BasicRules:
 		run = apprecord.CheckBasicRules
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
@@ -120,6 +121,7 @@ func TestDrillEnforcesEachRule(t *testing.T) {
 			dir := wantProblem(t, "--ttl 6 --bug skips-changes", "cut-off",
 				`app on c[12] missed a change in cfg/.*cfg/mode changed`, quickly)
 			t.Run("page", func(t *testing.T) { wantPageLeadsToLog(t, dir, "has been compacted") })
+			clitest.CrawlResults(t, commandLink(t), filepath.Dir(dir), "drill/index.html")
 		},
 		"leader": failingScenario("--ttl 6 --bug keeps-leading", "cut-off",
 			`app had more than one leader.*app on c1 and app on c2 in the lead`, quickly),
@@ -189,6 +191,32 @@ func TestALostRegistrationFailsByDefault(t *testing.T) {
 	i := slices.IndexFunc(s.Checks, func(c check.Result) bool { return c.Verdict == check.Invalid })
 	if s.Verdict != results.StatusInvalid || s.Checks[i].Name != "app-rules" {
 		t.Errorf("got %s and %v, want that app-rules fails", s.Verdict, s.Checks)
+	}
+}
+
+func TestALostWatchFailsByDefault(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	s := recorded(t, appCommand("leader", "--fault-target", "majority", "--fault-at", "1s", "--fault-for", "8s",
+		"--duration", "11s", "--app-recovery-timeout", "2s", "--app", "sh -c 'etcdctl watch cfg; exec sleep 600'"))
+	if s.Verdict != results.StatusInvalid {
+		t.Errorf("got %s, want an invalid run", s.Answer)
+	}
+	const want = "--app-ignore watches"
+	if !slices.ContainsFunc(s.Checks, func(c check.Result) bool { return strings.HasSuffix(c.Detail, want) }) {
+		t.Errorf("got the checks %v, want one that names %s", s.Checks, want)
+	}
+}
+
+// The application holds both at the middle of the load, when a run without faults notes what it has.
+func TestAReleasedLockAndACancelledWatchAreNotExpectedBack(t *testing.T) {
+	t.Parallel()
+	needHosts(t)
+	const app = "sh -c 'timeout 14 etcdctl watch cfg & etcdctl lock --ttl 3 schema sleep 14; exec sleep 600'"
+	s := recorded(t, appCommand("none", "--duration", "14s", "--app-recovery-timeout", "3s", "--app", app))
+	wantAppVerdict(t, s, check.Valid)
+	if o := s.App.Observed; len(o.Registrations)+len(o.Watches) != 2 {
+		t.Errorf("got the holdings %v and %v, want one of each kind", o.Registrations, o.Watches)
 	}
 }
 

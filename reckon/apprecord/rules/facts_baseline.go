@@ -236,7 +236,7 @@ func (t *Tracker) noteMissing(at time.Duration) {
 	b, missing := &t.baseline, map[class]int{}
 	for i, n := range t.match(b.expected, t.tenures(anyTenure)) {
 		e := &b.expected[i]
-		isMissing := n == nil && !t.mayBeUnlisted(e.kind)
+		isMissing := n == nil && !t.mayBeUnlisted(e.kind) && !t.isReleased(*e)
 		if e.missingSince = cmp.Or(e.missingSince, at); !isMissing {
 			e.missingSince = 0
 		}

@@ -51,12 +51,12 @@ func (t *Tracker) mayBeBack(n tenure) bool {
 
 // Expects reports whether the baseline has holdings of the rule.
 func (t *Tracker) Expects(rule apprecord.Rule) bool {
-	return slices.ContainsFunc(t.baseline.expected, func(e expectedHolding) bool { return e.kind.Rule() == rule })
+	return slices.ContainsFunc(t.expectedBack(), func(e expectedHolding) bool { return e.kind.Rule() == rule })
 }
 
 // Lost returns the rule's holdings that are not back. isUntested says that others may be, but have yet to last.
 func (t *Tracker) Lost(rule apprecord.Rule) (_ []*Loss, isUntested bool) {
-	all, expected := losses{}, t.baseline.expected
+	all, expected := losses{}, t.expectedBack()
 	back, totals := t.match(expected, t.tenures(t.isBack)), map[laneKey]int{}
 	for _, e := range expected {
 		totals[laneKey{e.instance, class{e.kind, e.pattern}}]++
@@ -101,6 +101,9 @@ func (t *Tracker) MissedChanges() []*Loss {
 		e, c := watches[k.watch], t.updates.pending[k]
 		if !t.baseline.noted {
 			e = expectedHolding{tenure: tenure{holding: k.watch}, pattern: k.watch.keys.Key}
+		}
+		if t.isReleased(expectedHolding{tenure: tenure{holding: k.watch, kind: watchKind(k.watch.keys)}}) {
+			continue
 		}
 		if !t.isWatching(k.watch) || (!t.baseline.noted && !t.needsEarlyChange(k)) {
 			continue

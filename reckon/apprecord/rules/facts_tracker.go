@@ -23,7 +23,7 @@ import (
 //   - Successive watches of a range count as one, if the pause is at most [maxPause].
 //
 // A single run has no survey. It expects what has lasted for three seconds at the first fault, and applies that shorter
-// test afterwards too.
+// test afterwards too. It does not expect what the application itself has released before that fault.
 //
 // # Regular requests
 //
@@ -94,6 +94,7 @@ type Tracker struct {
 	locks            locks
 	startup          startup
 	baseline         baseline
+	releases         releases
 	journal          journal
 	stalls           stalls
 	latest           Snapshot
@@ -117,7 +118,8 @@ func newTracker(c apprecord.Config) *Tracker {
 		writers: map[string]writer{}, watches: map[watchKey]holding{}, ranges: map[holding]*watchedRange{},
 		served: map[RequestKind]served{}, updates: newUpdates(), locks: locks{held: map[string]Lock{}},
 		Leaseless: map[string]bool{}, Expired: map[int64]ExpiredUse{},
-		names: names{groups: map[groupKey]*nameGroup{}, processes: map[string]int{}},
+		names:    names{groups: map[groupKey]*nameGroup{}, processes: map[string]int{}},
+		releases: newReleases(),
 	}
 	t.noteSurveyedNames()
 	return t
@@ -147,6 +149,7 @@ func (t *Tracker) Deadline() time.Duration {
 func (t *Tracker) Apply(in Input) (events []history.Event) {
 	t.startup.began, t.joined = cmp.Or(t.startup.began, in.At), nil
 	t.journalInput(in)
+	t.followReleases(in)
 	switch in.Kind {
 	case apprecord.EntryRead:
 		t.addEntry(in.Node, in.Instance, in.Entry, in.At)
@@ -296,6 +299,7 @@ func (t *Tracker) watchedRanges() (ranges []Range) {
 
 func (t *Tracker) addSnapshot(s Snapshot, from, to time.Duration) {
 	t.setLeases(s, from, to)
+	t.followReleasedKeys(from)
 	t.followLocks(s.Revision, from, to)
 	t.ageWatches(from)
 	for _, n := range t.tenures(func(n tenure) bool { return !n.orphaned }) {

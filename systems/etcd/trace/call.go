@@ -3,6 +3,7 @@ package trace
 import (
 	"cmp"
 	"net/netip"
+	"slices"
 	"strings"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -55,7 +56,7 @@ func (c *call) onServed(response any) []apprecord.Entry {
 	_, isStream := response.(*pb.RangeStreamResponse)
 	entries[0].Request, entries[0].CannotTimeOut = r.Kind, c.cannotTimeOut || isStream
 	entries[0].Ineffective = r.Kind.IsKeyWrite() && !hasChanged(response)
-	return append(entries, lockEntries(c.request, response)...)
+	return slices.Concat(entries, lockEntries(c.request, response), releaseEntries(c.request, response))
 }
 
 func (c *call) onResponse(message any) []apprecord.Entry {

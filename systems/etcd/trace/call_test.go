@@ -72,3 +72,45 @@ func TestRefusalNamesTheLeaseOfAWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyWhatARequestRemovedIsReleased(t *testing.T) {
+	key := []byte("lock/1")
+	ofKey := []apprecord.Entry{{Kind: apprecord.Released, Range: apprecord.Range{Key: "lock/1"}}}
+	remove := &pb.DeleteRangeRequest{Key: key}
+	removed := &pb.DeleteRangeResponse{Deleted: 1}
+	txn := &pb.TxnRequest{
+		Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestDeleteRange{RequestDeleteRange: remove}}},
+		Failure: []*pb.RequestOp{{Request: &pb.RequestOp_RequestRange{RequestRange: &pb.RangeRequest{Key: key}}}},
+	}
+	succeeded := &pb.TxnResponse{Succeeded: true, Responses: []*pb.ResponseOp{
+		{Response: &pb.ResponseOp_ResponseDeleteRange{ResponseDeleteRange: removed}},
+	}}
+	for name, tc := range map[string]struct {
+		request, response any
+		want              []apprecord.Entry
+	}{
+		"delete":         {remove, removed, ofKey},
+		"delete nothing": {remove, &pb.DeleteRangeResponse{}, nil},
+		"transaction":    {txn, succeeded, ofKey},
+		"other branch":   {txn, &pb.TxnResponse{Responses: []*pb.ResponseOp{{}}}, nil},
+		"nested": {
+			&pb.TxnRequest{Failure: []*pb.RequestOp{{Request: &pb.RequestOp_RequestTxn{RequestTxn: txn}}}},
+			&pb.TxnResponse{Responses: []*pb.ResponseOp{{Response: &pb.ResponseOp_ResponseTxn{ResponseTxn: succeeded}}}},
+			ofKey,
+		},
+		"unlock": {&v3lockpb.UnlockRequest{Key: key}, &v3lockpb.UnlockResponse{}, ofKey},
+		"resign": {
+			&v3electionpb.ResignRequest{Leader: &v3electionpb.LeaderKey{Key: key}}, &v3electionpb.ResignResponse{}, ofKey,
+		},
+		"revoke": {
+			&pb.LeaseRevokeRequest{ID: 7}, &pb.LeaseRevokeResponse{}, []apprecord.Entry{{Kind: apprecord.Released, Lease: 7}},
+		},
+		"put": {&pb.PutRequest{Key: key}, &pb.PutResponse{}, nil},
+	} {
+		entries := (&call{request: tc.request}).onServed(tc.response)
+		got := slices.DeleteFunc(entries, func(e apprecord.Entry) bool { return e.Kind != apprecord.Released })
+		if !slices.Equal(got, tc.want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, tc.want)
+		}
+	}
+}

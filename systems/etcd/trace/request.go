@@ -170,6 +170,36 @@ func lockEntries(request, response any) (all []apprecord.Entry) {
 	return all
 }
 
+// releaseEntries returns what the request has deleted or revoked.
+func releaseEntries(request, response any) (all []apprecord.Entry) {
+	deleted := func(key, end []byte) []apprecord.Entry {
+		return []apprecord.Entry{{Kind: apprecord.Released, Range: keyRange(key, end)}}
+	}
+	switch r := response.(type) {
+	case *pb.LeaseRevokeResponse:
+		return []apprecord.Entry{{Kind: apprecord.Released, Lease: request.(*pb.LeaseRevokeRequest).ID}}
+	case *v3lockpb.UnlockResponse:
+		return deleted(request.(*v3lockpb.UnlockRequest).Key, nil)
+	case *v3electionpb.ResignResponse:
+		return deleted(request.(*v3electionpb.ResignRequest).GetLeader().GetKey(), nil)
+	case *pb.DeleteRangeResponse:
+		if r.GetDeleted() > 0 {
+			keys := request.(*pb.DeleteRangeRequest)
+			return deleted(keys.GetKey(), keys.GetRangeEnd())
+		}
+	case *pb.TxnResponse:
+		ops := request.(*pb.TxnRequest).GetFailure()
+		if r.GetSucceeded() {
+			ops = request.(*pb.TxnRequest).GetSuccess()
+		}
+		for i, result := range r.GetResponses()[:min(len(ops), len(r.GetResponses()))] {
+			all = append(all, releaseEntries(ops[i].GetRequestDeleteRange(), result.GetResponseDeleteRange())...)
+			all = append(all, releaseEntries(ops[i].GetRequestTxn(), result.GetResponseTxn())...)
+		}
+	}
+	return all
+}
+
 // minRequestTimeout is less than any timeout of etcd.
 const minRequestTimeout = 5 * time.Second
 

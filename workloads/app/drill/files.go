@@ -135,7 +135,7 @@ func (d files) markdown(x *index.Index) ([]byte, error) {
 func writeProblem(b *bytes.Buffer, p *Problem) {
 	fmt.Fprintf(b, "\n### %s %s\n\nIn %s.\n\n%s", p.Mark(), human.MarkdownText(p.Title()),
 		human.MarkdownText(p.Where()), history.Printable(p.Timeline()))
-	for _, line := range [][2]string{{"Keys", p.AllKeys()}, {"Remedy", p.Remedy}} {
+	for _, line := range [][2]string{{"Keys", p.AllKeys()}, {"Remedy", p.Remedy}, {"If intended", p.Ignore()}} {
 		if line[1] != "" {
 			fmt.Fprintf(b, "\n**%s:** %s\n", line[0], human.MarkdownText(line[1]))
 		}

@@ -20,6 +20,7 @@ type Problem struct {
 	First  *Result
 	Lines  []report.AppProblemLine
 	Repeat string // a command
+	rule   apprecord.Rule
 }
 
 // A mistake is what all sightings of a problem have in common.
@@ -63,6 +64,14 @@ func (p *Problem) AllKeys() string {
 	return listNames(p.Keys, len(p.Keys))
 }
 
+// Ignore returns the flag that turns off the rule of a failure, or "".
+func (p *Problem) Ignore() string {
+	if p.Warning || p.rule == "" {
+		return ""
+	}
+	return "--app-ignore " + string(p.rule)
+}
+
 // Mark returns the mark before the problem's title.
 func (p *Problem) Mark() string {
 	if p.Warning {
@@ -94,7 +103,7 @@ func addSighting(problems []*Problem, r *Result, s sighting) []*Problem {
 	})
 	if i < 0 {
 		i, problems = len(problems), append(problems, &Problem{
-			mistake: m, Keys: []string{s.Keys}, First: r, Lines: s.Lines, Repeat: r.repeatWith(s.Repeat),
+			mistake: m, Keys: []string{s.Keys}, First: r, Lines: s.Lines, Repeat: r.repeatWith(s.Repeat), rule: s.Rule,
 		})
 	}
 	p := problems[i]

@@ -109,11 +109,13 @@ func TestPrint(t *testing.T) {
       2.0 s   it went
   keys: a, b, c and d
   remedy: retry
+  if intended: --app-ignore watches
   repeat: drill --only cut-off
 
 ✗ app on c1 lost e    in compacted
       2.0 s   it went
   remedy: as for "app on c1 lost a, b, c and 1 more"
+  if intended: --app-ignore watches
   repeat: drill --only compacted --request 'put e'
 
 ✓ baseline         watching
