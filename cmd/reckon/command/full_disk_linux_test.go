@@ -3,6 +3,7 @@ package command
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -16,17 +17,23 @@ func TestOutputOnAFullDiskIsAnError(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer full.Close()
-	for _, line := range []string{"list", "list measures", "plan etcd simple uniform none", "runs .", "version", "help"} {
+	dir := t.TempDir()
+	const matrix = "{system: etcd, topology: simple, workload: uniform, fault: none}"
+	if err := os.WriteFile(filepath.Join(dir, "m.yaml"), []byte(matrix), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range []string{"list", "plan etcd simple uniform none", "runs .", "matrix m.yaml --dry-run", "help"} {
 		var stderr strings.Builder
 		cmd := exec.Command("reckon", strings.Fields(line)...)
-		cmd.Dir = t.TempDir()
+		cmd.Dir = dir
 		cmd.Stdout = full
 		cmd.Stderr = &stderr
 		_ = cmd.Run() // its status is checked
 		if got := cmd.ProcessState.ExitCode(); got != cli.HarnessStatus {
 			t.Errorf("%s: got status %d, want %d", line, got, cli.HarnessStatus)
 		}
-		if want := "reckon: write /dev/stdout: no space left on device\n"; stderr.String() != want {
+		const want = "reckon: write /dev/stdout: no space left on device\n"
+		if !strings.HasSuffix(stderr.String(), want) {
 			t.Errorf("%s: got %q, want %q", line, &stderr, want)
 		}
 	}

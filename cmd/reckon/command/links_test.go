@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
@@ -15,7 +16,7 @@ func TestServerAndSiteHaveNoDeadLinks(t *testing.T) {
 	const file = "{system: etcd, topology: simple, workload: uniform, fault: [none, leader], reports: on-demand, " +
 		"flags: {duration: 6s, rate: 20, max-key: 4}}"
 	night := func(name string) []string {
-		return []string{"matrix", "m.yaml", "--simulate", "--seed", name, "--baseline", "runs", "--resume", "runs/" + name}
+		return strings.Fields("matrix m.yaml --simulate --baseline runs --seed " + name + " --resume runs/" + name)
 	}
 	for name, tc := range map[string]struct {
 		commands [][]string

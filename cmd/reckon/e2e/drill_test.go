@@ -208,15 +208,28 @@ func TestALostWatchFailsByDefault(t *testing.T) {
 	}
 }
 
-// The application holds both at the middle of the load, when a run without faults notes what it has.
+// The application gives up both once the run has noted that it holds them.
 func TestAReleasedLockAndACancelledWatchAreNotExpectedBack(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
-	const app = "sh -c 'timeout 14 etcdctl watch cfg & etcdctl lock --ttl 3 schema sleep 14; exec sleep 600'"
-	s := recorded(t, appCommand("none", "--duration", "14s", "--app-recovery-timeout", "3s", "--app", app))
+	dir, app := filepath.Join(t.TempDir(), "run"), filepath.Join(t.TempDir(), "app")
+	testenv.WriteProgram(t, app, `#!/bin/sh
+etcdctl watch cfg &
+etcdctl lock --ttl 3 schema -- sh -c 'until grep -q "step.:.baseline" "$0"; do sleep 0.2; done' "$1"
+kill $!
+exec sleep 600
+`)
+	command := appCommand("none", "--number-clients", "1", "--duration", "10s",
+		"--app", app+" "+filepath.Join(dir, results.EventsFile))
+	s := recordedIn(t, dir, func(int) []string { return command })
 	wantAppVerdict(t, s, check.Valid)
 	if o := s.App.Observed; len(o.Registrations)+len(o.Watches) != 2 {
 		t.Errorf("got the holdings %v and %v, want one of each kind", o.Registrations, o.Watches)
+	}
+	for _, rule := range []string{"registrations", "watches"} {
+		if got := s.App.Observed.Rule(rule); got.Outcome != "not checked" {
+			t.Errorf("got %+v, want a rule with nothing to expect", got)
+		}
 	}
 }
 

@@ -18,14 +18,14 @@ func TestByDefaultWhatFailsADrillFailsARun(t *testing.T) {
 		warning  bool
 		want     check.Verdict
 	}{
-		"a lost watch":                   {fault: "leader", rule: apprecord.Watches, want: check.Invalid},
-		"a missed change":                {fault: "cut", rule: apprecord.Updates, want: check.Invalid},
-		"a stale view":                   {fault: "cut", rule: apprecord.View, want: check.Invalid},
-		"a leak":                         {fault: "leader", rule: apprecord.Leaks, warning: true, want: check.Valid},
-		"a watch that was dropped":       {fault: "drop-connections", rule: apprecord.Watches, want: check.Valid},
-		"a key that was dropped":         {fault: "drop-connections", rule: apprecord.Registrations, want: check.Invalid},
-		"a change after a restore":       {fault: "restore-snapshot", rule: apprecord.Updates, want: check.Valid},
-		"fewer watchers without a trace": {fault: "leader", untraced: true, rule: apprecord.Watches, want: check.Valid},
+		"a lost watch":             {fault: "leader", rule: apprecord.Watches, want: check.Invalid},
+		"a missed change":          {fault: "cut", rule: apprecord.Updates, want: check.Invalid},
+		"a stale view":             {fault: "cut", rule: apprecord.View, want: check.Invalid},
+		"a leak":                   {fault: "leader", rule: apprecord.Leaks, warning: true, want: check.Valid},
+		"a dropped watch":          {fault: "drop-connections", rule: apprecord.Watches, want: check.Valid},
+		"a dropped key":            {fault: "drop-connections", rule: apprecord.Registrations, want: check.Invalid},
+		"a change after a restore": {fault: "restore-snapshot", rule: apprecord.Updates, want: check.Valid},
+		"a watch without a trace":  {fault: "leader", untraced: true, rule: apprecord.Watches, want: check.Valid},
 		"a key without a trace": {
 			fault: "leader", untraced: true, rule: apprecord.Registrations, want: check.Invalid,
 		},

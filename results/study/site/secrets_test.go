@@ -34,9 +34,10 @@ func TestAPlainWordIsMaskedOnlyInQuotations(t *testing.T) {
 }
 
 func TestAFigureWithASecretLosesItsTable(t *testing.T) {
+	const index = `{"cells": [{"flags": {"client-cmd": ["DB_PASSWORD=top_secret_7 ./client"]}}]}`
 	root := t.TempDir()
 	must(t, os.CopyFS(root, fstest.MapFS{
-		"index.json":        {Data: []byte(`{"cells": [{"flags": {"client-cmd": ["DB_PASSWORD=top_secret_7 ./client"]}}]}`)},
+		"index.json":        {Data: []byte(index)},
 		"plots/f.svg":       {Data: []byte("DB_PASSWORD=top_secret_7")},
 		"plots/f-table.tex": {Data: []byte(`DB\_PASSWORD=top\_secret\_7`)},
 	}))

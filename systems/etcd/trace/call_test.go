@@ -100,10 +100,12 @@ func TestOnlyWhatARequestRemovedIsReleased(t *testing.T) {
 		},
 		"unlock": {&v3lockpb.UnlockRequest{Key: key}, &v3lockpb.UnlockResponse{}, ofKey},
 		"resign": {
-			&v3electionpb.ResignRequest{Leader: &v3electionpb.LeaderKey{Key: key}}, &v3electionpb.ResignResponse{}, ofKey,
+			&v3electionpb.ResignRequest{Leader: &v3electionpb.LeaderKey{Key: key}},
+			&v3electionpb.ResignResponse{}, ofKey,
 		},
 		"revoke": {
-			&pb.LeaseRevokeRequest{ID: 7}, &pb.LeaseRevokeResponse{}, []apprecord.Entry{{Kind: apprecord.Released, Lease: 7}},
+			&pb.LeaseRevokeRequest{ID: 7}, &pb.LeaseRevokeResponse{},
+			[]apprecord.Entry{{Kind: apprecord.Released, Lease: 7}},
 		},
 		"put": {&pb.PutRequest{Key: key}, &pb.PutResponse{}, nil},
 	} {
