@@ -81,10 +81,10 @@ var defaultUnits = map[string]string{"time": "s", "latency": "ms", "jitter": "ms
 // checkOtherLines returns an error if text in the file contradicts a unit or the direction that the header leaves open.
 func (t linkTrace) checkOtherLines(from *input.Table, header input.Row, columns []traceColumn) (err error) {
 	for _, c := range columns {
-		if unit := defaultUnits[c.name]; unit != "" && len(t.bare[c.name]) > 0 {
-			err = cmp.Or(err, from.CheckUnit(header, header.Cell(c.index), c.name, unit))
+		if unit := defaultUnits[c.Name]; unit != "" && len(t.bare[c.Name]) > 0 {
+			err = cmp.Or(err, from.CheckUnit(header, header.Cell(c.index), c.Name, unit))
 		}
-		if c.name == "latency" && !c.isOneWay {
+		if c.Name == "latency" && !c.isOneWay {
 			const advice = `call the column "one-way" in its header, and halve any round trips`
 			err = cmp.Or(err, from.CheckDirection(header, true, advice))
 		}
@@ -121,7 +121,7 @@ func openTrace(s string) (*input.Table, error) {
 func findTraceHeader(from *input.Table) (header input.Row, rows []input.Row, err error) {
 	head := slices.IndexFunc(from.Rows, func(r input.Row) bool {
 		for i := range r.Len() {
-			if r.Len() > 1 && newTraceColumn(r, i).name == "time" {
+			if r.Len() > 1 && newTraceColumn(r, i).Name == "time" {
 				return true
 			}
 		}
@@ -147,7 +147,7 @@ func readTrace(from *input.Table) (t linkTrace, err error) {
 		return t, fmt.Errorf("more than %d rows", maxTraceRows)
 	}
 	isText := func(i int) bool {
-		return !slices.ContainsFunc(columns, func(c traceColumn) bool { return c.index == i && c.name != "burst" })
+		return !slices.ContainsFunc(columns, func(c traceColumn) bool { return c.index == i && c.Name != "burst" })
 	}
 	if err := from.Numbers(rows, isText); err != nil {
 		return t, err
@@ -156,7 +156,7 @@ func readTrace(from *input.Table) (t linkTrace, err error) {
 	w := csv.NewWriter(&text)
 	names := make([]string, len(columns))
 	for i, c := range columns {
-		names[i] = c.name
+		names[i] = c.Name
 	}
 	_ = w.Write(names) // writing to memory cannot fail
 	for i, r := range rows {
@@ -207,23 +207,21 @@ func (t linkTrace) checkBareNumbers() error {
 
 // A traceColumn is a column of a trace: the flag that it sets, and the unit of numbers that have none.
 type traceColumn struct {
-	index      int
-	name, unit string
-	isOneWay   bool // its heading says so
+	link.Column
+	index    int
+	isOneWay bool // its heading says so
 }
 
 func newTraceColumn(header input.Row, index int) traceColumn {
-	name, unit := input.Heading(" " + header.Cell(index))
-	c := traceColumn{index: index, name: strings.TrimSpace(name), unit: unit}
+	c := traceColumn{Column: link.ParseColumn(header.Cell(index)), index: index}
 	switch {
-	case c.name == "t" || (c.name == "" && unit == "s"):
-		c.name = "time"
-	case c.name == "delay":
-		c.name = "latency"
-	case c.name == "one-way":
-		c.name, c.isOneWay = "latency", true
-	case link.ColumnPart(c.name) != "":
-		c.name = link.ColumnPart(c.name)
+	case c.Name == "t" || (c.Name == "" && c.Unit == "s"):
+		c.Name = "time"
+	case c.Name == "delay":
+		c.Name = "latency"
+	case c.Name == "one-way":
+		c.Name = "latency"
+		c.isOneWay = true
 	}
 	return c
 }
@@ -233,16 +231,29 @@ func readTraceColumns(header input.Row, rows []input.Row) (all []traceColumn, er
 	known := []string{"time"}
 	link.NewFlags(0).Set.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
 	slices.Sort(known)
+	var unknown []traceColumn
 	for i := range header.Len() {
 		c := newTraceColumn(header, i)
 		switch {
-		case slices.ContainsFunc(all, func(other traceColumn) bool { return other.name == c.name }):
-			return nil, fmt.Errorf("two columns of %s", c.name)
-		case slices.Contains(known, c.name):
+		case slices.ContainsFunc(all, func(other traceColumn) bool { return other.Name == c.Name }):
+			return nil, fmt.Errorf("two columns of %s", c.Name)
+		case slices.Contains(known, c.Name):
 			all = append(all, c)
-		case flags.Nearest(c.name, []string{"distribution"}) != "" || isNumeric(rows, i): // only its values are names
-			return nil, flags.Suggest("column", cmp.Or(c.name, header.Cell(i)), known)
+		case flags.Nearest(c.Name, []string{"distribution"}) != "" || isNumeric(rows, i): // only its values are names
+			unknown = append(unknown, c)
 		}
+	}
+	hasColumn := func(name string) bool {
+		return slices.ContainsFunc(all, func(c traceColumn) bool { return c.Name == name })
+	}
+	for _, c := range unknown {
+		heading := header.Cell(c.index)
+		if part := link.UnclearPart(heading, hasColumn); part != "" {
+			return nil, link.UnclearColumnError(heading, part, "one-way (ms)")
+		}
+	}
+	if len(unknown) > 0 {
+		return nil, flags.Suggest("column", cmp.Or(unknown[0].Name, header.Cell(unknown[0].index)), known)
 	}
 	if len(all) < 2 {
 		return nil, errors.New("want a column such as latency, loss or rate beside the time")
@@ -255,7 +266,7 @@ func isNumeric(rows []input.Row, column int) bool {
 	numbers, others := 0, 0
 	for _, r := range rows {
 		cell := r.Cell(column)
-		isSentence := strings.Contains(cell, " ") && !strings.HasSuffix(cell, "/s") // "10 MB/s" is none
+		isSentence := strings.Contains(cell, " ") && !strings.Contains(cell, "/s") // "10 MB/s" is none
 		switch {
 		case input.Missing(cell) || cell == repeatMarker:
 		case input.IsQuantity(cell) || (strings.IndexAny(cell, "0123456789") == 0 && !isSentence):
@@ -275,27 +286,25 @@ func readTraceRow(columns []traceColumn, width int, r input.Row) (row traceRow, 
 	parts := link.NewFlags(0)
 	cells = make([]string, len(columns))
 	for i, c := range columns {
-		value := strings.ReplaceAll(r.Cell(c.index), " ", "")
-		if input.Missing(value) && c.name != "time" {
+		value, _ := c.Value(r.Cell(c.index))
+		isUnlimited := c.Name == link.PartRate && value == link.UnlimitedRate
+		if isUnlimited || (input.Missing(value) && c.Name != "time") {
 			continue
-		}
-		if _, err := strconv.ParseFloat(value, 64); err == nil {
-			value += c.unit
 		}
 		cells[i] = value
 		switch {
-		case c.name == "time":
-			fs := pflag.NewFlagSet(c.name, pflag.ContinueOnError)
-			flags.SecondsVar(fs, &row.at, c.name, 0, "")
-			err = fs.Set(c.name, value)
+		case c.Name == "time":
+			fs := pflag.NewFlagSet(c.Name, pflag.ContinueOnError)
+			flags.SecondsVar(fs, &row.at, c.Name, 0, "")
+			err = fs.Set(c.Name, value)
 		case value == repeatMarker:
-		case c.name == "rate" && strings.Trim(strings.ToLower(value), "0.kmgbit") == "": // zero, in any unit
-			row.shape.Cut, cells[i] = true, "0"
+		case c.Name == link.PartRate && value == link.ZeroRate:
+			row.shape.Cut = true
 		default:
-			err = parts.Set.Set(c.name, value)
+			err = parts.Set.Set(c.Name, value)
 		}
 		if err != nil {
-			return row, nil, fmt.Errorf("%s %s: %v", c.name, value, unwrapFlagError(err))
+			return row, nil, fmt.Errorf("%s %s: %v", c.Name, value, unwrapFlagError(err))
 		}
 	}
 	if row.shape.Cut || slices.Contains(cells, repeatMarker) {

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/lib/input"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -24,9 +22,9 @@ type pairColumns struct {
 
 // An impairmentColumn holds the jitter, the loss or the rate of each link.
 type impairmentColumn struct {
+	link.Column
 	index      int
 	heading    string
-	part, unit string  // the unit is that of bare numbers; "" if the heading has none
 	lowestBare float64 // of the numbers above 0 that have no unit, neither in their cell nor in the heading
 }
 
@@ -35,19 +33,15 @@ var impairmentParts = []string{link.PartJitter, link.PartLoss, link.PartRate}
 
 // newImpairmentColumn returns nil if the heading is not that of an impairment.
 func newImpairmentColumn(index int, heading string) *impairmentColumn {
-	name, unit := input.Heading(heading)
-	part := link.ColumnPart(name)
-	if part == "" {
+	column := link.ParseColumn(heading)
+	if !slices.Contains(impairmentParts, column.Name) {
 		return nil
 	}
-	return &impairmentColumn{index: index, heading: heading, part: part, unit: unit}
+	return &impairmentColumn{Column: column, index: index, heading: heading}
 }
 
 // latencyHeading matches the name of a column of times.
 var latencyHeading = regexp.MustCompile(`(?i)rtt|round.?trip|one.?way|latenc|delay`)
-
-// bytesPerSecond matches a unit such as MBps, which package input takes for Mbps.
-var bytesPerSecond = regexp.MustCompile(`B(?i:ps)`)
 
 // readPairColumns reads the header of a list whose regions are in the columns from and to. If several columns may hold
 // the times, the header must name exactly one.
@@ -57,10 +51,10 @@ func readPairColumns(header []string, from, to int) (pairColumns, error) {
 	for i, heading := range header {
 		switch column := newImpairmentColumn(i, heading); {
 		case i == from || i == to:
-		case column == nil || bytesPerSecond.MatchString(heading):
+		case column == nil:
 			others = append(others, i)
-		case c.has(column.part):
-			return c, fmt.Errorf("two columns of %s: want one", column.part)
+		case c.has(column.Name):
+			return c, fmt.Errorf("two columns of %s: want one", column.Name)
 		default:
 			c.impairments = append(c.impairments, column)
 		}
@@ -68,6 +62,9 @@ func readPairColumns(header []string, from, to int) (pairColumns, error) {
 	times := slices.DeleteFunc(slices.Clone(others), func(i int) bool {
 		return len(others) > 1 && !latencyHeading.MatchString(header[i])
 	})
+	if err := c.checkUnclear(header, others); err != nil {
+		return c, err
+	}
 	if len(times) != 1 {
 		return c, errors.New("this is a list of pairs with several columns: want exactly one called rtt or one-way")
 	}
@@ -77,11 +74,11 @@ func readPairColumns(header []string, from, to int) (pairColumns, error) {
 			c.unused = append(c.unused, header[i])
 		}
 	}
-	return c, c.checkUnused()
+	return c, nil
 }
 
 func (c pairColumns) has(part string) bool {
-	return slices.ContainsFunc(c.impairments, func(column *impairmentColumn) bool { return column.part == part })
+	return slices.ContainsFunc(c.impairments, func(column *impairmentColumn) bool { return column.Name == part })
 }
 
 // isNumeric reports whether the numbers of the column are read.
@@ -89,28 +86,15 @@ func (c pairColumns) isNumeric(i int) bool {
 	return i == c.time || slices.ContainsFunc(c.impairments, func(x *impairmentColumn) bool { return x.index == i })
 }
 
-// unclearHeadings match the headings that speak of an impairment, such as "loss_ratio" or "bandwidth (MB/s)".
-var unclearHeadings = []struct {
-	*regexp.Regexp
-	part, example string
-}{
-	{regexp.MustCompile(`(?i)jitter`), link.PartJitter, "jitter (ms)"},
-	{regexp.MustCompile(`(?i)loss|lost|drop`), link.PartLoss, "loss (%)"},
-	{
-		regexp.MustCompile(`(?i)(^|(link|line|data|bit)\PL?)rate|bandwidth|throughput|[kmg]b(ps|it|/s)`),
-		link.PartRate, "rate (mbit)",
-	},
-}
-
-// checkUnused returns an error for an unused column that seems to be the only one of its impairment. Leaving it out
-// would give better links than the user has.
-func (c pairColumns) checkUnused() error {
-	for _, heading := range c.unused {
-		for _, unclear := range unclearHeadings {
-			if unclear.MatchString(heading) && !c.has(unclear.part) {
-				return fmt.Errorf("the column %q may be the links' %s; call it %q if its numbers are that, or remove it",
-					heading, unclear.part, unclear.example)
-			}
+// checkUnclear returns an error if one of the other columns seems to be the only one of an impairment or of the times.
+func (c pairColumns) checkUnclear(header []string, others []int) error {
+	isTime := func(i int) bool { return latencyHeading.MatchString(header[i]) }
+	hasColumn := func(part string) bool {
+		return c.has(part) || (part == link.PartLatency && slices.ContainsFunc(others, isTime))
+	}
+	for _, i := range others {
+		if part := link.UnclearPart(header[i], hasColumn); part != "" {
+			return link.UnclearColumnError(header[i], part, "rtt (ms)")
 		}
 	}
 	return nil
@@ -122,18 +106,39 @@ func (c pairColumns) overrides(cells []string) (o link.Overrides, err error) {
 		if column.index >= len(cells) || input.Missing(cells[column.index]) {
 			continue
 		}
-		value := strings.ReplaceAll(cells[column.index], " ", "")
-		if x, err := strconv.ParseFloat(value, 64); err == nil {
-			value += column.unit
-			if column.unit == "" && x > 0 {
-				column.lowestBare = min(cmp.Or(column.lowestBare, x), x)
-			}
+		value, bare := column.Value(cells[column.index])
+		if bare > 0 {
+			column.lowestBare = min(cmp.Or(column.lowestBare, bare), bare)
 		}
-		if err := o.Set(column.part, value); err != nil {
-			return o, fmt.Errorf("%s %q: %w", column.part, cells[column.index], err)
+		if err := o.Set(column.Name, value); err != nil {
+			return o, fmt.Errorf("%s %q: %w", column.Name, cells[column.index], err)
 		}
 	}
 	return o, nil
+}
+
+var (
+	// headingWord matches the words of a heading, also of "rttUsAvg" and "RTTMean".
+	headingWord = regexp.MustCompile(`(?i:rtts)\b|\p{Lu}?\p{Ll}+|\p{Lu}+`)
+	// bracketed matches what a heading has in brackets, and timeRemark what may stand there in place of a unit.
+	bracketed  = regexp.MustCompile(`[(\[]([^)\]]+)`)
+	timeRemark = regexp.MustCompile(
+		`(?i)^(\W*(ms|rtt|round.?trip|one.?way|ping|avg|average|mean|median|min|max|p[\d.]+))+\W*$`)
+)
+
+// checkTimeHeading returns an error if the heading of bare times may have a unit that was not read.
+func (c pairColumns) checkTimeHeading(name string) error {
+	hasUnit := slices.ContainsFunc(headingWord.FindAllString(c.timeHeading, -1), func(word string) bool {
+		unit := parseUnitCell(word)
+		return unit != "" && unit != "ms"
+	})
+	remark := bracketed.FindStringSubmatch(c.timeHeading)
+	hasUnknownRemark := remark != nil && !timeRemark.MatchString(remark[1])
+	if !hasUnit && !hasUnknownRemark {
+		return nil
+	}
+	return fmt.Errorf(`the unit of the column %q is unclear; call it "%s (ms)", "%[2]s (us)" or "%[2]s (s)"`,
+		c.timeHeading, name)
 }
 
 // checkBareNumbers returns an error if the default unit of a jitter or a rate is unlikely to be the one that was meant.
@@ -141,10 +146,10 @@ func (c pairColumns) checkBareNumbers(t *input.Table, header input.Row) (err err
 	for _, column := range c.impairments {
 		switch {
 		case column.lowestBare == 0:
-		case column.part == link.PartJitter:
-			err = cmp.Or(err, t.CheckUnit(header, c.timeHeading, column.part, "ms"))
-		case column.part == link.PartRate:
-			err = cmp.Or(err, t.CheckUnit(header, column.heading, column.part, "bit"),
+		case column.Name == link.PartJitter:
+			err = cmp.Or(err, t.CheckUnit(header, c.timeHeading, column.Name, "ms"))
+		case column.Name == link.PartRate:
+			err = cmp.Or(err, t.CheckUnit(header, column.heading, column.Name, "bit"),
 				link.CheckBareRates(column.lowestBare))
 		}
 	}

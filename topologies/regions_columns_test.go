@@ -73,7 +73,19 @@ func TestEachPairHasItsOwnImpairments(t *testing.T) {
 		{losses + full + "b,a,40,\n", "--link-loss=5", "20ms | 20ms, loss 5% |"},
 		{losses + full + "d,a,2\nd,b,2\nd,c,2\n", "--link-loss=5 --client-regions=d", "| 1ms, loss 5% |"},
 		{losses + full, "--link-loss=5 --wan-regions=a,a,a", "wire | wire | wire | wire |"},
+		{"from,to,rtt,bw\na,b,40,10 Mbps" + rest, "", "20ms, rate 10 Mbit/s | 30ms |"},
+		{"from,to,rtt,Capacity (Gbit/s)\na,b,40,1" + rest, "", "20ms, rate 1 Gbit/s | 30ms |"},
+		{"from,to,rtt,jitterUs\na,b,40,500" + rest, "", "20ms ±500µs |"},
+		{"from,to,rtt,loss,plr\na,b,40,5,0.05" + rest, "", lossy},
+		{"from,to,rtt,avg,jitter,mdev\na,b,40,9,1,2" + rest, "", "unused columns: avg, mdev"},
 
+		{"from,to,rtt,plr\na,b,40,0.05" + rest, "", `call it "loss (%)"`},
+		{"from to rtt plr\na b 40 500\n", "", `call it "loss (%)"`},
+		{"from,to,rtt,mdev\na,b,40,2" + rest, "", `call it "jitter (ms)"`},
+		{"from,to,avg\na,b,40" + rest, "", `call it "rtt (ms)"`},
+		{"from,to,min,avg,max\na,b,30,40,50" + rest, "", `call it "rtt (ms)"`},
+		{"from,to,rtt,bw (kB/s)\na,b,40,5000" + rest, "", `call it "rate (mbit)"`},
+		{"# rates in kB/s\nfrom,to,rtt,rate\na,b,40,5000" + rest, "", `a bare rate is bits a second`},
 		{losses + full, "--link-loss=5", "--link-loss would have no effect"},
 		{losses + full, "--link-loss=0", "--link-loss would have no effect"},
 		{losses + full + "a,d,9\n", "--link-loss=5 --wan-regions=a,a,c", "--link-loss would have no effect"},
@@ -113,6 +125,25 @@ func TestEachPairHasItsOwnImpairments(t *testing.T) {
 		again, _ := describeWAN(append(strings.Fields(tc.flags), "--wan-matrix", recorded)...)
 		if recorded != "" && again != got {
 			t.Errorf("%q is recorded as %q: got %s, want %s", tc.file, recorded, again, got)
+		}
+	}
+}
+
+func TestTheUnitOfAListsTimesIsReadOrRefused(t *testing.T) {
+	const refused = `"rtt (us)"`
+	for heading, want := range map[string]string{
+		"rttUs": "20µs |", "RTTus": "20µs |", "rtt-us": "20µs |", "RTT / µs": "20µs |", "avgRttMicros": "20µs |",
+		"rtt.usec": "20µs |", "rttNs": "20ns |", "rttSec": "20s |", "rttS": "20s |",
+		"rttMs": "20ms |", "RTTs": "20ms |", "rtt (avg)": "20ms |", "RTT (p99, ms)": "20ms |", "ms_rtt": "20ms |",
+		"rttUsAvg": refused, "us_rtt": refused, "rtt (ticks)": refused, "rtt (10us)": refused, "rtt [cs]": refused,
+	} {
+		path := filepath.Join(t.TempDir(), "links.tsv")
+		file := "from\tto\t" + heading + "\na\tb\t40\na\tc\t40\nb\tc\t40\n"
+		if err := os.WriteFile(path, []byte(file), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := describeWAN("--wan-matrix", path); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", heading, got, want)
 		}
 	}
 }

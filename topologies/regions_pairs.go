@@ -38,7 +38,9 @@ func pairCells(rows []input.Row) (all [][]string) {
 // isWideHeader reports whether a row of words is a header that has a column of jitter, loss or rate.
 func isWideHeader(row input.Row) bool {
 	words := wordsWithUnits(row.Cell(0))
-	isImpairment := func(word string) bool { return newImpairmentColumn(0, word) != nil }
+	isImpairment := func(word string) bool {
+		return link.UnclearPart(word, func(string) bool { return false }) != "" || newImpairmentColumn(0, word) != nil
+	}
 	return slices.ContainsFunc(words, sourceHeading.MatchString) && slices.ContainsFunc(words, isImpairment)
 }
 
@@ -144,8 +146,8 @@ func readPairs(t *input.Table) (m regions, err error) {
 			return m, fmt.Errorf("line %d: %w", header.Line, err)
 		}
 	}
-	what, _ := input.Heading(" " + columns.timeHeading)
-	m.kind, m.unused = latencyKind(strings.TrimSpace(what)), columns.unused
+	m.kind = latencyKind(link.ParseColumn(columns.timeHeading).Name)
+	m.unused = columns.unused
 	first := 0 // of the rows with data
 	if columns.timeHeading != "" || areNamed {
 		first = 1
@@ -161,7 +163,13 @@ func readPairs(t *input.Table) (m regions, err error) {
 		return m, fmt.Errorf("line %d: this list of pairs has no times: want two regions and one time a line",
 			header.Line)
 	}
-	return m, cmp.Or(m.checkOtherLines(t, header, columns.timeHeading), columns.checkBareNumbers(t, header))
+	if err := m.checkOtherLines(t, header, columns.timeHeading); err != nil {
+		return m, err
+	}
+	if err := columns.checkTimeHeading(m.heading()); err != nil && m.assumesUnit {
+		return m, fmt.Errorf("line %d: %w", header.Line, err)
+	}
+	return m, columns.checkBareNumbers(t, header)
 }
 
 // addPairs reads the rows, which have these cells, and builds the matrix from them.
@@ -216,7 +224,7 @@ func (m *regions) readPair(c pairColumns, cells []string) (p pair, err error) {
 	if input.Missing(cell) || (p.from == p.to && upperBound.MatchString(cell)) {
 		return p, nil
 	}
-	_, unit := input.Heading(" " + c.timeHeading)
+	unit := link.ParseColumn(c.timeHeading).Unit
 	if p.millis, err = parseMillis(m.withUnit(cell, unit)); err != nil {
 		return p, fmt.Errorf("%q in a list of pairs: %w", cell, err)
 	}

@@ -2,9 +2,6 @@ package link
 
 import (
 	"cmp"
-	"fmt"
-	"regexp"
-	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -19,30 +16,6 @@ const (
 	PartRate   = "rate"
 )
 
-// ColumnPart returns PartJitter, PartLoss or PartRate for the name of a table's column, and "" for any other name. The
-// name is in lower case, and has no unit.
-func ColumnPart(name string) string {
-	switch strings.NewReplacer(" ", "", "_", "", "-", "").Replace(name) {
-	case "jitter":
-		return PartJitter
-	case "loss", "packetloss":
-		return PartLoss
-	case "rate", "bitrate", "bandwidth":
-		return PartRate
-	}
-	return ""
-}
-
-// CheckBareRates returns an error if a rate that a column has without a unit gives an absurd link.
-func CheckBareRates(rate float64) error {
-	const absurdRate = 1000 // bit/s, at which a full packet takes 12 s
-	if rate > absurdRate {
-		return nil
-	}
-	return fmt.Errorf(`a bare rate is bits a second, so the link would carry at most %v bit/s: `+
-		`write the unit, as in %[1]vmbit, or call the column "rate (mbit)"`, rate)
-}
-
 // Overrides are the jitter, loss and rate of one path, as far as they replace those of the flags. The zero value
 // replaces nothing.
 type Overrides struct {
@@ -52,15 +25,7 @@ type Overrides struct {
 	hasJitter, hasLoss, hasRate bool
 }
 
-const unlimited = "unlimited"
-
-var (
-	noLimit       = regexp.MustCompile(`(?i)^(` + unlimited + `|0+(\.0*)?([kmg]?bit)?)$`)
-	bitsPerSecond = regexp.MustCompile(`(?i:bits?/s(?:ec)?)$|([KMG])bps$`) // to tc, mbps is bytes
-)
-
-// Set sets PartJitter, PartLoss or PartRate to a value as its flag accepts it. A rate may also end in
-// Mbps or Mbits/sec, or be "unlimited" or 0 for no limit.
+// Set sets PartJitter, PartLoss or PartRate to a value of [Column.Value]. A rate of 0 is no limit.
 func (o *Overrides) Set(part, value string) error {
 	switch part {
 	case PartJitter:
@@ -73,7 +38,7 @@ func (o *Overrides) Set(part, value string) error {
 		return fs.Lookup(part).Value.Set(value)
 	}
 	o.rate, o.hasRate = 0, true
-	if value = bitsPerSecond.ReplaceAllString(value, "${1}bit"); noLimit.MatchString(value) {
+	if value == ZeroRate || value == UnlimitedRate {
 		return nil
 	}
 	return o.rate.Set(value)
@@ -90,7 +55,7 @@ func (o Overrides) Value(part string) string {
 	case part == PartLoss && o.hasLoss:
 		return inPercent(o.loss) + "%"
 	case part == PartRate && o.hasRate:
-		return cmp.Or(o.rate.String(), unlimited)
+		return cmp.Or(o.rate.String(), UnlimitedRate)
 	}
 	return ""
 }

@@ -15,6 +15,10 @@ import (
 func (t *Table) CheckUnit(header Row, heading, name, assumed string) error {
 	isRate := func(unit string) bool { return strings.HasSuffix(unit, "bit") }
 	for line, content := range t.otherLines(header, heading) {
+		if isRate(assumed) && bytesPerSecond.MatchString(content) {
+			return contradiction(line, content, fmt.Sprintf(`a bare rate is bits a second; `+
+				`convert the numbers, and write "%s (mbit)" in the table's header`, name))
+		}
 		for _, unit := range namedUnits(content) {
 			if unit == assumed || isRate(unit) != isRate(assumed) {
 				continue
