@@ -160,7 +160,7 @@ func moments(values []float64) (mean, sd float64) {
 	return mean, math.Sqrt(sd)
 }
 
-// traceSize is the number of deviates in a trace's table.
+// traceSize is the number of deviates in the table of measured one-way delays.
 const traceSize = 128
 
 // traceDistribution writes a trace's table as base64 of little-endian 16-bit numbers.
@@ -180,10 +180,10 @@ func (d Distribution) decode() (Table, error) {
 			string(d))
 	}
 	b, err := base64.RawStdEncoding.DecodeString(text)
-	if err != nil || len(b) != 2*traceSize {
-		return nil, fmt.Errorf("distribution trace: want a table of %d numbers", traceSize)
+	if err != nil || (len(b) != 2*traceSize && len(b) != 2*directionSize) {
+		return nil, fmt.Errorf("distribution trace: want a table of %d or %d numbers", traceSize, directionSize)
 	}
-	t := make(Table, traceSize)
+	t := make(Table, len(b)/2)
 	for i := range t {
 		t[i] = int16(binary.LittleEndian.Uint16(b[2*i:]))
 	}

@@ -53,7 +53,7 @@ func TestPingShapesAndNotes(t *testing.T) {
 		"shape 250µs;":               strings.Repeat("Reply from 192.0.2.1: bytes=32 time<1ms TTL=64\n", 4),
 		"30% of the pings were lost": reply(1, 2) + "10 packets transmitted, 7 received, 30% packet loss\n",
 		"29.29%, unless it has another loss, as from --link-loss": reply(1, 2) + reply(4, 3),
-		"delayed by more than 101ms":                              reply(1, 802) + strings.Repeat(reply(1, 2), 511),
+		"delayed by more than 201ms":                              reply(1, 802) + strings.Repeat(reply(1, 2), 511),
 	} {
 		value := filepath.Join(t.TempDir(), "ping.txt")
 		if err := os.WriteFile(value, []byte(output), 0o666); err != nil {
@@ -116,6 +116,7 @@ func TestLostPingsAreCounted(t *testing.T) {
 	const (
 		begin   = "PING db (192.0.2.1) 56(84) bytes of data.\n"
 		windows = "Reply from 192.0.2.1: bytes=32 time=40ms TTL=54\n"
+		timeout = "Request timed out.\n"
 		none    = "loss 0, <nil>"
 		refused = "or --link-loss, which may be 0"
 	)
@@ -136,11 +137,30 @@ func TestLostPingsAreCounted(t *testing.T) {
 		"last two lost":      {replies(1, 8, 1) + summary(10, 8), "", "20% of the pings"},
 		"Windows":            {windows + "Packets: Sent = 4, Lost = 3 (75% loss),\n", "", "75% of the pings"},
 		"wrapped summary":    {windows + "Gesendet = 2, Verloren = 1\n (50% Verlust),\n", "", "50% of the pings"},
-		"shortened":          {replies(1, 10, 1) + "...\n" + replies(991, 1000, 1), "", refused},
-		"thinned":            {replies(1, 991, 10), "", refused},
-		"thinned, summary":   {replies(1, 991, 10) + summary(1000, 1000), "", none},
-		"thinned, no loss":   {replies(1, 991, 10), "--link-loss=0", none},
-		"thinned, netem":     {replies(1, 991, 10), "--netem=loss 3%", "loss 0.03, <nil>"},
+		"BusyBox": {
+			replies(0, 990, 1) + "1000 packets transmitted, 991 packets received, 0% packet loss\n", "", " 0.9% of the",
+		},
+		"Windows rounds": {windows + "Packets: Sent = 200, Received = 197, Lost = 3 (1% loss),\n", "", " 1.5% of the"},
+		"German Windows": {
+			windows + "Pakete: Gesendet = 200, Empfangen = 199, Verloren = 1\r\n    (0% Verlust),\r\n", "", " 0.5% of",
+		},
+		"Chinese Windows": {windows + "数据包: 已发送 = 200，已接收 = 199，丢失 = 1 (0% 丢失)，\n", "", " 0.5% of the"},
+		"decimal comma": {
+			replies(1, 197, 1) + "200 Pakete übertragen, 197 empfangen, 1,5% Paketverlust\n", "", " 1.5% of the",
+		},
+		"timeouts":         {timeout + strings.Repeat(windows, 3), "", "25% of the pings"},
+		"mostly timeouts":  {windows + strings.Repeat(timeout, 3), "", "75% of the pings"},
+		"counted timeouts": {windows + timeout + "Sent = 2, Received = 1, Lost = 1 (50% loss),\n", "", "50% of the"},
+		"unreachable": {
+			windows + "Reply from 192.0.2.9: Destination host unreachable.\n" +
+				"Sent = 2, Received = 2, Lost = 0 (0% loss),\n", "", "50% of the pings",
+		},
+		"macOS":            {replies(0, 1, 1) + "Request timeout for icmp_seq 2\n" + replies(3, 3, 1), "", "25% of the pings"},
+		"shortened":        {replies(1, 10, 1) + "...\n" + replies(991, 1000, 1), "", refused},
+		"thinned":          {replies(1, 991, 10), "", refused},
+		"thinned, summary": {replies(1, 991, 10) + summary(1000, 1000), "", none},
+		"thinned, no loss": {replies(1, 991, 10), "--link-loss=0", none},
+		"thinned, netem":   {replies(1, 991, 10), "--netem=loss 3%", "loss 0.03, <nil>"},
 	} {
 		value := filepath.Join(t.TempDir(), "ping.txt")
 		if err := os.WriteFile(value, []byte(tc.output), 0o666); err != nil {

@@ -12,7 +12,7 @@ func readRoundTrips(metrics string) (measuredDelays, error) {
 	}
 	delays := make([]float64, 1024*traceSize)
 	for i := range delays {
-		delays[i] = float64(d.Quantile((float64(i)+0.5)/float64(len(delays)))) / 2
+		delays[i] = float64(d.Quantile((float64(i) + 0.5) / float64(len(delays))))
 	}
 	return measuredDelays{delays: delays, kind: "rtt", fromHistogram: true}, nil
 }

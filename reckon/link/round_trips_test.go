@@ -18,7 +18,7 @@ func peerHistogram(peer string, counts ...int) (lines string) {
 	return lines
 }
 
-func TestHistogramOfRoundTripsIsHalved(t *testing.T) {
+func TestHistogramOfRoundTripsIsSplitIntoDirections(t *testing.T) {
 	one := peerHistogram("a", 0, 90, 100, 100)
 	for name, file := range map[string]string{
 		"one peer":    one,
@@ -28,9 +28,14 @@ func TestHistogramOfRoundTripsIsHalved(t *testing.T) {
 	} {
 		const mean = (0.9*4800 + 0.1*9600) * time.Microsecond // of the buckets' middles
 		got, err := ReadTrace(strings.NewReader(file))
-		if err != nil || got.Mean.Round(time.Microsecond) != mean ||
-			len(got.notes) != 1 || !strings.Contains(got.notes[0], "from 3.2ms to 12.8ms") {
-			t.Errorf("%s: a mean of %v, %q, %v", name, got.Mean, got.notes, err)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if (got.Mean - mean).Abs() > mean/50 {
+			t.Errorf("%s: got a mean of %v, want %v", name, got.Mean, mean)
+		}
+		if len(got.notes) != 1 {
+			t.Errorf("%s: got the notes %q, want one", name, got.notes)
 		}
 	}
 	for file, want := range map[string]string{

@@ -35,7 +35,7 @@ const probesSource = "the histograms of all peers"
 
 // measuredDelays is the content of a file of delays.
 type measuredDelays struct {
-	delays []float64 // one way, in nanoseconds
+	delays []float64 // in nanoseconds
 	kind   string    // what the file holds: "one-way" or "rtt"
 	lost   float64   // the share of pings without a reply
 
@@ -48,10 +48,11 @@ type measuredDelays struct {
 const lossFlag = "--loss"
 
 // ReadTrace reads measured delays: the output of ping, or one delay per line, in milliseconds ("12.3") or with a unit
-// ("12.3ms", "900us"). The first line may say what they are: "one-way", the default, or "rtt" for round trips, which
-// are halved. In a table, that heading selects the column. Empty lines are ignored, and so is text after #, unless it
-// contradicts the reading. A path with the returned distribution, mean and jitter has delays like those measured: the
-// sorted delays are divided into 128 equal parts, and the mean of each is kept.
+// ("12.3ms", "900us"). The first line may say what they are: "one-way", the default, or "rtt" for round trips. In a
+// table, that heading selects the column. Empty lines are ignored, and so is text after #, unless it contradicts the
+// reading. A path with the returned distribution, mean and jitter has one-way delays like those measured: the sorted
+// delays are divided into 128 equal parts, and the mean of each is kept. For round trips, two such paths together have
+// delays like those measured.
 //
 // It also reads etcd's /metrics, of which it takes the histogram of round trips to peers.
 //
@@ -65,31 +66,15 @@ func ReadTrace(r io.Reader) (t DelayTrace, err error) {
 	delays := file.delays
 	ascending := !file.fromHistogram && len(delays) >= minSuspiciousSorted && slices.IsSorted(delays)
 	slices.Sort(delays)
-	parts := make([]float64, traceSize)
-	for i := range parts {
-		parts[i] = partMean(delays, i)
-	}
-	m, sd := moments(parts)
-	unit := max(sd, (parts[traceSize-1]-m)*Scale/math.MaxInt16, (m-parts[0])*Scale/math.MaxInt16)
-	quantile := func(q float64) time.Duration {
-		return time.Duration(delays[int(q*float64(len(delays)-1))]).Round(time.Microsecond)
-	}
+	table, notes := file.table()
+	m, sd := moments(table)
+	unit := max(sd, (table[len(table)-1]-m)*Scale/math.MaxInt16, (m-table[0])*Scale/math.MaxInt16)
 	t = DelayTrace{Mean: time.Duration(math.Round(m)), measured: true, fromProbes: file.fromHistogram}
 	t.warnings, t.isLossUnknown = file.warnings, file.isLossUnknown
 	if unit >= 1 {
-		t.Distribution, t.Jitter = traceDistribution(encode(parts, m, unit)), time.Duration(math.Round(unit))
+		t.Distribution, t.Jitter = traceDistribution(encode(table, m, unit)), time.Duration(math.Round(unit))
 	}
-	source := fmt.Sprintf("%d delays", len(delays))
-	if file.fromHistogram {
-		source = probesSource
-	}
-	t.notes = append(t.notes, fmt.Sprintf("%s were read as %s: one way from %v to %v, with a median of %v",
-		source, file.kind, quantile(0), quantile(1), quantile(0.5)))
-	// Averaging always lowers the maximum a little, which is not worth a note.
-	if longest := time.Duration(parts[traceSize-1]).Round(time.Microsecond); longest < quantile(1)*9/10 {
-		t.notes = append(t.notes, fmt.Sprintf("no packet is delayed by more than %v, "+
-			"which is the mean of the slowest 1 in %d delays", longest, traceSize))
-	}
+	t.notes = notes
 	if file.lost > 0 {
 		// A ping must survive both directions. The loss is rounded to the digits that a plan shows.
 		loss := percent(1 - math.Sqrt(1-file.lost))
@@ -104,8 +89,52 @@ func ReadTrace(r io.Reader) (t DelayTrace, err error) {
 	return t, nil
 }
 
+// table returns the sorted one-way delays from which a path draws. The notes say what was read, and what the table
+// leaves out. The file's delays must be sorted.
+func (m measuredDelays) table() (table []float64, notes []string) {
+	if m.kind != "rtt" {
+		table = equalParts(m.delays)
+		return table, m.notes(m.delays, table)
+	}
+	table, isHalved, misfit := splitRoundTrips(m.delays)
+	oneWay := table
+	if isHalved {
+		oneWay = halves(m.delays)
+	}
+	return table, append(m.notes(oneWay, table), misfit...)
+}
+
+// notes describes the sorted one-way delays that the file stands for, and the table of them.
+func (m measuredDelays) notes(oneWay, table []float64) []string {
+	quantile := func(q float64) time.Duration {
+		return time.Duration(oneWay[int(q*float64(len(oneWay)-1))]).Round(time.Microsecond)
+	}
+	source := fmt.Sprintf("%d delays", len(m.delays))
+	if m.fromHistogram {
+		source = probesSource
+	}
+	notes := []string{fmt.Sprintf("%s were read as %s: one way from %v to %v, with a median of %v",
+		source, m.kind, quantile(0), quantile(1), quantile(0.5))}
+	// Averaging always lowers the maximum a little, which is not worth a note.
+	if partMean(m.delays, traceSize-1) < slices.Max(m.delays)*9/10 {
+		longest := time.Duration(slices.Max(table)).Round(time.Microsecond)
+		notes = append(notes, fmt.Sprintf("no packet is delayed by more than %v, "+
+			"which is the mean of the slowest 1 in %d delays", longest, traceSize))
+	}
+	return notes
+}
+
 // minSuspiciousSorted is the smallest number of delays that are unlikely to be in ascending order by chance.
 const minSuspiciousSorted = 10
+
+// equalParts returns the mean of each of traceSize equal parts of the sorted delays.
+func equalParts(sorted []float64) []float64 {
+	parts := make([]float64, traceSize)
+	for i := range parts {
+		parts[i] = partMean(sorted, i)
+	}
+	return parts
+}
 
 // partMean returns the mean of the i-th of traceSize equal parts of the sorted delays. Each
 // delay counts as a stretch of equal length, so that parts can share one if there are fewer delays
@@ -159,7 +188,6 @@ func readDelayRows(t *input.Table) (m measuredDelays, err error) {
 	if err := t.Numbers(rows, func(i int) bool { return i != c.index }); err != nil {
 		return m, err
 	}
-	share := map[string]float64{"one-way": 1, "rtt": 0.5}[c.kind]
 	hasBareNumber := false
 	for _, row := range rows {
 		cell := row.Cell(c.index)
@@ -173,7 +201,7 @@ func readDelayRows(t *input.Table) (m measuredDelays, err error) {
 		if len(m.delays) == maxTrace {
 			return m, fmt.Errorf("line %d: more than %d delays", row.Line, maxTrace)
 		}
-		m.delays = append(m.delays, d*share)
+		m.delays = append(m.delays, d)
 		hasBareNumber = hasBareNumber || (d > 0 && !strings.HasSuffix(cell, "s"))
 	}
 	if len(m.delays) == 0 {

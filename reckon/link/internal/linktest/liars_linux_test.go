@@ -82,6 +82,7 @@ func TestLiars(t *testing.T) {
 		{"a full queue stays", func(_ link.Path, s link.Shape) link.Shape { s.Rate *= 1000; return s }},
 		// A busy machine may send only a fraction of the flow, which must still overflow the queue.
 		{"even flows of 64 bytes", func(_ link.Path, s link.Shape) link.Shape { s.Rate /= 40; return s }},
+		{"pings have the quantiles", func(_ link.Path, s link.Shape) link.Shape { s.Jitter /= 2; return s }},
 	} {
 		t.Run(tt.rule, func(t *testing.T) {
 			if testing.Short() && i%3 != 0 {

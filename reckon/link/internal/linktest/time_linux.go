@@ -17,6 +17,13 @@ var timeRules = []Rule{
 		jitterOf(link.Shape{Distribution: link.ParetoNormal}),
 	},
 	{"a trace's delays are reproduced", "tail latencies would be those of another network", jitterOfTrace},
+	{
+		"pings have the quantiles of the file that their links were made from", "a limit on the p99 could pass wrongly",
+		func(l *Lab) {
+			l.start(testSeed, 2)
+			l.must("ping", CheckRoundTrips(l.pingMany, slack()))
+		},
+	},
 	{"no packet overtakes another unless the path has jitter or reorder", "TCP takes reordering for loss and slows down", keepsOrder},
 	{"jitter is independent for each packet, so some overtake others", "the jitter would be a slowly changing delay", jitterReorders},
 }
@@ -77,6 +84,23 @@ func jitterOfTrace(l *Lab) {
 	t, err := link.ReadTrace(strings.NewReader(strings.Repeat("80\n90\n100\n", 30) + strings.Repeat("240\n250\n", 10)))
 	l.must("read a trace", err)
 	l.spreads(link.Shape{Delay: t.Mean, Jitter: t.Jitter, Distribution: t.Distribution})
+}
+
+// pingMany is a Pinger. It sends a round of pings at a time.
+func (l *Lab) pingMany(s link.Shape, n int) (trips []time.Duration) {
+	l.both(s)
+	p := l.pinger()
+	var sent []time.Time
+	for len(trips) < n {
+		for range round {
+			sent = append(sent, p.send("n2", uint16(len(sent))))
+		}
+		for range round {
+			number, received := p.receive()
+			trips = append(trips, received.Sub(sent[number]))
+		}
+	}
+	return trips
 }
 
 func keepsOrder(l *Lab) {
