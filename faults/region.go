@@ -121,7 +121,9 @@ func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			}
 			inside, outside := groups[0], groups[1]
 			detail := fmt.Sprintf("cut %s (%s) from all others", name, joinNames(inside))
-			return inject(ctx, detail, cut(c, link.Cut(inside, outside).Paths(), f.mode))
+			injection, err := inject(ctx, detail, cut(c, link.Cut(inside, outside).Paths(), f.mode))
+			injection.Region = name
+			return injection, err
 		}
 		victims := slices.DeleteFunc(r.liveNodes(), func(n reckon.Node) bool { return s.Regions[n.Name()] != name })
 		if len(victims) == 0 {

@@ -100,6 +100,8 @@ type Injection struct {
 	Ineffective bool
 	// Control means that the fault's size is 0. It does nothing, and only marks the phases of the run.
 	Control bool
+	// Region is the region that the fault cut off, or "". The paths do not show which of their two sides was meant.
+	Region string
 }
 
 // Requirer is a Fault, Topology or System that needs something which not every machine has. A run

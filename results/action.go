@@ -8,6 +8,8 @@ type Action struct {
 	// Region is the region of the hosts, if the fault was aimed at a region, or if there are several hosts and they
 	// include all nodes of that region.
 	Region string `json:"region,omitempty"`
+	// RegionIsFrom is true if the fault was aimed at the larger side of a partition. Region is then that of From.
+	RegionIsFrom bool `json:"region_is_from,omitempty"`
 	// More is true if the injection also took administrative action on the nodes that it stopped, such as removing them
 	// from the cluster.
 	More bool `json:"more,omitempty"`

@@ -1,6 +1,9 @@
 package history
 
-import "time"
+import (
+	"regexp"
+	"time"
+)
 
 // This file has the events of fault injections and their heals.
 
@@ -16,12 +19,13 @@ type Injection struct {
 	Rate  float64 // the operations per second to which it raises the load; 0 for other faults
 	// Ineffective is true if a condition on which the fault relies did not hold.
 	Ineffective bool
-	Control     bool // the fault's size is 0, so nothing was done
+	Control     bool   // the fault's size is 0, so nothing was done
+	Region      string // that a regional fault cut off; it has no meaning for other faults
 }
 
 // NewInjected records that an injection took effect.
 func NewInjected(i Injection) Event {
-	e := Event{Kind: Injected, Subject: i.Fault, Detail: i.Target, Data: data{
+	e := Event{Kind: Injected, Subject: i.Fault, Detail: i.Target, Region: i.Region, Data: data{
 		"strike": float64(i.Number), "planned_from": i.PlannedFrom.Seconds(),
 		"planned_to": i.PlannedTo.Seconds(), "tries": float64(i.Tries), "took_s": i.Took.Seconds(),
 	}}
@@ -44,8 +48,21 @@ func (e Event) Injection() Injection {
 		Number: n, Fault: e.Subject, Target: e.Detail, Tries: int(e.Data["tries"]),
 		PlannedFrom: seconds(e.Data["planned_from"]), PlannedTo: seconds(e.Data["planned_to"]),
 		Took: max(0, seconds(e.Data["took_s"])), Rate: e.Data["rate_per_s"], Ineffective: e.Data["ineffective"] > 0,
-		Control: e.Data["control"] > 0,
+		Control: e.Data["control"] > 0, Region: e.cutRegion(),
 	}
+}
+
+// formerRegionCut matches the text of a cut region, which is all that older records have of it.
+var formerRegionCut = regexp.MustCompile(`^cut (.+) \([^()]*\) from all others$`)
+
+func (e Event) cutRegion() string {
+	if e.Region != "" {
+		return e.Region
+	}
+	if m := formerRegionCut.FindStringSubmatch(e.Detail); m != nil {
+		return m[1]
+	}
+	return ""
 }
 
 // maxInjection bounds injection numbers. A higher number means that the record is damaged.

@@ -1,19 +1,15 @@
 package history
 
-import (
-	"testing"
+import "testing"
 
-	"github.com/google/go-cmp/cmp"
-)
-
-func TestWhatWasReclaimedIsReadBack(t *testing.T) {
-	verified := func() Event { return NewVerified(0, EndInjected, "n1", "done") }
-	for _, want := range []Reclaimed{{Revisions: new(int64(0))}, {Revisions: new(int64(7))}, {Bytes: new(int64(4096))}} {
-		if diff := cmp.Diff(&want, verified().WithReclaimed(want).Reclaimed()); diff != "" {
-			t.Errorf("(-want, +got):\n%s", diff)
+func TestAnOlderRecordHasTheRegionThatWasCutOff(t *testing.T) {
+	for _, tc := range []struct{ fault, target, want string }{
+		{"cut-region", "cut main (n1, n2 and c1) from all others", "main"},
+		{"cut-region", "cut Paris (north) (n1) from all others", "Paris (north)"},
+		{"lose-region", "killed all of main (n1)", ""},
+	} {
+		if got := NewInjected(Injection{Fault: tc.fault, Target: tc.target}).Injection().Region; got != tc.want {
+			t.Errorf("%s: got %q, want %q", tc.target, got, tc.want)
 		}
-	}
-	if got := verified().WithReclaimed(Reclaimed{}).Reclaimed(); got != nil {
-		t.Errorf("nothing was reclaimed: got %+v, want nil", got)
 	}
 }

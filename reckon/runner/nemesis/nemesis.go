@@ -360,7 +360,7 @@ func (n *Nemesis) recordInjected(s plan.Injection, in reckon.Injection, begun ti
 	n.mu.Unlock()
 	n.Event(history.NewInjected(history.Injection{
 		Number: s.Index, Fault: s.Fault, Target: in.Detail, PlannedFrom: s.From, PlannedTo: s.To, Took: at - begun,
-		Tries: tries, Rate: s.Rate, Ineffective: in.Ineffective, Control: in.Control,
+		Tries: tries, Rate: s.Rate, Ineffective: in.Ineffective, Control: in.Control, Region: in.Region,
 	}).When(at))
 	return at
 }

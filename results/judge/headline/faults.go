@@ -81,6 +81,9 @@ func FaultAction(s *results.Summary, k results.Injection) string {
 // nameAndAction returns the fault's name, and what it did unless the name says so.
 func nameAndAction(s *results.Summary, k results.Injection) (name, did string) {
 	name = faultName(s, k)
+	if hitsRegion(k) && k.Action.RegionIsFrom {
+		return name, targets(s, k, k.Action.From)
+	}
 	if hitsRegion(k) {
 		return name, targets(s, k, k.Action.Hosts)
 	}

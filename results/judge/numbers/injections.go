@@ -146,9 +146,24 @@ func addFaultTargets(r *record, injections []results.Injection, state *faultStat
 			injections[i].Detail = string(action.Kind) + " " + strings.Join(action.Hosts, ", ")
 		}
 	}
+	addCutRegions(r, injections)
 	for i, hosts := range impairedHosts(r) {
 		if i < len(injections) && len(hosts) > 0 {
 			injections[i].LinksOf = hosts
+		}
+	}
+}
+
+// addCutRegions gives each partition the region that its fault was aimed at, which may be the larger side.
+func addCutRegions(r *record, injections []results.Injection) {
+	for _, e := range r.H.Events {
+		i, isNumbered := e.InjectionNumber()
+		if e.Kind != history.Injected || !isNumbered || !injections[i].Has(reckon.Regional) {
+			continue
+		}
+		if action, region := injections[i].Action, e.Injection().Region; action != nil && region != "" {
+			action.Region = region
+			action.RegionIsFrom = r.Info.Regions[action.Hosts[0]] != region
 		}
 	}
 }

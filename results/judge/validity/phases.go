@@ -1,6 +1,7 @@
 package validity
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -185,6 +186,9 @@ func (r *validator) checkPlaces() {
 		if !r.hasValidSubject(e) {
 			r.harnessDefect(Places, "event %q names %q, which the plan does not have", e.Kind, e.Subject)
 		}
+		if e.Region != "" && !slices.Contains(slices.Collect(maps.Values(r.plan.Setting.Regions)), e.Region) {
+			r.harnessDefect(Places, "event %q names the region %q, which the plan does not have", e.Kind, e.Region)
+		}
 		_, given := e.Data["strike"]
 		if n, ok := e.InjectionNumber(); given && (!ok || n >= injections) {
 			r.harnessDefect(Places, "event %q of %q belongs to fault %v of %d",
@@ -207,6 +211,8 @@ func strayField(e history.Event) string {
 		return "a part in a pass"
 	case len(e.Overlay) > 0 && !hasOverlay:
 		return "an overlay"
+	case e.Region != "" && e.Kind != history.Injected:
+		return "a region"
 	}
 	return ""
 }
