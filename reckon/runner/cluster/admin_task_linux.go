@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
@@ -48,6 +49,7 @@ func (t task) verifyHealAsync(verify func(context.Context) (seen string, err err
 	t.Later(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), t.Bound)
 		defer cancel()
+		go t.cancelOnCrash(ctx, cancel)
 		seen, err := verify(ctx)
 		if err != nil {
 			t.Event(history.NewMissed(t.injection.Number(), t.m.Name, err.Error()))
@@ -55,6 +57,19 @@ func (t task) verifyHealAsync(verify func(context.Context) (seen string, err err
 		}
 		t.recordHeal(seen)
 	})
+}
+
+// cancelOnCrash calls cancel once the member's process has ended by itself, because nothing will start it again. It
+// returns when ctx ends.
+func (t task) cancelOnCrash(ctx context.Context, cancel context.CancelFunc) {
+	for !slices.Contains(t.Monitor.Crashed(), t.m.Name) {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(retryInterval):
+		}
+	}
+	cancel()
 }
 
 // answeringPeer returns another member that answers, and the dial function of its host.
