@@ -97,7 +97,7 @@ func TestTheLogOfARealEtcdGivesItsSettings(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", source, err)
 		}
-		want := plan.Flags{"failure-timeout": {"3s"}}
+		want := plan.Flags{"failure-timeout": {"3s"}, nodesFlag: {"1"}}
 		for name, value := range shownSettings {
 			if name != electionSetting && name != preVoteSetting {
 				want["etcd-flag"] = append(want["etcd-flag"], name+"="+value)
@@ -120,6 +120,39 @@ func TestTheLogOfARealEtcdGivesItsSettings(t *testing.T) {
 	}
 }
 
+func TestANoteExplainsTheSizeOfARunOfOneMembersFile(t *testing.T) {
+	const (
+		start  = `{"caller":"a/b.go:1","msg":"starting an etcd server","name":"a"}` + "\n"
+		voters = `{"caller":"a/b.go:1","msg":"1 switched to configuration voters=(%s)"}` + "\n"
+		first  = "may be the first of several, so the run has 3 nodes; for a single node, add --number-nodes 1"
+	)
+	for file, want := range map[string]string{
+		start + fmt.Sprintf(voters, "1"):               "so the run has one node",
+		start + fmt.Sprintf(voters+voters, "1 2", "1"): "but names more, so the run has 3 nodes",
+		start:                                   first,
+		"initial-cluster: a=u":                  first,
+		"name: a":                               first,
+		"name: a\ninitial-cluster: a=u,b=u,c=u": "",
+		"max-wals: 3":                           "",
+	} {
+		e := &etcd{preVote: true, configFile: filepath.Join(t.TempDir(), "config")}
+		if err := os.WriteFile(e.configFile, []byte(file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, _, imported, err := e.ImportFlags(plan.Flags{configFlag: {e.configFile}}, plan.ImportTarget{Nodes: 3})
+		if err != nil {
+			t.Fatal(err)
+		}
+		notes := slices.DeleteFunc(imported.Notes, func(n string) bool { return !strings.Contains(n, "the run has") })
+		if got := strings.Join(notes, ""); !strings.Contains(got, want) {
+			t.Errorf("%q: got %q, want %q", file, got, want)
+		}
+		if want == "" && len(notes) > 0 {
+			t.Errorf("%q: got %q, want no note on the size", file, notes)
+		}
+	}
+}
+
 func TestALogGivesTheClusterItsSizeAndTLS(t *testing.T) {
 	entry := func(text string) string { return `{"level":"info","caller":"a/b.go:1","msg":"` + text + "}\n" }
 	started := func(name, fields string) string {
@@ -136,6 +169,17 @@ func TestALogGivesTheClusterItsSizeAndTLS(t *testing.T) {
 		{started("a", five) + voters("") + voters("1 2 3 4 5") + voters("1 2"), "", "etcd --number-nodes=2"},
 		{started("a", five) + voters("1 2"), "", "etcd --number-nodes=2"},
 		{started("a", "") + voters("") + voters("1 2"), "", "etcd --number-nodes=2"},
+		{started("a", "") + voters("") + voters("1"), "", "etcd --number-nodes=1"},
+		{started("a", `,"initial-cluster":"a=u,a=v"`) + voters("1"), "", "etcd --number-nodes=1"},
+		{started("a", "") + voters("1"), "--number-nodes=3", "etcd --number-nodes=3"},
+		{started("a", `,"initial-cluster":"a=u"`), "", "etcd"},
+		{started("a", five) + voters("") + voters("1"), "", "etcd --number-nodes=5"},
+		{started("a", five) + started("a", "") + voters("1"), "", "etcd"},
+		{started("a", "") + voters("1 2 3") + voters("1"), "", "etcd"},
+		{started("a", "") + voters("1) learners=(2"), "", "etcd"},
+		{started("a", "") + started("b", "") + voters("1"), "", "etcd"},
+		{started("a", "") + voters("1") + entry(`added remote peer","remote-peer-id":"2"`), "", "etcd"},
+		{entry(`Running: ","args":["etcd","--initial-cluster=a=u,b=u,c=u"]`) + started("a", "") + voters("1"), "", "etcd"},
 		{voters("1a 2b") + started("a", ""), "", "etcd"},
 		{started("a", "") + started("b", "") + started("c", "") + started("d", ""), "", "etcd --number-nodes=4"},
 		{started("c", `,"max-wals":7`) + started("a", "") + started("b", ""), "", "etcd n3:max-wals=7"},

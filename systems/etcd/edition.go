@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -214,7 +213,7 @@ var undefinedFlag = regexp.MustCompile(`(?m)^flag provided but not defined: -+(\
 // probeFlags has the program parse its command line, followed by --version so that it exits at once. An unknown flag is
 // tried again under its other name, or reported as an error.
 func (e *etcd) probeFlags(ctx context.Context, member string) error {
-	one := reckon.Member{Name: cmp.Or(member, "any"), Addr: netip.AddrFrom4([4]byte{127, 0, 0, 1}), Dir: "/"}
+	one := standInMember(cmp.Or(member, "any"))
 	for {
 		args := e.Command(one, []reckon.Member{one}).Args[1:]
 		out, err := runProgram(ctx, e.program.Path, append(args, "--version")...)

@@ -207,7 +207,7 @@ var _ reckon.Validator = (*etcd)(nil)
 func (e *etcd) Validate(s reckon.Setting) error {
 	return cmp.Or(
 		e.keepalive.validate(), e.users.validate(s), e.tls.validate(s), e.checkEdition(), e.checkElectionTimeout(),
-		e.checkMembers(s.Nodes), e.checkFlags(), e.checkNewSettings(), e.checkCipherSuites(),
+		e.checkMembers(s.Nodes), e.checkFlags(), e.checkNewSettings(), e.checkCipherSuites(), e.checkStarts(s.Nodes),
 		e.checkDataSource(s), checkEnviron(os.Environ()), e.tls.checkRoundTrips(s),
 	)
 }

@@ -13,11 +13,13 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdmain"
 
 	"github.com/reckon-bench/reckon/systems"
+	"github.com/reckon-bench/reckon/systems/etcd"
 	"github.com/reckon-bench/reckon/systems/etcd/trace"
 )
 
 func init() {
 	systems.BuiltInEtcd = etcdMain
+	etcd.ValidateBuiltIn = validate
 	systems.BuiltInTools = map[string]func(){"etcdctl": ctlv3.MustStart, "etcdutl": etcdutlMain}
 }
 

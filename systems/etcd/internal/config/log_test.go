@@ -141,7 +141,7 @@ func TestTheLastStartIsThatWithTheLatestTime(t *testing.T) {
 	packaged := withPrefix("h etcd[1]: ", withTime("09:00:00Z",
 		argumentsEntry("")+startEntry("default", `"initial-cluster":"default=u"`)))
 	checkLog(t, "a former member", joined+packaged, "initial-cluster=b=u")
-	later := withPrefix("h etcd[3]: ", withTime("11:00:00Z", argumentsEntry("--max-wals 3")+startEntry("c")))
+	later := withPrefix("h etcd[3]: ", withTime("11:00:00Z", argumentsEntry("--name c --max-wals 3")+startEntry("c")))
 	checkLog(t, "a later member", later+joined, "initial-cluster=b=u | max-wals=3")
 }
 
@@ -198,6 +198,67 @@ func TestALogSaysWhatItCannotShow(t *testing.T) {
 		"2026-03-02 10:00:00.000002 I | etcdmain: etcd Version: 3.4.9\n",
 	} {
 		checkLog(t, log, log, `error: it is a log without the line "starting an etcd server"...`)
+	}
+}
+
+func TestTheConsoleFormatIsReadWithSpacesForTabs(t *testing.T) {
+	const log = "2026-03-02T10:00:01.000Z\tinfo\ta/b.go:1\tRunning: \t" +
+		`{"args": ["etcd", "--cipher-suites", "a        b"]}` + "\n" +
+		"2026-03-02T10:00:02.000Z\tinfo\ta/b.go:1\t" + startMessage + "\t" + `{"name": "default"}` + "\n" +
+		"2026-03-02T10:00:03.000Z\tinfo\traft\tv3@v3.6.0/raft.go:1\t1f " + votersMessage + "(1 2)\n"
+	for _, tab := range []string{"\t", "        ", "  "} {
+		for _, prefix := range []string{"", "Mar 02 10:00:SS host etcd[41]: "} {
+			spaced := withPrefix(prefix, strings.ReplaceAll(log, "\t", tab))
+			checkLog(t, prefix+tab, spaced, "cipher-suites=a        b")
+			if c, _ := ParseLog(strings.NewReader(spaced), knownFlags()); c.Voters != 2 {
+				t.Errorf("%q: got %d voters, want 2", prefix+tab, c.Voters)
+			}
+		}
+	}
+}
+
+func TestATemporaryEtcdIsSkipped(t *testing.T) {
+	voters := func(ids string) string { return entry("1 "+votersMessage+"("+ids+")", `"a":1`) }
+	member := wholeStart + voters("1 2 3")
+	for _, dir := range []string{"/var/lib/rancher/rke2/server/db/etcd-tmp", "/k3s/server/db/tmp-etcd"} {
+		temporary := startEntry("default", `"data-dir":"`+dir+`"`, `"snapshot-count":9`) + voters("1")
+		for _, log := range []string{temporary + member, member + temporary} {
+			checkLog(t, dir, log, wholeSettings)
+			if c, _ := ParseLog(strings.NewReader(log), knownFlags()); c.Voters != 3 {
+				t.Errorf("%s: got %d voters, want 3", dir, c.Voters)
+			}
+		}
+		checkLog(t, "alone", temporary, "error: it has only the temporary etcd...")
+	}
+}
+
+func TestALogThatMayLackTheVariablesGetsAWarning(t *testing.T) {
+	const (
+		warning  = " | it may lack the ETCD_* variables..."
+		defaults = `"election-timeout":"1s","max-wals":5,"feature-gates":""`
+		gate     = `"feature-gates":"A=true"`
+	)
+	for _, tc := range []struct{ arguments, name, fields, want string }{
+		{"", "default", defaults, "election-timeout=1000"},
+		{"--log-outputs stderr", "default", defaults, "election-timeout=1000 log-outputs=stderr"},
+		{"--heartbeat-interval 75", "default", `"election-timeout":"975ms"`, "election-timeout=980 heartbeat-interval=75"},
+		{"--experimental-a", "default", gate, "experimental-a=true"},
+
+		{"", "a", defaults, "election-timeout=1000" + warning},
+		{"--name a", "a", gate, "feature-gates=A=true" + warning},
+		{"--name a", "a", `"max-wals":7`, "max-wals=7" + warning},
+		{"--name a", "a", `"election-timeout":"5s"`, "election-timeout=5000" + warning},
+		{"--log-outputs stderr,f", "default", defaults, "election-timeout=1000 log-outputs=stderr,f" + warning},
+	} {
+		checkLog(t, tc.arguments+" "+tc.fields, argumentsEntry(tc.arguments)+startEntry(tc.name, tc.fields), tc.want)
+	}
+}
+
+func TestALineBeyondTheLimitIsRefused(t *testing.T) {
+	line := io.LimitReader(&repeated{text: strings.Repeat("x", 4096)}, maxLineBytes+1)
+	_, err := ParseLog(io.MultiReader(strings.NewReader(wholeStart), line), knownFlags())
+	if want := "line 5: longer than 64 MiB"; !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("got %v, want %s", err, want)
 	}
 }
 

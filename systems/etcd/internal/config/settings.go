@@ -44,6 +44,17 @@ func findSetting(all []Setting, name string) Setting {
 	return Setting{Name: name, Values: []string{""}}
 }
 
+// CountMembers returns the number of names in a value of initial-cluster.
+func CountMembers(cluster string) int {
+	names := map[string]bool{}
+	for member := range strings.SplitSeq(cluster, ",") {
+		if name, _, ok := strings.Cut(member, "="); ok {
+			names[strings.TrimSpace(name)] = true
+		}
+	}
+	return len(names)
+}
+
 // A start is one command that starts etcd, or what stands for it in a file without commands.
 type start struct {
 	variables variables
