@@ -35,6 +35,8 @@ func Differences(a, b Run) (all []string) {
 		case fileA.Name != "" && fileB.Name != "" && fileA.Name != fileB.Name:
 			all = append(all, fmt.Sprintf("%s: %s, now %s", shown, fileA.Name, fileB.Name))
 		case !known || (before == y[name] && !editedFile):
+		case fileB.Name != "" && hashB != "" && hashA == hashB:
+			all = append(all, fmt.Sprintf("reckon's reading of %s (%s)", fileB.Name, shown))
 		case fileB.Name != "":
 			all = append(all, fmt.Sprintf("the content of %s (%s)", fileB.Name, shown))
 		default:
