@@ -155,7 +155,9 @@ func TestLostPingsAreCounted(t *testing.T) {
 			windows + "Reply from 192.0.2.9: Destination host unreachable.\n" +
 				"Sent = 2, Received = 2, Lost = 0 (0% loss),\n", "", "50% of the pings",
 		},
-		"macOS":            {replies(0, 1, 1) + "Request timeout for icmp_seq 2\n" + replies(3, 3, 1), "", "25% of the pings"},
+		"macOS": {
+			replies(0, 1, 1) + "Request timeout for icmp_seq 2\n" + replies(3, 3, 1), "", "25% of the pings",
+		},
 		"shortened":        {replies(1, 10, 1) + "...\n" + replies(991, 1000, 1), "", refused},
 		"thinned":          {replies(1, 991, 10), "", refused},
 		"thinned, summary": {replies(1, 991, 10) + summary(1000, 1000), "", none},

@@ -179,7 +179,10 @@ func TestALogGivesTheClusterItsSizeAndTLS(t *testing.T) {
 		{started("a", "") + voters("1) learners=(2"), "", "etcd"},
 		{started("a", "") + started("b", "") + voters("1"), "", "etcd"},
 		{started("a", "") + voters("1") + entry(`added remote peer","remote-peer-id":"2"`), "", "etcd"},
-		{entry(`Running: ","args":["etcd","--initial-cluster=a=u,b=u,c=u"]`) + started("a", "") + voters("1"), "", "etcd"},
+		{
+			entry(`Running: ","args":["etcd","--initial-cluster=a=u,b=u,c=u"]`) + started("a", "") + voters("1"),
+			"", "etcd",
+		},
 		{voters("1a 2b") + started("a", ""), "", "etcd"},
 		{started("a", "") + started("b", "") + started("c", "") + started("d", ""), "", "etcd --number-nodes=4"},
 		{started("c", `,"max-wals":7`) + started("a", "") + started("b", ""), "", "etcd n3:max-wals=7"},

@@ -241,7 +241,10 @@ func TestALogThatMayLackTheVariablesGetsAWarning(t *testing.T) {
 	for _, tc := range []struct{ arguments, name, fields, want string }{
 		{"", "default", defaults, "election-timeout=1000"},
 		{"--log-outputs stderr", "default", defaults, "election-timeout=1000 log-outputs=stderr"},
-		{"--heartbeat-interval 75", "default", `"election-timeout":"975ms"`, "election-timeout=980 heartbeat-interval=75"},
+		{
+			"--heartbeat-interval 75", "default", `"election-timeout":"975ms"`,
+			"election-timeout=980 heartbeat-interval=75",
+		},
 		{"--experimental-a", "default", gate, "experimental-a=true"},
 
 		{"", "a", defaults, "election-timeout=1000" + warning},
