@@ -327,6 +327,9 @@ func (r *Run) stopObservers(run context.Context) error {
 func (r *Run) settleProgress(begun, timeout time.Duration) string {
 	awaited := cmp.Or(strings.Join(r.Monitor.NotServing(begun), ", "), "a stable leader")
 	waited := (r.Journal.Clock.Now() - begun).Round(time.Second)
+	if waited > timeout { // the wait for the cluster is over, and each verification has a limit of its own
+		return "settle: waiting for the last heals to be verified"
+	}
 	return fmt.Sprintf("settle: waiting for %s, %v of at most %v", awaited, waited, timeout)
 }
 
