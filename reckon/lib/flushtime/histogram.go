@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/prometheus/common/expfmt"
-	"github.com/prometheus/common/model"
 )
 
 const metric = "etcd_disk_wal_fsync_duration_seconds"
@@ -47,37 +45,67 @@ func ReadHistogram(metrics, name, event string) (d Distribution, err error) {
 	return d, nil
 }
 
+// A bucketLine is one cumulative count of a histogram.
+type bucketLine struct {
+	le    string // the bound, as it is written
+	count float64
+}
+
+// These match a sample's labels, value and optional timestamp, and the bound among its labels. Prometheus's own parser
+// would link protobuf into everything that imports package link.
+var (
+	sampleFields = regexp.MustCompile(`^\s*\{((?:\s*\w+\s*=\s*"(?:[^"\\]|\\.)*"\s*,?)*)\s*\}\s*(\S+)(?:\s+-?\d+)?$`)
+	boundLabel   = regexp.MustCompile(`(?:^|,)\s*le\s*=\s*"([^"]*)"`)
+)
+
+// readBuckets returns the lines of one metric, and ignores all others.
+func readBuckets(metrics, bucketMetric string) (all []bucketLine, err error) {
+	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(metrics), "\n")
+	for i, line := range lines {
+		rest, hasPrefix := strings.CutPrefix(strings.TrimSpace(line), bucketMetric)
+		if !hasPrefix || strings.HasPrefix(rest, "_") {
+			continue
+		}
+		b, ok := parseBucket(rest)
+		if !ok {
+			return nil, fmt.Errorf(`line %d: want %s{le="SECONDS"} COUNT`, i+1, bucketMetric)
+		}
+		all = append(all, b)
+	}
+	return all, nil
+}
+
+// parseBucket reads what follows the metric's name.
+func parseBucket(text string) (b bucketLine, ok bool) {
+	fields := sampleFields.FindStringSubmatch(text)
+	if fields == nil {
+		return b, false
+	}
+	bound := boundLabel.FindStringSubmatch(fields[1])
+	count, err := strconv.ParseFloat(fields[2], 64)
+	if bound == nil || err != nil {
+		return b, false
+	}
+	return bucketLine{le: bound[1], count: count}, true
+}
+
 // cumulativeCounts returns how many events took at most each bound, in seconds.
 func cumulativeCounts(metrics, bucketMetric string) (map[float64]uint64, error) {
-	var lines strings.Builder
-	for line := range strings.Lines(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(metrics)) {
-		if line = strings.TrimSpace(line); strings.HasPrefix(line, bucketMetric) {
-			lines.WriteString(line)
-		}
-		lines.WriteByte('\n') // so that the parser's line numbers are those of the file
-	}
-	parser := expfmt.NewTextParser(model.UTF8Validation)
-	families, err := parser.TextToMetricFamilies(strings.NewReader(lines.String()))
+	buckets, err := readBuckets(metrics, bucketMetric)
 	if err != nil {
-		return nil, errors.New(err.Error()) // a flag shows only the innermost error
+		return nil, err
 	}
-	samples := families[bucketMetric].GetMetric()
-	if len(samples) == 0 {
+	if len(buckets) == 0 {
 		return nil, errors.New("these metrics have no " + bucketMetric + "; want those of an etcd member")
 	}
 	counts, linesOfBound := map[float64]uint64{}, map[float64]int{}
-	for _, sample := range samples {
-		le := ""
-		for _, label := range sample.GetLabel() {
-			if label.GetName() == model.BucketLabel {
-				le = label.GetValue()
-			}
-		}
+	for _, b := range buckets {
+		le := b.le
 		bound, err := strconv.ParseFloat(le, 64)
 		if err != nil || !(bound > 0 && (bound <= maxTime.Seconds() || math.IsInf(bound, 1))) {
 			return nil, fmt.Errorf("le=%.40q: want seconds, above 0 and at most %v, or +Inf", le, maxTime.Seconds())
 		}
-		count := sample.GetUntyped().GetValue()
+		count := b.count
 		if !(count >= 0 && count <= float64(maxCount-counts[bound])) || count != math.Trunc(count) {
 			return nil, fmt.Errorf("le=%.40q has the value %v; want the counts that /metrics prints, not a rate",
 				le, count)
