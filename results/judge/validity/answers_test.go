@@ -64,6 +64,23 @@ func TestAnsweredWithoutALeader(t *testing.T) {
 	}
 }
 
+// A member may lead a term between two polls, and answer in it.
+func TestASkippedTermMayHaveHadALeader(t *testing.T) {
+	for nextTerm, want := range map[uint64]bool{3: true, 4: false} {
+		events := []history.Event{
+			history.NewLeads("n1", 2).When(0), history.NewHeld(0, "n1", history.Dead).When(time.Second),
+			history.NewLeads("n2", nextTerm).When(3 * time.Second),
+		}
+		r := asked(events, history.Op{
+			Member: "n3", Outcome: history.OK, Call: 2 * time.Second, Return: 2100 * time.Millisecond,
+		})
+		r.checkResponses()
+		if got := len(r.violations) > 0; got != want {
+			t.Errorf("the next term is %d: got the violations %v, want any: %t", nextTerm, r.violations, want)
+		}
+	}
+}
+
 // A value that is written twice may be read between the two.
 func TestWrittenAgain(t *testing.T) {
 	put := func(at time.Duration) history.Op {
