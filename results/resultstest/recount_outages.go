@@ -52,11 +52,20 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 		return c.unanswered(member)
 	}
 	clients := c.clientsOf(wanted)
-	all, floor = c.underserved(load, c.servedAnswers(clients))
+	cuts := c.servedAnswers(clients)
+	all, floor = c.underserved(load, cuts)
+	someWereServed := func(a away) bool { return c.hitMinority(a, wanted) || c.sparedSome(a, clients) }
 	for i, a := range all {
-		all[i].outage = a.outage && !c.hitMinority(a, wanted) && !c.sparedSome(a, clients)
+		all[i].outage = a.outage && !someWereServed(a)
 	}
-	return all, floor
+	return joinPieces(all, load, func(between away) bool {
+		for at, isCut := range cuts {
+			if isCut && between.from <= at && at <= between.to {
+				return true
+			}
+		}
+		return someWereServed(between)
+	}), floor
 }
 
 // replied reports whether the store carried the operation out, or said that its lease is gone.

@@ -23,6 +23,9 @@
 //   - Nothing was acknowledged for half a second, or half of its operations failed: slow is not down. Silence that the
 //     links' round trips explain does not count (see Config).
 //
+// Two outages are one if together they lost half of their operations, and no ten in a row were answered between them.
+// The operations between them count too.
+//
 // Clients may leave a member that does not answer. So a member is judged in another way: it is down from its last
 // answer to its next one, if it failed to answer in between.
 //
