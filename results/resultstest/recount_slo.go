@@ -2,7 +2,6 @@ package resultstest
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -88,67 +87,4 @@ func (c *recount) shares() {
 		}
 	}
 	c.is("the limit of a good operation", c.s.Degradation.Limit, millis(c.limit))
-}
-
-// windows recounts degradation: it walks from the fault over windows of one second.
-func (c *recount) windows() {
-	d := c.s.Degradation
-	if d == nil || !c.faulty || c.injectedAt >= c.end {
-		return
-	}
-	rated := c.rated()
-	share := func(from, to time.Duration) (float64, bool) {
-		withinSLO, n := 0, 0
-		for _, o := range rated {
-			due := o.Due
-			if due < c.injectedAt && c.phase(o) != 0 {
-				due = c.injectedAt // it was under way as the fault began
-			}
-			if due < from || due >= to {
-				continue
-			}
-			if n++; c.isWithinSLO(o) {
-				withinSLO++
-			}
-		}
-		return float64(withinSLO) / float64(n), n > 0
-	}
-	lowest, earlyOutages := 1.0, c.outagesBeforeFault()
-	down := func(from, to time.Duration) bool {
-		return slices.ContainsFunc(earlyOutages, func(a away) bool { return a.from < to && a.to > from })
-	}
-	for to := c.injectedAt; to-time.Second >= c.start; to -= time.Second {
-		if x, any := share(to-time.Second, to); any && !down(to-time.Second, to) {
-			lowest = min(lowest, x)
-		}
-	}
-	if x, any := share(c.start, c.injectedAt); c.injectedAt-c.start < time.Second && any && !down(c.injectedAt-time.Second, c.injectedAt) {
-		lowest = x
-	}
-	if d.Lowest == nil || c.injectedAt-c.start < 100*time.Second && math.Abs(*d.Lowest-lowest) > 1e-5 {
-		c.wrong = append(c.wrong, fmt.Sprintf("the lowest share before the fault is %v, recounted %v", d.Lowest, lowest))
-		return
-	}
-	if c.same("the time degraded is known", d.Degraded != nil, *d.Lowest >= 0.5); d.Degraded == nil {
-		return
-	}
-	var degraded, lost float64
-	from, to := -1.0, -1.0
-	for at := c.injectedAt; at < c.end; at += time.Second {
-		width := min(time.Second, c.end-at)
-		if x, any := share(at, at+time.Second); any && x < *d.Lowest-1e-6 {
-			degraded, lost = degraded+millis(width), lost+(*d.Lowest-x)*width.Seconds()
-			to = c.seconds(at + width)
-			if from < 0 {
-				from = c.seconds(at)
-			}
-		}
-	}
-	c.is("degraded_ms", *d.Degraded, degraded)
-	c.is("lost_s", *d.Lost, lost)
-	c.same("a degraded window", d.From != nil, from >= 0)
-	if d.From != nil && d.To != nil {
-		c.is("degradation from", *d.From, from)
-		c.is("degradation to", *d.To, to)
-	}
 }

@@ -2,7 +2,6 @@ package numbers
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -11,9 +10,6 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/outage"
 )
-
-// sloWindow is the length of the windows in which the share of operations within SLO is measured.
-const sloWindow = time.Second
 
 // minBaseline is the lowest share within SLO that is a baseline. A store that already missed the SLO for most
 // operations has little left to lose, so its time degraded is unknown.
@@ -58,63 +54,76 @@ func measureDegradation(
 	return d
 }
 
-// addDegradedPeriod compares the one-second windows since the fault with those before it, and sets when and by how much
-// they were worse. Windows are counted from the fault in both directions. A partial window before the fault counts only
-// if there is no whole one.
+// addDegradedPeriod compares the share within SLO around each instant since the fault with its level before, and sets
+// when and by how much it was lower. An operation counts when it was due, or when the fault caught it in flight.
 func addDegradedPeriod(
 	r *record, window faultWindow, avail *availability, outcomes *opOutcomes, d *results.Degradation,
 	limit time.Duration,
 ) {
-	before, after := map[int]*results.Share{}, map[int]*results.Share{}
+	before := &sloSeries{end: window.FaultFrom}
+	since := &sloSeries{end: r.LoadEnd}
 	for i, o := range r.sloOps(limit) {
-		windows, k := after, int(max(0, o.Due-window.FaultFrom)/sloWindow)
 		if window.phaseOf(o.Due, o.Return) == Before {
-			windows, k = before, int((window.FaultFrom-o.Due-1)/sloWindow)
+			before.add(o.Due, outcomes.withinSLO(i, o, limit))
+		} else {
+			since.add(max(o.Due, window.FaultFrom), outcomes.withinSLO(i, o, limit))
 		}
-		if windows[k] == nil {
-			windows[k] = &results.Share{}
-		}
-		outcomes.countInShare(windows[k], i, o, limit)
 	}
-	baseline := baselineShare(r, window, avail, before)
+	before.sort()
+	since.sort()
+	baseline := baselineShare(before, r.measuredFrom(), avail.outagesBeforeFault())
 	d.Lowest = new(stats.Round(baseline, 6))
 	if baseline < minBaseline {
 		return
 	}
-	var degraded, lost float64 // seconds
-	for _, k := range slices.Sorted(maps.Keys(after)) {
-		ratio := float64(after[k].WithinSLO) / float64(after[k].Offered)
-		from := window.FaultFrom + time.Duration(k)*sloWindow
-		to := min(from+sloWindow, r.LoadEnd)
-		if ratio >= baseline || to <= from {
+	var degraded time.Duration
+	var lost float64 // seconds
+	var extent Span
+	for step, share := range since.shares(Span{From: window.FaultFrom, To: r.LoadEnd}) {
+		if share >= baseline {
 			continue
 		}
-		degraded += (to - from).Seconds()
-		lost += (baseline - ratio) * (to - from).Seconds()
-		if d.From == nil {
-			d.From = new(r.Since(from))
+		if degraded == 0 {
+			extent.From = step.From
 		}
-		d.To = new(r.Since(to))
+		extent.To = step.To
+		degraded += step.To - step.From
+		lost += (baseline - share) * (step.To - step.From).Seconds()
 	}
-	d.Degraded = new(stats.Round(1e3*degraded, 3))
+	if degraded > 0 {
+		d.From = new(r.Since(extent.From))
+		d.To = new(r.Since(extent.To))
+	}
+	d.Degraded = new(human.Millis(degraded))
 	d.Lost = new(stats.Round(lost, 6))
 }
 
-// baselineShare returns the first percentile of the shares within SLO in the windows before the fault, or 1 if there
-// are none. The windows are numbered backwards from the fault. Those that overlap an outage are ignored.
-func baselineShare(r *record, window faultWindow, avail *availability, windows map[int]*results.Share) float64 {
-	wholeWindows, outages := int((window.FaultFrom-r.measuredFrom())/sloWindow), avail.outagesBeforeFault()
-	var shares []float64
-	for k, s := range windows {
-		to := window.FaultFrom - time.Duration(k)*sloWindow
-		down := slices.ContainsFunc(outages, func(o outage.Stretch) bool { return o.From < to && to-sloWindow < o.To })
-		if !down && (k < wholeWindows || wholeWindows == 0) {
-			shares = append(shares, float64(s.WithinSLO)/float64(s.Offered))
+// baselineShare returns the first percentile of the shares within SLO in the windows of a series that begins at start,
+// or 1 if there are none. It ignores those that overlap an outage. A series that is shorter than a window counts as one.
+func baselineShare(before *sloSeries, start time.Duration, outages []outage.Stretch) float64 {
+	const half = sloWindow / 2
+	var centres []Span
+	for _, o := range outages {
+		centres = append(centres, Span{From: start + half, To: o.From - half})
+		start = o.To
+	}
+	centres = append(centres, Span{From: start + half, To: before.end - half})
+	if len(outages) == 0 && before.end-start <= sloWindow {
+		centres = []Span{{From: before.end - half, To: before.end}}
+	}
+	timeAt := map[float64]time.Duration{} // by share
+	var total, lower time.Duration
+	for _, span := range centres {
+		for step, share := range before.shares(span) {
+			timeAt[share] += step.To - step.From
+			total += step.To - step.From
 		}
 	}
-	if len(shares) == 0 {
-		return 1
+	for _, share := range slices.Sorted(maps.Keys(timeAt)) {
+		lower += timeAt[share]
+		if 100*lower >= total {
+			return share
+		}
 	}
-	slices.Sort(shares)
-	return shares[max(0, int(math.Ceil(0.01*float64(len(shares))))-1)]
+	return 1
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
-	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/outage"
 )
 
@@ -70,12 +69,13 @@ func TestDegradedPeriod(t *testing.T) {
 		want          []float64 // the baseline, from, to, degraded and lost
 	}{
 		{"unaffected", "4444", 0, 2, []float64{1, 0, 0}},
-		{"two windows", "434132", 0, 2, []float64{0.75, 3, 6, 2000, 0.75}},
-		{"half is a baseline", "21", 0, 1, []float64{0.5, 1, 2, 1000, 0.25}},
-		{"less is none", "10", 0, 1, []float64{0.25}},
-		{"a partial window before", "040", -0.5, 1.5, []float64{1, 1.5, 2.5, 1000, 1}},
-		{"only a partial window", "21", -0.5, 0.5, []float64{0.5, 0.5, 1.5, 1000, 0.25}},
-		{"a partial window at the end", "40", 18.5, 19.5, []float64{1, 19.5, 20, 500, 0.5}},
+		{"a second without answers", "44044", 0, 1, []float64{1, 1.5, 3.25, 1750, 1}},
+		{"from the fault on", "4044", 0, 1, []float64{1, 1, 2.25, 1250, 0.875}},
+		{"one miss", "44344", 0, 1, []float64{1, 2.25, 3.25, 1000, 0.25}},
+		{"as before", "33333", 15, 17, []float64{0.75, 0, 0}},
+		{"less than half is no baseline", "110", 0, 2, []float64{0.25}},
+		{"less than a window before", "20", 0.1, 1, []float64{0.5, 1, 2.35, 1350, 0.675}},
+		{"until the end", "440", 17, 18, []float64{1, 18.5, 20, 1500, 1.125}},
 	} {
 		var ops []history.Op
 		for i, answered := range tc.windows {
@@ -95,18 +95,36 @@ func TestDegradedPeriod(t *testing.T) {
 	}
 }
 
-// The fault acts at 5 s, and the floor is 1 s. Window 0 is from 4 to 5 s.
-func TestBaselineIgnoresEarlierOutages(t *testing.T) {
-	windows := map[int]*results.Share{
-		0: {WithinSLO: 7, Offered: 10}, 1: {WithinSLO: 6, Offered: 10}, 2: {WithinSLO: 8, Offered: 10},
+// Three seconds of misses cost the same wherever the first fault lies.
+func TestTimeDegradedDependsOnNoGrid(t *testing.T) {
+	ops := slices.Concat(steady(okWrite, 0, 10, 0.1, 0.01), steady(lostWrite, 10, 13, 0.1, 0.01),
+		steady(okWrite, 13, 20, 0.1, 0.01))
+	for _, fault := range []float64{0.5, 3, 3.25, 7.95, 9.5} {
+		r := readingOf(Info{}, ops, faultEvents(0, fault, 15)...)
+		d := measureDegradation(r.record, r.faultWindow, r.availability, r.opOutcomes, time.Second, "")
+		expect(t, fmt.Sprint("a fault at ", fault), *d.Degraded, 3900)
 	}
-	for at, want := range map[[2]float64]float64{{3, 4}: 0.7, {3, 4.5}: 0.8, {2, 3}: 0.6, {4.5, 6}: 0.6, {1, 6}: 1} {
+}
+
+// seriesOf returns a series of ten operations a second, of which those in the spans miss the SLO.
+func seriesOf(length int, missed ...[2]float64) *sloSeries {
+	s := &sloSeries{end: instant(float64(length))}
+	for i := range 10 * length {
+		at := float64(i)/10 + 0.05
+		s.add(instant(at), !slices.ContainsFunc(missed, func(m [2]float64) bool { return m[0] < at && at < m[1] }))
+	}
+	return s
+}
+
+// The fault acts at 5 s, and the floor is 1 s.
+func TestBaselineIgnoresEarlierOutages(t *testing.T) {
+	before := seriesOf(5, [2]float64{0.4, 0.6}, [2]float64{2.3, 2.7}, [2]float64{4.2, 4.5})
+	for at, want := range map[[2]float64]float64{{2, 3}: 0.7, {2, 4.5}: 0.8, {1, 1.5}: 0.6, {4.5, 6}: 0.6, {0.5, 6}: 1} {
 		r := readingOf(Info{}, nil, faultEvents(0, 5, 10)...)
 		r.cachedService = &outage.Parts{All: outage.Part{Service: outage.Service{
 			Floor: time.Second, Outages: []outage.Stretch{{From: instant(at[0]), To: instant(at[1])}},
 		}}}
-		expect(t, fmt.Sprint("an outage in ", at),
-			baselineShare(r.record, r.faultWindow, r.availability, windows), want)
+		expect(t, fmt.Sprint("an outage in ", at), baselineShare(before, instant(0), r.outagesBeforeFault()), want)
 		expect(t, fmt.Sprint(at, " precedes the fault"), len(r.outagesBeforeFault()) == 1, at[0] < 4.5)
 	}
 }
@@ -149,12 +167,9 @@ func TestMemberWithMostUnansweredOperationsAfterTheHeal(t *testing.T) {
 	}
 }
 
-// Of 200 windows, the second lowest share is the first percentile.
+// One miss lowers the share for a second.
 func TestBaselineIsTheFirstPercentile(t *testing.T) {
-	windows := map[int]*results.Share{}
-	for k := range 200 {
-		windows[k] = &results.Share{WithinSLO: k, Offered: 200}
+	for length, want := range map[int]float64{90: 0.9, 110: 1} {
+		expect(t, fmt.Sprint(length, " s"), baselineShare(seriesOf(length, [2]float64{5, 5.1}), instant(0), nil), want)
 	}
-	window, avail := faultWindow{FaultFrom: 200 * time.Second}, &availability{cachedService: &outage.Parts{}}
-	expect(t, "baseline", baselineShare(&record{}, window, avail, windows), 0.005)
 }

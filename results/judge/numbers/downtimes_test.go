@@ -306,7 +306,7 @@ func TestBadBeginning(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	d := NewReading(h, Info{Duration: end, ElectionTimeout: time.Second, OpTimeout: 5 * time.Second}).Numbers().Degradation
-	if d.Limit != 1000 || d.Basis != "election timeout" || *d.Lowest != 1 || *d.Degraded != 2000 {
+	if d.Limit != 1000 || d.Basis != "election timeout" || *d.Lowest != 1 || *d.Degraded != 2490 {
 		t.Errorf("good is within %v ms (%s); below %v, for %v ms", d.Limit, d.Basis, *d.Lowest, *d.Degraded)
 	}
 }

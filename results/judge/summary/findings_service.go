@@ -13,13 +13,13 @@ const minSLOMisses = 5
 
 // Service counts as degraded for at least minDegradedMillis, and at these shares within SLO or lower ones.
 const (
-	minDegradedMillis = 1000
+	minDegradedMillis = 500
 	maxRatioDuring    = 0.99
 	maxRatioAfter     = 0.95
 )
 
-// degradedService returns the share of operations within SLO, if service was degraded for a second or more. It covers
-// the time under the faults, and the time after both the faults and the last outage of all operations.
+// degradedService returns the share of operations within SLO, if service was degraded for half a second or more. It
+// covers the time under the faults, and the time after both the faults and the last outage of all operations.
 func degradedService(s *results.Summary, r reading, f results.Findings) *results.DegradedService {
 	d := s.Degradation
 	if d == nil || d.Degraded == nil || *d.Degraded < minDegradedMillis {

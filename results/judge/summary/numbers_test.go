@@ -249,7 +249,7 @@ func TestOutageOfAPinnedClient(t *testing.T) {
 		near(t, p.Name+" reads", p.Reads.Length, 13280)
 	}
 	near(t, "c1", partNamed(t, s.Outages.Clients, "c1").Length, 30)
-	near(t, "degraded", *s.Degradation.Degraded, 14000)
+	near(t, "degraded", *s.Degradation.Degraded, 13760)
 	if *s.Unavailability.TTR[0] > 20 || s.Unavailability.Recoveries[0].Kind != results.RecoveredNoOutage {
 		t.Errorf("%+v", s.Unavailability)
 	}
@@ -279,7 +279,7 @@ func TestDegradationOfAPause(t *testing.T) {
 	}}.run()
 	recounted(t, s)
 	near(t, "time to recover", *s.Unavailability.TTR[0], 1641)
-	near(t, "degraded", *s.Degradation.Degraded, 9000)
+	near(t, "degraded", *s.Degradation.Degraded, 9480) // until half a window after the last miss
 	near(t, "lost", 1e3**s.Degradation.Lost, 1641+7359/3)
 	if r := s.Degradation.WithinSLO.During.Ratio; r < 0.53 || r > 0.56 {
 		t.Errorf("good during: %v", r)
