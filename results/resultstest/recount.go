@@ -26,6 +26,7 @@ func Recount(h *history.History, info summary.Info, s results.Summary) []string 
 	c.recoveries()
 	c.shares()
 	c.windows()
+	c.periods()
 	c.stretches()
 	c.rates()
 	c.watchers()

@@ -12,7 +12,7 @@ import (
 var redefined = map[int]func(Measure, Outcome) bool{
 	6: redefinedIn6, 7: redefinedIn7, 8: redefinedIn8, 9: redefinedIn9, 10: redefinedIn10, 11: redefinedIn11,
 	12: redefinedIn12, 13: redefinedIn13, 14: redefinedIn14, 15: redefinedIn15, 16: redefinedIn16,
-	17: redefinedIn17, 18: redefinedIn18,
+	17: redefinedIn17, 18: redefinedIn18, 19: redefinedIn19,
 }
 
 // redefinedIn17 covers the measures that took a keep-alive for a node's service. Version 17 also shortened some outages

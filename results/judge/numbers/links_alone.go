@@ -13,22 +13,33 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/replay"
 )
 
+// An opGroup stands for the operations that are in the same slices.
+type opGroup struct {
+	client, node string
+	kind         history.Kind
+}
+
+func (r *record) groupOf(i int, o *history.Row) opGroup {
+	client, node := r.hostsOf(i)
+	return opGroup{client, node, o.Kind}
+}
+
 // A routeGroup stands for the acknowledged operations that are in the same slices and phase, and take equally long on
 // the links alone.
 type routeGroup struct {
-	client, node string
-	kind         history.Kind
-	phase        phase
-	latency      time.Duration
+	opGroup
+	phase   phase
+	latency time.Duration
 }
 
 // addLinksAlone sets the median latency on the links alone, for the whole load and for each of its slices, and
 // the excess of writes over it.
 func addLinksAlone(r *record, window faultWindow, timeline *replay.Timeline, outcomes *opOutcomes, s *results.Summary) {
-	if !r.Info.Raft || r.Info.Elsewhere || r.Info.Fronted {
+	routes := newRouteTimer(r, timeline)
+	if !routes.hasModel {
 		return
 	}
-	counts, excess := countRoutes(r, window, timeline, outcomes)
+	counts, excess := countRoutes(r, window, routes, outcomes)
 	s.Excess = results.ByPhase[*float64]{
 		All:    medianMillis(slices.Concat(excess[:]...)),
 		Before: medianMillis(excess[Before]), During: medianMillis(excess[During]), After: medianMillis(excess[After]),
@@ -44,7 +55,7 @@ func addLinksAlone(r *record, window faultWindow, timeline *replay.Timeline, out
 		var found [whole + 1]*float64
 		var selected []int
 		for i, g := range groups {
-			if inSlice(r, g, slice) {
+			if inSlice(r, g.opGroup, slice) {
 				selected = append(selected, i)
 				totals[g.phase] += sizes[i]
 				totals[whole] += sizes[i]
@@ -78,49 +89,88 @@ func medianMillis(samples []time.Duration) *float64 {
 // countRoutes groups the operations that have a latency, and that went through a known node. It also returns the excess
 // of each write over its route, by phase.
 func countRoutes(
-	r *record, window faultWindow, timeline *replay.Timeline, outcomes *opOutcomes,
+	r *record, window faultWindow, routes *routeTimer, outcomes *opOutcomes,
 ) (counts map[routeGroup]int, excess [3][]time.Duration) {
-	type route struct {
-		state *replay.State
-		tripRequest
-	}
-	model, known := tripModel{Nodes: r.Info.Nodes, HostRate: r.Info.HostRate}, map[route]time.Duration{}
-	latency := func(k route) time.Duration {
-		d, ok := known[k]
-		if !ok {
-			d = model.Latency(k.state, k.tripRequest)
-			known[k] = d
-		}
-		return d
-	}
-	counts, payload := map[routeGroup]int{}, r.Info.Setup().Payload
+	counts = map[routeGroup]int{}
 	for i, o := range r.H.Rows() {
 		if !r.isMeasured(o) || !outcomes.Acknowledged(i, o) {
 			continue
 		}
-		client, node := r.hostsOf(i)
-		if node == results.UnknownNode {
+		g := r.groupOf(i, o)
+		route, known := routes.timeOf(i, o, g)
+		if !known {
 			continue
 		}
-		request := tripRequest{Client: client, Node: node, Local: needsNoMajority(r, i, o)}
-		if o.Kind == history.Write && o.Plain() && !o.Delete() {
-			request.Bytes = payload
-		}
-		// If the cluster changed meanwhile, the operation may have taken either route.
-		first, last := timeline.At(o.Call), timeline.At(o.Return)
-		least := latency(route{last, request})
-		most := least
-		if first != last && first.Leader != "" {
-			earlier := latency(route{first, request})
-			least, most = min(least, earlier), max(most, earlier)
-		}
 		p := window.phaseOf(o.Due, o.Return)
-		counts[routeGroup{client, node, o.Kind, p, least}]++
-		if o.Kind == history.Write && (o.Plain() || r.H.At(i).Lock == "") {
-			excess[p] = append(excess[p], max(0, o.Latency()-most)) // jitter can shorten a route
+		counts[routeGroup{g, p, route.linksAlone}]++
+		if route.hasExcess {
+			excess[p] = append(excess[p], route.excess)
 		}
 	}
 	return counts, excess
+}
+
+// A routeTimer divides the latency of operations into the time on the links and the rest.
+type routeTimer struct {
+	rec      *record
+	timeline *replay.Timeline
+	hasModel bool // the system has a model of its round trips
+	model    tripModel
+	payload  int
+	known    map[route]time.Duration
+}
+
+type route struct {
+	state *replay.State
+	tripRequest
+}
+
+// A routeTime is the latency of one operation, divided. Only a write without a lock has an excess.
+type routeTime struct {
+	linksAlone, excess time.Duration
+	hasExcess          bool
+}
+
+func newRouteTimer(r *record, timeline *replay.Timeline) *routeTimer {
+	return &routeTimer{
+		rec: r, timeline: timeline, hasModel: r.Info.Raft && !r.Info.Elsewhere && !r.Info.Fronted,
+		model: tripModel{Nodes: r.Info.Nodes, HostRate: r.Info.HostRate}, payload: r.Info.Setup().Payload,
+		known: map[route]time.Duration{},
+	}
+}
+
+// timeOf divides the latency of acknowledged operation i, whose row is o. known is false if its route is not.
+func (t *routeTimer) timeOf(i int, o *history.Row, g opGroup) (_ routeTime, known bool) {
+	if !t.hasModel || g.node == results.UnknownNode {
+		return routeTime{}, false
+	}
+	request := tripRequest{Client: g.client, Node: g.node, Local: needsNoMajority(t.rec, i, o)}
+	if o.Kind == history.Write && o.Plain() && !o.Delete() {
+		request.Bytes = t.payload
+	}
+	// If the cluster changed meanwhile, the operation may have taken either route.
+	first, last := t.timeline.At(o.Call), t.timeline.At(o.Return)
+	least := t.latency(route{last, request})
+	most := least
+	if first != last && first.Leader != "" {
+		earlier := t.latency(route{first, request})
+		least = min(least, earlier)
+		most = max(most, earlier)
+	}
+	return routeTime{
+		linksAlone: least,
+		excess:     max(0, o.Latency()-most), // jitter can shorten a route
+		hasExcess:  o.Kind == history.Write && (o.Plain() || t.rec.H.At(i).Lock == ""),
+	}, true
+}
+
+func (t *routeTimer) latency(k route) time.Duration {
+	d, ok := t.known[k]
+	if !ok {
+		d = t.model.Latency(k.state, k.tripRequest)
+		t.known[k] = d
+	}
+	return d
 }
 
 // needsNoMajority reports whether a node may answer operation i without a round trip to a majority.
@@ -128,7 +178,7 @@ func needsNoMajority(r *record, i int, o *history.Row) bool {
 	return r.isLocalRead(o) || r.isKeepAlive(i, o)
 }
 
-func inSlice(r *record, g routeGroup, s *results.Slice) bool {
+func inSlice(r *record, g opGroup, s *results.Slice) bool {
 	if s.Kind != "" && s.Kind != kindNames[g.kind] {
 		return false
 	}

@@ -130,11 +130,8 @@ func addDamage(r *record, k *results.Kibishii, pass check.JudgedPass) {
 func addPassTimes(r *record, window faultWindow, k *results.Kibishii, passes []check.JudgedPass) {
 	var passed, all, stalls [3][]time.Duration
 	var longestStall time.Duration
-	for _, pass := range passes {
+	for _, pass := range measuredPasses(r, passes) {
 		p := pass.Record
-		if p.Stage != history.Load.String() || endedInWarmup(r, p) {
-			continue
-		}
 		phase := window.phaseOf(p.Call, p.Return)
 		all[phase] = append(all[phase], p.Return-p.Call)
 		stall := check.PassStall(p)
@@ -148,6 +145,13 @@ func addPassTimes(r *record, window faultWindow, k *results.Kibishii, passes []c
 		}
 	}
 	k.Time, k.Longest, k.Standstill = passTimesByPhase(passed), longestByPhase(all), longestByPhase(stalls)
+}
+
+// measuredPasses returns the passes of the load that did not end in its warm-up.
+func measuredPasses(r *record, passes []check.JudgedPass) []check.JudgedPass {
+	return slices.DeleteFunc(slices.Clone(passes), func(pass check.JudgedPass) bool {
+		return pass.Record.Stage != history.Load.String() || endedInWarmup(r, pass.Record)
+	})
 }
 
 // longestByPhase returns the longest time of each phase in milliseconds.
