@@ -42,7 +42,7 @@ func sloSteps(marks []sloMark, from, to time.Duration) (steps []sloStep) {
 		return n
 	}
 	for i := 1; i < len(edges); i++ {
-		end := min(edges[i-1]+halfWindow, to)
+		end := min(edges[i-1]+halfWindow, to-1)
 		if first, last := countUntil(end-time.Second), countUntil(end); first < last {
 			share := float64(withinBefore[last]-withinBefore[first]) / float64(last-first)
 			steps = append(steps, sloStep{away{from: edges[i-1], to: edges[i]}, share})

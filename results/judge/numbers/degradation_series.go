@@ -33,16 +33,17 @@ func (s *sloSeries) sort() {
 // skips the steps without operations. The series must be sorted.
 func (s *sloSeries) shares(span Span) iter.Seq2[Span, float64] {
 	const half = sloWindow / 2
+	lastCentre := s.end - half - 1 // a window includes its end, but the series does not
 	return func(yield func(Span, float64) bool) {
 		all := slidingWindow{s.all, s.all}
 		missed := slidingWindow{s.missed, s.missed}
 		for from := span.From; from < span.To; {
-			centre := min(from, s.end-half)
+			centre := min(from, lastCentre)
 			all.moveTo(centre)
 			missed.moveTo(centre)
 			step := Span{From: from, To: span.To}
-			if centre < s.end-half {
-				step.To = all.nextChange(min(span.To, s.end-half))
+			if centre < lastCentre {
+				step.To = all.nextChange(min(span.To, lastCentre))
 			}
 			if n := all.count(); n > 0 && !yield(step, float64(n-missed.count())/float64(n)) {
 				return

@@ -16,7 +16,7 @@ func TestDefinitions19ChangeOnlyWhatTheyCorrect(t *testing.T) {
 		{"", "leader at=2s for=3s", "degraded"},
 		{"", "leader at=2s for=2s every=9s", "degraded"},
 		{"", "leader at=2s for=2s; leader at=4.5s for=2s", "degraded, rejoin, " + ofOutages},
-		{"leader=n1", "leader target=n3 at=2s for=2s; cut between=n2,n3 at=4.5s for=100ms", "rejoin"},
+		{"leader=n1", "leader target=n3 at=2s for=2s; cut between=n2,n3 at=4.5s for=100ms", "degraded, rejoin"},
 	} {
 		o := measure.From(runWithFaults("etcd simple duration=16s "+tc.flags, tc.faults).summarise(t))
 		got := slices.DeleteFunc(slices.Clone(names), func(name string) bool {

@@ -24,9 +24,10 @@ import (
 
 func TestAMissStaysAMiss(t *testing.T) {
 	tried, exempted := map[string]int{}, map[string]int{}
-	for name, r := range runsWithMisses() {
+	runs := runsWithMisses()
+	for _, name := range slices.Sorted(maps.Keys(runs)) {
 		t.Run(name, func(t *testing.T) {
-			run := newMissingRun(r.read(t))
+			run := newMissingRun(runs[name].read(t))
 			for _, miss := range run.misses {
 				tried[miss.Measure.Name]++
 			}
@@ -56,13 +57,14 @@ func TestAMissStaysAMiss(t *testing.T) {
 type missingRun struct {
 	h       *history.History
 	info    summary.Info
+	checks  []check.Result
 	summary results.Summary
 	outcome measure.Outcome
 	misses  []measure.Threshold
 }
 
-func newMissingRun(h *history.History, info summary.Info) *missingRun {
-	r := &missingRun{h: h, info: info, summary: summary.Of(h, info, nil)}
+func newMissingRun(h *history.History, info summary.Info, checks []check.Result) *missingRun {
+	r := &missingRun{h: h, info: info, checks: checks, summary: summary.Of(h, info, checks)}
 	r.outcome = measure.From(r.summary)
 	for _, m := range measure.All() {
 		if miss, found := clearMiss(m, r.outcome); found {
@@ -217,7 +219,7 @@ func (r *missingRun) summariseWith(cuts harmlessCuts) results.Summary {
 			history.NewRestored(n, path, "cut").When(start+to), history.NewHealed(n, "cut").When(start+to))
 	}
 	slices.SortStableFunc(h.Events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
-	return summary.Of(&h, info, nil)
+	return summary.Of(&h, info, r.checks)
 }
 
 func (r *missingRun) harmlessPath(second float64, onNode bool) []history.Layer {

@@ -20,7 +20,7 @@ import (
 // withLaterCuts returns the record with a further entry, which cuts a link between two followers at these seconds.
 func withLaterCuts(r *record, seconds ...float64) *record {
 	return &record{summarise: func(t *testing.T) results.Summary {
-		h, info := r.read(t)
+		h, info, _ := r.read(t)
 		run := &missingRun{h: h, info: info, summary: summary.Of(h, info, nil)}
 		return run.summariseWith(harmlessCuts{times: seconds})
 	}}
@@ -124,7 +124,7 @@ func TestWorstValuesAreRecounted(t *testing.T) {
 		"leader at=2s for=3s; partial-partition at=10s for=3s",
 		"isolate at=2s for=5s; pause at=4s for=2s; lossy at=12s for=2s",
 	} {
-		h, info := runWithFaults("etcd wan duration=16s rate=20", faults).read(t)
+		h, info, _ := runWithFaults("etcd wan duration=16s rate=20", faults).read(t)
 		s := summary.Of(h, info, nil)
 		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 {
 			t.Errorf("%s: got %q, want no difference", faults, wrong)
