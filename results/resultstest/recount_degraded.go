@@ -38,7 +38,9 @@ func sloSteps(marks []sloMark, from, to time.Duration) (steps []sloStep) {
 		}
 	}
 	countUntil := func(at time.Duration) int {
-		n, _ := slices.BinarySearchFunc(marks, at+1, func(m sloMark, at time.Duration) int { return cmp.Compare(m.at, at) })
+		n, _ := slices.BinarySearchFunc(marks, at+1, func(m sloMark, at time.Duration) int {
+			return cmp.Compare(m.at, at)
+		})
 		return n
 	}
 	for i := 1; i < len(edges); i++ {

@@ -99,7 +99,7 @@ func addDegradedPeriod(
 }
 
 // baselineShare returns the first percentile of the shares within SLO in the windows of a series that begins at start,
-// or 1 if there are none. It ignores those that overlap an outage. A series that is shorter than a window counts as one.
+// or 1 if there are none. It ignores those that overlap an outage. A series shorter than a window counts as one.
 func baselineShare(before *sloSeries, start time.Duration, outages []outage.Stretch) float64 {
 	const half = sloWindow / 2
 	var centres []Span

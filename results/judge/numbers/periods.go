@@ -36,7 +36,8 @@ func (r *Reading) periods(episodes []*episode, parts []results.Slice, rates *rat
 	return func(yield func(measure.Period) bool) {
 		ops := make([][]int32, len(episodes))
 		forTouchingOps(r.record, episodes, func(k, i int, _ *history.Row) { ops[k] = append(ops[k], int32(i)) })
-		c := periodCounter{rec: r.record, outcomes: r.opOutcomes, rates: rates, routes: newRouteTimer(r.record, r.timeline)}
+		c := periodCounter{rec: r.record, outcomes: r.opOutcomes, rates: rates}
+		c.routes = newRouteTimer(r.record, r.timeline)
 		c.slo, _ = r.sloLimit()
 		passes := measuredPasses(r.record, check.PassOutcomeOf(r.H))
 		for k, e := range episodes {

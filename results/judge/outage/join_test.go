@@ -32,14 +32,16 @@ func TestPiecesOfAnOutageAreJoined(t *testing.T) {
 		cuts    marks
 		want    []int // the operations of each outage
 	}{
-		"nine in a row":          {pattern: lost(20) + poor(1) + lost(20), want: []int{59}},
-		"ten in a row":           {pattern: lost(20) + answered(11) + "-" + answered(8) + lost(20), want: []int{20, 20}},
-		"ten in a row at last":   {pattern: lost(20) + answered(8) + "-" + answered(10) + lost(20), want: []int{20, 20}},
-		"half are lost":          {pattern: lost(20) + poor(4) + lost(22), want: []int{91}},
-		"fewer are lost":         {pattern: lost(20) + poor(4) + lost(21), want: []int{20, 21}},
-		"three pieces":           {pattern: lost(20) + poor(1) + lost(20) + poor(1) + lost(20), want: []int{98}},
-		"the last joins all":     {pattern: lost(20) + poor(4) + lost(20) + poor(1) + lost(60), want: []int{168}},
-		"only the last two join": {pattern: lost(20) + answered(30) + lost(20) + poor(1) + lost(20), want: []int{20, 59}},
+		"nine in a row":        {pattern: lost(20) + poor(1) + lost(20), want: []int{59}},
+		"ten in a row":         {pattern: lost(20) + answered(11) + "-" + answered(8) + lost(20), want: []int{20, 20}},
+		"ten in a row at last": {pattern: lost(20) + answered(8) + "-" + answered(10) + lost(20), want: []int{20, 20}},
+		"half are lost":        {pattern: lost(20) + poor(4) + lost(22), want: []int{91}},
+		"fewer are lost":       {pattern: lost(20) + poor(4) + lost(21), want: []int{20, 21}},
+		"three pieces":         {pattern: lost(20) + poor(1) + lost(20) + poor(1) + lost(20), want: []int{98}},
+		"the last joins all":   {pattern: lost(20) + poor(4) + lost(20) + poor(1) + lost(60), want: []int{168}},
+		"only the last two join": {
+			pattern: lost(20) + answered(30) + lost(20) + poor(1) + lost(20), want: []int{20, 59},
+		},
 		"a client is served": {
 			pattern: lost(20) + poor(1) + lost(20), cuts: marks{ackMark(6101 * ms)}, want: []int{20, 20},
 		},

@@ -88,6 +88,8 @@ func customEncoding(of reflect.Type) *jsonschema.Schema {
 		return &jsonschema.Schema{Type: "string", Enum: []any{check.Valid, check.Invalid, check.Unknown}}
 	case reflect.TypeFor[history.Op]():
 		return &jsonschema.Schema{Type: "object", Description: "An operation, with the keys of a line of ops.jsonl."}
+	case reflect.TypeFor[map[string]*float64]():
+		return &jsonschema.Schema{Type: "object", AdditionalProperties: orNull(&jsonschema.Schema{Type: "number"})}
 	}
 	return nil
 }

@@ -73,6 +73,9 @@ func TestSummariesMatchTheSchema(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+	if err := validate([]byte(`{"strikes": [{"worst": {"during": {"": {"p99_all_ms": null}}}}]}`)); err != nil {
+		t.Errorf("an unbounded value of a fault: %v", err)
+	}
 	for _, wrong := range []string{
 		`{"verdict": 1}`, `{"ops": null}`, `{"latency_ms": {"all": {"p98": 1}}}`, `{"checks": [{"verdict": "fine"}]}`,
 	} {

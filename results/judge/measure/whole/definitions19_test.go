@@ -9,7 +9,9 @@ import (
 )
 
 func TestDefinitions19ChangeOnlyWhatTheyCorrect(t *testing.T) {
-	names := []string{"outage", "ttr", "downtime", "member outage", "rejoin", "degraded", "p99", "errors", "p50{fault=*}"}
+	names := []string{
+		"outage", "ttr", "downtime", "member outage", "rejoin", "degraded", "p99", "errors", "p50{fault=*}",
+	}
 	const ofOutages = "outage, ttr, downtime, p50{fault=*}"
 	for _, tc := range []struct{ flags, faults, want string }{
 		{"leader=n1", "cut between=n2,n3 at=2s for=3s", ""},

@@ -1,0 +1,27 @@
+package whole
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/results/judge/summary"
+	"github.com/reckon-bench/reckon/results/resultstest"
+)
+
+// The clients of b reach only one node that can serve them, and so get a third of their operations through for 20 s.
+func TestASiteThatIsServedAtAThirdHasOneOutage(t *testing.T) {
+	testenv.Long(t)
+	for seed := range 3 {
+		h, info, checks := simulated(fmt.Sprint("etcd wan uniform cut wan-regions=a,a,b,b,w client-regions=a,b leader=a ",
+			"fault-between=a,b link-latency=2ms max-key=9 duration=24s fault-at=2s fault-for=20s seed=", seed+1,
+		)).read(t)
+		s := summary.Of(h, info, checks)
+		if got := s.Findings.Away(); got == nil || got.Length < 15_000 || got.Length > 23_000 {
+			t.Errorf("seed %d: got the longest outage %+v, want about 20 s", seed+1, got)
+		}
+		for _, wrong := range resultstest.Recount(h, info, s) {
+			t.Errorf("seed %d: %s", seed+1, wrong)
+		}
+	}
+}
