@@ -74,7 +74,7 @@ func (s *sheet) writeTable(path string) error {
 
 // checkReplaceable returns an error if writing the figure would replace a file that belongs to no figure of reckon.
 // path has no extension. Its SVG file vouches for all others, because the pictures of earlier releases have no mark.
-// Its PDF or PNG file vouches for the caption and the CSV files, which never have one.
+// A PDF or PNG file vouches only for itself, because authors copy it to the folder of their paper.
 func (s *sheet) checkReplaceable(path string) error {
 	isOwn := func(suffix string, recognise func([]byte) bool) bool {
 		file, _ := results.ReadRegular(path + suffix) // a file that cannot be read is not reckon's
@@ -84,19 +84,15 @@ func (s *sheet) checkReplaceable(path string) error {
 		return nil
 	}
 	unknown := []string{".svg"}
-	hasPDF := isOwn(".pdf", canvas.IsOwnPDF)
-	hasPNG := isOwn(".png", canvas.IsOwnPNG)
-	if !hasPDF {
+	if !isOwn(".pdf", canvas.IsOwnPDF) {
 		unknown = append(unknown, ".pdf")
 	}
-	if !hasPNG {
+	if !isOwn(".png", canvas.IsOwnPNG) {
 		unknown = append(unknown, ".png")
 	}
-	if !hasPDF && !hasPNG {
-		unknown = append(unknown, captionSuffix)
-		for _, table := range slices.Sorted(maps.Keys(s.tables)) {
-			unknown = append(unknown, table+".csv", table+drawnSuffix+".csv")
-		}
+	unknown = append(unknown, captionSuffix)
+	for _, table := range slices.Sorted(maps.Keys(s.tables)) {
+		unknown = append(unknown, table+".csv", table+drawnSuffix+".csv")
 	}
 	for _, suffix := range unknown {
 		if _, err := os.Lstat(path + suffix); err == nil {

@@ -22,8 +22,9 @@ func TestOnlyOwnFilesAreReplaced(t *testing.T) {
 	}{
 		{".pdf", "", true},
 		{".png", "", true},
-		{".pdf .csv .caption.txt", "", true},
-		{".png .csv", "", true},
+		{".svg .csv .caption.txt", "", true},
+		{".pdf", ".csv", false},
+		{".pdf .png", ".caption.txt", false},
 		{".svg", ".pdf .png", true}, // as an earlier release wrote them
 		{".pdf .png", ".svg", false},
 		{".png", ".pdf", false},
