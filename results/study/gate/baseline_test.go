@@ -408,7 +408,7 @@ func TestUnansweredIsStoredAsErrors(t *testing.T) {
 	w := &nightly{TB: t, seed: 1}
 	history{}.check(w, 1)
 	changes := w.next(func(_ int, s *settings) { gating("outage")(s) }).Baseline.Changes
-	isErrors := func(c index.Change) bool { return c.Measure == "errors" && c.Title() == "unanswered" }
+	isErrors := func(c index.Change) bool { return c.MeasureName == "errors" && c.Measure == "unanswered" }
 	if !slices.ContainsFunc(changes, isErrors) {
 		t.Errorf("got %+v, want the measure errors with the title unanswered", changes)
 	}

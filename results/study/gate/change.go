@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
-	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
@@ -18,9 +16,6 @@ func (c *comparer) newChange(s *series, r *compare.Result, comparison *compare.C
 		Configuration: s.now.Name, ShortName: s.now.shortName, Measure: s.title(), MeasureName: s.measure.Name,
 		Cell: s.worstCell(), Advisory: s.advisory, Runs: [2]int{r.A.N, r.B.N}, Medians: r.Medians(),
 		Difference: r.ChangeText(), LeaderHits: s.leaderHits, FirstNights: s.referenceNights(), Drift: s.drift != nil,
-	}
-	if rest, ok := strings.CutPrefix(change.Measure, measure.Unanswered); ok { // scripts select it as "errors"
-		change.Label, change.Measure = change.Measure, measure.Errors+rest
 	}
 	s.describeGaps(&change, r)
 	if n := len(s.pending); n > 0 {
