@@ -75,17 +75,14 @@ func Decimal(x float64) string {
 func (c *Comparison) runRows() (head []string, rows [][]string) {
 	head = append([]string{"side", "label"}, c.Axes...)
 	head = append(head, "run", "seed", "verdict")
-	// Columns keep their places, so the measures that earlier releases did not write come last.
-	first := slices.DeleteFunc(measure.Compared(), func(m measure.Measure) bool { return m.Name == measure.Outage })
-	others := slices.DeleteFunc(measure.InColumnOrder(), func(m measure.Measure) bool { return isNamed(m, first) })
+	columns := measure.InColumnOrder()
 	for _, cell := range c.Cells {
 		for _, r := range cell.Results {
-			if r.of.Selector() != (measure.Selector{}) && !isNamed(r.of, others) {
-				others = append(others, r.of)
+			if r.of.Selector() != (measure.Selector{}) && !isNamed(r.of, columns) {
+				columns = append(columns, r.of)
 			}
 		}
 	}
-	columns := slices.Concat(first, others)
 	for _, m := range columns {
 		head = append(head, m.Column())
 	}
