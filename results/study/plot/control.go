@@ -70,9 +70,9 @@ func (l *layout) addBlankValues() {
 }
 
 // shareControls adds the runs without a fault to each figure that they are the control of. A figure of nothing but
-// such runs is then hidden.
+// such runs is then left out.
 func (l *layout) shareControls() {
-	l.hidden = map[*group]bool{}
+	isReplaced := map[*group]bool{}
 	for _, control := range l.groups {
 		if hasFaults(control.runs) {
 			continue
@@ -84,11 +84,13 @@ func (l *layout) shareControls() {
 			}
 		}
 		if len(sharing) == 1 && control.name == "" { // its files have the name that the user gave
-			control.runs, l.hidden[sharing[0]] = sharing[0].runs, true
+			control.runs = sharing[0].runs
+			isReplaced[sharing[0]] = true
 		} else {
-			l.hidden[control] = len(sharing) > 0
+			isReplaced[control] = len(sharing) > 0
 		}
 	}
+	l.groups = slices.DeleteFunc(l.groups, func(g *group) bool { return isReplaced[g] })
 }
 
 // isControlOf reports whether the run differs from the group only by its fault, and the figure can tell them apart.

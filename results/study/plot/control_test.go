@@ -45,7 +45,7 @@ func specOf(t *testing.T, s plotspec.Spec, panel string) plotspec.Spec {
 	return s
 }
 
-// describeSheets returns a line for each figure that pages show: its name, its medians and its notes.
+// describeSheets returns a line for each figure: its name, its medians and its notes.
 func describeSheets(t *testing.T, runs []compare.Run, spec plotspec.Spec) string {
 	t.Helper()
 	l, err := newLayout(runs, spec)
@@ -58,16 +58,15 @@ func describeSheets(t *testing.T, runs []compare.Run, spec plotspec.Spec) string
 		if err != nil {
 			t.Fatal(err)
 		}
-		if table := s.tables[""]; !l.hidden[g] {
-			parts := []string{s.chart.Name + ":"}
-			for _, row := range table[1:] {
-				parts = append(parts, row[slices.Index(table[0], "median")])
-			}
-			if slices.Contains(s.explanations, wholeRunSentence) {
-				parts = append(parts, wholeRunSentence)
-			}
-			lines = append(lines, strings.Join(append(parts, s.notes...), " "))
+		table := s.tables[""]
+		parts := []string{s.chart.Name + ":"}
+		for _, row := range table[1:] {
+			parts = append(parts, row[slices.Index(table[0], "median")])
 		}
+		if slices.Contains(s.explanations, wholeRunSentence) {
+			parts = append(parts, wholeRunSentence)
+		}
+		lines = append(lines, strings.Join(append(parts, s.notes...), " "))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -50,8 +50,6 @@ func EachMeasure(s plotspec.Spec, measures []measure.Measure) (all []plotspec.Sp
 // Drawn is what DrawFigures did.
 type Drawn struct {
 	Paths    []string // of the SVG files
-	Hidden   []string // those of Paths that another figure replaces, and that only scripts need
-	Flat     []string // those of Paths that have a single value on x, and so compare nothing along it
 	Undrawn  int      // how many combinations of the other axes were left out
 	Missing  []string // what a figure was to show, and none of its runs has
 	Excluded []string // the names of figures that were not drawn, because the limits of the axes exclude all points
@@ -119,13 +117,15 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 	d.Warnings = slices.Concat(d.Warnings, spec.Warnings(), l.layoutWarnings, l.resolveLabels())
 	d.Undrawn = max(d.Undrawn, len(l.groups)-mostFigures)
 	for _, g := range l.groups[:min(len(l.groups), mostFigures)] {
+		if spec.OnlyCurves && len(present(g.runs, l.X, l.varying[l.X])) == 1 {
+			continue
+		}
 		s, err := l.newSheet(g)
 		if err != nil {
 			return err
 		}
-		if !l.hidden[g] {
-			d.Missing, d.Warnings = append(d.Missing, s.missing...), append(d.Warnings, s.warnings...)
-		}
+		d.Missing = append(d.Missing, s.missing...)
+		d.Warnings = append(d.Warnings, s.warnings...)
 		if len(s.chart.Panels) == 0 {
 			continue
 		}
@@ -151,15 +151,7 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 			d.Warnings = append(d.Warnings,
 				s.keptTable+" is not replaced, because its first line is not reckon's comment")
 		}
-		valuesOnX := len(present(g.runs, l.X, l.varying[l.X]))
-		lacksCurve := spec.OnlyCurves && valuesOnX < 2
-		if valuesOnX == 1 {
-			d.Flat = append(d.Flat, path)
-		}
 		d.Paths = append(d.Paths, path)
-		if l.hidden[g] || lacksCurve {
-			d.Hidden = append(d.Hidden, path)
-		}
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ type Spec struct {
 
 	// Cells are the runs that were planned. They have the names for NameAxis, and tell what a figure leaves out.
 	Cells []Cell
-	// OnlyCurves hides those of its figures that have a single value on x.
+	// OnlyCurves leaves out those of its figures that have a single value on x.
 	OnlyCurves bool
 	// PageSLO is that of the page which shows the figure, in milliseconds. A figure with another one says so.
 	PageSLO float64
