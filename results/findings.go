@@ -110,7 +110,7 @@ func (d Downtime) isOfClients() bool { return d.Scope != OfMember && !d.Possibly
 // may have been one.
 func (f Findings) NoOutage() string {
 	if f.MayHideOutage() {
-		return "not clear"
+		return UnclearOutageText
 	}
 	return NoOutageText
 }
@@ -124,15 +124,18 @@ func (f Findings) MayHideOutage() bool {
 	return possible || (f.Gap != nil && f.Gap.Unclear != "")
 }
 
-// NoOutageText is what NoOutage returns if there certainly was no outage.
-const NoOutageText = "none"
+// What NoOutage returns if there certainly was no outage, and if there may have been one.
+const (
+	NoOutageText      = "none"
+	UnclearOutageText = "not clear"
+)
 
-// Listed formats the outage that Away selects for a list of runs: "1.80 s", "6.00 s, not over" or
+// Listed formats the outage that Away selects for a list of runs: "1.80 s", "≥ 6.00 s" or
 // "none (gap 130 ms)". It returns "" if no operation was sent, and for a summary without findings.
 func (f Findings) Listed() string {
 	switch d := f.Away(); {
 	case f.EndsInOutage():
-		return human.Length(d.Length) + ", not over"
+		return "≥ " + human.Length(d.Length)
 	case d != nil:
 		return human.Length(d.Length)
 	case f.Gap != nil:

@@ -224,20 +224,20 @@ func printMedians(out io.Writer, conclusive []results.Summary) error {
 		if err != nil {
 			return cli.HarnessError(err)
 		}
-		var values []float64
+		var all []measure.Reading
 		for _, s := range conclusive {
 			// A run with a violation is conclusive despite harness defects, but its times are not reliable.
-			if v, _ := m.Of(measure.From(s)); !math.IsNaN(v) && len(s.Inconclusive) == 0 {
-				values = append(values, v)
+			if r := m.Read(measure.From(s)); r.HasValue() && len(s.Inconclusive) == 0 {
+				all = append(all, r)
 			}
 		}
-		slices.Sort(values)
+		slices.SortFunc(all, measure.Reading.Compare)
 		interval := "-"
-		if k := stats.MedianRank(len(values)); k > 0 {
-			interval = human.In(m.Unit, values[k-1]) + " to " + human.In(m.Unit, values[len(values)-k])
+		if k := stats.MedianRank(len(all)); k > 0 {
+			interval = all[k-1].Text(m.Unit) + " to " + all[len(all)-k].Text(m.Unit)
 		}
-		if len(values) > 0 {
-			fmt.Fprintf(w, "%s\t%s\t%s\n", m.Title(), human.In(m.Unit, stats.QuantileSorted(values, 0.5)), interval)
+		if len(all) > 0 {
+			fmt.Fprintf(w, "%s\t%s\t%s\n", m.Title(), measure.Quantile(all, 0.5).Text(m.Unit), interval)
 		}
 	}
 	w.Flush()

@@ -107,7 +107,7 @@ func tableValues(t *testing.T, path, leftOut string) (values []float64) {
 	figures := dir.File().Figures()
 	m := report.NewTable(dir.Index, figures, path).ColumnOf(figures[0].Measures()[0].Called()).Measure
 	for _, c := range dir.Index.Cells {
-		if v := m.Value(c); !math.IsNaN(v) {
+		if v := m.Reading(c).Rank(); !math.IsNaN(v) {
 			values = append(values, math.Round(1e3*v)/1e3)
 		} else if c.Args.Fault != leftOut {
 			t.Errorf("the table has no %s for %s", m.Name, c.Name)

@@ -134,7 +134,7 @@ func (s *screen) cellLine(c *index.Cell) string {
 		}
 		alone := &index.Index{Cells: []*index.Cell{c}, Baseline: s.dir.Index.Baseline}
 		for _, m := range report.NewTable(alone, s.dir.File().Figures(), s.dir.Path()).Measures {
-			if (m.Value(c) != 0 || m.Higher) && (!m.Optional || m.Name == measure.Errors) {
+			if (m.Reading(c).Number() != 0 || m.Higher) && (!m.Optional || m.Name == measure.Errors) {
 				parts = append(parts, m.Heading+" "+m.Describe(c))
 			}
 		}

@@ -26,6 +26,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
 // Options are the flags of simulate that are no part of a run.
@@ -206,7 +207,7 @@ type outcome struct {
 	reason string
 	// limited: the run is valid, and its status is that of a threshold that it did not keep.
 	limited  bool
-	values   map[string]float64 // see talliedValues
+	values   map[string]measure.Reading // see talliedValues
 	virtual  time.Duration
 	digest   uint64
 	warnings []results.WarningKind // about the simulator

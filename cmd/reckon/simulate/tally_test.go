@@ -18,15 +18,16 @@ import (
 
 // Runs that did not recover count as longer than all others: they are never left out.
 func TestQuantilesCountThoseThatDidNotRecover(t *testing.T) {
-	all := []float64{945}
+	exact := measure.Measure{}.ReadingOf
+	all := []measure.Reading{exact(945)}
 	for range 19 {
-		all = append(all, math.Inf(1))
+		all = append(all, measure.Reading{State: measure.AtLeast, Low: 700, High: math.Inf(1)})
 	}
-	if got := quantiles(all, human.Length); !strings.HasPrefix(got, "p50 never") || !strings.Contains(got, "19 of 20") {
+	if got := quantiles(all, "ms"); !strings.HasPrefix(got, "p50 ≥ 700 ms") || !strings.Contains(got, "19 of 20") {
 		t.Errorf("one of twenty runs recovered: %s", got)
 	}
 	const want = "p50 20.0 ms  p90 30.0 ms  p99 30.0 ms  max 30.0 ms"
-	if got := quantiles([]float64{30, 10, 20}, human.Length); got != want {
+	if got := quantiles([]measure.Reading{exact(30), exact(10), exact(20)}, "ms"); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

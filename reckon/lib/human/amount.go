@@ -3,8 +3,8 @@
 // Numbers have three significant digits, and all digits before the point, with the thousands apart:
 // "1.19", "390", "1,586". A duration or a size carries its unit, and the unit suits it: "1.19 s",
 // "390 ms", "5.2 MB". A share is in percent with at most one decimal, and in a column of a table
-// with exactly one. What is infinite is "never", as only durations until something happened are, and
-// what was not measured (NaN) is "-". Files that programs read have plain numbers in one unit instead.
+// with exactly one. What is infinite is "unbounded", and what was not measured (NaN) is "-". Files that programs read
+// have plain numbers in one unit instead.
 //
 // The package also writes counts, lists, columns and Markdown tables, and decodes text files.
 package human
@@ -128,13 +128,16 @@ func Fixed(x float64, decimals int) string {
 	return grouped(s)
 }
 
+// Unbounded stands for an infinite number.
+const Unbounded = "unbounded"
+
 // missing returns what stands for a number that is none.
 func missing(x float64) (s string, ok bool) {
 	switch {
 	case math.IsNaN(x):
 		return "-", true
 	case math.IsInf(x, 0):
-		return "never", true
+		return Unbounded, true
 	}
 	return "", false
 }

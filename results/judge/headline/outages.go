@@ -12,8 +12,8 @@ import (
 
 // The marks of uncertain values.
 const (
-	AtLeastMark   = "≥"
-	UncertainMark = "?"
+	AtLeastMark   = measure.AtLeastMark
+	UncertainMark = measure.UnclearMark
 )
 
 // outageSlot returns the longest outage with the faults: "Longest outage 1.21 s (leader n2 killed)", or
@@ -84,9 +84,9 @@ func BeganBefore(s *results.Summary, d results.Downtime, at float64) bool {
 // notableDowntime returns the downtime if it is half as long again as the longest outage or failover, and a second
 // longer. longest is in milliseconds.
 func notableDowntime(s *results.Summary, longest float64) string {
-	ms, unfinished := measure.From(*s).LeastDowntime()
-	if ms >= max(1.5*longest, longest+1000) {
-		return "downtime " + MarkedLength(ms, unfinished, false)
+	m, _ := measure.Find(measure.Downtime)
+	if r := m.Read(measure.From(*s)); r.Shown() >= max(1.5*longest, longest+1000) {
+		return "downtime " + ReadingText(r, m.Unit)
 	}
 	return ""
 }
@@ -113,6 +113,11 @@ func causeName(s *results.Summary, d results.Downtime) string {
 		name += ", amid other faults"
 	}
 	return name
+}
+
+// ReadingText formats a reading for a scorecard, whose marks stand close to their numbers.
+func ReadingText(r measure.Reading, unit string) string {
+	return strings.Replace(r.Text(unit), AtLeastMark+" ", AtLeastMark, 1)
 }
 
 // MarkedLength formats a length in milliseconds with at most one mark.

@@ -13,10 +13,13 @@ var application = slices.Concat(needing("the workload app", []Measure{
 		Name: "app outage", kind: kindAppOutage, anyRun: true, never: "the application did not recover",
 		Doc: "longest outage of all instances of the application together; without an outage, their longest gap",
 		of:  worstService(func(s results.AppService) float64 { return gapLength(s.Longest) }),
+
+		untilEnd: worstService(func(s results.AppService) float64 { return s.Longest.Length }),
 	},
 	{
 		Name: "instance outage", kind: kindAppOutage, anyRun: true, never: "an instance did not recover",
-		Doc: "longest outage of any one instance", of: worstService(longestInstanceGap),
+		Doc: "longest outage of any one instance", of: worstService(longestInstanceGap(gapLength)),
+		untilEnd: worstService(longestInstanceGap(func(g results.AppGap) float64 { return g.Length })),
 	},
 	{Name: "app exits", Doc: "how often an instance exited by itself", anyRun: true, of: appExits},
 }), needing("the workload app with --app-leader", []Measure{
@@ -56,11 +59,13 @@ func gapLength(g results.AppGap) float64 {
 	return g.Length
 }
 
-func longestInstanceGap(s results.AppService) (longest float64) {
-	for _, in := range s.Instances {
-		longest = max(longest, gapLength(in.Longest))
+func longestInstanceGap(length func(results.AppGap) float64) func(results.AppService) float64 {
+	return func(s results.AppService) (longest float64) {
+		for _, in := range s.Instances {
+			longest = max(longest, length(in.Longest))
+		}
+		return longest
 	}
-	return longest
 }
 
 func appExits(o Outcome) (float64, int) {

@@ -13,6 +13,7 @@ var observedApplication = needing("the workload app", []Measure{
 		Name: "app unregistered", kind: kindDuration, Quantity: "time", anyRun: true,
 		never: "the application did not register again",
 		Doc:   "total time in which a leased key of the application was missing", of: ofObserved(unregisteredTime),
+		untilEnd: ofObserved(func(o *results.AppObserved) float64 { return o.Unregistered }),
 	},
 	{
 		Name: "app update delay", kind: kindDuration, Quantity: "time", anyRun: true, growsUntilEnd: true,

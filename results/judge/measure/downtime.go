@@ -98,24 +98,13 @@ func totalTime(o Outcome, p phase, all []results.Downtime) (ms float64) {
 	return stats.Round(ms, 3)
 }
 
-// LeastDowntime returns the downtime up to the end of the load, and whether an outage had not ended by then.
-func (o Outcome) LeastDowntime() (ms float64, unfinished bool) {
-	if ms = downtime(o, wholeLoad); !math.IsInf(ms, 1) {
-		return ms, false
-	}
-	return downtime(o.cutOff(), wholeLoad), true
-}
-
-// Uncertainty says how much larger the run's value may be: "up to 6.20 s with unclear gaps". It returns "" if the
-// difference is below half a second, and at most the value itself. Tables mark any other value.
-func (m Measure) Uncertainty(o Outcome) string {
-	if m.atMost == nil {
+// Uncertainty says how much longer unclear gaps may make a marked time: "up to 6.20 s with unclear gaps". It returns ""
+// if they do not.
+func (r Reading) Uncertainty() string {
+	if !r.HasUnclearGaps() {
 		return ""
 	}
-	if r := m.Read(o); r.IsUnclear() {
-		return upperBoundText(r.most, human.Length(r.most))
-	}
-	return ""
+	return upperBoundText(r.most, human.Length(r.most))
 }
 
 func upperBoundText(most float64, formatted string) string {

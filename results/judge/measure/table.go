@@ -50,11 +50,11 @@ var outages = []Measure{
 	},
 	{
 		// A value per run, not per fault: the faults of one run share its cluster and its machine.
-		Name: TimeToRecover, Short: "ttr", kind: kindOutage, Compared: true, of: slowest,
+		Name: TimeToRecover, Short: "ttr", kind: kindOutage, Compared: true, of: slowest, growsUntilEnd: true,
 		Doc: "time to recover: from a fault to the end of its outage of all clients; the slowest of the run",
 	},
 	{
-		Name: Unavailability, Short: outageOfAll, kind: kindOutage, Compared: true,
+		Name: Unavailability, Short: OutageOfAll, kind: kindOutage, Compared: true,
 		Doc: "outage of all clients together, the longest of the run; without one, their longest gap", of: outageOfAllClients,
 		ofLoadPart: true, growsUntilEnd: true,
 	},
@@ -64,7 +64,7 @@ var outages = []Measure{
 		Printed: "part outage", atMost: mostOutage(partOutage), ofWorstPart: true,
 	},
 	{
-		Name: "longest outage of a client", Short: "client outage", kind: kindOutage, Compared: true, ofWorstPart: true,
+		Name: ClientOutage, Short: "client outage", kind: kindOutage, Compared: true, ofWorstPart: true,
 		Doc: "longest outage of a client; without one, its longest gap", ofLoadPart: true, growsUntilEnd: true,
 		of: func(o Outcome) (float64, int) { return longest(o.Outages.Clients, o.LoadEnd) },
 	},
@@ -74,13 +74,13 @@ var outages = []Measure{
 		Doc: "longest time for which a node did not answer, even if nothing was sent to it; else its longest gap",
 	},
 	{
-		Name: "longest outage of reads", Short: "reads outage", kind: kindOutage, ofReads: true,
+		Name: ReadsOutage, Short: "reads outage", kind: kindOutage, ofReads: true,
 		Doc:        "longest outage of all clients' reads; without one, their longest gap",
 		of:         func(o Outcome) (float64, int) { return gap(o.Outages.Reads, o.LoadEnd) },
 		ofLoadPart: true, growsUntilEnd: true,
 	},
 	{
-		Name: "longest outage of writes", Short: "writes outage", kind: kindOutage, ofWrites: true,
+		Name: WritesOutage, Short: "writes outage", kind: kindOutage, ofWrites: true,
 		Doc:        "longest outage of all clients' writes; without one, their longest gap",
 		of:         func(o Outcome) (float64, int) { return gap(o.Outages.Writes, o.LoadEnd) },
 		ofLoadPart: true, growsUntilEnd: true,
@@ -93,6 +93,7 @@ var outages = []Measure{
 		Name: rejoin, Label: "time to rejoin", Printed: rejoin, kind: kindRecovery, of: rejoinTime, ofWorstPart: true,
 		Doc:   "time from a heal until a node that was out of service serves steadily; the slowest of the run",
 		needs: "a fault that puts a node out of service", never: "a node did not serve again",
+		untilEnd: func(o Outcome) (float64, int) { return o.Rejoin.Took, 0 },
 	},
 }
 
@@ -103,7 +104,7 @@ const leastShareChange = 1
 // withinSLO returns the measures of how much of the service was within the SLO.
 func withinSLO() []Measure {
 	all := []Measure{{
-		Name: "degraded", Label: "time degraded", kind: kindDegraded, Compared: true, ByLimit: true,
+		Name: Degraded, Label: "time degraded", kind: kindDegraded, Compared: true, ByLimit: true,
 		Doc: "how long the share of operations within SLO stayed below its level before the fault",
 		of:  timeDegraded, Printed: "degraded", growsUntilEnd: true,
 	}}

@@ -116,7 +116,7 @@ func TestMeasures(t *testing.T) {
 	seen := map[string]bool{}
 	for _, m := range All() {
 		for _, name := range []string{m.Name, m.Called()} {
-			if found, err := Find(strings.ToUpper(name)); err != nil || found.Name != m.Name {
+			if found, err := FindStored(strings.ToUpper(name)); err != nil || found.Name != m.Name {
 				t.Errorf("%s: %v, %v", name, found.Name, err)
 			}
 		}

@@ -135,6 +135,15 @@ func (m Measure) UnansweredShare(o Outcome) (share float64) {
 	return share
 }
 
+// UnansweredOf returns the measure of the unanswered share of a latency's operations.
+func UnansweredOf(latency Measure) Measure {
+	m, _ := Find(Unanswered + latency.ops.phase.name) // every phase has one
+	if s := latency.Selector(); s != (Selector{}) {
+		m = m.forSlice(s)
+	}
+	return m
+}
+
 // unansweredText counts the set's unanswered operations. The set must not be empty.
 func (s opSet) unansweredText(o Outcome) string {
 	a := s.answers(o)

@@ -30,7 +30,8 @@ func TestElectionsCountWhetherOrNotOperationsWaited(t *testing.T) {
 	}
 	served := slices.Concat(send(0, 9_900, true), send(10_310, 19_900, true), send(20_310, 30_000, true))
 	s := withElections(served, send(10_000, 10_300, false), send(20_000, 20_300, false))
-	if got, _ := measure.From(s).LeastDowntime(); !(math.Abs(got-650) < 50) {
+	downtime, _ := measure.Find(measure.Downtime)
+	if got := downtime.Read(measure.From(s)).Value; !(math.Abs(got-650) < 50) {
 		t.Errorf("with operations that failed: got a downtime of %v ms, want a little over 600", got)
 	}
 	want := [][2]float64{{10, 10.3}, {20, 20.3}}

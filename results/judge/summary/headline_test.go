@@ -323,8 +323,8 @@ func TestLossThatViolatesNothing(t *testing.T) {
 func TestListedOutage(t *testing.T) {
 	for want, c := range map[string]scenario{
 		"2.00 s":                 {every: 10 * ms, answered: except([2]float64{10, 12})},
-		"8.00 s, not over":       {every: 10 * ms, answered: except([2]float64{10, 18}, [2]float64{25, 30})},
-		"5.00 s, not over":       {every: 10 * ms, answered: except([2]float64{10, 12}, [2]float64{25, 30})},
+		"≥ 8.00 s":               {every: 10 * ms, answered: except([2]float64{10, 18}, [2]float64{25, 30})},
+		"≥ 5.00 s":               {every: 10 * ms, answered: except([2]float64{10, 12}, [2]float64{25, 30})},
 		"none (gap 4.00 ms)":     {every: 10 * ms, answered: except()},
 		"not clear (gap 1.60 s)": {every: 200 * ms, answered: except([2]float64{20, 21.6})},
 	} {

@@ -7,6 +7,8 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
 
 // A Dot is one result. On a page it links to its report.
@@ -72,7 +74,7 @@ func Never(a *plot.Axis) float64 {
 	if _, log := a.Scale.(*LogScale); log {
 		at, end = a.Max*math.Pow(a.Max/a.Min, 0.2), a.Max*math.Pow(a.Max/a.Min, 0.26)
 	}
-	a.Tick.Marker = plot.ConstantTicks(append(a.Tick.Marker.Ticks(a.Min, a.Max), plot.Tick{Value: at, Label: "never"}))
+	a.Tick.Marker = plot.ConstantTicks(append(a.Tick.Marker.Ticks(a.Min, a.Max), plot.Tick{Value: at, Label: human.Unbounded}))
 	a.Max = end
 	return at
 }

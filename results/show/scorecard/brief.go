@@ -20,7 +20,7 @@ func Brief(s results.Summary) Card {
 		isP99OfAll := func(row TableRow) bool { return row.Label == labelOf("p99 all") }
 		c.Phases.Rows = slices.DeleteFunc(c.Phases.Rows, isP99OfAll)
 	}
-	c.Legend = legend(c.Rows)
+	c.Legend = c.legend()
 	return c
 }
 

@@ -39,9 +39,9 @@ func isUnclearForPart(r run) bool {
 func downtimeRows(r run) []Row {
 	outages := len(r.Findings.ClientOutages())
 	failovers := len(measure.ShortFailover(r.Unavailability, r.Leaders.List, r.Injections))
-	o := measure.From(*r.Summary)
 	m, _ := measure.Find(measure.Downtime)
-	uncertainty := m.Uncertainty(o)
+	downtime := m.Read(measure.From(*r.Summary))
+	uncertainty := downtime.Uncertainty()
 	if outages+failovers < 2 && uncertainty == "" {
 		return nil
 	}
@@ -56,8 +56,7 @@ func downtimeRows(r run) []Row {
 	if len(counts) > 0 {
 		detail = joinDetails("in "+strings.Join(counts, " and "), uncertainty)
 	}
-	ms, unfinished := o.LeastDowntime()
-	return []Row{{Label: m.Printed, Value: headline.MarkedLength(ms, unfinished, uncertainty != ""), Detail: detail}}
+	return []Row{{Label: m.Printed, Value: headline.ReadingText(downtime, m.Unit), Detail: detail}}
 }
 
 func nodeOutageRows(r run) (rows []Row) {
@@ -236,7 +235,7 @@ func leaderChangeRows(r run) []Row {
 	}
 	row := Row{Label: labelOf(measure.LeaderChanges), Value: human.Count(*r.Findings.Changes)}
 	m, _ := measure.Find("election rounds") // a test has this row
-	if rounds, _ := m.Of(measure.From(*r.Summary)); rounds > float64(*r.Findings.Changes) {
+	if rounds := m.Read(measure.From(*r.Summary)).Value; rounds > float64(*r.Findings.Changes) {
 		row.Detail = "in " + human.CountOf(int(rounds), "election round")
 	}
 	if late := r.Leaders.ChangesBetween(r.LoadEnd, math.Inf(1)); late > 0 {

@@ -21,11 +21,14 @@ type TableRow struct {
 	Note  string
 }
 
+// wholeRun heads the only column of a run without faults.
+const wholeRun = "whole run"
+
 // phaseTable returns the numbers of the load and the workers' times, by phase.
 func phaseTable(r run) Table {
 	t := Table{Columns: []string{"before", "during", "after"}}
 	if r.FaultFrom == nil {
-		t.Columns = []string{"whole run"}
+		t.Columns = []string{wholeRun}
 	}
 	if r.Answers.All != nil {
 		throughput := r.Throughput.ByPhase()

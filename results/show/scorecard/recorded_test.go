@@ -127,7 +127,6 @@ func TestRowsAgreeWithRealRecords(t *testing.T) {
 				r.checkValue(t, row)
 			}
 			r.checkThroughput(t)
-			r.checkDowntime(t)
 			if t.Failed() {
 				t.Log(text)
 			}
@@ -198,17 +197,6 @@ func (r *recordedRun) checkValue(t *testing.T, row scorecard.Row) {
 	inHeadline := slices.Contains([]string{"unanswered", "lost writes", "longest stall"}, row.Label)
 	if inHeadline && !strings.Contains(r.Answer, row.Value) {
 		t.Errorf("%+v, but the headline is %q", row, r.Answer)
-	}
-}
-
-// checkDowntime expects that the downtime of rows and headlines is the measure itself.
-func (r *recordedRun) checkDowntime(t *testing.T) {
-	t.Helper()
-	m, _ := measure.Find(measure.Downtime)
-	o := measure.From(r.Summary)
-	want, _ := m.Of(o)
-	if got, unfinished := o.LeastDowntime(); r.Ops.Offered > 0 && !unfinished && got != want {
-		t.Errorf("got a downtime of %v ms, want %v", got, want)
 	}
 }
 

@@ -22,7 +22,7 @@ type Query struct {
 	From    time.Time      // began then or later
 	Before  time.Time      // began earlier
 	Flags   []string       // "rate" or "rate=1000"; the values of a list may follow one by one
-	Sort    string         // "" for the date, "verdict", or a measure by its shorter name: the worst first
+	Sort    string         // "" for the date, "verdict", or a measure's Name: the worst first
 	// ByStatus keeps the verdict "valid" from matching runs that missed a threshold.
 	ByStatus bool
 }
@@ -99,7 +99,7 @@ func (q Query) Select(all []*Run) (some []*Run) {
 	}
 	worst := map[results.Status]float64{results.StatusInvalid: 0, results.StatusInconclusive: 1, results.StatusUnknown: 2, results.StatusValid: 3}
 	rank := func(r *Run) float64 { return worst[r.Verdict] }
-	if m, err := measure.Find(q.Sort); err == nil && q.Sort != "verdict" {
+	if m, err := measure.FindStored(q.Sort); err == nil && q.Sort != "verdict" {
 		i := indexOf(m.Name)
 		rank = func(r *Run) float64 {
 			switch v := r.value(i, m.Name); {

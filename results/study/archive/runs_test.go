@@ -243,7 +243,7 @@ func TestSeries(t *testing.T) {
 	if len(series) != 1 || len(series[0].Points) != 24 || len(series[0].Changes) != 1 {
 		t.Fatalf("%+v", series)
 	}
-	if c := series[0].Changes[0]; c.At != 12 || !c.Worse || c.Before != 1001.5 || c.Versions != [2]string{"etcd 3.5.21", "etcd 3.5.22"} {
+	if c := series[0].Changes[0]; c.At != 12 || !c.Worse || c.Before.Value != 1001.5 || c.Versions != [2]string{"etcd 3.5.21", "etcd 3.5.22"} {
 		t.Errorf("%+v", c)
 	}
 }

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -125,10 +127,12 @@ func gatedMeasure(b *index.Baseline) string {
 		return b.Measures[0]
 	}
 	if i := slices.IndexFunc(b.Changes, func(c index.Change) bool { return !c.Advisory }); i >= 0 {
-		if b.Changes[i].LeaderHits { // its title names no measure
-			return b.Changes[i].MeasureName
+		c := b.Changes[i]
+		m, err := measure.FindStored(cmp.Or(c.MeasureName, c.Measure)) // older releases stored only the title
+		if err != nil {                                                // another program registered it
+			return c.Measure
 		}
-		return b.Changes[i].Measure
+		return m.Title()
 	}
 	return ""
 }

@@ -25,14 +25,14 @@ type Series struct {
 type Point struct {
 	Runs    []*Run
 	Started time.Time // the first
-	Value   float64   // the median; +Inf where service did not recover in at least half
+	Median  measure.Reading
 	Verdict results.Status
 }
 
 // A Change is where a series changed for good.
 type Change struct {
-	At            int     // the first point that is different
-	Before, After float64 // medians of the points between this change and its neighbours
+	At            int             // the first point that is different
+	Before, After measure.Reading // medians of the points between this change and its neighbours
 	// Worse and Better tell in which direction most points changed, by their ranks, as a comparison does:
 	// the medians may be equal. Neither is set where the points only vary more or less than before.
 	Worse, Better bool
@@ -95,13 +95,15 @@ func (s *Series) add(r *Run) {
 
 func (s *Series) finish(m measure.Measure) {
 	var values []float64
+	var medians []measure.Reading
 	for i := range s.Points {
-		var of []float64
+		var of []measure.Reading
 		for _, r := range s.Points[i].Runs {
-			of = append(of, r.Value(m.Name))
+			of = append(of, r.Reading(m))
 		}
-		s.Points[i].Value = stats.Median(of)
-		values = append(values, s.Points[i].Value)
+		s.Points[i].Median = measure.Median(of)
+		values = append(values, s.Points[i].Median.Rank())
+		medians = append(medians, s.Points[i].Median)
 	}
 	found := changes(values, seed.Stream(1, "changes of "+s.Configuration))
 	for i, at := range found {
@@ -112,7 +114,7 @@ func (s *Series) finish(m measure.Measure) {
 		if i+1 < len(found) {
 			to = found[i+1]
 		}
-		c := Change{At: at, Before: stats.Median(values[from:at]), After: stats.Median(values[at:to])}
+		c := Change{At: at, Before: measure.Median(medians[from:at]), After: measure.Median(medians[at:to])}
 		larger := float64(cmp.Compare(stats.MannWhitney(values[from:at], values[at:to]).U, float64((at-from)*(to-at))/2))
 		c.Worse, c.Better = m.Worse(larger), m.Worse(-larger)
 		if a, b := s.Points[at-1].Runs[0].Version, s.Points[at].Runs[0].Version; a != b {

@@ -29,7 +29,7 @@ func TestTrendsHaveHitsOnTheLeaderApart(t *testing.T) {
 			},
 		}
 	})
-	m, err := measure.Find(measure.Unavailability)
+	m, err := measure.Find(measure.OutageOfAll)
 	must(t, err)
 	var got []string
 	for _, s := range SeriesOf(open(t, root).Runs, m) {

@@ -297,7 +297,7 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 	for side, s := range []*Sample{&r.A, &r.B} {
 		for i, run := range c.Runs[side] {
 			hidesEnd := 0.0
-			if slices.Contains(run.hidesEnd, r.Measure) {
+			if run.Marked[r.Measure].HidesEnd() {
 				hidesEnd = 1
 			}
 			r.hidesEnd[side] = append(r.hidesEnd[side], hidesEnd)
@@ -317,7 +317,12 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 				r.excused = append(r.excused, run.excusedAmount(r.of))
 			}
 			s.N++
-			if v == 0 && slices.Contains(run.Uncertain, r.Measure) {
+			reading := run.Reading(r.of)
+			if !reading.HasValue() { // see Run.Value
+				reading = r.of.ReadingOf(v)
+			}
+			r.readings[side] = append(r.readings[side], reading)
+			if v == 0 && run.Marked[r.Measure].State == measure.Unclear {
 				r.uncertainZeros[side]++
 			}
 			r.design.coarse[side] = append(r.design.coarse[side], blocks.coarse[side][i])
@@ -327,6 +332,7 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 			r.servedAll[side] = append(r.servedAll[side], sameLoad && slices.Contains(run.offered.servedAll, r.Measure))
 		}
 		s.Median = Number(stats.Median(r.Values[side]))
+		s.reading = measure.Median(r.readings[side])
 	}
 	r.Difference = Number(float64(r.B.Median) - float64(r.A.Median))
 }

@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
@@ -106,8 +107,8 @@ func boxFigure(c *Comparison, measure string, cells []*Cell, lo, hi float64) dra
 				continue
 			}
 			row.boxes[side] = &x
-			d.rows = append(d.rows, append(append([]string{}, cell.Values...), string(rune('A'+side)), label, strconv.Itoa(len(x.values)+x.never), strconv.Itoa(x.never),
-				Decimal(x.low), Decimal(x.q1), Decimal(x.median), Decimal(x.q3), Decimal(x.high)))
+			counts := []string{string(rune('A' + side)), label, strconv.Itoa(len(x.values) + x.never), strconv.Itoa(x.never)}
+			d.rows = append(d.rows, slices.Concat(cell.Values, counts, x.fields(r, side)))
 		}
 		b.pairs = append(b.pairs, row)
 	}
@@ -127,13 +128,22 @@ func boxFigure(c *Comparison, measure string, cells []*Cell, lo, hi float64) dra
 	return d
 }
 
+// fields returns the box's numbers for a CSV file. If a run of the side is unclear, it has only the median's reading.
+func (b box) fields(r *Result, side int) []string {
+	median := r.Reading(side).CSV()
+	if slices.ContainsFunc(r.readings[side], func(one measure.Reading) bool { return one.State == measure.Unclear }) {
+		return []string{"", "", median, "", ""}
+	}
+	return []string{Decimal(b.low), Decimal(b.q1), median, Decimal(b.q3), Decimal(b.high)}
+}
+
 // dataWidth is the width of the data area of a figure, in points.
 const dataWidth = canvas.PaperWidth - 2*canvas.PaperMargin - 4
 
 // counted returns how many values the sample has, and how many of them are unbounded.
 func counted(s Sample) string {
 	if s.Never > 0 {
-		return fmt.Sprintf("%d (%d never)", s.N, s.Never)
+		return fmt.Sprintf("%d (%d unbounded)", s.N, s.Never)
 	}
 	return strconv.Itoa(s.N)
 }
@@ -228,7 +238,7 @@ func (b *box) draw(c draw.Canvas, scale func(float64) vg.Length, y vg.Length, si
 	if len(b.values) == 0 {
 		sty := canvas.TextStyle(canvas.Dark)
 		sty.XAlign = draw.XRight
-		c.FillText(sty, vg.Point{X: c.Max.X - 4, Y: y}, fmt.Sprintf("%d never", b.never))
+		c.FillText(sty, vg.Point{X: c.Max.X - 4, Y: y}, fmt.Sprintf("%d unbounded", b.never))
 	}
 }
 

@@ -45,9 +45,9 @@ func ecdf(c *Comparison, cell *Cell, i int) (d drawing, ok bool) {
 		key := keyOf(side, fmt.Sprintf("%s (n = %d)", fit(called[side], 150, called...), len(s)))
 		switch never := len(s) - len(finite(s)); {
 		case never == len(s):
-			key.Text = fmt.Sprintf("%s (n = %d, all never)", fit(called[side], 130, called...), len(s))
+			key.Text = fmt.Sprintf("%s (n = %d, all unbounded)", fit(called[side], 130, called...), len(s))
 		case never > 0:
-			key.Text = fmt.Sprintf("%s (n = %d, %d never)", fit(called[side], 130, called...), len(s), never)
+			key.Text = fmt.Sprintf("%s (n = %d, %d unbounded)", fit(called[side], 130, called...), len(s), never)
 		}
 		legend = append(legend, key)
 		p.Add(stairs{finite(s), len(s), style(key)})

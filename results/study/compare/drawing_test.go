@@ -143,7 +143,7 @@ func TestBoxesHaveRoom(t *testing.T) {
 	if p := (boxPair{name: "leader", n: "n = 5, 5"}); p.head() != boxLabel {
 		t.Errorf("short labels take %v", p.head())
 	}
-	if p := (boxPair{name: "simple, intermittent-partial, mtbf 500ms, number-nodes 3", n: "n = 5, 5 (1 never)"}); p.head() != 2*boxLabel {
+	if p := (boxPair{name: "simple, intermittent-partial, mtbf 500ms, number-nodes 3", n: "n = 5, 5 (1 unbounded)"}); p.head() != 2*boxLabel {
 		t.Errorf("long labels take %v", p.head())
 	}
 	long := strings.Repeat("quite long ", 20)

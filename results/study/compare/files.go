@@ -92,11 +92,7 @@ func (c *Comparison) runRows() (head []string, rows [][]string) {
 				row := append([]string{string(rune('A' + side)), label}, cell.Values...)
 				row = append(row, r.Dir, strconv.FormatUint(r.Seed, 10), r.Verdict.String())
 				for _, m := range columns {
-					v, ok := r.Values[m.Name]
-					if !ok {
-						v = math.NaN()
-					}
-					row = append(row, Decimal(v))
+					row = append(row, r.Reading(m).CSV())
 				}
 				rows = append(rows, row)
 			}
@@ -117,7 +113,7 @@ func (c *Comparison) resultRows() (head []string, rows [][]string) {
 			n := strconv.Itoa
 			x := func(v Number) string { return Decimal(float64(v)) }
 			rows = append(rows, append(append([]string{}, cell.Values...), r.Measure, r.Unit,
-				n(r.A.N), n(r.A.Never), x(r.A.Median), n(r.B.N), n(r.B.Never), x(r.B.Median),
+				n(r.A.N), n(r.A.Never), r.A.reading.CSV(), n(r.B.N), n(r.B.Never), r.B.reading.CSV(),
 				x(r.Difference), low, high, x(r.P), x(r.Corrected), x(r.Detectable), strconv.FormatBool(r.Differs),
 				r.Test, x(r.TestP), x(r.TestCorrected), x(r.Shift), shiftLow, shiftHigh, r.runsNeededField()))
 		}

@@ -25,9 +25,12 @@ func (c *Comparison) countNone() {
 // medianText returns a side's median for people: "1.20 s", or "none (gap 210 ms)" if most of its runs had no outage.
 func (r *Result) medianText(side int) string {
 	s := [2]Sample{r.A, r.B}[side]
-	text := r.of.Format(float64(s.Median))
-	if 2*r.None[side] > s.N {
+	text := s.reading.Text(r.Unit)
+	switch {
+	case 2*r.None[side] > s.N:
 		return "none (gap " + text + ")"
+	case r.omitsUnanswered(side):
+		return text + measure.OmissionMark(100)
 	}
 	return text
 }

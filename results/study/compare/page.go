@@ -36,6 +36,7 @@ type pageData struct {
 	RunsNeeded  string
 	Differences []string
 	Drawn, Rows []row
+	Untested    []untestedRow
 }
 
 type row struct {
@@ -92,6 +93,7 @@ func PageRender(c *Comparison, sides [2]PageSide, home string) ([]byte, error) {
 	}
 	p.RunsNeeded = c.repeatsNeededText()
 	for _, cell := range c.Cells {
+		p.Untested = append(p.Untested, cell.unansweredRows()...)
 		for _, r := range cell.Results {
 			if (r.A.N == 0) != (r.B.N == 0) {
 				oneSided := CellResult{Cell: cell, Result: r}

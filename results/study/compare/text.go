@@ -177,6 +177,7 @@ func (c *Comparison) Text(out io.Writer) {
 	fmt.Fprintf(out, "\np: %s, two-sided, corrected by Holm's method for %s. "+
 		"Shift: by how much B is larger, according to that test.%s\n",
 		c.TestName(), c.Counts(), c.repeatsNeededText())
+	c.printLegends(out)
 }
 
 // TestName names the tests that the results come from.
@@ -242,6 +243,9 @@ func (c *Comparison) cellText(out io.Writer, cell *Cell) {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n",
 			r.Title(), r.medianText(0), r.medianText(1), r.signedText(r.Shift), r.intervalText(),
 			formatPValue(r.TestP), formatPValue(r.TestCorrected), human.In(r.Unit, float64(r.Detectable)))
+	}
+	for _, row := range cell.unansweredRows() {
+		fmt.Fprintf(w, "%s\t%s\t%s\t-\t-\t-\t-\t-\t\n", row.Title, row.Medians[0], row.Medians[1])
 	}
 	w.Flush()
 	fmt.Fprintln(out)

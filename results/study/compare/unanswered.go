@@ -53,3 +53,49 @@ func (r *Result) notComparableText() string {
 	return fmt.Sprintf("%s: not comparable: %s; use unanswered, or a measure such as 'p99 all'",
 		r.Title(), r.NotComparable)
 }
+
+// omitsUnanswered reports whether the result is a latency that leaves out a notable share of the operations in a run of
+// the side.
+func (r *Result) omitsUnanswered(side int) bool {
+	isNotable := func(share float64) bool { return share > measure.NotableShare }
+	return r.of.OmitsUnanswered && slices.ContainsFunc(r.unanswered[side], isNotable)
+}
+
+// An untestedRow shows the medians of a measure that is not compared.
+type untestedRow struct {
+	Cell    *Cell
+	Title   string
+	Medians [2]string
+}
+
+// unansweredRows returns the unanswered share of the operations of each latency that leaves out a notable one, unless
+// the cell compares that share.
+func (c *Cell) unansweredRows() (rows []untestedRow) {
+	for _, r := range c.shown() {
+		isMarked := r.omitsUnanswered(0) || r.omitsUnanswered(1)
+		if !isMarked || r.A.N == 0 || r.B.N == 0 {
+			continue
+		}
+		m := measure.UnansweredOf(r.of)
+		row := untestedRow{Cell: c, Title: m.Title()}
+		for side, shares := range r.unanswered {
+			row.Medians[side] = m.Format(100 * stats.Median(shares))
+		}
+		isSame := func(other untestedRow) bool { return other.Title == row.Title }
+		if c.Result(m.Name) == nil && !slices.ContainsFunc(rows, isSame) {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// MarkLegends explains the marks of the medians.
+func (c *Comparison) MarkLegends() (sentences []string) {
+	var medians string
+	for _, cell := range c.Cells {
+		for _, r := range cell.shown() {
+			medians += r.medianText(0) + r.medianText(1)
+		}
+	}
+	return measure.Legends(medians)
+}

@@ -14,7 +14,10 @@ func outageCell(a, b []float64) *Cell {
 	for side, values := range [][]float64{a, b} {
 		for i, v := range values {
 			cell.Runs[side] = append(cell.Runs[side], Run{
-				Seed: uint64(100*side + i), Uncertain: []string{measure.Downtime},
+				Seed: uint64(100*side + i),
+				Marked: map[string]measure.Reading{
+					measure.Downtime: {State: measure.Unclear, Value: v, Low: v, High: v + 1000},
+				},
 				Values: map[string]float64{measure.TimeToRecover: v, measure.Unavailability: v, measure.Downtime: v},
 			})
 		}
@@ -75,7 +78,7 @@ func TestUsualUnclearGapsStopOnlyAComparisonThatNamesThem(t *testing.T) {
 		cell := outageCell(make([]float64, 6), make([]float64, 6))
 		cell.Only, cell.Gate = []measure.Measure{m}, tc.gate
 		for i := range tc.certainInA {
-			cell.Runs[0][i].Uncertain = nil
+			cell.Runs[0][i].Marked = nil
 		}
 		CompareCells([]*Cell{cell})
 		if got := cell.Results[0].Unknown; got != tc.want {

@@ -22,7 +22,7 @@ func (s *series) describeGaps(change *index.Change, r *compare.Result) {
 	if !hasGaps {
 		return
 	}
-	change.Medians = [2]string{s.format(float64(r.A.Median)), s.format(float64(r.B.Median))}
+	change.Medians = [2]string{s.format(r.Reading(0)), s.format(r.Reading(1))}
 	if s.ignoresGaps {
 		return
 	}
@@ -43,7 +43,8 @@ func (s *series) areMostlyGaps(runs []compare.Run) bool {
 	counts := func(d results.Downtime) bool { return isOfAnyClients(s.measure) || d.Scope == results.OfAll }
 	gaps := 0
 	for _, run := range runs {
-		if !slices.ContainsFunc(run.Findings.ClientOutages(), counts) {
+		isUnfinished := run.Reading(s.measure).State == measure.AtLeast
+		if !isUnfinished && !slices.ContainsFunc(run.Findings.ClientOutages(), counts) {
 			gaps++
 		}
 	}

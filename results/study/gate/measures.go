@@ -103,7 +103,11 @@ func (c *comparer) testsOf(cell *matrix.Cell, runs []compare.Run, limits []measu
 			if name == measure.Errors && origin(from) != originNamed {
 				name = measure.Unanswered // only a user's own "errors" is shown as such
 			}
-			m, err := measure.Find(name)
+			find := measure.FindStored
+			if origin(from) == originNamed {
+				find = measure.Find
+			}
+			m, err := find(name)
 			if err != nil {
 				return nil, err
 			}
@@ -174,7 +178,7 @@ func (t test) view(r *result) *result {
 	for i, run := range view.runs {
 		if t.countsAsZero(run) {
 			view.runs[i].Values = map[string]float64{t.measure.Name: 0}
-			view.runs[i].Uncertain = nil
+			view.runs[i].Marked = nil
 		}
 	}
 	return &view
@@ -197,10 +201,10 @@ func (t test) margin(usual float64) float64 {
 	return usual*t.minChange + t.minAmount
 }
 
-// format formats a value that the test compares.
-func (t test) format(v float64) string {
-	if t.ignoresGaps && v == 0 {
+// format formats a reading that the test compares.
+func (t test) format(r measure.Reading) string {
+	if t.ignoresGaps && r.Number() == 0 {
 		return results.NoOutageText
 	}
-	return t.measure.Format(v)
+	return r.Text(t.measure.Unit)
 }

@@ -60,15 +60,17 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 		s.note("A curve " + omissionKey + ".")
 	}
 	isGap := func(r compare.Run) bool {
-		v, ok := r.Values[m.Name]
-		return ok && m.IsGap(r.Findings, v)
+		reading := r.Reading(m)
+		return reading.HasValue() && m.IsGap(r.Findings, reading.Rank())
 	}
 	if slices.ContainsFunc(s.group.runs, isGap) {
 		s.explain("A run without such an outage counts with its longest gap.")
 	}
 	d := distribution{
 		of: m, population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
-		samples: func(runs []compare.Run) ([]sample, error) { return []sample{{values: measuredValues(runs, m)}}, nil },
+		samples: func(runs []compare.Run) ([]sample, error) {
+			return []sample{{values: ranks(readingsOf(runs, m))}}, nil
+		},
 	}
 	if m.Short == measure.EachRecovery {
 		d.population = "injections"

@@ -194,7 +194,7 @@ func TestGapsHaveTheirNumbers(t *testing.T) {
 		t.Errorf("values and numbers: got %q, want none and 173", got)
 	}
 	spec := specOf(t, plotspec.Spec{}, "outage")
-	if got := measuredValues(runs, spec.Measures()[0]); !slices.Equal(got, []float64{173, 173}) {
+	if got := ranks(readingsOf(runs, spec.Measures()[0])); !slices.Equal(got, []float64{173, 173}) {
 		t.Errorf("a cdf gets %v, want the gaps", got)
 	}
 }

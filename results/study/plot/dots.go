@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
@@ -108,6 +109,14 @@ func drawRing(c draw.Canvas, col color.Color, at vg.Point) {
 	canvas.Disc(c, col, at, 4.4, true)
 }
 
+// drawUnclearMark draws the mark of an unclear median.
+func drawUnclearMark(c draw.Canvas, col color.Color, at vg.Point) {
+	font := canvas.TextStyle(col)
+	font.XAlign = draw.XCenter
+	font.YAlign = draw.YCenter
+	c.FillText(font, at, measure.UnclearMark)
+}
+
 // drawBar draws an interval, which has caps, or a range, which has none.
 func drawBar(c draw.Canvas, col color.Color, x, low, high vg.Length, interval bool) {
 	line := draw.LineStyle{Color: col, Width: 0.7}
@@ -172,6 +181,9 @@ func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
 		marks = append(marks, func() { d.mark(c, at, pt.hasWarning) })
 		if pt.isGap() {
 			marks = append(marks, func() { drawRing(c, d.color, at) })
+		}
+		if pt.reading.State == measure.Unclear {
+			marks = append(marks, func() { drawUnclearMark(c, d.color, at.Add(vg.Point{X: 7, Y: 4})) })
 		}
 		if pt.omits() && !isInNote {
 			marks = append(marks, func() { drawCross(c, d.color, at) })

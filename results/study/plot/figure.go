@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"iter"
 	"math"
 	"slices"
@@ -54,15 +55,15 @@ func newFigure(g *group, x, color string, m measure.Measure, varying map[string]
 
 // pointOf returns the point of runs that have the value x. ok is false if none has the measure.
 func pointOf(x string, runs []compare.Run, m measure.Measure) (p point, ok bool) {
-	values := measuredValues(runs, m)
-	if len(values) == 0 {
+	readings := readingsOf(runs, m)
+	if len(readings) == 0 {
 		return p, false
 	}
-	p = newPoint(x, values)
+	p = newPoint(x, readings)
 	p.invalid = slices.ContainsFunc(runs, isInvalid)
 	for _, r := range medianNodes(runs, m) {
-		v, ok := r.Values[m.Name]
-		if !ok {
+		reading := r.Reading(m)
+		if !reading.HasValue() {
 			continue
 		}
 		share := r.Unanswered[m.Name]
@@ -70,30 +71,25 @@ func pointOf(x string, runs []compare.Run, m measure.Measure) (p point, ok bool)
 		if m.OmitsUnanswered {
 			p.omitted = max(p.omitted, share)
 		}
-		if share > 0 && math.IsInf(v, 1) {
+		if share > 0 && math.IsInf(reading.Rank(), 1) {
 			p.unanswered = append(p.unanswered, share)
 		}
-		isGap := m.IsGap(r.Findings, v)
+		isGap := m.IsGap(r.Findings, reading.Rank())
 		if isGap {
 			p.gaps++
 		}
 		if isGap && (m.Whole().Name == measure.Outage || m.Name == measure.Unavailability) { // the tables of other measures have only numbers
 			p.none++
 		} else {
-			p.others = append(p.others, v)
+			p.others = append(p.others, reading)
 		}
 	}
 	return p, true
 }
 
-// measuredValues returns the values of the runs that have the measure.
-func measuredValues(runs []compare.Run, m measure.Measure) (values []float64) {
-	for _, r := range medianNodes(runs, m) {
-		if v, ok := r.Values[m.Name]; ok {
-			values = append(values, v)
-		}
-	}
-	return values
+// readingsOf returns the readings of the runs that have the measure.
+func readingsOf(runs []compare.Run, m measure.Measure) []measure.Reading {
+	return compare.Readings(medianNodes(runs, m), m)
 }
 
 // points returns the points of all series.
@@ -129,8 +125,11 @@ func (f *figure) table() (head []string, rows [][]string) {
 					never++
 				}
 			}
-			rows = append(rows, []string{p.x, s.value, f.measure.Name, f.measure.Unit, strconv.Itoa(len(p.values)), strconv.Itoa(never),
-				decimal(p.median), decimal(p.low), decimal(p.high)})
+			low, high := p.interval()
+			rows = append(rows, []string{
+				p.x, s.value, f.measure.Name, f.measure.Unit, strconv.Itoa(len(p.values)), strconv.Itoa(never),
+				field(p.reading), field(low), field(high),
+			})
 		}
 	}
 	if f.color == "" || f.color == f.x { // the column would be empty, or a copy
@@ -144,27 +143,31 @@ func (f *figure) table() (head []string, rows [][]string) {
 
 // markColumns are the columns of a table that say what is drawn beside the medians.
 var markColumns = []string{
-	"min", "max", "values", "warning", "omits_unanswered", "unanswered_percent", "numbers", "whole_run",
+	"min", "max", "values", "warning", "omits_unanswered", "unanswered_percent", "numbers", "whole_run", "reading",
 }
 
 // withMarks returns the rows of the figure's table with markColumns.
 func (f *figure) withMarks(rows [][]string) (all [][]string) {
 	for p := range f.points() {
-		values := slices.Concat(slices.Repeat([]string{results.NoOutageText}, p.none), sortedDecimals(p.others))
+		values := slices.Concat(slices.Repeat([]string{results.NoOutageText}, p.none), sortedFields(p.others))
 		unanswered := ""
 		if len(p.unanswered) > 0 {
 			unanswered = decimal(100 * slices.Max(p.unanswered))
 		}
-		all = append(all, append(rows[len(all)], decimal(slices.Min(p.values)), decimal(slices.Max(p.values)),
+		all = append(all, append(rows[len(all)], field(p.readings[0]), field(p.readings[len(p.readings)-1]),
 			strings.Join(values, " "), strconv.FormatBool(p.hasWarning), strconv.FormatBool(p.omits()), unanswered,
-			strings.Join(sortedDecimals(p.values), " "), strconv.FormatBool(p.wholeRun)))
+			strings.Join(sortedFields(p.readings), " "), strconv.FormatBool(p.wholeRun), p.reading.Format(decimal)))
 	}
 	return all
 }
 
-func sortedDecimals(values []float64) (all []string) {
-	for _, v := range slices.Sorted(slices.Values(values)) {
-		all = append(all, decimal(v))
+// field formats a reading for a CSV file.
+func field(r measure.Reading) string { return decimal(r.Number()) }
+
+// sortedFields formats readings for a list in one field, where an unclear one needs a word.
+func sortedFields(readings []measure.Reading) (all []string) {
+	for _, r := range slices.SortedFunc(slices.Values(readings), measure.Reading.Compare) {
+		all = append(all, cmp.Or(field(r), "nan"))
 	}
 	return all
 }

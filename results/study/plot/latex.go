@@ -2,6 +2,7 @@ package plot
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"unicode"
@@ -9,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
@@ -24,8 +26,18 @@ var tableMarks = []struct {
 	{`$^\ddagger$`, "No fault: the whole run.", func(p point) bool { return p.wholeRun }},
 }
 
+// readingMarks are the footnotes for the marks that readings have by themselves.
+var readingMarks = []struct {
+	state measure.State
+	text  string
+}{
+	{measure.AtLeast, measure.AtLeastMark + " Still down when the load ended."},
+	{measure.Unclear, measure.UnclearMark + " The record does not settle it."},
+}
+
 // latex returns the table as a tabular that needs only the package booktabs. notice is its last line, unless it is "".
 func (t medianTable) latex(notice string) string {
+	t = t.withUnanswered()
 	var b strings.Builder
 	writeRow := func(cells ...string) { b.WriteString(strings.Join(cells, " & ") + ` \\` + "\n") }
 	fmt.Fprintf(&b, "%s\n\\begin{tabular}{%sr%s}\n\\toprule\n", plotspec.TableComment,
@@ -48,7 +60,7 @@ func (t medianTable) latex(notice string) string {
 			}
 			all = append(all, p)
 			counts = append(counts, len(p.values))
-			cells = append(cells, h.format(p.median), h.spread(p))
+			cells = append(cells, h.format(p.reading), h.spread(p))
 		}
 		if len(counts) > 0 {
 			writeRow(slices.Concat(escapeAll(row.labels), []string{rangeText(counts, human.Count)}, cells)...)
@@ -68,9 +80,10 @@ func (t medianTable) latex(notice string) string {
 // spread returns what follows a median: its interval in brackets or its range in parentheses, and its marks.
 func (h tableHeading) spread(p point) (text string) {
 	if p.hasInterval() {
-		text = "[" + h.format(p.low) + "--" + h.format(p.high) + "]"
+		low, high := p.interval()
+		text = "[" + h.format(low) + "--" + h.format(high) + "]"
 	} else if p.hasRange() {
-		text = "(" + h.format(p.values[0]) + "--" + h.format(p.values[len(p.values)-1]) + ")"
+		text = "(" + h.format(p.readings[0]) + "--" + h.format(p.readings[len(p.readings)-1]) + ")"
 	}
 	for _, mark := range tableMarks {
 		if mark.applies(p) {
@@ -83,6 +96,17 @@ func (h tableHeading) spread(p point) (text string) {
 // hasRange reports whether the point has several runs, but too few for an interval.
 func (p point) hasRange() bool { return len(p.values) > 1 && !p.hasInterval() }
 
+// shows reports whether the point's cell has a number in that state.
+func (p point) shows(state measure.State) bool {
+	low, high := p.interval()
+	if p.hasRange() {
+		low = p.readings[0]
+		high = p.readings[len(p.readings)-1]
+	}
+	isShown := func(r measure.Reading) bool { return r.State == state && !math.IsNaN(r.Shown()) }
+	return slices.ContainsFunc([]measure.Reading{p.reading, low, high}, isShown)
+}
+
 // footnotes returns the lines that explain the points.
 func footnotes(points []point, notice string) (lines []string) {
 	if slices.ContainsFunc(points, point.hasInterval) {
@@ -90,6 +114,11 @@ func footnotes(points []point, notice string) (lines []string) {
 	}
 	if slices.ContainsFunc(points, point.hasRange) {
 		lines = append(lines, "Median (range of the runs).")
+	}
+	for _, mark := range readingMarks {
+		if slices.ContainsFunc(points, func(p point) bool { return p.shows(mark.state) }) {
+			lines = append(lines, escapeLaTeX(mark.text))
+		}
 	}
 	for _, mark := range tableMarks {
 		if slices.ContainsFunc(points, mark.applies) {

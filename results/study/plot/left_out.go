@@ -105,7 +105,7 @@ func (s *sheet) omissions() (all []omission) {
 		lacksValue := func(r compare.Run) bool { _, ok := r.Values[m.Name]; return !ok }
 		hasTooFew := func(r compare.Run) bool { return r.Few[m.Name] > 0 }
 		add("too few operations for "+m.Called(), s.namesOf(hasTooFew))
-		if len(measuredValues(s.group.runs, m)) > 0 { // otherwise the figure does not show the measure
+		if len(readingsOf(s.group.runs, m)) > 0 { // otherwise the figure does not show the measure
 			add("no "+m.Called(), s.namesOf(func(r compare.Run) bool { return lacksValue(r) && !hasTooFew(r) }))
 		}
 	}

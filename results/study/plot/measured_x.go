@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/compare"
 )
 
@@ -14,8 +15,8 @@ func (s *sheet) measuredScale(runs []compare.Run) xScale {
 	byValue := runsByValue(runs, s.X)
 	for _, v := range withBlank(s.varying[s.X]) {
 		x.measured[v] = math.Inf(1)
-		if values := measuredValues(byValue[v], *s.xMeasure); len(values) > 0 {
-			x.measured[v] = newPoint(v, values).median
+		if readings := readingsOf(byValue[v], *s.xMeasure); len(readings) > 0 {
+			x.measured[v] = measure.Median(readings).Rank()
 		}
 	}
 	return x

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -16,7 +17,7 @@ import (
 
 // addMeasures adds a panel of measures, unless no run has any of them.
 func (s *sheet) addMeasures(measures []measure.Measure) {
-	if s.xMeasure != nil && len(measuredValues(s.group.runs, *s.xMeasure)) == 0 {
+	if s.xMeasure != nil && len(readingsOf(s.group.runs, *s.xMeasure)) == 0 {
 		s.missing = append(s.missing, s.xMeasure.Called())
 		return
 	}
@@ -242,11 +243,16 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
 			if f.measure.OmitsUnanswered {
 				s.latencies.add(p)
 			}
-			if most := p.values[n-1]; f.measure.Format(most) == measure.NoAnswer {
+			if p.reading.State == measure.Unclear {
+				s.explain("A question mark stands beside a median that the record does not settle.")
+				s.addKey("unclear", func(c draw.Canvas, at vg.Point) { drawUnclearMark(c, grey.color, at) })
+			}
+			if most := p.values[n-1]; p.readings[n-1].State == measure.NoAnswer {
 				s.latencies.anyNoAnswer = true
 				s.latencies.anyOwnLabel = s.latencies.anyOwnLabel || !p.omits()
 			} else if math.IsInf(most, 1) {
-				s.addKey("unbounded", arrow)
+				s.explain("A triangle at the top marks a value that is only a lower bound.")
+				s.addKey(human.Unbounded, arrow)
 			} else if most > in.Y.Max {
 				s.addKey(s.aboveKey(label, in.Y.Max), arrow)
 			}

@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
 	"github.com/reckon-bench/reckon/results/show/canvas"
@@ -47,7 +48,7 @@ func (s *sheet) poolWindows(runs []compare.Run, m measure.Measure) (all []pooled
 		}
 		if values = slices.DeleteFunc(values, math.IsNaN); len(values) > 0 {
 			w.runs = len(values)
-			w.median = newPoint("", values).median
+			w.median = stats.Median(values)
 			w.lowest, w.highest = slices.Min(values), slices.Max(values)
 		}
 		all = append(all, w)

@@ -31,7 +31,7 @@ func valueRange(columns ...report.Column) (low, high float64) {
 	low = math.Inf(1)
 	for _, column := range columns {
 		for _, e := range column.Entries {
-			for _, v := range e.Values {
+			for _, v := range ranks(e.Readings) {
 				if v > 0 && !math.IsInf(v, 1) {
 					low, high = min(low, v), max(high, v)
 				}
@@ -70,7 +70,7 @@ func (o *overview) addNumbers(heading string, names ...string) {
 			e := column.Entries[row]
 			entries[row] = append(entries[row], e)
 			remarks[row] = remarkOn(e, column.Measure)
-			if slices.Contains(e.Values, math.Inf(1)) {
+			if slices.Contains(ranks(e.Readings), math.Inf(1)) {
 				o.addKey("unbounded", func(c draw.Canvas, at vg.Point) { drawArrowRight(c, canvas.Blue, at, 2.5) })
 			}
 		}
@@ -91,8 +91,8 @@ func (o *overview) addNumbers(heading string, names ...string) {
 // remarkOn returns what the table says beyond the number. It has no mark for unanswered operations, which have a bar.
 func remarkOn(e report.Entry, m *report.Measure) string {
 	remark := strings.Replace(e.Text, measure.OmissionMark(100), "", 1)
-	if !math.IsInf(e.Median, 1) {
-		remark = strings.Replace(remark, m.Format(e.Median), "", 1)
+	if rank := e.Median.Rank(); !math.IsInf(rank, 1) {
+		remark = strings.Replace(remark, m.Format(rank), "", 1)
 	}
 	return strings.TrimSpace(remark)
 }
@@ -124,9 +124,9 @@ func drawSingleRuns(c draw.Canvas, values []float64, at placer) {
 // drawEntries draws the median of the first entry as a dot, with a line to that of a second, and the remark.
 func drawEntries(c draw.Canvas, entries []report.Entry, remark string, at placer) {
 	for _, e := range entries {
-		drawSingleRuns(c, e.Values, at)
+		drawSingleRuns(c, ranks(e.Readings), at)
 	}
-	first, last := entries[0].Median, entries[len(entries)-1].Median
+	first, last := entries[0].Median.Rank(), entries[len(entries)-1].Median.Rank()
 	from, to := at(first), at(last)
 	dot := style{color: canvas.Blue}
 	c.StrokeLine2(dot.lineStyle(), from.X, from.Y, to.X, to.Y)
@@ -175,11 +175,13 @@ func (o *overview) addMissedSLO() {
 			return
 		}
 		at := newPlacer(c, p, 1, y)
-		canvas.FillRect(c, late, at(0).X, y-3, at(e.Median).X, y+3)
-		canvas.FillRect(c, canvas.Vermilion, at(0).X, y-3, at(unanswered.Entries[row].Median).X, y+3)
-		drawSingleRuns(c, e.Values, at)
+		canvas.FillRect(c, late, at(0).X, y-3, at(e.Median.Rank()).X, y+3)
+		if share := unanswered.Entries[row].Median; share.HasValue() {
+			canvas.FillRect(c, canvas.Vermilion, at(0).X, y-3, at(share.Rank()).X, y+3)
+		}
+		drawSingleRuns(c, ranks(e.Readings), at)
 		number := strings.Replace(e.Text, " %", "", 1)
-		c.FillText(canvas.TextStyle(canvas.Dark), at(e.Median).Add(vg.Point{X: 2, Y: 1}), number)
+		c.FillText(canvas.TextStyle(canvas.Dark), at(e.Median.Rank()).Add(vg.Point{X: 2, Y: 1}), number)
 	})
 	_, high := valueRange(missed)
 	high = max(high, 1)

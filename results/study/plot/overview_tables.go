@@ -39,8 +39,8 @@ func (o *overview) drawnTable() [][]string {
 		row := o.table.Rows[i]
 		add := func(name, unit string, e report.Entry) {
 			table = append(table, []string{
-				o.table.Labels[row.Configuration], name, unit, decimal(e.Median),
-				strings.Join(sortedDecimals(e.Values), " "), e.Text, string(row.Hit), strconv.Itoa(len(row.Cells)), slo,
+				o.table.Labels[row.Configuration], name, unit, field(e.Median),
+				strings.Join(sortedFields(e.Readings), " "), e.Text, string(row.Hit), strconv.Itoa(len(row.Cells)), slo,
 			})
 		}
 		for _, column := range columns {
@@ -50,7 +50,7 @@ func (o *overview) drawnTable() [][]string {
 		}
 		t := newTally(row.Group)
 		for k, name := range t.names {
-			add(name+" "+t.things, "", report.Entry{Median: float64(t.passCounts[k])})
+			add(name+" "+t.things, "", report.Entry{Median: measure.Measure{}.ReadingOf(float64(t.passCounts[k]))})
 		}
 	}
 	return table

@@ -249,16 +249,18 @@ func runsWith(runs []compare.Run, axis, value string) []compare.Run {
 // A point is the runs with one value on x, in one colour.
 type point struct {
 	x          string
-	values     []float64 // in order; +Inf where service did not recover
-	median     float64
-	low, high  float64   // of the median's interval; NaN where there are too few runs for one
-	hasWarning bool      // the measurements of some run are
-	invalid    bool      // some run is
-	wholeRun   bool      // its runs had no fault, so their values are of the whole run and not of the measure's phase
-	omitted    float64   // of a latency: the largest share of a run's operations that it leaves out
-	gaps       int       // how many runs had no such outage, so that their value is only a gap
-	none       int       // how many of those its table lists as "none"
-	others     []float64 // the values of the other runs
+	readings   []measure.Reading // of its runs, in order
+	reading    measure.Reading   // their median
+	values     []float64         // the ranks of readings, at which they are drawn
+	median     float64           // the rank of reading
+	low, high  float64           // of the median's interval; NaN where there are too few runs for one
+	hasWarning bool              // the measurements of some run are
+	invalid    bool              // some run is
+	wholeRun   bool              // its runs had no fault, so their values are of the whole run and not of the measure's phase
+	omitted    float64           // of a latency: the largest share of a run's operations that it leaves out
+	gaps       int               // how many runs had no such outage, so that their value is only a gap
+	none       int               // how many of those its table lists as "none"
+	others     []measure.Reading // the readings of the other runs
 
 	// unanswered has the unanswered share of each run whose value is "no answer".
 	unanswered []float64
@@ -272,11 +274,27 @@ func (p point) hasInterval() bool { return !math.IsNaN(p.low) }
 // isGap reports whether most runs had no outage, so that the median is a gap between answers.
 func (p point) isGap() bool { return 2*p.gaps > len(p.values) }
 
-func newPoint(x string, values []float64) point {
-	slices.Sort(values)
-	p := point{x: x, values: values, median: stats.Median(values), low: math.NaN(), high: math.NaN()}
-	if k := stats.MedianRank(len(values)); k > 0 {
-		p.low, p.high = values[k-1], values[len(values)-k]
+// interval returns the ends of the median's interval. They are missing if there are too few runs for one.
+func (p point) interval() (low, high measure.Reading) {
+	if k := stats.MedianRank(len(p.readings)); k > 0 {
+		return p.readings[k-1], p.readings[len(p.readings)-k]
 	}
+	return low, high
+}
+
+func newPoint(x string, readings []measure.Reading) point {
+	slices.SortFunc(readings, measure.Reading.Compare)
+	p := point{x: x, readings: readings, reading: measure.Median(readings), values: ranks(readings)}
+	p.median = p.reading.Rank()
+	low, high := p.interval()
+	p.low = low.Rank()
+	p.high = high.Rank()
 	return p
+}
+
+func ranks(readings []measure.Reading) (all []float64) {
+	for _, r := range readings {
+		all = append(all, r.Rank())
+	}
+	return all
 }

@@ -154,7 +154,7 @@ func TestIntervalsHoldTheMedian(t *testing.T) {
 			for range n {
 				x = append(x, rng.ExpFloat64())
 			}
-			if p := newPoint("", x); p.low <= math.Ln2 && math.Ln2 <= p.high {
+			if p := newPoint("", exact(x...)); p.low <= math.Ln2 && math.Ln2 <= p.high {
 				held++
 			}
 		}
@@ -173,7 +173,7 @@ func TestLinesEndWhereServiceDidNotRecover(t *testing.T) {
 		d := dots{style: style{color: colours[0], line: true}}
 		d.x = xScale{values: []string{"1", "2", "3", "4"}}
 		for i, m := range c.medians {
-			d.points = append(d.points, newPoint(d.x.values[i], []float64{m}))
+			d.points = append(d.points, newPoint(d.x.values[i], exact(m)))
 		}
 		var drawn recorder.Canvas
 		p := plot.New()
@@ -267,4 +267,11 @@ func TestSafeCells(t *testing.T) {
 func drawEach(runs []compare.Run, s plotspec.Spec, measures []measure.Measure, out string) ([]string, error) {
 	drawn, err := DrawFigures(runs, EachMeasure(s, measures), out)
 	return drawn.Paths, err
+}
+
+func exact(values ...float64) (all []measure.Reading) {
+	for _, v := range values {
+		all = append(all, measure.Measure{}.ReadingOf(v))
+	}
+	return all
 }

@@ -99,7 +99,7 @@ func medianNodes(runs []compare.Run, m measure.Measure) (kept []compare.Run) {
 		}
 	}
 	for _, nodes := range byDir {
-		slices.SortFunc(nodes, func(a, b compare.Run) int { return cmp.Compare(a.Values[m.Name], b.Values[m.Name]) })
+		slices.SortFunc(nodes, func(a, b compare.Run) int { return a.Reading(m).Compare(b.Reading(m)) })
 		kept = append(kept, nodes[len(nodes)/2])
 	}
 	return kept

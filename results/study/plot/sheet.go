@@ -159,11 +159,12 @@ func (s *sheet) noteConditions() {
 	s.noteMachines()
 }
 
-// noteUncertainValues warns if unclear gaps may make a value of the figure larger.
+// noteUncertainValues warns if a value of the figure is unclear.
 func (s *sheet) noteUncertainValues() {
 	for _, m := range s.measures() {
-		if slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return slices.Contains(r.Uncertain, m.Name) }) {
-			s.notes = append(s.notes, "Warning: unclear gaps may make some runs' downtime longer.")
+		isUnclear := func(r compare.Run) bool { return r.Reading(m).State == measure.Unclear }
+		if slices.ContainsFunc(s.group.runs, isUnclear) {
+			s.notes = append(s.notes, "Warning: the record does not settle the "+m.Title()+" of some runs.")
 			return
 		}
 	}

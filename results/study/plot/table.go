@@ -2,6 +2,7 @@ package plot
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -54,7 +55,7 @@ var unitNames = map[float64]string{1e-3: "µs", 1e3: "s", 60e3: "min", 3600e3: "
 
 func (s *sheet) addTableColumn(m measure.Measure, perUnit float64) {
 	isSame := func(h tableHeading) bool { return h.measure.Name == m.Name }
-	if len(measuredValues(s.group.runs, m)) == 0 || slices.ContainsFunc(s.medians.headings, isSame) {
+	if len(readingsOf(s.group.runs, m)) == 0 || slices.ContainsFunc(s.medians.headings, isSame) {
 		return
 	}
 	unit, _ := m.Axis(0)
@@ -62,6 +63,43 @@ func (s *sheet) addTableColumn(m measure.Measure, perUnit float64) {
 		measure: m, name: s.withSLO(s.measureLabel(m), []measure.Measure{m}),
 		unit: cmp.Or(unitNames[stats.Round(perUnit, 6)], unit), perUnit: perUnit,
 	})
+}
+
+// withUnanswered returns the table with a column for the unanswered share of each latency that leaves out a notable
+// one, unless it has that column.
+func (t medianTable) withUnanswered() medianTable {
+	for _, h := range t.headings {
+		omits := func(row tableRow) bool {
+			p, _ := pointOf("", row.runs, h.measure)
+			return p.omits()
+		}
+		if !slices.ContainsFunc(t.rows, omits) {
+			continue
+		}
+		m := measure.UnansweredOf(h.measure)
+		if slices.ContainsFunc(t.headings, func(h tableHeading) bool { return h.measure.Name == m.Name }) {
+			continue
+		}
+		t.headings = append(slices.Clip(t.headings), tableHeading{measure: m, name: m.Title(), unit: m.Unit, perUnit: 1})
+		t.rows = slices.Clone(t.rows)
+		for i, row := range t.rows {
+			t.rows[i].runs = withUnansweredShare(row.runs, h.measure, m)
+		}
+	}
+	return t
+}
+
+// withUnansweredShare returns the runs with the unanswered share of the latency's operations as the value of m. They
+// may have no value of their own, if the latency has a selector or stands for a whole run.
+func withUnansweredShare(runs []compare.Run, latency, m measure.Measure) []compare.Run {
+	runs = slices.Clone(runs)
+	for i, r := range runs {
+		if r.Reading(latency).HasValue() {
+			runs[i].Values = maps.Clone(r.Values)
+			runs[i].Values[m.Name] = 100 * r.Unanswered[latency.Name]
+		}
+	}
+	return runs
 }
 
 // addTableRows divides the runs by the figure's columns, then by x, and then by colour.
@@ -116,11 +154,12 @@ func (l *layout) valueLabel(axis, value string) string {
 	return text
 }
 
-// format returns a value in the unit of the heading: a time with three significant digits, or a share with one decimal.
-func (h tableHeading) format(v float64) string {
+// format returns a reading as LaTeX.
+func (h tableHeading) format(r measure.Reading) string { return escapeLaTeX(r.Format(h.number)) }
+
+// number returns a value in the unit of the heading: a time with three significant digits, or a share with one decimal.
+func (h tableHeading) number(v float64) string {
 	switch {
-	case math.IsInf(v, 0) || math.IsNaN(v):
-		return h.measure.Format(v)
 	case h.unit == "%":
 		return strings.TrimSuffix(human.ShareCell(v/100), " %")
 	case h.measure.Unit != "ms" || v == 0:

@@ -58,7 +58,7 @@ func withGatedMeasures(x *archive.Index) *archive.Index {
 // measureName returns the name of the measure that was tested, or "" if this version does not know it. Older releases
 // stored only its title.
 func measureName(c index.Change) string {
-	m, _ := measure.Find(cmp.Or(c.MeasureName, c.Measure))
+	m, _ := measure.FindStored(cmp.Or(c.MeasureName, c.Measure))
 	return m.Name
 }
 
@@ -131,7 +131,7 @@ func (tests gateTests) at(pt archive.Point) (first gateTest, run *archive.Run) {
 const largeRatio = 1.1
 
 func isLarge(c archive.Change) bool {
-	return max(c.Before, c.After) > largeRatio*min(c.Before, c.After)
+	return max(c.Before.Rank(), c.After.Rank()) > largeRatio*min(c.Before.Rank(), c.After.Rank())
 }
 
 // sort puts the series first whose latest point is worse or undecided, then those with a large change point in their

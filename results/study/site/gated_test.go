@@ -148,7 +148,7 @@ func TestOnlyALargeChangePointComesBeforeTheOrderOfTheGate(t *testing.T) {
 	for i, after := range []float64{101, 100, 50} {
 		series = append(series, &archive.Series{
 			Points:  []archive.Point{{Runs: []*archive.Run{{Path: fmt.Sprint(i)}}}},
-			Changes: []archive.Change{{Before: 100, After: after}},
+			Changes: []archive.Change{{Before: exact(100), After: exact(after)}},
 		})
 	}
 	want := []*archive.Series{series[2], series[1], series[0]}
@@ -174,3 +174,5 @@ func TestTitlesSayWhatWasHit(t *testing.T) {
 		}
 	}
 }
+
+var exact = measure.Measure{}.ReadingOf

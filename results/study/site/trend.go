@@ -43,10 +43,10 @@ func (s *sheet) panel(one *archive.Series) panel {
 	n, most, never := len(one.Points), 0.0, false
 	p.Latest, _ = s.tests.at(one.Points[n-1])
 	for _, pt := range one.Points {
-		if math.IsInf(pt.Value, 0) {
+		if math.IsInf(pt.Median.Rank(), 0) {
 			never = true
 		} else {
-			most = max(most, pt.Value)
+			most = max(most, pt.Median.Rank())
 		}
 	}
 	limits := limitsOf(one.Points[n-1].Runs[0], s.Measure)
@@ -74,9 +74,9 @@ func (s *sheet) panel(one *archive.Series) panel {
 			to = one.Changes[i+1].At
 		}
 		if i == 0 {
-			levels.Add(-0.5, y(c.Before), at, y(c.Before))
+			levels.Add(-0.5, y(c.Before.Rank()), at, y(c.Before.Rank()))
 		}
-		levels.Add(at, y(c.After), float64(to)-0.5, y(c.After))
+		levels.Add(at, y(c.After.Rank()), float64(to)-0.5, y(c.After.Rank()))
 		changes.Add(at, 0, at, chart.Y.Max)
 		p.Changes = append(p.Changes, s.change(one, c))
 	}
@@ -87,7 +87,7 @@ func (s *sheet) panel(one *archive.Series) panel {
 	}
 	var dots canvas.DotPlot
 	for i, pt := range one.Points {
-		d := s.dot(pt, float64(i), y(pt.Value))
+		d := s.dot(pt, float64(i), y(pt.Median.Rank()))
 		d.Hollow = s.hadNone(pt)
 		if dots = append(dots, d); d.Shape == canvas.Wedge {
 			d.Y = math.NaN() // the line ends, and begins again behind it
@@ -102,6 +102,7 @@ func (s *sheet) panel(one *archive.Series) panel {
 	if slices.ContainsFunc(one.Points, s.hadNone) {
 		figure.Notes = []string{"Hollow: none; the longest gap is drawn."}
 	}
+	figure.Notes = append(figure.Notes, unclearNotes(one.Points)...)
 	p.SVG = template.HTML(figure.Inline())
 	p.Said = fmt.Sprintf("%d results, the latest %s", n, s.valueText(one.Points[n-1]))
 	if one.Points[0].Runs[0].Simulated() {
@@ -111,6 +112,20 @@ func (s *sheet) panel(one *archive.Series) panel {
 		p.Said += "; threshold " + t.Text
 	}
 	return p
+}
+
+// unclearNotes counts the points whose dots stand at an unclear value.
+func unclearNotes(points []archive.Point) []string {
+	n := 0
+	for _, pt := range points {
+		if pt.Median.State == measure.Unclear {
+			n++
+		}
+	}
+	if n == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("The record does not settle %d of %d results.", n, len(points))}
 }
 
 // hadNone reports whether the trend is of the longest outage, and most runs of the point had none.
@@ -126,7 +141,7 @@ func (s *sheet) hadNone(pt archive.Point) bool {
 
 // valueText returns the point's value for people: "1.20 s" or "none (gap 210 ms)".
 func (s *sheet) valueText(pt archive.Point) string {
-	text := s.Measure.Format(pt.Value)
+	text := pt.Median.Text(s.Measure.Unit)
 	if s.hadNone(pt) {
 		return results.NoOutageText + " (gap " + text + ")"
 	}
@@ -172,7 +187,7 @@ func (s *sheet) dot(pt archive.Point, x, y float64) canvas.Dot {
 	}
 	d := canvas.Dot{X: x, Y: y, Link: s.Links.To(r.Path, results.ReportFile), Text: text}
 	switch {
-	case math.IsInf(pt.Value, 0):
+	case math.IsInf(pt.Median.Rank(), 0):
 		d.Shape = canvas.Wedge
 	case r.Outcome == results.StatusInvalid:
 		d.Shape = canvas.Diamond
@@ -184,19 +199,24 @@ func (s *sheet) dot(pt archive.Point, x, y float64) canvas.Dot {
 // better, for which their ranks count, not the medians.
 func (s *sheet) change(one *archive.Series, c archive.Change) change {
 	unit := s.Measure.Unit
-	text := fmt.Sprintf("from %s to %s", human.Beside(unit, c.Before, c.After), human.Beside(unit, c.After, c.Before))
-	if c.Before == c.After && math.IsInf(c.After, 0) {
+	before, after := c.Before.Rank(), c.After.Rank()
+	beside := func(r, other measure.Reading) string {
+		return r.Format(func(v float64) string { return human.Beside(unit, v, other.Shown()) })
+	}
+	text := fmt.Sprintf("from %s to %s", beside(c.Before, c.After), beside(c.After, c.Before))
+	switch {
+	case before == after && math.IsInf(after, 0):
 		text = "at least half are still unbounded"
-	} else if c.Before == c.After {
-		text = "the median is still " + human.In(unit, c.After)
-	} else if c.Before > 0 && !math.IsInf(c.Before, 0) && !math.IsInf(c.After, 0) {
-		text += fmt.Sprintf(" (%+.0f %%)", 100*(c.After/c.Before-1))
+	case before == after:
+		text = "the median is still " + c.After.Text(unit)
+	case before > 0 && !c.Before.IsMarked() && !c.After.IsMarked():
+		text += fmt.Sprintf(" (%+.0f %%)", 100*(after/before-1))
 	}
 	word := "better"
 	if c.Worse {
 		word = "worse"
 	}
-	switch medians := c.After - c.Before; {
+	switch medians := after - before; {
 	case !c.Worse && !c.Better:
 		text += ", but the spread of the results changed"
 	case c.Worse && s.Measure.Worse(medians), c.Better && s.Measure.Worse(-medians):

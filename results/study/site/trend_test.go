@@ -18,7 +18,7 @@ func TestTrendCallsAValueAGapIfMostRunsHadNoOutage(t *testing.T) {
 		"210 ms":            {served, down},
 	} {
 		s := sheet{Measure: outage}
-		if got := s.valueText(archive.Point{Runs: runs, Value: 210}); got != want {
+		if got := s.valueText(archive.Point{Runs: runs, Median: exact(210)}); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

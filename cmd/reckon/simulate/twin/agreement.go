@@ -86,13 +86,12 @@ type quantity struct {
 // quantities returns what is compared. Times are compared down to a heartbeat, in which etcd counts them.
 func quantities(heartbeat float64) []quantity {
 	named := func(name string, floor float64) quantity {
-		m, err := measure.Find(name)
+		m, err := measure.FindStored(name)
 		if err != nil {
 			panic(err) // the names are constants
 		}
 		return quantity{name: m.Name, unit: m.Unit, floor: floor, of: func(o measure.Outcome) float64 {
-			v, _ := m.Of(o)
-			return v
+			return m.Read(o).Rank()
 		}}
 	}
 	share := func(name string, count func(results.Ops) int) quantity {

@@ -151,8 +151,8 @@ func TestTheTableOfAPlaceboStudyShowsTheSameOutages(t *testing.T) {
 		var isLong [2][]bool
 		for row, e := range shown["outage"] {
 			half := 2 * row / len(shown["outage"])
-			for _, ms := range e.Values {
-				isLong[half] = append(isLong[half], ms > 1000)
+			for _, r := range e.Readings {
+				isLong[half] = append(isLong[half], r.Rank() > 1000)
 			}
 		}
 		if len(isLong[0]) != 3 || !slices.Equal(isLong[0], isLong[1]) {

@@ -1,7 +1,6 @@
 package index
 
 import (
-	"math"
 	"slices"
 	"strings"
 
@@ -10,11 +9,9 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
-// Metrics are the numbers of a run that a matrix compares. Null means that it did not happen or was
-// not measured.
+// Metrics are the numbers of a run that a matrix compares. A number of a measure is null unless its reading is exact.
 type Metrics struct {
-	// TTR is the slowest recovery from a fault. It is null where no fault was injected, where
-	// service did not recover from one, and where no operation was offered.
+	// TTR is the slowest recovery from a fault.
 	TTR            *float64          `json:"ttr_ms"`
 	Censored       bool              `json:"ttr_censored"` // service did not recover from some fault
 	Unavailability *float64          `json:"unavailability_ms"`
@@ -48,36 +45,30 @@ type Metrics struct {
 	Fresh *check.Reads    `json:"answered_reads,omitempty"`
 	// Recovers is the verdict of the check of that name: whether every member served after the load.
 	Recovers *check.Verdict `json:"recovers,omitempty"`
-	// Measures has every measure that the run has a value of, by name and in the measure's unit; null for an unbounded one.
+	// Measures has Reading.Number of every measure, by name and in the measure's unit. It has null for +Inf, and leaves out
+	// NaN.
 	Measures map[string]*float64 `json:"measures,omitempty"`
-	// Uncertain names the measures that unclear gaps may make clearly larger.
+	// Marks has the readings that Measures does not describe in full, by name.
+	Marks map[string]Mark `json:"marks,omitempty"`
+	// Uncertain is what earlier releases had in place of Marks: the names of unclear values in Measures.
 	Uncertain []string `json:"uncertain,omitempty"`
-}
-
-// Value returns the measure of that name: NaN where the run has none, +Inf where it is unbounded.
-func (m *Metrics) Value(name string) float64 {
-	switch v, ok := m.Measures[name]; {
-	case !ok && strings.HasPrefix(name, measure.MissedSLO): // the index of an earlier release has only its complement
-		return 100 - m.Value("good operations"+strings.TrimPrefix(name, measure.MissedSLO))
-	case !ok:
-		return math.NaN()
-	case v == nil:
-		return math.Inf(1)
-	default:
-		return *v
-	}
 }
 
 // Tails are quantiles of latency in milliseconds.
 type Tails struct {
-	P50  float64 `json:"p50"`
-	P99  float64 `json:"p99"`
-	P999 float64 `json:"p999"`
+	P50  *float64 `json:"p50"`
+	P99  *float64 `json:"p99"`
+	P999 *float64 `json:"p999"`
 }
 
 // Phases returns the phases of a run by which latencies are grouped: the whole load, and its parts
 // before, during and after faults.
 func Phases() []string { return []string{"all", "before", "during", "after"} }
+
+// LatencyName returns the name of the measure of a quantile, such as "p99", in one of Phases.
+func LatencyName(quantile, phase string) string {
+	return strings.TrimSuffix(quantile+" "+phase, " all")
+}
 
 // metricsOf returns the metrics of a run's summary. They have copies of its numbers, so that it can be freed.
 func metricsOf(s results.Summary) *Metrics {
@@ -85,85 +76,52 @@ func metricsOf(s results.Summary) *Metrics {
 		Latency: map[string]*Tails{}, Ops: s.Ops, Throughput: s.Throughput.OK, LeaderChanges: s.Leaders.Changes,
 		InFault: s.InFault, AtHeal: s.AtHeal, Kept: s.Writes, Fresh: s.Reads,
 	}
-	l := s.Latency
-	for phase, q := range map[string]*results.Quantiles{"all": l.All, "before": l.Before, "during": l.During, "after": l.After} {
-		if q != nil {
-			m.Latency[phase] = &Tails{q.P50, q.P99, q.P999}
-		}
+	o := measure.From(s)
+	readings := map[string]measure.Reading{}
+	for _, one := range measure.All() {
+		readings[one.Name] = one.Read(o)
 	}
-	if acknowledged, sent := measure.From(s).Acknowledged(); sent > 0 {
-		r := float64(acknowledged) / float64(sent)
-		m.OKRatio, m.Unavailability = &r, new(s.Unavailability.LongestGap)
+	m.Measures = measure.Numbers(readings)
+	m.Marks = marksOf(readings)
+	m.setNamedKeys(readings)
+	if acknowledged, sent := o.Acknowledged(); sent > 0 {
+		m.OKRatio = new(float64(acknowledged) / float64(sent))
+	}
+	if d := s.Degradation; d != nil && d.WithinSLO.During != nil {
+		m.WithinSLODuring = new(d.WithinSLO.During.Ratio)
 	}
 	isRecovers := func(r check.Result) bool { return check.KindOf(r) == check.KindRecovers }
 	if i := slices.IndexFunc(s.Checks, isRecovers); i >= 0 {
 		m.Recovers = new(s.Checks[i].Verdict)
 	}
-	m.parts(s)
-	m.Measures = measuresOf(s)
-	m.Uncertain = uncertainMeasures(s)
-	m.Member = m.Measures[measure.NodeOutage]
-	m.Lasted, m.PartLasted = math.IsInf(m.Value(measure.Unavailability), 1), math.IsInf(m.Value(measure.PartOutage), 1)
-	of, slowest := s.Unavailability.Slowest()
-	if m.Censored = math.IsInf(slowest, 1); of >= 0 && !m.Censored {
-		m.TTR = &slowest
-	}
 	return m
 }
 
-// measuresOf returns Metrics.Measures.
-func measuresOf(s results.Summary) map[string]*float64 {
-	all, o := map[string]*float64{}, measure.From(s)
-	for _, m := range measure.All() {
-		switch v, _ := m.Of(o); {
-		case math.IsInf(v, 0):
-			all[m.Name] = nil
-		case !math.IsNaN(v):
-			all[m.Name] = &v
+// setNamedKeys repeats readings in the keys that are older than Measures.
+func (m *Metrics) setNamedKeys(readings map[string]measure.Reading) {
+	exact := func(name string) *float64 { return finite(readings[name].Number()) }
+	boundOrExact := func(name string) (_ *float64, lasted bool) {
+		if r := readings[name]; r.State == measure.AtLeast {
+			return finite(r.Low), true
 		}
+		return exact(name), false
 	}
-	return all
-}
-
-// uncertainMeasures returns Metrics.Uncertain.
-func uncertainMeasures(s results.Summary) (names []string) {
-	o := measure.From(s)
-	for _, m := range measure.All() {
-		if m.Uncertainty(o) != "" {
-			names = append(names, m.Name)
+	m.TTR = exact(measure.TimeToRecover)
+	m.Censored = readings[measure.TimeToRecover].State == measure.AtLeast
+	m.Unavailability, m.Lasted = boundOrExact(measure.Unavailability)
+	m.Part, m.PartLasted = boundOrExact(measure.PartOutage)
+	m.Client = exact(measure.ClientOutage)
+	m.Member = exact(measure.NodeOutage)
+	m.Reads = exact(measure.ReadsOutage)
+	m.Writes = exact(measure.WritesOutage)
+	m.Degraded = exact(measure.Degraded)
+	m.AfterHeal = exact(measure.AfterHeal)
+	for _, phase := range Phases() {
+		t := Tails{
+			exact(LatencyName("p50", phase)), exact(LatencyName("p99", phase)), exact(LatencyName("p99.9", phase)),
 		}
-	}
-	return names
-}
-
-// parts takes the outages of parts and the degradation from the summary.
-func (m *Metrics) parts(s results.Summary) {
-	o := s.Outages
-	if m.Part = m.Unavailability; m.Part != nil {
-		for _, p := range o.Parts() {
-			if p.Outage() && p.Length > *m.Part {
-				m.Part = new(p.Length)
-			}
-		}
-	}
-	if p := results.Worst(o.Clients); p != nil {
-		m.Client = new(p.Length)
-	}
-	if o.Reads != nil {
-		m.Reads = new(o.Reads.Length)
-	}
-	if o.Writes != nil {
-		m.Writes = new(o.Writes.Length)
-	}
-	if d := s.Degradation; d != nil {
-		m.Degraded = d.Degraded
-		if d.WithinSLO.During != nil {
-			m.WithinSLODuring = new(d.WithinSLO.During.Ratio)
-		}
-	}
-	for _, r := range s.Unavailability.Recoveries {
-		if r.AfterHeal != nil && (m.AfterHeal == nil || *r.AfterHeal > *m.AfterHeal) {
-			m.AfterHeal = r.AfterHeal
+		if t != (Tails{}) {
+			m.Latency[phase] = &t
 		}
 	}
 }

@@ -62,7 +62,7 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 	named := len(ch.chosen)
 	ch.addNamed(measure.Outage)
 	if hidesOutageOfAll(x.Cells) {
-		ch.addNamed(measure.Unavailability)
+		ch.addNamed(measure.OutageOfAll)
 	}
 	ch.addNamed(measure.Downtime, measure.LeaderChanges, measure.Unanswered, measure.MissedSLO)
 	ch.addNamed("p50", "p99", plotspec.Throughput, measure.PassedPasses, Stall)
@@ -86,7 +86,7 @@ func chooseMeasures(x *index.Index, figures []plotspec.Spec, dir string) ([]Meas
 func hidesOutageOfAll(runs []*index.Cell) bool {
 	isOfAll := func(d results.Downtime) bool { return d.Scope == results.OfAll }
 	return slices.ContainsFunc(runs, func(c *index.Cell) bool {
-		return IsDrawn(c) && headlineOutage(c).isPartial && slices.ContainsFunc(c.Findings().ClientOutages(), isOfAll)
+		return IsDrawn(c) && isLongestPartial(c.Findings()) && slices.ContainsFunc(c.Findings().ClientOutages(), isOfAll)
 	})
 }
 
@@ -210,11 +210,11 @@ func (ch *chooser) addColumn(m Measure) {
 	m.Heading = cmp.Or(m.Heading, headingOf(m.Measure))
 	m.isViolation = slices.Contains(violations, m.Name) && ch.anyRunHas(m.Name)
 	if m.IsSliced() {
-		m.sliced = map[runMeasure]float64{}
+		m.sliced = map[runMeasure]measure.Reading{}
 		for c, outcome := range ch.readOutcomes() {
 			whole, _ := plotspec.WholeRun(m.Measure, c.Args.Fault)
-			m.sliced[runMeasure{c, m.Name}], _ = m.Of(*outcome)
-			m.sliced[runMeasure{c, whole.Name}], _ = whole.Of(*outcome)
+			m.sliced[runMeasure{c, m.Name}] = m.Read(*outcome)
+			m.sliced[runMeasure{c, whole.Name}] = whole.Read(*outcome)
 		}
 	}
 	if m.OmitsUnanswered && (m.IsSliced() || m.IsOfOneKind()) {

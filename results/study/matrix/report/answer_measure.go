@@ -19,11 +19,11 @@ type Measure struct {
 	Heading     string
 	Optional    bool // a terminal may leave it out
 	isViolation bool
-	faulted     bool                   // some run of the matrix had a fault
-	sliced      map[runMeasure]float64 // nil if the index has the measure
-	omitted     map[runMeasure]float64 // the unanswered percentage of a latency's operations, if the index lacks it
-	keepsOwnSLO bool                   // it depends on the SLO, and a threshold judged it
-	commonSLO   float64                // in milliseconds; 0 if the runs' own limits apply
+	faulted     bool                           // some run of the matrix had a fault
+	sliced      map[runMeasure]measure.Reading // nil if the index has the measure
+	omitted     map[runMeasure]float64         // the unanswered percentage of a latency's operations, if the index lacks it
+	keepsOwnSLO bool                           // it depends on the SLO, and a threshold judged it
+	commonSLO   float64                        // in milliseconds; 0 if the runs' own limits apply
 }
 
 // A runMeasure names one value of one run.
@@ -39,7 +39,6 @@ func (m Measure) isSame(other Measure) bool {
 
 // The marks of an outage's length.
 const (
-	atLeastMark = "≥"
 	gapMark     = "*"
 	partialMark = "§" // only some clients had it
 )
@@ -47,119 +46,89 @@ const (
 // wholeRunMark marks the value of a whole run without a fault, in the column of a phase.
 const wholeRunMark = "‡"
 
-// uncertainMark marks a downtime that unclear gaps may make longer.
-const uncertainMark = "?"
-
 // A value is a measure of one run.
 type value struct {
+	measure.Reading
 	run       *index.Cell
-	number    float64
-	atLeast   bool // it is an outage that had not ended
 	isGap     bool // it is the longest gap, as the run had no certain outage
 	isPartial bool // it is an outage of only some clients
 }
 
-// Value returns the run's number: NaN if it has none, and +Inf if it is unbounded.
-func (m Measure) Value(c *index.Cell) float64 { return m.shownFor(c).ownValue(c) }
+// Reading returns the reading that the table shows for the run.
+func (m Measure) Reading(c *index.Cell) measure.Reading { return m.shownFor(c).ownReading(c) }
 
 // shownFor returns the measure that is shown for the run: m itself, or without a fault, that of the whole run.
 func (m Measure) shownFor(c *index.Cell) Measure {
-	if m.faulted && math.IsNaN(m.ownValue(c)) {
+	if m.faulted && !m.ownReading(c).HasValue() {
 		m.Measure, _ = plotspec.WholeRun(m.Measure, c.Args.Fault)
 	}
 	return m
 }
 
-func (m Measure) ownValue(c *index.Cell) float64 {
+func (m Measure) ownReading(c *index.Cell) measure.Reading {
 	switch {
 	case lacksMetrics(c):
-		return math.NaN()
-	case m.Name == measure.Outage: // the index of an earlier release has it only in its findings
-		return headlineOutage(c).number
+		return measure.Reading{}
 	case m.commonSLO > 0 && ownSLO(c) != m.commonSLO:
-		if number, ok := c.Outcome.AtCommonSLO[m.Name]; ok {
-			return number
-		}
-		return math.NaN()
+		return c.Outcome.AtCommonSLO[m.Name]
 	case m.sliced != nil:
 		return m.sliced[runMeasure{c, m.Name}]
 	}
-	return c.Outcome.Metrics.Value(m.Name)
+	return c.Reading(m.Measure)
 }
 
-// isPartialDowntime reports whether some clients were spared a part of a downtime of ms. Only the outages that had not
-// ended decide an unbounded one.
-func isPartialDowntime(f results.Findings, ms float64) bool {
+// isPartialDowntime reports whether some clients were spared a part of a downtime. Only the outages that had not ended
+// decide an unfinished one.
+func isPartialDowntime(f results.Findings, r measure.Reading) bool {
 	outages := f.ClientOutages()
-	if math.IsInf(ms, 1) {
+	if r.State == measure.AtLeast {
 		lastedForAll := func(d results.Downtime) bool { return d.Lasted && d.Scope == results.OfAll }
-		return len(outages) > 0 && !slices.ContainsFunc(outages, lastedForAll)
+		return f.EndsInOutage() && !slices.ContainsFunc(outages, lastedForAll)
 	}
-	return ms > 0 && slices.ContainsFunc(outages, func(d results.Downtime) bool { return d.Scope != results.OfAll })
+	return r.Value > 0 && slices.ContainsFunc(outages, func(d results.Downtime) bool { return d.Scope != results.OfAll })
 }
 
-func headlineOutage(c *index.Cell) value {
-	switch f := c.Findings(); {
-	case f.Away() != nil:
-		d := f.Away()
-		return value{run: c, number: d.Length, atLeast: f.EndsInOutage(), isPartial: d.Scope != results.OfAll}
-	case f.Gap != nil && !lacksMetrics(c):
-		return value{run: c, number: f.Gap.Length, isGap: true}
-	}
-	return value{run: c, number: math.NaN()}
+// isLongestPartial reports whether only some clients had the run's longest outage.
+func isLongestPartial(f results.Findings) bool {
+	return f.Away() != nil && f.Away().Scope != results.OfAll
 }
 
+// valueOf returns the run's reading, and who had the outage that it measures.
 func (m Measure) valueOf(c *index.Cell) value {
-	if m.Name == measure.Outage {
-		return headlineOutage(c)
-	}
-	v := value{run: c, number: m.Value(c)}
-	if m.IsDowntime {
-		v.isPartial = isPartialDowntime(c.Findings(), v.number)
-	}
-	if math.IsNaN(v.number) || (m.Name != measure.PartOutage && m.Name != measure.Unavailability) {
+	v := value{Reading: m.Reading(c), run: c}
+	if !v.HasValue() {
 		return v
 	}
-	ofAll := *cmp.Or(c.Outcome.Metrics.Unavailability, &v.number)
-	for _, d := range c.Findings().ClientOutages() {
+	switch f := c.Findings(); {
+	case m.IsDowntime:
+		v.isPartial = isPartialDowntime(f, v.Reading)
+	case m.Name == measure.Outage, m.Name == measure.PartOutage:
+		v.isGap = f.Away() == nil
+		v.isPartial = isLongestPartial(f)
+	case m.Name == measure.Unavailability:
 		// For a store with local reads, the outage of all clients is that of their writes.
-		isOfAll := d.Scope == results.OfAll && (d.Kind == "" || d.Length == ofAll)
-		if isOfAll || m.Name == measure.PartOutage {
-			if v.atLeast = math.IsInf(v.number, 1); v.atLeast {
-				v.number = d.Length
-			}
-			v.isPartial = d.Scope != results.OfAll
-			return v
+		isOfAll := func(d results.Downtime) bool {
+			return d.Scope == results.OfAll && (d.Kind == "" || d.Length == v.Shown())
 		}
-	}
-	if v.isGap = true; math.IsInf(v.number, 1) {
-		v.number = ofAll
+		v.isGap = !slices.ContainsFunc(f.ClientOutages(), isOfAll)
 	}
 	return v
 }
 
 // isUneventful reports whether the run certainly had no outage, and kept its leader. Its gap then says nothing.
 func (v value) isUneventful() bool {
-	return v.isGap && !v.run.Findings().MayHideOutage() && v.run.Outcome.Metrics.LeaderChanges == 0
+	isCertain := v.State == measure.Exact && v.isGap && !v.run.Findings().MayHideOutage()
+	return isCertain && v.run.Outcome.Metrics.LeaderChanges == 0
 }
 
 func (m Measure) format(v value) string {
-	if v.isPartial {
-		return m.formatNumber(v) + partialMark
-	}
-	return m.formatNumber(v)
-}
-
-func (m Measure) formatNumber(v value) string {
 	switch {
-	case v.atLeast:
-		return atLeastMark + " " + m.Format(v.number)
+	case v.isPartial:
+		return v.Text(m.Unit) + partialMark
 	case v.isGap:
-		return m.Format(v.number) + gapMark
-	case math.IsInf(v.number, 1) && m.Quantity == "time": // it had not ended when the load did
-		return "not over"
+		return v.Text(m.Unit) + gapMark
 	}
-	return m.Format(v.number)
+	return v.Text(m.Unit)
 }
 
 // Text returns the measure of one run, also of an inconclusive one. It returns "" if the run has none.
@@ -168,7 +137,7 @@ func (m Measure) Text(c *index.Cell) string { return m.median([]*index.Cell{c}).
 // Describe is like Text, but needs no legend for a gap or a partial outage.
 func (m Measure) Describe(c *index.Cell) string {
 	if v := m.valueOf(c); v.isGap {
-		return c.Findings().NoOutage() + " (gap " + m.Format(v.number) + ")"
+		return c.Findings().NoOutage() + " (gap " + v.Text(m.Unit) + ")"
 	}
 	return strings.Replace(m.Text(c), partialMark, " for some clients", 1)
 }
@@ -205,9 +174,10 @@ func Passes(g *index.Group) results.PassOutcomes {
 	}
 }
 
-// lacksOutage reports whether the value stands for a run without an outage.
+// lacksOutage reports whether the value stands for a run without an outage. A run whose service was still down when the
+// load ended had one.
 func (m Measure) lacksOutage(v value) bool {
-	return v.isGap || (v.number == 0 && m.IsDowntime)
+	return v.State != measure.AtLeast && (v.isGap || (v.Value == 0 && m.IsDowntime))
 }
 
 // withOutages returns the values of the runs that had an outage or a failover, and counts the others with unclear gaps.
@@ -237,29 +207,33 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 		switch v := m.valueOf(c); {
 		case v.isUneventful():
 			values = append(values, v)
-			e.Values = append(e.Values, 0)
-		case !math.IsNaN(v.number):
+			e.Readings = append(e.Readings, m.ReadingOf(0))
+		case v.HasValue():
 			values = append(values, v)
-			e.Values = append(e.Values, v.number)
+			e.Readings = append(e.Readings, v.Reading)
 		}
 	}
 	if len(values) == 0 {
 		return e
 	}
 	values, unclear := m.withOutages(values)
-	slices.SortStableFunc(values, func(a, b value) int { return cmp.Compare(a.number, b.number) })
+	slices.SortStableFunc(values, func(a, b value) int { return a.Compare(b.Reading) })
 	n := len(values)
 	low, below, middle, high := values[0], values[(n-1)/2], values[n/2], values[n-1]
-	middle.number = (below.number + middle.number) / 2
-	middle.atLeast = below.atLeast || middle.atLeast
+	var readings []measure.Reading
+	for _, v := range values {
+		readings = append(readings, v.Reading)
+	}
+	middle.Reading = measure.Median(readings)
 	middle.isPartial = below.isPartial && middle.isPartial
 	e.Text = results.NoOutageText
+	e.Median = m.ReadingOf(0)
 	e.MedianRun = middle.run
 	e.WorstRun = high.run
 	if !slices.ContainsFunc(values, func(v value) bool { return !v.isUneventful() }) {
 		return e
 	}
-	e.Median = middle.number
+	e.Median = middle.Reading
 	e.Text = m.format(middle) + m.marks(runs)
 	if n < len(runs) {
 		e.Text += " in " + human.Count(n) + " of " + human.Count(len(runs))
@@ -276,10 +250,10 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	return e
 }
 
-// marks returns the marks that any of the runs needs: for an uncertain downtime, for a latency that leaves out many
-// operations, and for the value of a whole run in place of a phase.
+// marks returns the marks that any of the runs needs: for a latency that leaves out many operations, and for the value
+// of a whole run in place of a phase.
 func (m Measure) marks(runs []*index.Cell) string {
-	var uncertain, omits, wholeRun string
+	var omits, wholeRun string
 	for _, c := range runs {
 		shown := m.shownFor(c)
 		if m.OmitsUnanswered && !lacksMetrics(c) {
@@ -289,12 +263,9 @@ func (m Measure) marks(runs []*index.Cell) string {
 			}
 			omits = cmp.Or(omits, measure.OmissionMark(percent))
 		}
-		if !lacksMetrics(c) && slices.Contains(c.Outcome.Metrics.Uncertain, shown.Name) {
-			uncertain = uncertainMark
-		}
 		if shown.Name != m.Name {
 			wholeRun = wholeRunMark
 		}
 	}
-	return uncertain + omits + wholeRun
+	return omits + wholeRun
 }

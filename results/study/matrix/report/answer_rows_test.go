@@ -130,7 +130,7 @@ func TestUnclearDowntimeIsMarked(t *testing.T) {
 	if got, want := table.text(), "fault | downtime\nnone | 0 ms\nleader | 0 ms?"; !strings.HasSuffix(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
-	if got := table.Legend(2, false); !strings.Contains(got, "unclear gaps") {
+	if got := table.Legend(2, false); !strings.Contains(got, "does not settle") {
 		t.Errorf("got the legend %q, want it to explain the mark", got)
 	}
 }

@@ -85,7 +85,7 @@ func applySLO(runs []*index.Cell, shown []Measure, ms float64, dir string) error
 	for _, c := range runs {
 		known := c.Outcome.AtCommonSLO
 		isMissing := func(m Measure) bool { _, ok := known[m.Name]; return !ok }
-		if ownSLO(c) == ms || (known[measure.SLO] == ms && !slices.ContainsFunc(shown, isMissing)) {
+		if ownSLO(c) == ms || (known[measure.SLO].Value == ms && !slices.ContainsFunc(shown, isMissing)) {
 			continue
 		}
 		g.Go(func() error {
@@ -93,11 +93,11 @@ func applySLO(runs []*index.Cell, shown []Measure, ms float64, dir string) error
 			if err != nil {
 				return err
 			}
-			values := map[string]float64{measure.SLO: ms}
+			values := map[string]measure.Reading{measure.SLO: {State: measure.Exact, Value: ms, Low: ms, High: ms}}
 			for _, m := range shown {
 				whole, _ := plotspec.WholeRun(m.Measure, c.Args.Fault)
-				values[m.Name], _ = m.Of(outcome)
-				values[whole.Name], _ = whole.Of(outcome)
+				values[m.Name] = m.Read(outcome)
+				values[whole.Name] = whole.Read(outcome)
 			}
 			c.Outcome.AtCommonSLO = values
 			return nil

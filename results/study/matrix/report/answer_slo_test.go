@@ -52,7 +52,7 @@ func TestMissedSLOKeepsTheCommonSLOBesideAThreshold(t *testing.T) {
 		c.Outcome = index.Judge(c, s)
 		delete(c.Outcome.Metrics.Measures, measure.MissedSLO) // as in the index of an earlier release
 	}
-	x.Cells[1].Outcome.AtCommonSLO = map[string]float64{measure.SLO: 1000, measure.MissedSLO: 30}
+	x.Cells[1].Outcome.AtCommonSLO = map[string]measure.Reading{measure.SLO: exact(1000), measure.MissedSLO: exact(30)}
 	got := NewTable(x, f.Figures(), t.TempDir()).ColumnOf(measure.MissedSLO).texts()
 	if want := []string{"10 %", "30 %"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -73,11 +73,13 @@ func TestThresholdKeepsTheSLOThatItJudged(t *testing.T) {
 			c.State = index.Finished
 			c.Outcome = index.Judge(c, s)
 		}
-		x.Cells[1].Outcome.AtCommonSLO = map[string]float64{
-			measure.SLO: cachedLimit, "good operations": 70, measure.MissedSLO: 30,
+		x.Cells[1].Outcome.AtCommonSLO = map[string]measure.Reading{
+			measure.SLO: exact(cachedLimit), "good operations": exact(70), measure.MissedSLO: exact(30),
 		}
 		if got := NewTable(x, f.Figures(), t.TempDir()).text(); !strings.HasSuffix(got, want) {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
 	}
 }
+
+var exact = measure.Measure{}.ReadingOf

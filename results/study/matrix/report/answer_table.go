@@ -58,9 +58,9 @@ type Entry struct {
 	Range string // "1.0 s to 1.5 s"; empty if the repeats agree
 	// MedianRun and WorstRun are nil unless Text is a median.
 	MedianRun, WorstRun *index.Cell
-	// Median is the number in Text, and Values are those of the runs. Both have 0 for "none".
-	Median float64
-	Values []float64
+	// Median is the reading in Text, and Readings are those of the runs. Both have 0 for "none".
+	Median   measure.Reading
+	Readings []measure.Reading
 }
 
 // RangeEnds returns both ends of the Range, so that a page can keep each on one line.
@@ -154,6 +154,12 @@ func (c Column) isConstant() bool {
 	return !slices.ContainsFunc(c.Entries, func(e Entry) bool { return e.Text != c.Entries[0].Text || e.Range != "" })
 }
 
+// omitsUnanswered reports whether the column has a latency that leaves out a notable share of the operations.
+func (c Column) omitsUnanswered() bool {
+	isMarked := func(e Entry) bool { return strings.Contains(e.Text, measure.OmissionMark(100)) }
+	return c.Measure != nil && slices.ContainsFunc(c.Entries, isMarked)
+}
+
 func (c Column) texts() (all []string) {
 	for _, e := range c.Entries {
 		all = append(all, e.Text)
@@ -229,6 +235,9 @@ func (t *Table) Narrow(width, columnGap int) (removed []string) {
 			byWidth := func(a, b string) int { return runewidth.StringWidth(a) - runewidth.StringWidth(b) }
 			needed += columnGap + runewidth.StringWidth(slices.MaxFunc(append(c.texts(), c.Heading), byWidth))
 		}
+		if name == measure.Errors && slices.ContainsFunc(t.Columns, Column.omitsUnanswered) {
+			continue
+		}
 		canGo := func(c Column) bool { return c.Measure != nil && c.Measure.Called() == name && c.Measure.Optional }
 		if i := slices.IndexFunc(t.Columns, canGo); i >= 0 && needed > width {
 			removed = append(removed, t.Columns[i].Heading)
@@ -281,10 +290,10 @@ func (t *Table) Legend(rows int, withRanges bool) string {
 // MarkLegends explains the marks that the entries have.
 func MarkLegends(shown []string) (sentences []string) {
 	for _, legend := range []string{
-		atLeastMark + " marks an outage that had not ended when the load did.",
+		measure.AtLeastLegend,
 		gapMark + " marks the longest gap of a run without a certain outage.", measure.OmissionLegend,
 		partialMark + " marks an outage of only some of the clients.",
-		uncertainMark + " marks a downtime that unclear gaps may make longer.",
+		measure.UnclearLegend,
 		wholeRunMark + " marks the value of the whole run, which had no fault.",
 	} {
 		if mark := strings.Fields(legend)[0]; strings.Contains(strings.Join(shown, ""), mark) {

@@ -340,7 +340,7 @@ func drawOutages(trials []trial) ([]byte, error) {
 			})
 		}
 	}
-	m, err := measure.Find(measure.Unavailability)
+	m, err := measure.Find(measure.OutageOfAll)
 	if err != nil {
 		return nil, err
 	}
