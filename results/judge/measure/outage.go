@@ -86,8 +86,44 @@ func mostOutage(of func(Outcome) (float64, int)) func(Outcome) float64 {
 		for _, c := range o.ownClients() {
 			most = max(most, min(c.Length, results.Overlap(c.At, o.unclear...)))
 		}
-		return max(most, o.unseenOutage())
+		return max(most, o.unseenOutage(), o.unseenFailover(0))
 	}
+}
+
+// unseenFailover returns the milliseconds of the longest failover that ended after a second of the load, and that was
+// mostly unclear. At a low rate, the longest gap covers only the end of it.
+func (o Outcome) unseenFailover(after float64) (ms float64) {
+	if o.slice != nil && o.slice.Kind == "read" && o.Outages.LocalReads {
+		return 0
+	}
+	for _, f := range ShortFailover(o.Unavailability, o.Leaderships, o.Injections) {
+		length := stats.Round(1e3*(f.To-f.From), 3)
+		if f.To > after && 2*results.Overlap(f.Span(), o.unclear...) >= length {
+			ms = max(ms, length)
+		}
+	}
+	return ms
+}
+
+// withUnseenFailovers gives an upper bound to the outages that need a leader, and have none of their own.
+func withUnseenFailovers(rows []Measure) []Measure {
+	for i, m := range rows {
+		isRecovery := m.Name == TimeToRecover
+		if m.atMost != nil || (!m.ofLoadPart && !isRecovery) {
+			continue
+		}
+		rows[i].atMost = func(o Outcome) float64 {
+			v, _ := m.of(o)
+			switch {
+			case m.ofReads && o.Outages.LocalReads:
+				return v
+			case isRecovery && o.FaultFrom != nil:
+				return max(v, o.unseenFailover(*o.FaultFrom))
+			}
+			return max(v, o.unseenFailover(0))
+		}
+	}
+	return rows
 }
 
 // IsGap reports whether v, a run's value of a longest outage, is only a gap, as the run had no outage that the measure

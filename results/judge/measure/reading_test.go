@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
+	"github.com/reckon-bench/reckon/results"
 )
 
 func exact(v float64) Reading { return Measure{}.ReadingOf(v) }
@@ -70,5 +71,28 @@ func TestLongestOutageIsTheOutageUnlessItIsAStoredKey(t *testing.T) {
 	m, _ := FindStored("longest outage")
 	if got, want := m.Title()+" in "+m.Column(), "outage of all clients in longest_outage_ms"; got != want {
 		t.Errorf("the stored key: got %s, want %s", got, want)
+	}
+}
+
+// One operation a second was sent, and only that at 13 s waited for the new leader.
+func TestAFailoverBetweenOperationsMakesTheOutagesUnclear(t *testing.T) {
+	s := results.Summary{Ops: results.Ops{Offered: 20, OK: 19}, LoadEnd: 20, FaultFrom: new(12.0), FaultTo: new(20.0)}
+	s.Unavailability = results.Unavailability{
+		LongestGap: 500, Gap: [2]float64{13, 13.5}, Usual: new(11000.0), Failovers: [][2]float64{{12, 13.5}},
+		TTR: []*float64{new(500.0)}, Censored: []bool{false},
+	}
+	s.Outages.Writes = &results.Gap{Length: 500, Usual: new(11000.0)}
+	s.Leaders.List = []results.Leadership{{Node: "n1", Term: 2}, {At: 12}, {At: 13.4, Node: "n3", Term: 3}}
+	for _, tc := range []struct {
+		unclear [][2]float64
+		want    string
+	}{{[][2]float64{{12, 13.4}}, "500 ms?"}, {[][2]float64{}, "500 ms"}} {
+		s.Outages.Unclear = tc.unclear
+		for _, name := range []string{Outage, "ttr", OutageOfAll, PartOutage, WritesOutage} {
+			m, _ := Find(name)
+			if got := m.Read(From(s)).Text(m.Unit); got != tc.want {
+				t.Errorf("%s with the unclear gaps %v: got %s, want %s", name, tc.unclear, got, tc.want)
+			}
+		}
 	}
 }

@@ -11,7 +11,8 @@ import (
 
 // all are the measures in the order in which they are shown.
 var all = slices.Concat(
-	group("outages", append(outages, downtimes()...)), group("SLO", withinSLO()), group("latency", latencies()),
+	group("outages", append(withUnseenFailovers(outages), downtimes()...)),
+	group("SLO", withinSLO()), group("latency", latencies()),
 	group("latency of all operations", latenciesOfAll()),
 	group("operations", slices.Concat(rates(), operations, leaderChanges())),
 	group("watches", watching), group("workers", workers()), group("nodes", nodes), group("Kubernetes", kubernetes),

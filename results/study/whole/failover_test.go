@@ -59,8 +59,11 @@ func checkFailovers(t *testing.T, c *corpus) {
 			if !slices.ContainsFunc(wholes, isSplit) {
 				t.Errorf("%s: got parts of %v ms in all, want the length of one of %+v", r.scene, sum, wholes)
 			}
-			if outage := find(t, "outage").Read(r.outcome); sum > looseLimit(find(t, "outage"), outage.High).Limit+rounding {
-				t.Errorf("%s: got a failover of %v ms beside an outage of %s", r.scene, sum, outage.Text("ms"))
+			for _, name := range []string{"outage", "part outage", "client outage", "outage of all clients"} {
+				m := find(t, name)
+				if reading := m.Read(r.outcome); sum > looseLimit(m, reading.High).Limit+rounding {
+					t.Errorf("%s: got a failover of %v ms, but the %s is %s", r.scene, sum, name, reading.Text(m.Unit))
+				}
 			}
 		}
 		if downtime := find(t, "downtime").Read(r.outcome); total > downtime.Shown()+rounding {

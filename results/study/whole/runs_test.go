@@ -59,6 +59,8 @@ var scenes = func() (all []string) {
 		"etcd simple uniform,lease leader rate=20",
 		"etcd simple uniform none rate=100",
 		"etcd simple uniform leader rate=300",
+		"etcd simple uniform leader rate=1 fault-at=4.1s",
+		"etcd simple uniform leader rate=1 fault-at=4.1s seed=2",
 		"etcd simple uniform kill-n kill-n=2 fault-at=11.7s rate=30",
 		"etcd simple uniform leader fault-at=11s fault-for=500ms rate=30",
 		"etcd simple uniform leader fault-at=2s fault-every=4s fault-for=2s rate=30",
