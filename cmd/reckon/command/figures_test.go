@@ -207,7 +207,7 @@ func TestSweepWithUnansweredOperationsShowsMissedSLOFirst(t *testing.T) {
 	}
 }
 
-func TestPageLinksNoAutomaticFigureWithOneValueOnX(t *testing.T) {
+func TestNoAutomaticFigureHasOneValueOnX(t *testing.T) {
 	t.Parallel()
 	const study = "system: etcd, topology: [star, wan], fault: [none, leader], " +
 		"flags: {duration: 3s, rate: 10, max-key: 5, number-clients: [1, 3]}, exclude: [{topology: wan, number-clients: 3}"
@@ -215,8 +215,11 @@ func TestPageLinksNoAutomaticFigureWithOneValueOnX(t *testing.T) {
 		dir := simulateStudy(t, study+exclude)
 		files, _ := filepath.Glob(dir.Path("plots", "outage-by-number-clients*.svg"))
 		page := studyFile(t, dir, index.PageFile)
-		if got := strings.Contains(page, "outage-by-number-clients"); got != wantLinks || len(files) == 0 {
-			t.Errorf("%s: got %d files and links: %v, want files and links: %v", exclude, len(files), got, wantLinks)
+		if got := strings.Contains(page, "outage-by-number-clients"); got != wantLinks {
+			t.Errorf("%s: got links: %t, want %t", exclude, got, wantLinks)
+		}
+		if got := len(files) > 0; got != wantLinks {
+			t.Errorf("%s: got the files %q, want some: %t", exclude, files, wantLinks)
 		}
 	}
 }

@@ -45,7 +45,7 @@ func TestElectionRoundsMatchTheLogs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, _ := m.Of(measure.From(s)); got != float64(want) || want <= s.Leaders.Changes {
+	if got := m.Read(measure.From(s)).Value; got != float64(want) || want <= s.Leaders.Changes {
 		t.Errorf("got %v rounds and %d leader changes, want the %d terms of the logs, and fewer changes",
 			got, s.Leaders.Changes, want)
 	}

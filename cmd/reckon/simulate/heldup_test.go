@@ -42,7 +42,7 @@ func TestHeldUpOperationsDoNotImproveLatency(t *testing.T) {
 			if got, why := threshold.Apply(measure.From(s), time.Second); got != c.want {
 				t.Errorf("got %v (%s), want %v", got, why, c.want)
 			}
-			if got, _ := threshold.Measure.Of(measure.From(s)); math.IsInf(got, 1) != c.unbounded {
+			if got := threshold.Measure.Read(measure.From(s)).Value; math.IsInf(got, 1) != c.unbounded {
 				t.Errorf("got %v ms, want unbounded to be %v", got, c.unbounded)
 			}
 		})

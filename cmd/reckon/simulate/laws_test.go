@@ -46,7 +46,7 @@ func measureValue(t *testing.T, s results.Summary, name string) float64 {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, _ := m.Of(measure.From(s))
+	v := m.Read(measure.From(s)).Value
 	return v
 }
 

@@ -159,7 +159,7 @@ func TestAMissedThresholdNamesItsOutage(t *testing.T) {
 				t.Fatal(err)
 			}
 			s.Thresholds = []check.Result{measure.ApplyText(name+" < 1ms", s, time.Second)}
-			value, _ := m.Of(measure.From(s))
+			value := m.Read(measure.From(s)).Value
 			headline := headline.Answer(s)
 			// With pinned clients, the longest outage is that of one client, which must not have the name of all.
 			hasValue := strings.Contains(headline, m.Format(value)+" for ")

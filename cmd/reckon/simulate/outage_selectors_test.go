@@ -77,7 +77,7 @@ func TestAPinnedClientIsDownAsLongAsItsNode(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			v, _ := m.Of(measure.From(s))
+			v := m.Read(measure.From(s)).Value
 			return v
 		}
 		const interval = 300 // between two operations of a client

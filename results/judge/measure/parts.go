@@ -8,7 +8,7 @@ func (m Measure) Source(o Outcome) (part results.PartGap, ok bool) {
 	if !m.ofLoadPart {
 		return part, false
 	}
-	v, _ := m.Of(o)
+	v, _ := m.of(o)
 	all := results.PartGap{Gap: new(o.Unavailability.Total())}
 	if o.Outages.LocalReads && o.Outages.Reads != nil && o.Outages.Writes != nil {
 		all.Kind = "writes"

@@ -15,7 +15,7 @@ func (m Measure) ServedAll(o Outcome) bool {
 	if answers == nil {
 		return false
 	}
-	rate, _ := m.Of(o)
+	rate, _ := m.of(o)
 	sent, missedNone := float64(answers.Sent)/p.seconds(o), answers.Unanswered == 0
 	if m.ByLimit {
 		percent, _ := shareWithinSLO(p)(o)

@@ -32,7 +32,7 @@ func TestDotsAreLinks(t *testing.T) {
 	p.Y.Max = 1
 	p.Add(DotPlot{{X: 200, Link: `cells/a"><b>/report.html`, Text: "a </title> run"}, {X: never, Shape: Wedge, Link: "b", Text: "never"}})
 	svg := Chart{Title: "runs", Panels: []ChartPanel{{Plot: p, Height: 50}}}.Inline()
-	for _, want := range []string{`<a href="cells/a&#34;&gt;&lt;b&gt;/report.html"><title>a &lt;/title&gt; run</title>`, `<a href="b"><title>never</title>`, `role="group"`, ">never</text>"} {
+	for _, want := range []string{`<a href="cells/a&#34;&gt;&lt;b&gt;/report.html"><title>a &lt;/title&gt; run</title>`, `<a href="b"><title>never</title>`, `role="group"`, ">unbounded</text>"} {
 		if !strings.Contains(svg, want) {
 			t.Errorf("no %s in %s", want, svg)
 		}

@@ -101,7 +101,7 @@ func TestRowsAgreeWithRealRecords(t *testing.T) {
 		"client-cut-pinned":   {`outage +[\d.]+ s +c2`, `not answering|rejoin|through n`},
 		"client-cut-balanced": {`outage +\S+ s +c2`, `not answering|rejoin|through n`},
 		"only-client-cut":     {`not answering .* all clients were cut off`, `through n`},
-		"kill-pinned":         {`longest stall +13\.4 s +of the job, as its caller on c1`, `of the workers`},
+		"kill-pinned":         {`longest stall +≥13\.4 s +of the job, as its caller on c1`, `of the workers`},
 		"no-majority":         {`(?s)1 after the load.*44 of 44 writes .* only after its end`, `through n`},
 		"slow-links":          {`2 of 2 passes passed`, `did not answer`},
 		"slow-nodes":          {`throughput +[\d.]+ +[01](\.\d+)? `, `waiting for`},
@@ -195,7 +195,11 @@ func (r *recordedRun) checkValue(t *testing.T, row scorecard.Row) {
 		}
 	}
 	inHeadline := slices.Contains([]string{"unanswered", "lost writes", "longest stall"}, row.Label)
-	if inHeadline && !strings.Contains(r.Answer, row.Value) {
+	printed := row.Value
+	if strings.Contains(r.Answer, "still stalled at the end") { // the headline has the mark in words
+		printed = strings.TrimPrefix(printed, measure.AtLeastMark)
+	}
+	if inHeadline && !strings.Contains(r.Answer, printed) {
 		t.Errorf("%+v, but the headline is %q", row, r.Answer)
 	}
 }

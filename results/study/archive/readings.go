@@ -2,6 +2,7 @@ package archive
 
 import (
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -59,10 +60,18 @@ func (r *Run) outageText() string {
 	}
 }
 
+// omissionMark returns the mark of a p99 that leaves out a notable share of the operations, or "".
+func (r *Run) omissionMark() string {
+	if math.IsNaN(r.Value("p99")) {
+		return ""
+	}
+	return measure.OmissionMark(r.Value(measure.Errors))
+}
+
 // Unanswered returns the share of unanswered operations for a list.
 func (r *Run) Unanswered() string { return human.ShareCell(r.Value(measure.Errors) / 100) }
 
 // NeedUnanswered reports whether a list of the runs needs that column, as a latency leaves out a notable share.
 func NeedUnanswered(all []*Run) bool {
-	return slices.ContainsFunc(all, func(r *Run) bool { return measure.OmissionMark(r.Value(measure.Errors)) != "" })
+	return slices.ContainsFunc(all, func(r *Run) bool { return r.omissionMark() != "" })
 }

@@ -169,6 +169,7 @@ func TestEntryAgreesWithScorecard(t *testing.T) {
 		var r Record
 		r.Summary.Verdict, r.Summary.Findings.Outages = results.StatusValid, []results.Downtime{ofAll}
 		edit(&r.Summary)
+		r.Summary.Downtimes = r.Summary.Findings.Outages
 		run := runOf(r)
 		shown := run.Shown()
 		if q := (Query{Verdict: results.Status(run.Status())}); len(q.Select([]*Run{run})) != 1 {

@@ -34,7 +34,7 @@ func TestTrendsHaveHitsOnTheLeaderApart(t *testing.T) {
 	var got []string
 	for _, s := range SeriesOf(open(t, root).Runs, m) {
 		for _, pt := range s.Points {
-			got = append(got, fmt.Sprint(s.Hit, " ", pt.Value))
+			got = append(got, fmt.Sprint(s.Hit, " ", pt.Median.Value))
 		}
 	}
 	want := []string{"leader 1200", "leader 2400", "follower 100", "follower 110", "follower 120"}

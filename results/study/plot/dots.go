@@ -109,12 +109,13 @@ func drawRing(c draw.Canvas, col color.Color, at vg.Point) {
 	canvas.Disc(c, col, at, 4.4, true)
 }
 
-// drawUnclearMark draws the mark of an unclear median.
-func drawUnclearMark(c draw.Canvas, col color.Color, at vg.Point) {
-	font := canvas.TextStyle(col)
-	font.XAlign = draw.XCenter
-	font.YAlign = draw.YCenter
-	c.FillText(font, at, measure.UnclearMark)
+// drawFrame frames an unclear median.
+func drawFrame(c draw.Canvas, col color.Color, at vg.Point) {
+	const r = 4.6
+	c.StrokeLines(draw.LineStyle{Color: col, Width: 0.5}, []vg.Point{
+		{X: at.X - r, Y: at.Y - r}, {X: at.X + r, Y: at.Y - r}, {X: at.X + r, Y: at.Y + r}, {X: at.X - r, Y: at.Y + r},
+		{X: at.X - r, Y: at.Y - r},
+	})
 }
 
 // drawBar draws an interval, which has caps, or a range, which has none.
@@ -183,7 +184,7 @@ func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
 			marks = append(marks, func() { drawRing(c, d.color, at) })
 		}
 		if pt.reading.State == measure.Unclear {
-			marks = append(marks, func() { drawUnclearMark(c, d.color, at.Add(vg.Point{X: 7, Y: 4})) })
+			marks = append(marks, func() { drawFrame(c, d.color, at) })
 		}
 		if pt.omits() && !isInNote {
 			marks = append(marks, func() { drawCross(c, d.color, at) })

@@ -146,7 +146,7 @@ func TestFigureWarnsOfAnUncertainDowntime(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]bool{"downtime": true, "ttr": false} {
-		if got := sheetOf(t, side.Runs, name).caption(); strings.Contains(got, "unclear gaps may") != want {
+		if got := sheetOf(t, side.Runs, name).caption(); strings.Contains(got, "does not settle the downtime") != want {
 			t.Errorf("%s: got %q, want a warning: %t", name, got, want)
 		}
 	}

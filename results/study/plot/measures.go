@@ -244,8 +244,8 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
 				s.latencies.add(p)
 			}
 			if p.reading.State == measure.Unclear {
-				s.explain("A question mark stands beside a median that the record does not settle.")
-				s.addKey("unclear", func(c draw.Canvas, at vg.Point) { drawUnclearMark(c, grey.color, at) })
+				s.explain("A frame marks a median that the record does not settle.")
+				s.addKey("unclear", func(c draw.Canvas, at vg.Point) { drawFrame(c, grey.color, at) })
 			}
 			if most := p.values[n-1]; p.readings[n-1].State == measure.NoAnswer {
 				s.latencies.anyNoAnswer = true

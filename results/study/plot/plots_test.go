@@ -77,8 +77,14 @@ func TestFigures(t *testing.T) {
 				values = append(values, r.Values[measure.TimeToRecover])
 			}
 		}
-		if want := decimal(stats.Median(values)); len(values) != 8 || row[6] != want || row[7] != decimal(slices.Min(values)) {
-			t.Errorf("%v: median of %v is %s", row, values, want)
+		median := decimal(stats.Median(values))
+		want := []string{"8", median, decimal(slices.Min(values)), median}
+		if slices.Contains(values, math.Inf(1)) { // these summaries do not say how long that run was down
+			want[1] = ""
+			want[3] += measure.UnclearMark
+		}
+		if got := []string{row[4], row[6], row[7], row[len(row)-1]}; !slices.Equal(got, want) {
+			t.Errorf("%v: got the runs, median, low end and reading %q, want %q", values, got, want)
 		}
 	}
 	for axes, want := range map[*plotspec.Spec]string{{X: "rate"}: `the runs do not vary in "rate"; they do in failure-timeout, system`, {Color: "sistem"}: `did you mean "system"`, {X: "system", Color: "system"}: "is both"} {

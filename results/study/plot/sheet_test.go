@@ -291,9 +291,9 @@ func TestTableHasTheRangeAndTheRuns(t *testing.T) {
 	table := sheetWith(t, all, "--panel=p99", "--columns=system").tables[""]
 	for i, want := range []string{
 		"rate,measure,unit,n,never,median,low,high,system,min,max,values,warning,omits_unanswered,unanswered_percent," +
-			"numbers,whole_run",
-		"1,p99,ms,3,1,3,,,a,1,inf,1 3 inf,true,false,,1 3 inf,false",
-		"2,p99,ms,1,0,7,,,b,7,7,7,false,false,,7,false",
+			"numbers,whole_run,reading",
+		"1,p99,ms,3,1,3,,,a,1,inf,1 3 inf,true,false,,1 3 inf,false,3",
+		"2,p99,ms,1,0,7,,,b,7,7,7,false,false,,7,false,7",
 	} {
 		if got := strings.Join(table[i], ","); got != want {
 			t.Errorf("row %d: got %s, want %s", i, got, want)

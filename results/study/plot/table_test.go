@@ -31,20 +31,20 @@ func TestLaTeXTableHasTheDrawnMedians(t *testing.T) {
 	}
 	s := sheetWith(t, all, "--panel=p99", "--panel=throughput", "--panel=p99", "--label=5=a_b")
 	const want = plotspec.TableComment + `
-\begin{tabular}{lrr@{~}lr@{~}l}
+\begin{tabular}{lrr@{~}lr@{~}lr@{~}l}
 \toprule
-packet loss (\%) & runs & \multicolumn{2}{c}{p99 latency (s)} & \multicolumn{2}{c}{throughput (ops/s)} \\
+packet loss (\%) & runs & \multicolumn{2}{c}{p99 latency (s)} & \multicolumn{2}{c}{throughput (ops/s)} & \multicolumn{2}{c}{unanswered (\%)} \\
 \midrule
-0 & 6 & 0.350 & [0.100--0.600] & -- &  \\
-1 & 3 & 2.50 & (1.50--no answer) & -- &  \\
-a\_b & 1 & 0.00400 & $^\ast$$^\dagger$ & 1,235 & $^\ast$ \\
+0 & 6 & 0.350 & [0.100--0.600] & -- &  & 0.0 & [0.0--0.0] \\
+1 & 3 & 2.50 & (1.50--no answer) & -- &  & 0.0 & (0.0--0.0) \\
+a\_b & 1 & 0.00400 & $^\ast$$^\dagger$ & 1,235 & $^\ast$ & 50.0 & $^\ast$ \\
 \bottomrule
 \addlinespace[2pt]
-\multicolumn{6}{l}{\footnotesize Median [95\% interval].} \\
-\multicolumn{6}{l}{\footnotesize Median (range of the runs).} \\
-\multicolumn{6}{l}{\footnotesize $^\ast$Has a warning.} \\
-\multicolumn{6}{l}{\footnotesize $^\dagger$Leaves out unanswered operations (over 1\%).} \\
-\multicolumn{6}{l}{\footnotesize 2 warnings in the caption.} \\
+\multicolumn{8}{l}{\footnotesize Median [95\% interval].} \\
+\multicolumn{8}{l}{\footnotesize Median (range of the runs).} \\
+\multicolumn{8}{l}{\footnotesize $^\ast$Has a warning.} \\
+\multicolumn{8}{l}{\footnotesize $^\dagger$Leaves out unanswered operations (over 1\%).} \\
+\multicolumn{8}{l}{\footnotesize 2 warnings in the caption.} \\
 \end{tabular}
 `
 	if got := s.medians.latex(s.noticeLine()); got != want {

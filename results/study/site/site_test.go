@@ -273,7 +273,7 @@ func TestTrendLineEndsAtNever(t *testing.T) {
 	for want, values := range map[bool][]float64{true: {1000, 2000, 1000}, false: {1000, math.Inf(1), 1000}} {
 		one := &archive.Series{Configuration: "etcd"}
 		for i, v := range values {
-			one.Points = append(one.Points, archive.Point{Runs: []*archive.Run{{}}, Started: time.Date(2026, 1, 1+i, 0, 0, 0, 0, time.UTC), Value: v, Verdict: results.StatusValid})
+			one.Points = append(one.Points, archive.Point{Runs: []*archive.Run{{}}, Started: time.Date(2026, 1, 1+i, 0, 0, 0, 0, time.UTC), Median: exact(v), Verdict: results.StatusValid})
 		}
 		if svg := string(s.panel(one).SVG); joined.MatchString(svg) != want || !strings.Contains(svg, "var(--sky)") {
 			t.Errorf("%v: results are joined: %v, want %v", values, !want, want)

@@ -63,7 +63,7 @@ func exceededBounds(t *testing.T, bounds []bound, netem, userspace []results.Sum
 func medianOf(m measure.Measure, runs []results.Summary) float64 {
 	var values []float64
 	for _, s := range runs {
-		v, _ := m.Of(measure.From(s))
+		v := m.Read(measure.From(s)).Value
 		values = append(values, v)
 	}
 	return stats.Median(values)

@@ -365,7 +365,7 @@ func TestMergeReadsTheRuns(t *testing.T) {
 	if n := strings.Count(string(b), "not finished: waiting"); n != 4 || !strings.Contains(string(b), `errors="4"`) {
 		t.Errorf("%d cells did not run:\n%s", n, b)
 	}
-	if !strings.Contains(string(b), `<property name="all_p99_ms" value="`) {
+	if !strings.Contains(string(b), `<property name="unavailability_ms" value="`) {
 		t.Errorf("no numbers in\n%s", b)
 	}
 }

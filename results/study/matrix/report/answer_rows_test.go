@@ -98,8 +98,8 @@ func TestOutagesOfSomeClientsAreMarked(t *testing.T) {
 		"1.00 s | 1.00 s":       {all},
 		"4.00 s§ | 4.00 s§":     {one},
 		"4.00 s§ | 5.00 s§":     {one, all},
-		"≥ 4.00 s§ | not over§": {oneToEnd, all},
-		"≥ 4.00 s§ | not over":  {oneToEnd, allToEnd},
+		"≥ 4.00 s§ | ≥ 5.00 s§": {oneToEnd, all},
+		"≥ 4.00 s§ | ≥ 4.00 s":  {oneToEnd, allToEnd},
 	} {
 		table := tableOf(t, "fault: leader", func(_ int, s *results.Summary) { s.Findings.Outages = outages })
 		got := table.ColumnOf(measure.Outage).Entries[0].Text + " | " + table.ColumnOf("downtime").Entries[0].Text
@@ -127,7 +127,7 @@ func TestUnclearDowntimeIsMarked(t *testing.T) {
 	}
 	x.Cells[3].Outcome.Metrics.Uncertain = []string{"downtime"}
 	table := NewTable(x, nil, "")
-	if got, want := table.text(), "fault | downtime\nnone | 0 ms\nleader | 0 ms?"; !strings.HasSuffix(got, want) {
+	if got, want := table.text(), "fault | downtime\nnone | 0 ms\nleader | 0 ms? (0 ms to 0 ms?)"; !strings.HasSuffix(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 	if got := table.Legend(2, false); !strings.Contains(got, "does not settle") {

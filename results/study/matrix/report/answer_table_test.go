@@ -276,7 +276,7 @@ func TestOutagesOfRepeats(t *testing.T) {
 			if got := table.Row(0, true)[0]; got != want {
 				t.Errorf("%s: got %q, want %q", name, got, want)
 			}
-			for _, mark := range []string{gapMark, atLeastMark} {
+			for _, mark := range []string{gapMark, measure.AtLeastMark} {
 				if legend := table.Legend(1, true); strings.Contains(legend, mark) != strings.Contains(want, mark) {
 					t.Errorf("%q has the legend %q, want one of its marks only", want, legend)
 				}
@@ -302,7 +302,7 @@ func TestApplicationAlwaysShows(t *testing.T) {
 	}, "ttr")
 	table.Columns = table.Columns[7:] // after those of every table
 	const want = "Runs: 3 valid.\napp outage | instance outage | app unregistered | app exits\n" +
-		"3.00 s (2.00 s to 4.00 s) | 3.00 s (2.00 s to 4.00 s) | not over | 3 in total"
+		"3.00 s (2.00 s to 4.00 s) | 3.00 s (2.00 s to 4.00 s) | ≥ 5.00 s | 3 in total"
 	if got := table.text(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
