@@ -94,7 +94,8 @@ func TestSeedsThatWereNotSimulated(t *testing.T) {
 		c.fail(seed, io.ErrUnexpectedEOF)
 	}
 	for seed := range uint64(9) {
-		c.add(outcome{seed: 11 + seed, status: results.StatusValid, values: map[string]float64{measure.Outage: 30}})
+		values := map[string]measure.Reading{measure.Outage: measure.Measure{}.ReadingOf(30)}
+		c.add(outcome{seed: 11 + seed, status: results.StatusValid, values: values})
 	}
 	var out bytes.Buffer
 	c.print(&out, p)

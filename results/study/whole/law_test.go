@@ -27,8 +27,11 @@ var exemptions = []exemption{
 		func(_ sighting, r measure.Reading) bool { return r.State == measure.TooFew },
 	},
 	{
-		"scorecard", "the row of an outage has only a ? if it is not clear that a gap was one, and the gap in its detail",
-		func(s sighting, _ measure.Reading) bool { return s.measure.Name == measure.Outage && s.text == "?" },
+		"scorecard", "without a certain outage, its row says none or ?, and has the longest gap in its detail",
+		func(s sighting, r measure.Reading) bool {
+			isNone := s.text == "none" && r.State == measure.Exact
+			return s.measure.Name == measure.Outage && (isNone || s.text == "?")
+		},
 	},
 	{
 		"scorecard", "the row counts the unanswered operations, and the table of phases has their shares",
@@ -56,9 +59,9 @@ var exemptions = []exemption{
 
 // The test knows the states by their marks, and converts the units by itself.
 var (
-	textForm = regexp.MustCompile(`^(?:(?:none|not clear) \(gap )?(≥ ?)?(-?[\d,.]+(?:e[-+]\d+)?) ?(µs|ms|s\b|kB|GB)?` +
-		`(?: ?%|/s| ?M?B| of [\d,]+)?(\?)?[*§†)]*$`)
-	perUnit = map[string]float64{"µs": 1e-3, "ms": 1, "s": 1e3, "kB": 1e-3, "GB": 1e3}
+	textForm = regexp.MustCompile(`^(?:(?:none|not clear) \(gap )?(≥ ?)?(-?[\d,.]+(?:e[-+]\d+)?) ?(µs|ms|s\b|B|kB|GB)?` +
+		`(?: ?%|/s| ?MB| of [\d,]+)?(\?)?[*§†)]*$`)
+	perUnit = map[string]float64{"µs": 1e-3, "ms": 1, "s": 1e3, "B": 1e-6, "kB": 1e-3, "GB": 1e3}
 )
 
 // parse returns the state and the number that the text shows. The number is NaN if it has none.
