@@ -122,7 +122,8 @@ func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 			if strings.HasSuffix(column, "_ms") && slices.ContainsFunc(own, isHeldUp) { // the store stayed down
 				got = math.Inf(1)
 			}
-			if want, err := strconv.ParseFloat(cell[column], 64); err != nil || (got != want && math.Abs(got-want) > 0.001) {
+			want, err := strconv.ParseFloat(cell[column], 64)
+			if err != nil || (got != want && math.Abs(got-want) > 0.001) {
 				t.Errorf("%s, %s: got %v, want %s", cell["name"], column, got, cell[column])
 			}
 		}

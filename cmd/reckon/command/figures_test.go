@@ -132,7 +132,8 @@ func checkOverviewEqualsTable(t *testing.T, dir *campaign.Dir) {
 		}
 		for i, row := range rows {
 			printed := strings.ReplaceAll(lines[0]+lines[3+i], `\`, "")
-			if math.Abs(row.number(t, "value")-entries[i].Median.Rank()) > 1e-3 || !strings.Contains(printed, row["text"]) {
+			median := entries[i].Median.Rank()
+			if math.Abs(row.number(t, "value")-median) > 1e-3 || !strings.Contains(printed, row["text"]) {
 				t.Errorf("the overview has %v, the table %v, and its row is %q", row, entries[i].Median, lines[3+i])
 			}
 		}

@@ -74,7 +74,8 @@ func Never(a *plot.Axis) float64 {
 	if _, log := a.Scale.(*LogScale); log {
 		at, end = a.Max*math.Pow(a.Max/a.Min, 0.2), a.Max*math.Pow(a.Max/a.Min, 0.26)
 	}
-	a.Tick.Marker = plot.ConstantTicks(append(a.Tick.Marker.Ticks(a.Min, a.Max), plot.Tick{Value: at, Label: human.Unbounded}))
+	tick := plot.Tick{Value: at, Label: human.Unbounded}
+	a.Tick.Marker = plot.ConstantTicks(append(a.Tick.Marker.Ticks(a.Min, a.Max), tick))
 	a.Max = end
 	return at
 }

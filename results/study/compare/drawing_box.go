@@ -107,7 +107,8 @@ func boxFigure(c *Comparison, measure string, cells []*Cell, lo, hi float64) dra
 				continue
 			}
 			row.boxes[side] = &x
-			counts := []string{string(rune('A' + side)), label, strconv.Itoa(len(x.values) + x.never), strconv.Itoa(x.never)}
+			n := len(x.values) + x.never
+			counts := []string{string(rune('A' + side)), label, strconv.Itoa(n), strconv.Itoa(x.never)}
 			d.rows = append(d.rows, slices.Concat(cell.Values, counts, x.fields(r, side)))
 		}
 		b.pairs = append(b.pairs, row)

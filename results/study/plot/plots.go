@@ -256,7 +256,7 @@ type point struct {
 	low, high  float64           // of the median's interval; NaN where there are too few runs for one
 	hasWarning bool              // the measurements of some run are
 	invalid    bool              // some run is
-	wholeRun   bool              // its runs had no fault, so their values are of the whole run and not of the measure's phase
+	wholeRun   bool              // its runs had no fault, so their values are of the whole run
 	omitted    float64           // of a latency: the largest share of a run's operations that it leaves out
 	gaps       int               // how many runs had no such outage, so that their value is only a gap
 	none       int               // how many of those its table lists as "none"

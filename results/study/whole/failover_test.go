@@ -26,9 +26,11 @@ func logsOf(t *testing.T, r run) *results.Logs {
 		}
 		const line = `{"level":"info","ts":%q,"msg":"%s became %s at term %d"}` + "\n"
 		elected := epoch.Add(time.Duration(l.At * float64(time.Second)))
-		campaigned := elected.Add(-50 * time.Millisecond)
-		files[l.Node] = fmt.Appendf(files[l.Node], line, campaigned.Format(time.RFC3339Nano), l.Node, "candidate", l.Term)
-		files[l.Node] = fmt.Appendf(files[l.Node], line, elected.Format(time.RFC3339Nano), l.Node, "leader", l.Term)
+		add := func(at time.Time, role string) {
+			files[l.Node] = fmt.Appendf(files[l.Node], line, at.Format(time.RFC3339Nano), l.Node, role, l.Term)
+		}
+		add(elected.Add(-50*time.Millisecond), "candidate")
+		add(elected, "leader")
 	}
 	for node, file := range files {
 		must(t, dir.WriteFile(results.LogsDir+"/"+node+".log", file))

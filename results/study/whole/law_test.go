@@ -59,8 +59,8 @@ var exemptions = []exemption{
 
 // The test knows the states by their marks, and converts the units by itself.
 var (
-	textForm = regexp.MustCompile(`^(?:(?:none|not clear) \(gap )?(≥ ?)?(-?[\d,.]+(?:e[-+]\d+)?) ?(µs|ms|s\b|B|kB|GB)?` +
-		`(?: ?%|/s| ?MB| of [\d,]+)?(\?)?[*§†)]*$`)
+	textForm = regexp.MustCompile(`^(?:(?:none|not clear) \(gap )?(≥ ?)?(-?[\d,.]+(?:e[-+]\d+)?)` +
+		` ?(µs|ms|s\b|B|kB|GB)?(?: ?%|/s| ?MB| of [\d,]+)?(\?)?[*§†)]*$`)
 	perUnit = map[string]float64{"µs": 1e-3, "ms": 1, "s": 1e3, "B": 1e-6, "kB": 1e-3, "GB": 1e3}
 )
 

@@ -45,8 +45,8 @@ type Metrics struct {
 	Fresh *check.Reads    `json:"answered_reads,omitempty"`
 	// Recovers is the verdict of the check of that name: whether every member served after the load.
 	Recovers *check.Verdict `json:"recovers,omitempty"`
-	// Measures has Reading.Number of every measure, by name and in the measure's unit. It has null for +Inf, and leaves out
-	// NaN.
+	// Measures has Reading.Number of every measure, by name and in the measure's unit. It has null for +Inf, and
+	// leaves out NaN.
 	Measures map[string]*float64 `json:"measures,omitempty"`
 	// Marks has the readings that Measures does not describe in full, by name.
 	Marks map[string]Mark `json:"marks,omitempty"`

@@ -21,7 +21,7 @@ type Measure struct {
 	isViolation bool
 	faulted     bool                           // some run of the matrix had a fault
 	sliced      map[runMeasure]measure.Reading // nil if the index has the measure
-	omitted     map[runMeasure]float64         // the unanswered percentage of a latency's operations, if the index lacks it
+	omitted     map[runMeasure]float64         // a latency's unanswered percentage, if the index lacks it
 	keepsOwnSLO bool                           // it depends on the SLO, and a threshold judged it
 	commonSLO   float64                        // in milliseconds; 0 if the runs' own limits apply
 }

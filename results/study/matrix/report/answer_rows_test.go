@@ -127,7 +127,8 @@ func TestUnclearDowntimeIsMarked(t *testing.T) {
 	}
 	x.Cells[3].Outcome.Metrics.Uncertain = []string{"downtime"}
 	table := NewTable(x, nil, "")
-	if got, want := table.text(), "fault | downtime\nnone | 0 ms\nleader | 0 ms? (0 ms to 0 ms?)"; !strings.HasSuffix(got, want) {
+	const want = "fault | downtime\nnone | 0 ms\nleader | 0 ms? (0 ms to 0 ms?)"
+	if got := table.text(); !strings.HasSuffix(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 	if got := table.Legend(2, false); !strings.Contains(got, "does not settle") {
