@@ -134,7 +134,7 @@ func checkOverviewEqualsTable(t *testing.T, dir *campaign.Dir) {
 			printed := strings.ReplaceAll(lines[0]+lines[3+i], `\`, "")
 			median := entries[i].Median.Rank()
 			if math.Abs(row.number(t, "value")-median) > 1e-3 || !strings.Contains(printed, row["text"]) {
-				t.Errorf("the overview has %v, the table %v, and its row is %q", row, entries[i].Median, lines[3+i])
+				t.Errorf("the overview has %v, the table %v, and its row is %q", row, median, lines[3+i])
 			}
 		}
 	}

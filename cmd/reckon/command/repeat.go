@@ -235,7 +235,7 @@ func printMedians(out io.Writer, conclusive []results.Summary) error {
 			interval = all[k-1].Text(m.Unit) + " to " + all[len(all)-k].Text(m.Unit)
 		}
 		if len(all) > 0 {
-			fmt.Fprintf(w, "%s\t%s\t%s\n", m.Title(), measure.Quantile(all, 0.5).Text(m.Unit), interval)
+			fmt.Fprintf(w, "%s\t%s\t%s\n", m.Title(), measure.Median(all).Text(m.Unit), interval)
 		}
 	}
 	w.Flush()

@@ -31,7 +31,7 @@ func Median(all []Reading) Reading { return summarize(all, stats.Median) }
 // Quantile is Median for the quantile p, by nearest rank.
 func Quantile(all []Reading, p float64) Reading {
 	return summarize(all, func(values []float64) float64 {
-		return stats.QuantileSorted(slices.Sorted(slices.Values(values)), p)
+		return stats.Quantile(slices.Sorted(slices.Values(values)), p)
 	})
 }
 
