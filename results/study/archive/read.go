@@ -74,9 +74,6 @@ type Summary struct {
 	} `json:"links"`
 }
 
-// Value returns the run's number, as measure.Measure.Of does.
-func (r *Record) Value(m measure.Measure) (v float64, few int) { return m.Of(r.Summary.Outcome) }
-
 // IsRedefined reports whether today's definitions may give another value of the measure than the record has.
 func (r *Record) IsRedefined(m measure.Measure) bool {
 	if errors.Is(r.Outdated, errShortStall) { // all other numbers were recomputed

@@ -237,7 +237,7 @@ func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	s.Warnings = archive.WarningSummary(all)
 	if s.Static {
 		for _, m := range measure.All() {
-			name := m.Title() + "|" + m.Unit + "|" + m.Format(math.Inf(1))
+			name := m.Title() + "|" + m.Unit
 			if m.Higher {
 				name += "|higher"
 			}
@@ -247,26 +247,10 @@ func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	for i, r := range all {
 		w := row{Run: r, Differs: differ[i], Link: s.Links.To(r.Path, "report.html"), Shown: r.Shown()}
 		if s.Static {
-			w.Data = numbers(r.Values)
+			w.Data = scriptValues(r)
 		}
 		s.Rows = append(s.Rows, w)
 	}
-}
-
-// numbers joins the values for the script: nothing for none, "never" for an infinite one.
-func numbers(values []float64) string {
-	var parts []string
-	for _, v := range values {
-		switch {
-		case math.IsNaN(v):
-			parts = append(parts, "")
-		case math.IsInf(v, 0):
-			parts = append(parts, "never")
-		default:
-			parts = append(parts, strconv.FormatFloat(v, 'g', 9, 64))
-		}
-	}
-	return strings.Join(parts, "|")
 }
 
 // trendsShown is how many configurations one page shows.
