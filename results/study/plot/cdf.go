@@ -42,6 +42,7 @@ type distribution struct {
 type sample struct {
 	values     []float64
 	unanswered int
+	unclear    []float64 // those of the values that the record does not settle
 }
 
 // distributionOf returns the distribution of the panel's measure over runs, or else that of the operations' latencies.
@@ -69,7 +70,14 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	d := distribution{
 		of: m, population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
 		samples: func(runs []compare.Run) ([]sample, error) {
-			return []sample{{values: ranks(readingsOf(runs, m))}}, nil
+			readings := readingsOf(runs, m)
+			one := sample{values: ranks(readings)}
+			for _, r := range readings {
+				if r.State == measure.Unclear {
+					one.unclear = append(one.unclear, r.Rank())
+				}
+			}
+			return []sample{one}, nil
 		},
 	}
 	if m.Short == measure.EachRecovery {
@@ -154,7 +162,7 @@ func (s *sheet) addCDF(d distribution) error {
 					plots[c].Add(band{steps, look})
 					s.explainCDFBand()
 				}
-				s.addCDFRows(column, colour, dash, d.column, points, steps)
+				s.addCDFRows(column, colour, dash, d.column, pooled.xCells(points), points, steps)
 			}
 		}
 	}
@@ -270,8 +278,21 @@ func (s *sheet) curveStyle(colour, dash int) style {
 	return style{color: colours[colour], shape: colour, dash: dash, pattern: colour, line: true}
 }
 
+// xCells returns the points' values for a CSV file, which leaves an unclear one empty.
+func (s sample) xCells(points plotter.XYs) []string {
+	cells := make([]string, len(points))
+	for i, p := range points {
+		if !slices.Contains(s.unclear, p.X) {
+			cells[i] = decimal(p.X)
+		}
+	}
+	return cells
+}
+
 // addCDFRows adds a curve and its band to the table. It has a file of its own beside other panels.
-func (s *sheet) addCDFRows(column *group, colour, dash, name string, points plotter.XYs, steps []rangeStep) {
+func (s *sheet) addCDFRows(
+	column *group, colour, dash, name string, xCells []string, points plotter.XYs, steps []rangeStep,
+) {
 	colourAxis, dashAxis := s.curveAxes()
 	var head, first []string
 	if colourAxis != "" {
@@ -291,7 +312,7 @@ func (s *sheet) addCDFRows(column *group, colour, dash, name string, points plot
 	}
 	var rows [][]string
 	for i, p := range points {
-		cells := []string{decimal(p.X), format(p.Y), format(steps[i].lowest), format(steps[i].highest)}
+		cells := []string{xCells[i], format(p.Y), format(steps[i].lowest), format(steps[i].highest)}
 		rows = append(rows, slices.Concat(first, cells))
 	}
 	head = append(head, name, share)
@@ -308,6 +329,7 @@ func poolSamples(samples []sample) (all sample) {
 		slices.Sort(one.values)
 		all.values = append(all.values, one.values...)
 		all.unanswered += one.unanswered
+		all.unclear = append(all.unclear, one.unclear...)
 	}
 	slices.Sort(all.values)
 	return all

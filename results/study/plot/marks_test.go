@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -148,6 +149,28 @@ func TestFigureWarnsOfAnUncertainDowntime(t *testing.T) {
 	for name, want := range map[string]bool{"downtime": true, "ttr": false} {
 		if got := sheetOf(t, side.Runs, name).caption(); strings.Contains(got, "does not settle the downtime") != want {
 			t.Errorf("%s: got %q, want a warning: %t", name, got, want)
+		}
+	}
+}
+
+func TestCDFHasNoPlainNumberForAnUnclearRun(t *testing.T) {
+	side, err := compare.Load([]string{resultstest.ComparedSide(t, t.TempDir(), "side", 2, func(n int) resultstest.ComparedRun {
+		return resultstest.ComparedRun{TTR: []float64{900}, Edit: func(s *results.Summary) {
+			s.Findings.Outages = []results.Downtime{}
+			s.Outages.Unclear = [][2]float64{{1, 2}}
+		}}
+	})})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"downtime": "", "ttr": "900"} {
+		m, err := measure.Find(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rows := firstSheet(t, side.Runs, specFrom(t, "--panel=cdf").CDFOf(m)).tables[""]
+		if got := rows[1][slices.Index(rows[0], m.Column())]; got != want {
+			t.Errorf("%s: got %q in the table %q, want %q", name, got, rows, want)
 		}
 	}
 }
