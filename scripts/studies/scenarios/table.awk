@@ -120,7 +120,7 @@ function put(name, value,    k, n, x) {
 function greater(a, b) { return rank(a) > rank(b) || rank(a) == rank(b) && a + 0 > b + 0 }
 
 # rank is above 0 for what is longer than any number.
-function rank(x) { return x == "the end" }
+function rank(x) { return x == "the end" || x == "inf" }
 
 # show is "1410 (1380 to 1520)": the median, the middle one or the lower of the two, and the range.
 function show(key, name, digits,    k, n, least, most) {

@@ -224,6 +224,9 @@ func parseTrials(rows [][]string) (all []trial, inconclusive int, err error) {
 				t.outage = math.Inf(1)
 			}
 		}
+		if err == nil && t.outage < 0 {
+			err = fmt.Errorf("%s: its outage is unclear; run it again", col("name"))
+		}
 		if err == nil && col("recovers") == "" {
 			err = fmt.Errorf("%s: its verdict on recovery is missing; run it again", col("name"))
 		}
