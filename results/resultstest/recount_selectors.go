@@ -33,7 +33,7 @@ func (c *recount) selectedOutage(slice results.Slice) {
 		c.wrong = append(c.wrong, err.Error())
 		return
 	}
-	got, _ := m.Of(measure.From(c.s))
+	got := m.Read(measure.From(c.s)).Value
 	whole := c.stretchesOf(slice.Name, slice.Kind)
 	own := slices.DeleteFunc(slices.Clone(whole), func(a away) bool { return !a.outage })
 	counted := slices.Clone(own)

@@ -39,7 +39,7 @@ func TestLeaderPlacementMatchesTheRoundTrips(t *testing.T) {
 		isLeader := func(node string) bool { return setting.Regions[node] == place }
 		leader := setting.Nodes[slices.IndexFunc(setting.Nodes, isLeader)]
 		for _, client := range setting.Clients {
-			got, _ := mustFind(t, "p50 writes{region="+setting.Regions[client]+"}").Of(o)
+			got := mustFind(t, "p50 writes{region="+setting.Regions[client]+"}").Read(o).Value
 			want := 1e3 * predictedWrite(c.Plan(), client, leader).Seconds()
 			t.Logf("leader in %s, client in %s: %.1f ms, predicted %.1f ms", place, setting.Regions[client], got, want)
 			if !(math.Abs(got-want) <= max(0.1*want, 5)) {

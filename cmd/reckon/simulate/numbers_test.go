@@ -283,7 +283,7 @@ func checkNoOutage(t *testing.T, s results.Summary) {
 			t.Errorf("got an outage of %q %s from %v s for %v ms, want none", d.Of, d.Kind, d.From, d.Length)
 		}
 	}
-	if got, _ := mustFind(t, "errors").Of(measure.From(s)); s.FaultFrom == nil && got > 0 {
+	if got := mustFind(t, "errors").Read(measure.From(s)).Value; s.FaultFrom == nil && got > 0 {
 		t.Errorf("got %v %% errors without a fault, want none", got)
 	}
 }

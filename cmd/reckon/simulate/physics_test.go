@@ -98,7 +98,7 @@ func checkDeadNodes(t *testing.T, h *history.History, info summary.Info, s resul
 			longest = max(longest, min(e.At, start+info.Duration)-killed[e.Subject])
 		}
 	}
-	got, _ := mustFind(t, "member outage").Of(measure.From(s))
+	got := mustFind(t, "member outage").Read(measure.From(s)).Value
 	if longest > 0 && !(got+0.01 >= 1e3*longest.Seconds()) {
 		t.Errorf("got a member outage of %v ms, but a node was dead for %v", got, longest)
 	}

@@ -60,10 +60,10 @@ func TestNumbersUnderASpike(t *testing.T) {
 func TestMeasuresUseTheRateOfEachPhase(t *testing.T) {
 	_, _, s := simulated(t, "etcd simple uniform load-spike", 1, "rate=20", "duration=12s")
 	o := measure.From(s)
-	if got, _ := mustFind(t, "p99 before").Of(o); !math.IsNaN(got) {
+	if got := mustFind(t, "p99 before").Read(o).Value; !math.IsNaN(got) {
 		t.Errorf("p99 of the 80 operations before the spike: got %v, want none", got)
 	}
-	if got, _ := mustFind(t, "p99 during").Of(o); !(got > 0) {
+	if got := mustFind(t, "p99 during").Read(o).Value; !(got > 0) {
 		t.Errorf("p99 of the 400 operations in the spike: got %v, want a latency", got)
 	}
 	o.Throughput.During = new(60.0)

@@ -122,7 +122,7 @@ func comparableLength(d results.Downtime) float64 {
 
 // decides reports whether the outage is the value of a measure of the longest outage.
 func decides(m Measure, o Outcome, d results.Downtime) bool {
-	v, _ := m.Of(o)
+	v, _ := m.of(o)
 	return d.Lasted || v <= d.Length+roundingMillis
 }
 

@@ -124,7 +124,7 @@ func TestMeasures(t *testing.T) {
 			t.Errorf("%s is there twice", m.Name)
 		}
 		seen[m.Name], seen[m.Short] = true, true
-		if v, _ := m.Of(Outcome{}); !math.IsNaN(v) && m.Name != "leader changes" {
+		if v, _ := m.of(Outcome{}); !math.IsNaN(v) && m.Name != "leader changes" {
 			t.Errorf("%s of nothing is %v", m.Name, v)
 		}
 		if m.Higher == m.Worse(1) {

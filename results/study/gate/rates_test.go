@@ -34,7 +34,7 @@ func recoveryTimes(b *testing.B) []float64 {
 		must(s.Carry())
 		outcome := measure.From(judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, nil))
 		s.Close()
-		all[i], _ = ttr.Of(outcome)
+		all[i] = ttr.Read(outcome).Value
 	}
 	return all
 }

@@ -88,7 +88,7 @@ func TestALaterFaultIsNotBlamedOnTheGap(t *testing.T) {
 				}
 			}
 		}
-		alone, _ := mustFind(t, "downtime after").Of(measure.From(s))
+		alone := mustFind(t, "downtime after").Read(measure.From(s)).Value
 		if got := applyAll(t, s, fmt.Sprintf("downtime after < %.0fms", alone+1))[0]; got.Verdict != met {
 			t.Errorf("%s: got %v (%s), want no downtime in the gaps", flags, got.Verdict, got.Detail)
 		}
