@@ -98,7 +98,7 @@ release-verdicts: build ## compare today's verdicts with those of each release (
 	GO='$(GO)' scripts/release/verdicts bin/reckon
 
 .PHONY: upgrade-rehearsal
-upgrade-rehearsal: build ## continue the gates, sites and trees of the two latest releases with today's build (18 min)
+upgrade-rehearsal: build ## continue the gates, sites and trees of the two latest releases with today's build (20 min)
 	GO='$(GO)' scripts/release/rehearsal bin/reckon
 	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/command -count 1 -run '^TestDamagedFiles'
 	$(EXHAUSTIVE) $(GO) test ./workloads/data/config -count 1 -run '^TestEncodersAreUnchanged$$'
