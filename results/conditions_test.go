@@ -9,7 +9,8 @@ import (
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
+	_ "github.com/reckon-bench/reckon/systems/memory"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 	_ "github.com/reckon-bench/reckon/workloads/app"

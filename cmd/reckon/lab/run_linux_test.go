@@ -10,7 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 
 	_ "github.com/reckon-bench/reckon/faults"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )

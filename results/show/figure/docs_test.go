@@ -16,7 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/show/canvas"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )

@@ -23,7 +23,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 	_ "github.com/reckon-bench/reckon/workloads/kube"

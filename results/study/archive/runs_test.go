@@ -18,7 +18,8 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
+	_ "github.com/reckon-bench/reckon/systems/memory"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )

@@ -20,7 +20,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/archive"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 	_ "github.com/reckon-bench/reckon/workloads/kube"

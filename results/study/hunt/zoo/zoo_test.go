@@ -18,7 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )

@@ -15,7 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 
 	_ "github.com/reckon-bench/reckon/faults"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
+	_ "github.com/reckon-bench/reckon/systems/memory"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )

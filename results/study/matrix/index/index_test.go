@@ -7,7 +7,8 @@ import (
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
-	_ "github.com/reckon-bench/reckon/systems"
+	_ "github.com/reckon-bench/reckon/systems/etcd"
+	_ "github.com/reckon-bench/reckon/systems/memory"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )
