@@ -119,11 +119,11 @@ func (c pairColumns) overrides(cells []string) (o link.Overrides, err error) {
 
 var (
 	// headingWord matches the words of a heading, also of "rttUsAvg" and "RTTMean".
-	headingWord = regexp.MustCompile(`(?i:rtts)\b|\p{Lu}?\p{Ll}+|\p{Lu}+`)
+	headingWord = regexp.MustCompile(`(?i:rtt'?s)\b|\p{Lu}?\p{Ll}+|\p{Lu}+`)
 	// bracketed matches what a heading has in brackets, and timeRemark what may stand there in place of a unit.
 	bracketed  = regexp.MustCompile(`[(\[]([^)\]]+)`)
-	timeRemark = regexp.MustCompile(
-		`(?i)^(\W*(ms|rtt|round.?trip|one.?way|ping|avg|average|mean|median|min|max|p[\d.]+))+\W*$`)
+	timeRemark = regexp.MustCompile(`(?i)^(\W*((in )?(ms|msecs?|millis|milliseconds?)|rtt|round.?trip|one.?way|` +
+		`ping|icmp|tcp|udp|measured|estimated|avg|average|mean|median|min|max|of \d+|p[\d.]+|[\d.]+th|percentile))+\W*$`)
 )
 
 // checkTimeHeading returns an error if the heading of bare times may have a unit that was not read.

@@ -135,6 +135,9 @@ func TestTheUnitOfAListsTimesIsReadOrRefused(t *testing.T) {
 		"rttUs": "20µs |", "RTTus": "20µs |", "rtt-us": "20µs |", "RTT / µs": "20µs |", "avgRttMicros": "20µs |",
 		"rtt.usec": "20µs |", "rttNs": "20ns |", "rttSec": "20s |", "rttS": "20s |",
 		"rttMs": "20ms |", "RTTs": "20ms |", "rtt (avg)": "20ms |", "RTT (p99, ms)": "20ms |", "ms_rtt": "20ms |",
+		"RTT (msec avg)": "20ms |", "rtt (milliseconds, median)": "20ms |", "RTT (50th percentile)": "20ms |",
+		"RTT (measured)": "20ms |", "rtt [avg of 100]": "20ms |", "rtt (TCP)": "20ms |", "RTT's": "20ms |",
+		"rtt (0.1 ms, avg)": refused, "rtt (avg ticks)": refused,
 		"rttUsAvg": refused, "us_rtt": refused, "rtt (ticks)": refused, "rtt (10us)": refused, "rtt [cs]": refused,
 	} {
 		path := filepath.Join(t.TempDir(), "links.tsv")
