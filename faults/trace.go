@@ -266,7 +266,8 @@ func isNumeric(rows []input.Row, column int) bool {
 	numbers, others := 0, 0
 	for _, r := range rows {
 		cell := r.Cell(column)
-		isSentence := strings.Contains(cell, " ") && !strings.Contains(cell, "/s") // "10 MB/s" is none
+		isRate := strings.HasSuffix(cell, "/s") || strings.HasSuffix(cell, "/sec") // such as "10 MB/s"
+		isSentence := strings.Contains(cell, " ") && !isRate
 		switch {
 		case input.Missing(cell) || cell == repeatMarker:
 		case input.IsQuantity(cell) || (strings.IndexAny(cell, "0123456789") == 0 && !isSentence):

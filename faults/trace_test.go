@@ -52,18 +52,19 @@ func TestTraces(t *testing.T) {
 
 func TestATraceReadsUnitsAsAListOfPairsDoes(t *testing.T) {
 	for text, want := range map[string]string{
-		"time,rate\n0,10 Mbps\n4,941 Mbits/sec\n": "0s rate 10 Mbit/s; 4s rate 941 Mbit/s",
-		"time,bw (Mbps)\n0,10\n4,0\n":             "0s rate 10 Mbit/s; 4s cut",
-		"time,capacity\n0,unlimited\n4,0 Mbps\n":  "4s cut",
-		"timeMs,delayUs\n0,500\n4000,900\n":       "0s 500µs; 4s 900µs",
-		"time,rate (MBps)\n0,10\n":                `call it "rate (mbit)"`,
-		"time,rate\n0,10 MBps\n":                  "may mean bits or, as in tc, bytes",
-		"time,rate\n0,mbit\n":                     "want a rate",
-		"time,latency,plr\n0,5,0.1\n":             `call it "loss (%)"`,
-		"time,latency,mdev\n0,5,1\n":              `call it "jitter (ms)"`,
-		"time,avg\n0,5\n":                         `call it "one-way (ms)"`,
-		"time,plr,loss\n0,0.1,10\n":               `unknown column "plr"`,
-		"time,loss,speed\n0,1,9 Mbits/sec\n":      `unknown column "speed"`,
+		"time,rate\n0,10 Mbps\n4,941 Mbits/sec\n":  "0s rate 10 Mbit/s; 4s rate 941 Mbit/s",
+		"time,bw (Mbps)\n0,10\n4,0\n":              "0s rate 10 Mbit/s; 4s cut",
+		"time,capacity\n0,unlimited\n4,0 Mbps\n":   "4s cut",
+		"timeMs,delayUs\n0,500\n4000,900\n":        "0s 500µs; 4s 900µs",
+		"time,rate,note\n0,9mbit,9 Mbit/s or so\n": "0s rate 9 Mbit/s",
+		"time,rate (MBps)\n0,10\n":                 `call it "rate (mbit)"`,
+		"time,rate\n0,10 MBps\n":                   "may mean bits or, as in tc, bytes",
+		"time,rate\n0,mbit\n":                      "want a rate",
+		"time,latency,plr\n0,5,0.1\n":              `call it "loss (%)"`,
+		"time,latency,mdev\n0,5,1\n":               `call it "jitter (ms)"`,
+		"time,avg\n0,5\n":                          `call it "one-way (ms)"`,
+		"time,plr,loss\n0,0.1,10\n":                `unknown column "plr"`,
+		"time,loss,speed\n0,1,9 Mbits/sec\n":       `unknown column "speed"`,
 	} {
 		trace, err := traceOf(t, text)
 		if got := fmt.Sprint(spans(trace, 10*time.Second), err); !strings.Contains(got, want) {
