@@ -57,6 +57,7 @@ func TestATraceReadsUnitsAsAListOfPairsDoes(t *testing.T) {
 		"time,capacity\n0,unlimited\n4,0 Mbps\n":   "4s cut",
 		"timeMs,delayUs\n0,500\n4000,900\n":        "0s 500µs; 4s 900µs",
 		"time,rate,note\n0,9mbit,9 Mbit/s or so\n": "0s rate 9 Mbit/s",
+		"time,rate\n0,0k\n2,9mbit\n4,0 Mb\n":       "0s cut; 2s rate 9 Mbit/s; 4s cut",
 		"time,rate (MBps)\n0,10\n":                 `call it "rate (mbit)"`,
 		"time,rate\n0,10 MBps\n":                   "may mean bits or, as in tc, bytes",
 		"time,rate\n0,mbit\n":                      "want a rate",

@@ -42,7 +42,7 @@ const (
 )
 
 var (
-	zeroRate      = regexp.MustCompile(`(?i)^(0+\.?|0*\.0+)([kmg]?bit)?$`)
+	zeroRate      = regexp.MustCompile(`(?i)^(0+\.?|0*\.0+)[kmg]?(b|bit)?$`)
 	bitsPerSecond = regexp.MustCompile(`(?i:bits?/s(?:ec)?)$|([KMG])bps$`) // to tc, mbps is bytes
 )
 
