@@ -54,16 +54,20 @@ type bucketLine struct {
 // These match a sample's labels, value and optional timestamp, and the bound among its labels. Prometheus's own parser
 // would link protobuf into everything that imports package link.
 var (
-	sampleFields = regexp.MustCompile(`^\s*\{((?:\s*\w+\s*=\s*"(?:[^"\\]|\\.)*"\s*,?)*)\s*\}\s*(\S+)(?:\s+-?\d+)?$`)
-	boundLabel   = regexp.MustCompile(`(?:^|,)\s*le\s*=\s*"([^"]*)"`)
+	sampleFields = regexp.MustCompile(
+		`^\s*\{((?:\s*(?:\w+|"[^"]+")\s*=\s*"(?:[^"\\]|\\.)*"\s*,?)*)\s*\}\s*(\S+)(?:\s+-?\d+)?$`)
+	boundLabel = regexp.MustCompile(`(?:^|,)\s*le\s*=\s*"([^"]*)"`)
 )
+
+// nameRest matches what makes a metric's name that of another, such as a recording rule's ":rate5m".
+var nameRest = regexp.MustCompile(`^[\w:]`)
 
 // readBuckets returns the lines of one metric, and ignores all others.
 func readBuckets(metrics, bucketMetric string) (all []bucketLine, err error) {
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(metrics), "\n")
 	for i, line := range lines {
 		rest, hasPrefix := strings.CutPrefix(strings.TrimSpace(line), bucketMetric)
-		if !hasPrefix || strings.HasPrefix(rest, "_") {
+		if !hasPrefix || nameRest.MatchString(rest) {
 			continue
 		}
 		b, ok := parseBucket(rest)

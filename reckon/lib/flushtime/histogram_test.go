@@ -13,6 +13,8 @@ func TestBucketsAreReadInEveryFormOfTheTextFormat(t *testing.T) {
 		`  x_bucket { To = "a" , le = "0.5" }	1200 `,
 		`x_bucket{file="1",le="0.5",pod="a}b"} 1200`,
 		`x_bucket{note="a \",le=\"9\"",le="0.5"} 1200`,
+		`x_bucket{"k8s.pod.name"="a",le="0.5"} 1200`,
+		"x_bucket:rate5m{le=\"0.5\"} 0.2\nx_bucket{le=\"0.5\"} 1200",
 		"x_bucket_total 7\n# x_bucket\nx_bucket{le=\"0.5\"} 1200\nx_count 1200",
 	} {
 		got, err := readBuckets(line, "x_bucket")
