@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -85,6 +86,35 @@ func TestResumingKeepsAViolationOfAnotherMeaning(t *testing.T) {
 	edit(t, filepath.Join(u.root, "liar.yaml"), "system: ", "# a comment\nsystem: ")
 	u.reckon(1, "matrix liar.yaml --resume stopped", "keeps 2 runs, adds 0, sets aside 0", note)
 	u.wantUncountedViolation("stopped")
+}
+
+// The run would otherwise pass for one of today's, and thresholds would judge its numbers.
+func TestARunOfAnotherMeaningIsRepeatedOnceItsViolationIsCleared(t *testing.T) {
+	u := newUpgrade(t)
+	cell := readIndex(t, u.root, "valid").Cells[0].Name
+	run, err := results.Open(filepath.Join(u.root, "valid", index.CellsDir, cell))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := run.ReadSummary()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Verdict = results.StatusInvalid // wrongly, so that today's check clears it
+	s.Checks[0].Verdict = check.Invalid
+	if err := run.WriteSummary(s); err != nil {
+		t.Fatal(err)
+	}
+	u.reckon(0, "matrix valid.yaml --simulate --shard 2/2 --result-location new")
+	u.reckon(1, "merge valid new --output all", "stands, but its numbers are left out")
+	u.reckon(0, "check "+filepath.Join("all", index.CellsDir, cell))
+	u.reckon(4, "merge all --output again", "kept only for a violation that is gone")
+	u.reckon(0, "matrix --resume all", "2 valid")
+	for _, c := range readIndex(t, u.root, "all").Cells {
+		if c.Outcome.Uncounted {
+			t.Errorf("%s: got a run whose numbers do not count, want a new run", c.Name)
+		}
+	}
 }
 
 func TestMergingKeepsAViolationOfAnotherMeaning(t *testing.T) {

@@ -40,6 +40,17 @@ func (d *Dir) whyOutdated(c *index.Cell) string {
 	return run.Outdated()
 }
 
+// isCleared reports whether the cell's run was kept only for a violation that reckon check has since cleared. It then
+// says nothing about the cell.
+func (d *Dir) isCleared(cell string) bool {
+	run, err := results.Open(d.Path(index.CellsDir, cell))
+	if err != nil || run.Outdated() == "" {
+		return false
+	}
+	s, err := run.ReadSummary()
+	return err == nil && s.Verdict != results.StatusInvalid
+}
+
 // uncountOutdated keeps the numbers of the outdated runs from counting, and returns a note for each.
 func (d *Dir) uncountOutdated() (notes []string) {
 	for _, c := range d.Index.Cells {
