@@ -146,6 +146,29 @@ func TestMergingLeavesOutTheRunsOfAnotherMeaning(t *testing.T) {
 	}
 }
 
+// No newer run has read the old shard's file, so the merge has to read it.
+func TestMergingReadsAFileThatOnlyOldRunsHaveRead(t *testing.T) {
+	for name, tc := range map[string]struct {
+		shard  string
+		change func(t *testing.T, path string)
+		status int
+	}{
+		"the same reading": {"plain", func(*testing.T, string) {}, 0},
+		"another reading":  {"losses", func(*testing.T, string) {}, 4},
+		"an edited file":   {"plain", func(t *testing.T, path string) { edit(t, path, ",40", ",40.0") }, 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			u := newUpgrade(t)
+			u.reckon(0, "matrix "+tc.shard+".yaml --simulate --shard 2/2 --result-location new")
+			// As if it had been made by a release in between, which shows nothing about today's reading.
+			cell := readIndex(t, u.root, "new").Cells[0].Name
+			edit(t, filepath.Join(u.root, "new", index.CellsDir, cell, results.PlanName), `"reckon": "`, `"reckon": "v`)
+			tc.change(t, filepath.Join(u.root, tc.shard+".csv"))
+			u.reckon(tc.status, "merge "+tc.shard+" new --output all")
+		})
+	}
+}
+
 func TestShardsOfOneReleaseKeepTheirRuns(t *testing.T) {
 	newUpgrade(t).reckon(4, "merge valid --output all", "1 valid")
 }

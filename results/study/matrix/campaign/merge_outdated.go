@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
+	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -21,9 +24,10 @@ func dropFormerMeanings(shards []*Dir) map[string][]byte {
 		return nil
 	}
 	marks := map[string][]byte{}
+	now := conditions.InputSums{}
 	for _, d := range shards {
 		for c, run := range d.finishedRuns {
-			switch change := changeSince(run, todays); {
+			switch change := d.changeSince(c, run, todays, now); {
 			case change == "":
 			case d.isInvalid(c) && !c.MustFail:
 				marks[outdatedPath(c.Name)] = outdatedText([]string{change})
@@ -72,8 +76,10 @@ func todaysReadings(shards []*Dir) (readings map[reading]bool, isMixed bool) {
 }
 
 // changeSince names what makes the run another experiment today, or returns "". The input files may be on another
-// machine, so only a run of today's can show that one is still read in the same way.
-func changeSince(run *results.PlanFile, todays map[reading]bool) string {
+// machine. Only a run of today's can then show that one is still read in the same way.
+func (d *Dir) changeSince(
+	c *index.Cell, run *results.PlanFile, todays map[reading]bool, now conditions.InputSums,
+) string {
 	if run.IsOfThisVersion() {
 		return ""
 	}
@@ -82,9 +88,22 @@ func changeSince(run *results.PlanFile, todays map[reading]bool) string {
 	}
 	readings := run.Readings()
 	for _, file := range slices.Sorted(maps.Keys(readings)) {
-		if !todays[reading{file, readings[file]}] {
-			return "reckon's reading of " + file + ", as far as the newer runs show"
+		if todays[reading{file, readings[file]}] {
+			continue
 		}
+		if p := d.planAlone(c); p != nil && len(now.Changed(*run)) == 0 {
+			return strings.Join(changedMeanings(*run, p), ", ")
+		}
+		return "reckon's reading of " + file + ", as far as the newer runs show"
 	}
 	return ""
+}
+
+// planAlone returns today's plan of the cell, or nil if its files are not here. The cell itself gets no plan.
+func (d *Dir) planAlone(c *index.Cell) *plan.Plan {
+	planner := new(matrix.File)
+	planner.Continue(d.Index.Basis)
+	trial := new(*c.Cell)
+	_ = planner.Plan([]*matrix.Cell{trial}) // a refused cell has no plan
+	return trial.Plan()
 }
