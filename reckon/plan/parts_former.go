@@ -51,10 +51,9 @@ type frontDialer interface {
 	DialFront(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error)
 }
 
+// formerSystemMethods leaves out Endpoints. Any store may have such a helper, and whatever needs etcd's API refuses a
+// store without the field.
 func formerSystemMethods(s reckon.System) []formerMethod {
-	type endpointer interface {
-		Endpoints([]reckon.Member) []string
-	}
 	type authenticator interface{ Login() (string, string) }
 	user := func(a authenticator) string {
 		name, _ := a.Login()
@@ -72,7 +71,6 @@ func formerSystemMethods(s reckon.System) []formerMethod {
 		{"Customized", "SystemInfo.Customized", loses(s, interface{ Customized() bool }.Customized, info.Customized)},
 		{"Login", "SystemInfo.User", loses(s, user, info.User)},
 		{"UsesRaft", "SystemInfo.UsesRaft", has[interface{ UsesRaft() }](s) && !info.UsesRaft},
-		{"Endpoints", "SystemInfo.Endpoints", has[endpointer](s) && info.Endpoints == nil},
 	}
 }
 

@@ -28,6 +28,7 @@ func (s revisingStore) Info() reckon.SystemInfo { return reckon.SystemInfo{Revis
 type (
 	servingStore    struct{ reckon.System }
 	forgettingStore struct{ reckon.System }
+	addressedStore  struct{ reckon.System }
 	closedWorkload  struct{ reckon.Workload }
 	slowWorkload    struct{ reckon.Workload }
 	frontedWorkload struct{ reckon.Workload }
@@ -41,6 +42,8 @@ func (closedWorkload) InFlight() int                    { return 4 }
 func (slowWorkload) Lasts(reckon.Setting) time.Duration { return time.Minute }
 func (salvagingFault) Salvages() bool                   { return true }
 func (compactingFault) Compacts() bool                  { return true }
+
+func (addressedStore) Endpoints([]reckon.Member) []string { return []string{"nats://n1"} }
 
 func (frontedWorkload) DialFront(context.Context, []reckon.Member, reckon.Dial) (reckon.Client, error) {
 	return nil, nil
@@ -56,6 +59,7 @@ func TestAFormerMethodIsRefusedIfItsFactWouldBeLost(t *testing.T) {
 		{revisingStore{method: reckon.NoRevisions}, "<nil>"},
 		{servingStore{}, "SystemInfo.Serving"},
 		{forgettingStore{}, "admin.Compactor"},
+		{addressedStore{}, "<nil>"}, // a store without etcd's API may use that name for itself
 		{closedWorkload{}, "WorkloadInfo.InFlight"},
 		{slowWorkload{}, "WorkloadInfo.MinOpTimeout"},
 		{frontedWorkload{}, "worker.Frontend"},
