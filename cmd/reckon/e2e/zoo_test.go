@@ -24,8 +24,15 @@ import (
 func TestBlind(t *testing.T) {
 	testenv.NeedExhaustive(t, "test-zoo")
 	needHosts(t)
+	isAnySelected := false
+	t.Cleanup(func() {
+		if !isAnySelected {
+			t.Error(`got no bug for -run, want a pattern of issues, as in ZOO='18089|19179'`)
+		}
+	})
 	for _, b := range zoo.All() {
 		t.Run(b.Issue, func(t *testing.T) {
+			isAnySelected = true
 			if b.Mended == "" {
 				t.Fatal("this bug is open: there is no server without it")
 			}
