@@ -64,7 +64,7 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 				return true
 			}
 		}
-		return someWereServed(between)
+		return someWereServed(between) || c.recoveredUntilFault(between, load)
 	}), floor
 }
 

@@ -31,6 +31,27 @@ func joinPieces(all []away, ops []*history.Op, keepsApart func(between away) boo
 	return all
 }
 
+// recoveredUntilFault reports whether at least half of the operations of that time were answered, and a fault began in
+// it, or within half a second after it, while no other was active.
+func (c *recount) recoveredUntilFault(between away, ops []*history.Op) bool {
+	pattern := answerPattern(ops, between.from, between.to)
+	if strings.Count(pattern, "-") > strings.Count(pattern, "+") {
+		return false
+	}
+	for _, k := range c.injections {
+		isNew := between.from <= k.acted && k.acted <= between.to+time.Second/2
+		for _, other := range c.injections {
+			if other.acted < k.acted && k.acted <= c.until(other) {
+				isNew = false
+			}
+		}
+		if isNew {
+			return true
+		}
+	}
+	return false
+}
+
 // answerPattern returns a sign for each operation of that time, in order: + if it was answered, and - if not. An
 // answered one does not count as "in a row" with others if a lost one has the same turn.
 func answerPattern(ops []*history.Op, from, to time.Duration) string {

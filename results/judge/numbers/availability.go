@@ -21,6 +21,8 @@ type availability struct {
 	delays   *linkDelays
 	requests *requestIndex
 
+	faultStarts []time.Duration // as in outage.Config
+
 	cachedService *outage.Parts // the result of service
 	cachedNodes   []outage.Part // the result of serviceOfNodes
 }
@@ -54,7 +56,7 @@ func (av *availability) judgeService(admit func(*history.Op) bool) outage.Parts 
 	info := av.rec.Info
 	load := outage.NewLoad(outage.Config{
 		Regions: info.Regions, LocalReads: info.LocalReads, Closed: info.InFlight > 0, Fronted: info.Fronted,
-		Transit: av.delays.transit,
+		Transit: av.delays.transit, FaultStarts: av.faultStarts,
 	})
 	w := outage.Window{Begin: min(av.rec.measuredFrom(), av.rec.LoadEnd), Fault: av.rec.LoadEnd, End: av.rec.LoadEnd}
 	if av.window.FaultFrom >= 0 {

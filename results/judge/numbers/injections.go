@@ -69,6 +69,30 @@ func readInjections(r *record) *injectionLog {
 	return injected
 }
 
+// faultStarts returns the times at which an injection began while no other was active, in order.
+func (l *injectionLog) faultStarts() (starts []time.Duration) {
+	var active []Span
+	for _, k := range l.injections {
+		if !k.TookEffect() {
+			continue
+		}
+		at := Span{From: l.rec.instantAt(*k.Acted), To: l.rec.LoadEnd}
+		if k.Healed != nil {
+			at.To = l.rec.instantAt(*k.Healed)
+		}
+		active = append(active, at)
+	}
+	slices.SortFunc(active, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	var healed time.Duration
+	for i, at := range active {
+		if i == 0 || at.From > healed {
+			starts = append(starts, at.From)
+		}
+		healed = max(healed, at.To)
+	}
+	return starts
+}
+
 // addFaultEvent copies what one event says about an injection into s and v.
 func addFaultEvent(r *record, e history.Event, s *results.Injection, v *verification) {
 	switch e.Kind {

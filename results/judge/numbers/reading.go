@@ -37,7 +37,9 @@ func NewReading(h *history.History, info Info) *Reading {
 		rec: rec, cutClients: cluster.state.cutClients, roundTrip: delays.trips[0].length,
 		opsByMember: map[string][]*history.Row{},
 	}
-	avail := &availability{rec: rec, window: window, cluster: cluster, delays: delays, requests: requests}
+	avail := &availability{
+		rec: rec, window: window, cluster: cluster, delays: delays, requests: requests, faultStarts: injected.faultStarts(),
+	}
 	outcomes := &opOutcomes{rec: rec, window: window, noMajority: cluster.state.noMajority, avail: avail}
 	load := &slicedLoad{rec: rec, window: window, cluster: cluster, outcomes: outcomes}
 	return &Reading{rec, injected, cluster, window, delays, requests, avail, outcomes, load}

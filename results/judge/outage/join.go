@@ -2,6 +2,7 @@ package outage
 
 import (
 	"iter"
+	"slices"
 	"time"
 )
 
@@ -36,6 +37,14 @@ func (i opTimes) joinOutages(outages []Stretch, wasServed func(between Stretch) 
 		joined = append(joined, p.Stretch)
 	}
 	return joined
+}
+
+// recoveredUntilFault reports whether most operations between two outages were answered, and a new fault explains the
+// second. That outage begins with the operations in flight, and so may begin just before its fault.
+func (i opTimes) recoveredUntilFault(between Stretch, faultStarts []time.Duration) bool {
+	next, _ := slices.BinarySearch(faultStarts, between.From)
+	hasNewFault := next < len(faultStarts) && faultStarts[next] <= between.To+minOutage
+	return hasNewFault && 2*i.countLost(between) <= between.Due
 }
 
 // stretchIn returns the time in [from, to) with its counts.

@@ -76,3 +76,27 @@ func TestServedClientsKeepOutagesOfAllApart(t *testing.T) {
 		t.Errorf("got the outages %v of all, want two", got)
 	}
 }
+
+func TestANewFaultKeepsOutagesApart(t *testing.T) {
+	for name, tc := range map[string]struct {
+		fault time.Duration // service is back from 32 to 36 s
+		want  int
+	}{
+		"it ends the service":     {35500 * ms, 2},
+		"it catches an operation": {36200 * ms, 2},
+		"it begins in the first":  {30 * time.Second, 1},
+		"it begins in the second": {38 * time.Second, 1},
+	} {
+		var requests []request
+		served, lost := strings.Repeat("+", 20), strings.Repeat("-", 12)
+		for i, sign := range served + lost + "++++" + lost + served {
+			due := time.Duration(i) * time.Second
+			requests = append(requests, request{due: due, end: due + ms, lost: sign == '-'})
+		}
+		w := Window{Fault: 20 * time.Second, End: time.Duration(len(requests)) * time.Second}
+		s, _ := timesOf(requests).service(w, Config{FaultStarts: []time.Duration{w.Fault, tc.fault}}, nil, never)
+		if got := len(s.Outages); got != tc.want {
+			t.Errorf("%s: got %d outages, want %d", name, got, tc.want)
+		}
+	}
+}

@@ -24,7 +24,8 @@
 //     links' round trips explain does not count (see Config).
 //
 // Two outages are one if together they lost half of their operations, and no ten in a row were answered between them.
-// The operations between them count too.
+// The operations between them count too. They stay two if most of those were answered, and a fault then began while no
+// other was active: at a low rate, fewer than ten operations fit between two faults.
 //
 // Clients may leave a member that does not answer. So a member is judged in another way: it is down from its last
 // answer to its next one, if it failed to answer in between.
@@ -172,6 +173,8 @@ type Config struct {
 	// Transit returns the longest silence that the links' round trips explain between two instants, for a member or,
 	// with "", for the load. Such a silence is latency. If Transit is nil, the links explain none.
 	Transit func(member string, from, to time.Duration) time.Duration
+	// FaultStarts has the times at which a fault began while no other was active, in order.
+	FaultStarts []time.Duration
 }
 
 // explainedSilence returns the longest silence that the links explain in the stretch.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -22,6 +23,20 @@ func TestASiteThatIsServedAtAThirdHasOneOutage(t *testing.T) {
 		}
 		for _, wrong := range resultstest.Recount(h, info, s) {
 			t.Errorf("seed %d: %s", seed+1, wrong)
+		}
+	}
+}
+
+// A client sends two writes a second, so fewer than ten fit between two faults.
+func TestRepeatedFaultsKeepTheirOutagesAtALowRate(t *testing.T) {
+	for _, faults := range []string{
+		"restart-all at=2s for=5s every=10s", "isolate target=n2 at=2s for=7s every=10s",
+	} {
+		run := runWithFaults("etcd wan write-ratio=0.2 balance=pinned leader=n1", faults)
+		expectFirst(t, run, map[string]check.Verdict{"outage < 10s": met, "outage < 5s": missed})
+		h, info, checks := run.read(t)
+		for _, wrong := range resultstest.Recount(h, info, summary.Of(h, info, checks)) {
+			t.Errorf("%s: %s", faults, wrong)
 		}
 	}
 }
