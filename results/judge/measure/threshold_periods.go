@@ -160,7 +160,7 @@ const firstWithPeriods = 19
 
 // lacksPeriods reports whether the threshold needs the values of periods, and the summary is too old to have them.
 func (t Threshold) lacksPeriods(s results.Summary) bool {
-	if s.Definitions >= firstWithPeriods || t.valueOnly || !t.limitsWorse() {
+	if s.Definitions == 0 || s.Definitions >= firstWithPeriods || t.valueOnly || !t.limitsWorse() {
 		return false
 	}
 	m, ok := findPeriodMeasure(t.Measure)

@@ -161,6 +161,7 @@ func TestAnOlderSummaryDecidesNoNewLimitOnPeriods(t *testing.T) {
 	for text, want := range map[string]check.Verdict{
 		"unanswered during < 5%": met, "unanswered during < 6%": check.Unknown, "p50 after < 1s": check.Unknown,
 		"unanswered < 6%": met, "downtime after < 1s": met, "unanswered during < 6% (value only)": met,
+		"throughput during > 1000": missed, "p50 after < 1ns": missed,
 	} {
 		if got := applyAll(t, s, text)[0]; got.Verdict != want {
 			t.Errorf("%s: got %v (%s), want %v", text, got.Verdict, got.Detail, want)
