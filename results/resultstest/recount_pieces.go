@@ -2,6 +2,7 @@ package resultstest
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -32,15 +33,18 @@ func joinPieces(all []away, ops []*history.Op, keepsApart func(between away) boo
 }
 
 // recoveredUntilFault reports whether at least half of the operations of that time were answered, and a fault began in
-// it, or within half a second after it, while no other was active.
+// it, or within half a second after it, while no other was active. Faults of less than half a second do not count.
 func (c *recount) recoveredUntilFault(between away, ops []*history.Op) bool {
 	pattern := answerPattern(ops, between.from, between.to)
 	if strings.Count(pattern, "-") > strings.Count(pattern, "+") {
 		return false
 	}
-	for _, k := range c.injections {
+	faults := slices.DeleteFunc(slices.Collect(maps.Values(c.injections)), func(k *recountedInjection) bool {
+		return c.until(k)-k.acted < time.Second/2
+	})
+	for _, k := range faults {
 		isNew := between.from <= k.acted && k.acted <= between.to+time.Second/2
-		for _, other := range c.injections {
+		for _, other := range faults {
 			if other.acted < k.acted && k.acted <= c.until(other) {
 				isNew = false
 			}

@@ -69,7 +69,8 @@ func readInjections(r *record) *injectionLog {
 	return injected
 }
 
-// faultStarts returns the times at which an injection began while no other was active, in order.
+// faultStarts returns the times at which an injection began while no other was active, in order. It ignores those that
+// are shorter than any outage, or else a harmless cut could divide one.
 func (l *injectionLog) faultStarts() (starts []time.Duration) {
 	var active []Span
 	for _, k := range l.injections {
@@ -80,7 +81,9 @@ func (l *injectionLog) faultStarts() (starts []time.Duration) {
 		if k.Healed != nil {
 			at.To = l.rec.instantAt(*k.Healed)
 		}
-		active = append(active, at)
+		if at.To-at.From >= history.MinOutageMillis*time.Millisecond {
+			active = append(active, at)
+		}
 	}
 	slices.SortFunc(active, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
 	var healed time.Duration
