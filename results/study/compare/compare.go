@@ -294,6 +294,8 @@ func forEachParallel(all []*Result, do func(*Result)) {
 // collectValues takes the values of the measure from the cell's runs.
 func (r *Result) collectValues(c *Cell, blocks design) {
 	sameLoad := r.of.IsThroughput() && !c.comparesLoads()
+	// If the plan leaves both sides down, +Inf for every run would hide that one of them did worse until then.
+	areBothCutShort := slices.ContainsFunc(c.Runs[0], r.isCutShort) && slices.ContainsFunc(c.Runs[1], r.isCutShort)
 	for side, s := range []*Sample{&r.A, &r.B} {
 		for i, run := range c.Runs[side] {
 			hidesEnd := 0.0
@@ -302,6 +304,9 @@ func (r *Result) collectValues(c *Cell, blocks design) {
 			}
 			r.hidesEnd[side] = append(r.hidesEnd[side], hidesEnd)
 			v, ok := r.valueOf(run)
+			if r.isCutShort(run) && !areBothCutShort {
+				v = math.Inf(1)
+			}
 			switch {
 			case !ok:
 				s.Missing++

@@ -129,10 +129,12 @@ func boxFigure(c *Comparison, measure string, cells []*Cell, lo, hi float64) dra
 	return d
 }
 
-// fields returns the box's numbers for a CSV file. If a run of the side is unclear, it has only the median's reading.
+// fields returns the box's numbers for a CSV file. It has only the median's reading if a number is not exact.
 func (b box) fields(r *Result, side int) []string {
 	median := r.Reading(side).CSV()
-	if slices.ContainsFunc(r.readings[side], func(one measure.Reading) bool { return one.State == measure.Unclear }) {
+	if !slices.EqualFunc(r.readings[side], r.Values[side], func(one measure.Reading, v float64) bool {
+		return one.Number() == v
+	}) {
 		return []string{"", "", median, "", ""}
 	}
 	return []string{Decimal(b.low), Decimal(b.q1), median, Decimal(b.q3), Decimal(b.high)}

@@ -141,3 +141,37 @@ func TestTwelveEqualCellsAreSeldomUnknown(t *testing.T) {
 		t.Error("want at most 1 %, and at least 10 %")
 	}
 }
+
+// At a low rate, a run that ends without a majority has a finite outage, which is a lower bound.
+func TestOutagesOfRunsThatEndWithoutService(t *testing.T) {
+	m, err := measure.Find(measure.Outage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	runs := func(state measure.State, ms float64) (all []Run) {
+		for i := range 6 {
+			v := ms + float64(i)
+			run := Run{Seed: uint64(v), Values: map[string]float64{}}
+			run.setReading(m.Name, measure.Reading{State: state, Value: v, Low: v, High: v})
+			all = append(all, run)
+		}
+		return all
+	}
+	for name, tc := range map[string]struct {
+		a, b           []Run
+		wantRegression bool
+	}{
+		"both, and B has a longer failover": {runs(measure.AtLeast, 1500), runs(measure.AtLeast, 6000), true},
+		"both, with equal failovers":        {runs(measure.AtLeast, 1500), runs(measure.AtLeast, 1500), false},
+		"only B":                            {runs(measure.Exact, 1500), runs(measure.AtLeast, 100), true},
+		"only A":                            {runs(measure.AtLeast, 100), runs(measure.Exact, 1500), false},
+	} {
+		for _, gate := range []*Gate{nil, {Family: Primary}} {
+			cell := &Cell{Runs: [2][]Run{tc.a, tc.b}, Only: []measure.Measure{m}, Gate: gate}
+			CompareCells([]*Cell{cell})
+			if got := cell.Results[0].Regression; got != tc.wantRegression {
+				t.Errorf("%s, gate=%t: got regression=%t, want %t", name, gate != nil, got, tc.wantRegression)
+			}
+		}
+	}
+}
