@@ -326,3 +326,22 @@ func must(t testing.TB, err error) {
 		t.Fatal(err)
 	}
 }
+
+// The stored name of the outage of all clients means another measure if somebody types it.
+func TestTheDefaultTrendCanBeTheOutageOfAllClients(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	const rule = "outage of all clients < 5s"
+	resultstest.ComparedRun{
+		Flags: map[string]string{"threshold": rule}, TTR: []float64{1000}, Gap: 1000,
+		Edit: func(s *results.Summary) { s.Thresholds = []check.Result{{Name: rule, Verdict: check.Valid}} },
+	}.Write(t, filepath.Join(root, "run"))
+	s, err := New(root)
+	must(t, err)
+	w := httptest.NewRecorder()
+	s.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/trends", nil))
+	got := matches(`<option value="([^"]+)" selected>`, w.Body.String())
+	if want := []string{"outage of all clients"}; !slices.Equal(got, want) {
+		t.Errorf("got the measure %q, want %q", got, want)
+	}
+}
