@@ -30,9 +30,12 @@ func commandSections() string {
 	return index.String() + sections.String()
 }
 
+// availableCommands returns them by name. cobra sorts them only until this process has run a command.
 func availableCommands(parent *cobra.Command) []*cobra.Command {
 	isHidden := func(c *cobra.Command) bool { return !c.IsAvailableCommand() }
-	return slices.DeleteFunc(slices.Clone(parent.Commands()), isHidden)
+	all := slices.DeleteFunc(slices.Clone(parent.Commands()), isHidden)
+	slices.SortFunc(all, func(a, b *cobra.Command) int { return strings.Compare(a.Name(), b.Name()) })
+	return all
 }
 
 // writeCommand writes the section of the command, and those of its subcommands.
