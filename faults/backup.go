@@ -17,8 +17,8 @@ func init() {
 		Name:    "backup",
 		Summary: "stream a snapshot from a follower to a client",
 		Group:   reckon.AdminFaults,
-		Doc: "a follower streams a snapshot over the links to a client host (etcdctl snapshot save), which verifies " +
-			"its size and hash. The fault lasts until the snapshot has arrived",
+		Doc: "a follower streams a snapshot over the links to a client host (etcdctl snapshot save), and reckon " +
+			"checks its contents. The fault lasts until the snapshot has arrived",
 		Source: "etcd's guide to maintenance",
 		New:    func(*pflag.FlagSet) reckon.Fault { return backup{} },
 	})

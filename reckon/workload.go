@@ -30,6 +30,9 @@ type Check struct {
 	Unobserved bool
 	// Whole means that the check covers the whole history. It runs once, even if several workloads return it.
 	Whole bool
+	// OwnsKey, if not nil, reports whether a key is one of the workload's. In a run with several workloads, Run then
+	// gets no reads and writes of other keys.
+	OwnsKey func(key string) bool
 	// NotGuaranteed means that the system does not give the guarantee ([Guarantor]).
 	NotGuaranteed bool
 	// Packed means that Run reads operations only through [history.History.Each] and At, so Ops may be nil.

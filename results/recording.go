@@ -29,7 +29,14 @@ func OpenRecording(d *Dir) (*Recording, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Recording{dir: d, sparse: h, notes: notes, counts: map[string]int{}}, nil
+	r := NewRecording(d, h)
+	r.notes = notes
+	return r, nil
+}
+
+// NewRecording is OpenRecording for a run whose events and passes have been read into h.
+func NewRecording(d *Dir, h *history.History) *Recording {
+	return &Recording{dir: d, sparse: h, counts: map[string]int{}}
 }
 
 // Sparse returns what is held in memory, as results.Dir.Sparse does.

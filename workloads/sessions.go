@@ -5,6 +5,7 @@ import (
 	"iter"
 	"math/rand/v2"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -66,6 +67,12 @@ func (w *sessions) turnsPerClient(s reckon.Setting) int {
 
 func ownKey(client, n int) string { return fmt.Sprintf("d%d-%d", client, n) }
 
+// isSessionKey reports whether the key is a shared register or one of ownKey.
+func isSessionKey(key string) bool {
+	client, n, _ := strings.Cut(key, "-")
+	return isNumbered(key, "r") || (isNumbered(client, "d") && isNumbered(n, ""))
+}
+
 func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	p := NewPace(s, w.rate)
 	return func(yield func(reckon.Op) bool) {
@@ -121,12 +128,12 @@ func (w *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 // Checks verify convergence, the session guarantees of clients that stay with one node, and that deleted keys stay
 // deleted.
 func (w *sessions) Checks(s reckon.Setting) []reckon.Check {
-	return []reckon.Check{
+	return withOwnKeys(isSessionKey,
 		convergenceCheck(s),
 		HistoryCheck("lost-update", check.LostUpdate),
 		HistoryCheck("sessions", func(h *reckon.History) check.Result { return check.Sessions(h, false) }),
 		HistoryCheck("no-resurrection", check.NoResurrection),
 		HistoryCheck("no-thin-air", check.NoThinAir),
 		HistoryCheck("stale", check.Stale),
-	}
+	)
 }

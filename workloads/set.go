@@ -94,10 +94,10 @@ func (w *set) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 
 // Checks verify that the store converges and keeps every element that it acknowledged.
 func (w *set) Checks(s reckon.Setting) []reckon.Check {
-	return []reckon.Check{
+	return withOwnKeys(func(key string) bool { return isNumbered(key, "e") },
 		convergenceCheck(s),
 		HistoryCheck("set", func(h *reckon.History) check.Result { return check.Set(h, false) }),
 		HistoryCheck("no-thin-air", check.NoThinAir),
 		HistoryCheck("stale", check.Stale),
-	}
+	)
 }

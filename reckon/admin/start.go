@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // Bootstrapper is a system whose new cluster forms sooner if one member is started before the others.
@@ -24,10 +25,18 @@ type Prefiller interface {
 	Dataset(ctx context.Context) (*reckon.Dataset, error)
 	// WriteDataset writes the data to a new file, and calls progress with the bytes written so far.
 	WriteDataset(ctx context.Context, file string, progress func(bytes int64)) error
+	// IndexDataset reads that file, and returns an index that no longer needs it.
+	IndexDataset(ctx context.Context, file string) (DatasetIndex, error)
 	// Prefill returns the command that makes the member's data directory from that file.
 	Prefill(file string, m reckon.Member, peers []reckon.Member) reckon.Command
 	// Redact returns a line of a member's log without the user's data.
 	Redact(line []byte) []byte
+}
+
+// A DatasetIndex knows the data with which the members started.
+type DatasetIndex interface {
+	// Compare reads that data from the member's own state, and counts the differences.
+	Compare(ctx context.Context, m reckon.Member, dial reckon.Dial) (history.InitialData, error)
 }
 
 // StartupLogReader is a system whose members log the settings that they ignore.

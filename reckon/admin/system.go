@@ -34,8 +34,6 @@ type System interface {
 	Lower(ctx context.Context, to string, through reckon.Member, dial reckon.Dial) error
 	// Lowered returns an error while the member's data is not fit for that version.
 	Lowered(ctx context.Context, to string, m reckon.Member, dial reckon.Dial) error
-	// Save writes a snapshot of the store to the file, and returns its revision.
-	Save(ctx context.Context, m reckon.Member, file string, dial reckon.Dial) (revision int64, err error)
 	// Restored returns the program that makes the data of the member, one of peers in a new cluster, out of a
 	// snapshot.
 	Restored(file string, m reckon.Member, peers []reckon.Member) reckon.Command
@@ -51,10 +49,17 @@ type System interface {
 	// them.
 	Saved(file string) iter.Seq2[history.Change, error]
 
-	// BackUp receives a snapshot over a connection of its own, and returns its size. It calls begun when the first part
-	// has arrived. It returns a [DamagedSnapshotError] if the member ends a snapshot without an error, but not with the
-	// size and the hash that it states.
-	BackUp(ctx context.Context, m reckon.Member, dial reckon.Dial, begun func()) (bytes int64, err error)
+	// BackUp receives a snapshot over a connection of its own, and writes it to the file. It calls begun when the first
+	// part has arrived. It returns a [DamagedSnapshotError] if the member ends a snapshot without an error, but not with
+	// the size and the hash that it states.
+	BackUp(ctx context.Context, m reckon.Member, file string, dial reckon.Dial, begun func()) (Backup, error)
+	// InspectSnapshot reads all of a file that BackUp wrote. It returns its revision, and the sum of the keys that the
+	// store's history covers. It returns a [DamagedSnapshotError] if the file is no sound database.
+	InspectSnapshot(ctx context.Context, file string) (revision int64, keys history.KeySum, err error)
+
+	// Refusal returns the store's answer if err says that the store refused a request. It returns "" if the request
+	// succeeded or got no answer.
+	Refusal(err error) string
 
 	// SetNewSettings gives the settings of members that are [reckon.Member.Reconfigured]. It is called before the
 	// plan asks the system for its limits and timeouts, which then cover both the old and the new settings.
@@ -73,6 +78,12 @@ type System interface {
 	UpgradeWarnings(to reckon.System) []string
 }
 
+// A Backup is a snapshot that has arrived.
+type Backup struct {
+	Bytes       int64
+	MinRevision int64 // what its member reported before it was asked for the snapshot
+}
+
 // A DamagedSnapshotError says what is wrong with a snapshot, as in "has another hash than stated". It is the store's
 // fault, unlike a broken connection.
 type DamagedSnapshotError string
@@ -85,4 +96,12 @@ type Space struct {
 	OldestRevision int64 // older ones have been compacted
 	// Compactions is how many the member's process has finished, and Compacted how many revisions of keys they removed.
 	Compactions, Compacted int64
+}
+
+// RefusalOf is System.Refusal for any system. It returns "" for one that cannot be administered.
+func RefusalOf(s reckon.System, err error) string {
+	if administered, ok := s.(System); ok {
+		return administered.Refusal(err)
+	}
+	return ""
 }

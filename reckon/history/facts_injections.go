@@ -172,6 +172,24 @@ func (e Event) Attempted(ago time.Duration) Event {
 // Attempt returns the time that Attempted added to a Missed event; 0 if the injection did nothing.
 func (e Event) Attempt() time.Duration { return max(0, seconds(e.Data["took_s"])) }
 
+// WithRefusal adds to a Missed, Compacted or Defragmented event the answer with which the store refused the step. It
+// adds nothing if the answer is "".
+func (e Event) WithRefusal(answer string) Event {
+	if answer != "" {
+		e.Data["refused"] = 1
+		e.Finding = answer
+	}
+	return e
+}
+
+// Refusal returns the answer that WithRefusal added, or "".
+func (e Event) Refusal() string {
+	if e.Data["refused"] != 1 {
+		return ""
+	}
+	return e.Finding
+}
+
 // NewStopped records that the injection was skipped because a member that it needs did not serve.
 func NewStopped(injection int, fault, why string) Event {
 	e := NewMissed(injection, fault, why)

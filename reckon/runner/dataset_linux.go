@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -37,6 +40,9 @@ func (r *run) prefill(ctx context.Context) (err error) {
 		return fmt.Errorf("write the members' database: %w", err)
 	}
 	written.Store(d.Bytes)
+	if r.dataset, err = system.IndexDataset(ctx, file); err != nil {
+		return fmt.Errorf("read the members' database: %w", err)
+	}
 	var g errgroup.Group
 	for _, m := range r.plan.Members {
 		g.Go(func() error {
@@ -48,4 +54,20 @@ func (r *run) prefill(ctx context.Context) (err error) {
 		})
 	}
 	return g.Wait()
+}
+
+// compareDataset records how each of the members differs from the dataset that it started with.
+func (r *run) compareDataset(ctx context.Context, members []reckon.Member) {
+	if r.dataset == nil {
+		return
+	}
+	defer r.journal.Report(func() string { return "collect: reading the initial data" })()
+	var reads sync.WaitGroup
+	for _, m := range members {
+		reads.Go(func() {
+			d, err := r.dataset.Compare(ctx, m, r.dial(m.Name))
+			r.journal.Event(history.NewInitialData(m.Name, d, err))
+		})
+	}
+	reads.Wait()
 }

@@ -46,6 +46,7 @@ import (
 	"sync"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
@@ -78,7 +79,7 @@ type (
 //  8. settle:  every member serves clients that use it alone, and the same leader has led for two election
 //     timeouts. If that does not happen, the remaining steps use the members that serve
 //  9. final:   workers do the last of their work; every key is read through every member
-//  10. collect: the store's change history and its replicas' hashes
+//  10. collect: the members' lists and initial data, the store's change history, and its replicas' hashes
 //
 // It must be called in its own process tree (host.Settle). Cancelling ctx cuts the load short: active faults are
 // healed, and what can still be collected is collected. An error means that the run is inconclusive. If it wraps
@@ -146,6 +147,7 @@ type run struct {
 	workers   workers
 	collector changeCollector
 	extension extension
+	dataset   admin.DatasetIndex // nil if the members started empty
 
 	placementTerms uint64 // how many terms it took to transfer leadership before the load
 
@@ -309,6 +311,7 @@ func (r *run) finish(err error) error {
 	if r.cluster != nil {
 		r.cluster.Close()
 		r.cluster.Verified()
+		r.administrator.InspectBackups()
 	}
 	r.stop()
 	r.verifier.Wait()

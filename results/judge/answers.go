@@ -17,14 +17,31 @@ func (r *record) answerChecks() (all []check.Result) {
 	if result, violated := answers.CheckCollection(r.History.Events); violated {
 		all = append(all, result)
 	}
-	if result, applies := check.Backups(r.History); applies {
+	if result, applies := check.Members(r.History, r.Plan.Setting.Nodes); applies {
 		all = append(all, result)
 	}
+	all = append(all, r.dataChecks()...)
 	if result, applies := r.checkWorkerAnswers(); applies {
 		// The check compares the answers with the change log.
 		if result.Verdict == check.Invalid && validity.SplicedLog(r.Plan, r.History) {
 			result = splicedResult(result)
 		}
+		all = append(all, result)
+	}
+	return all
+}
+
+// dataChecks returns the checks of snapshots and of the initial data. They read the record from its files, so they work
+// in the same way if that does not fit in memory.
+func (r *record) dataChecks() (all []check.Result) {
+	var in check.Recording = results.NewRecording(r.Dir, r.History)
+	if validity.SplicedLog(r.Plan, r.History) {
+		in = logless{in}
+	}
+	if result, applies := check.Backups(in); applies {
+		all = append(all, result)
+	}
+	if result, applies := check.InitialData(in, r.Plan.Setting.HasApp); applies {
 		all = append(all, result)
 	}
 	return all

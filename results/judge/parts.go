@@ -25,12 +25,19 @@ type globalFacts struct {
 	turns   history.Turns
 	overlap bool
 	seed    maphash.Seed
-	values  []int64 // hashes of what was written
+	values  []int64        // hashes of what was written
+	byKey   []reckon.Check // the per-key checks
 	dates   check.Dates
 }
 
-func newGlobalFacts() *globalFacts {
-	return &globalFacts{turns: history.Turns{}, seed: maphash.MakeSeed()}
+func newGlobalFacts(checks []reckon.Check) *globalFacts {
+	byKey := slices.DeleteFunc(checks, func(c reckon.Check) bool { return !c.ByKey })
+	return &globalFacts{turns: history.Turns{}, seed: maphash.MakeSeed(), byKey: byKey}
+}
+
+// isChecked reports whether a per-key check reads the key.
+func (g *globalFacts) isChecked(key string) bool {
+	return slices.ContainsFunc(g.byKey, func(c reckon.Check) bool { return c.OwnsKey == nil || c.OwnsKey(key) })
 }
 
 // add updates the facts with the next operation of the record.
@@ -38,7 +45,7 @@ func (g *globalFacts) add(o *history.Op) {
 	g.overlap = g.overlap || !g.turns.Take(o) || o.Return < o.Call
 	g.dates.Take(o.Kind, o.Outcome, o.Revision, o.Call, o.Return)
 	plainWrite := o.Kind == history.Write && o.Txn == nil && o.Verb == history.Data
-	if plainWrite && !o.Delete && o.Stage != history.Probing {
+	if plainWrite && !o.Delete && o.Stage != history.Probing && g.isChecked(o.Key) {
 		g.values = append(g.values, int64(maphash.String(g.seed, o.Value)>>1))
 	}
 }

@@ -4,10 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"regexp"
+	"slices"
 	"strings"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/version"
+	"google.golang.org/grpc/codes"
+	grpcstatus "google.golang.org/grpc/status"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
@@ -15,6 +20,27 @@ import (
 )
 
 var _ admin.System = (*etcd)(nil)
+
+// gaveUp matches the errors with which a member ends a request whose outcome it does not know.
+var gaveUp = regexp.MustCompile(`timed out|deadline exceeded|cancell?ed|server stopped`)
+
+// Refusal implements admin.System.
+func (*etcd) Refusal(err error) string {
+	answer, ok := errors.AsType[interface {
+		error
+		GRPCStatus() *grpcstatus.Status
+	}](err)
+	if !ok {
+		return ""
+	}
+	s := answer.GRPCStatus()
+	codesOfGRPC := []codes.Code{codes.Canceled, codes.DeadlineExceeded, codes.Unavailable, codes.Internal}
+	isOfConnection := slices.Contains(codesOfGRPC, s.Code()) && !strings.HasPrefix(s.Message(), "etcdserver:")
+	if isOfConnection || gaveUp.MatchString(s.Message()) {
+		return ""
+	}
+	return s.Message()
+}
 
 // Members returns the cluster's members and learners by ID, from a linearizable read through the given member.
 func (e *etcd) Members(
@@ -85,6 +111,12 @@ func (e *etcd) Add(ctx context.Context, m, through reckon.Member, learner bool, 
 	}
 	_, err = pb.NewClusterClient(c).MemberAdd(ctx,
 		&pb.MemberAddRequest{PeerURLs: []string{e.peerURL(m)}, IsLearner: learner})
+	if e.Refusal(err) != "" {
+		all, _, _ := e.Members(ctx, through, dial) // without a list, the refusal stands
+		if slices.Contains(slices.Collect(maps.Values(all)), e.peerURL(m)) {
+			return nil // an earlier request succeeded without an answer
+		}
+	}
 	return err
 }
 

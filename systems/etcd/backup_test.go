@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,7 +14,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/systems/internal/systemtest"
 )
 
 func TestASnapshotMustHaveItsSizeAndHash(t *testing.T) {
@@ -56,5 +61,47 @@ func TestABrokenStreamIsNoDamagedSnapshot(t *testing.T) {
 		if _, err := verifySnapshot(receive, func() {}); err != broken {
 			t.Errorf("got %v, want %v", err, broken)
 		}
+	}
+}
+
+func TestASnapshotEqualsTheHistoryUnlessItIsDamaged(t *testing.T) {
+	t.Parallel()
+	e := systemtest.New(t, "etcd", "--etcd-flag=unsafe-no-fsync=true").(*etcd)
+	c := systemtest.Start(t, e, 1)
+	m, client := c.Members[0], c.Dial(c.Members...)
+	c.Write(client, "kept", "1")
+	c.Write(client, "kept", strings.Repeat("\xff", 100))
+	c.Write(client, "deleted", "3")
+	last := c.OK(client.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "deleted", Delete: true})).Revision
+	var want history.KeyState
+	for change, err := range e.Changes(c.Ctx(), m, systemtest.Direct) {
+		must(t, err)
+		want.Apply(&change)
+	}
+	file := filepath.Join(t.TempDir(), "db")
+	for _, compaction := range []int64{last - 2, last} {
+		conn, err := e.conn(m, systemtest.Direct)
+		must(t, err)
+		must(t, compact(c.Ctx(), conn, compaction))
+		backup, err := e.BackUp(c.Ctx(), m, file, systemtest.Direct, func() {})
+		must(t, err)
+		revision, keys, err := e.InspectSnapshot(c.Ctx(), file)
+		must(t, err)
+		if got, want := fmt.Sprint(backup.MinRevision, revision, keys), fmt.Sprint(last, last, want.Sum()); got != want {
+			t.Errorf("compacted to %d: got the revisions and keys %s, want %s", compaction, got, want)
+		}
+	}
+
+	data, err := os.ReadFile(file)
+	must(t, err)
+	for name, from := range map[string]int{"all pages": 0, "all but the first two": 2 * os.Getpagesize()} {
+		must(t, os.WriteFile(file, append(data[:from:from], make([]byte, len(data)-from)...), 0o600))
+		_, _, err := e.InspectSnapshot(c.Ctx(), file)
+		if !errors.As(err, new(admin.DamagedSnapshotError)) {
+			t.Errorf("%s zeroed: got %v, want a damaged snapshot", name, err)
+		}
+	}
+	if _, _, err := e.InspectSnapshot(c.Ctx(), file+".missing"); errors.As(err, new(admin.DamagedSnapshotError)) {
+		t.Errorf("a missing file: got %v, want an error of the machine", err)
 	}
 }

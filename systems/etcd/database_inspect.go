@@ -53,10 +53,25 @@ var errDamaged = errors.New("the database is damaged")
 
 // inspectDatabase reads a whole file of "etcdctl snapshot save", or a member's db file, and returns an error if it is damaged.
 // A db file has no checksum, so only damage to its structure is found. The file is opened for reading only.
-func inspectDatabase(ctx context.Context, path string) (s databaseSummary, err error) {
-	if s.SHA256, err = copyDatabase(ctx, io.Discard, path); err != nil {
-		return s, err
+func inspectDatabase(ctx context.Context, path string) (databaseSummary, error) {
+	sum, err := copyDatabase(ctx, io.Discard, path)
+	if err != nil {
+		return databaseSummary{}, err
 	}
+	s, err := readDatabase(ctx, path, func(storedChange) {})
+	s.SHA256 = sum
+	return s, err
+}
+
+// A storedChange is an entry of the bucket "key".
+type storedChange struct {
+	revision   int64
+	isDeletion bool
+	kv         *mvccpb.KeyValue // the next entry overwrites it
+}
+
+// readDatabase is inspectDatabase without the checksum. It passes the changes to visit, oldest first.
+func readDatabase(ctx context.Context, path string, visit func(storedChange)) (s databaseSummary, err error) {
 	// bbolt panics on a damaged page, and a page beyond the end of the file is a memory fault.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
@@ -72,7 +87,7 @@ func inspectDatabase(ctx context.Context, path string) (s databaseSummary, err e
 		return s, notDatabaseError(err)
 	}
 	defer db.Close()
-	err = db.View(func(tx *bbolt.Tx) error { return s.read(ctx, tx) })
+	err = db.View(func(tx *bbolt.Tx) error { return s.read(ctx, tx, visit) })
 	return s, err
 }
 
@@ -136,7 +151,7 @@ func copyDatabase(ctx context.Context, w io.Writer, path string) (string, error)
 // ownPrefix matches the prefixes that Inspect chooses from: /reckon/, /reckon-2/, and so on.
 var ownPrefix = regexp.MustCompile(`^/reckon(?:-(\d{1,9}))?/`)
 
-func (s *databaseSummary) read(ctx context.Context, tx *bbolt.Tx) error {
+func (s *databaseSummary) read(ctx context.Context, tx *bbolt.Tx, visit func(storedChange)) error {
 	s.Bytes = tx.Size()
 	if info, err := os.Stat(tx.DB().Path()); err != nil || info.Size() < s.Bytes {
 		return fmt.Errorf("%w: the file is cut short of its %d bytes", errDamaged, s.Bytes)
@@ -159,6 +174,9 @@ func (s *databaseSummary) read(ctx context.Context, tx *bbolt.Tx) error {
 			return fmt.Errorf("%w: a change cannot be decoded", errDamaged)
 		}
 		s.Revision = max(s.Revision, revisionOfKey(key))
+		if len(change.Key) > 0 { // a bump of the revision leaves an entry without a key
+			visit(storedChange{revision: revisionOfKey(key), isDeletion: len(key) > revisionBytes, kv: &change})
+		}
 		if m := ownPrefix.FindSubmatch(change.Key); m != nil {
 			number, _ := strconv.Atoi(string(m[1])) // 0 without one
 			highestPrefix = max(highestPrefix, number, 1)

@@ -6,6 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/grpc"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/systems/internal/systemtest"
@@ -49,5 +53,54 @@ func TestWatchOfLargeValues(t *testing.T) {
 	})
 	if changes != values+3 || len(messages) != values+2 || messages[end] != 1 {
 		t.Errorf("%d changes of %d revisions, want %d of %d; the last in %d messages", changes, len(messages), values+3, values+2, messages[end])
+	}
+}
+
+// A quietWatchServer sends one event to a new stream. It answers progress requests only if it has a revision.
+type quietWatchServer struct {
+	pb.UnimplementedWatchServer
+	revision int64
+}
+
+func (s *quietWatchServer) Watch(stream pb.Watch_WatchServer) error {
+	for {
+		r, err := stream.Recv()
+		switch {
+		case err != nil:
+		case r.GetCreateRequest() != nil:
+			start := r.GetCreateRequest().StartRevision
+			err = stream.Send(&pb.WatchResponse{Header: &pb.ResponseHeader{Revision: max(1, start-1)}, Created: true})
+			events := []*mvccpb.Event{{Kv: &mvccpb.KeyValue{Key: []byte("k"), ModRevision: 2}}}
+			if err == nil && start == 0 {
+				err = stream.Send(&pb.WatchResponse{Header: &pb.ResponseHeader{Revision: 2}, Events: events})
+			}
+		case s.revision > 0:
+			err = stream.Send(&pb.WatchResponse{Header: &pb.ResponseHeader{Revision: s.revision}})
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func TestAStreamAsksForProgressBeforeItLeaves(t *testing.T) {
+	t.Parallel()
+	for revision, want := range map[int64]string{
+		7: "opened created events progress lost",
+		0: "opened created events lost",
+	} {
+		client := serve(t, func(g *grpc.Server) { pb.RegisterWatchServer(g, &quietWatchServer{revision: revision}) })
+		ctx, leave := context.WithCancel(t.Context())
+		var kinds []string
+		client.(reckon.Watcher).Watch(ctx, reckon.Watch{Key: "k"}, func(n history.Notice) {
+			kinds = append(kinds, string(n.Kind))
+			if n.Kind == history.WatchEvents {
+				leave()
+			}
+		})
+		leave()
+		if got := strings.Join(kinds, " "); !strings.HasPrefix(got, want) {
+			t.Errorf("progress at revision %d: got %s, want it to begin with %s", revision, got, want)
+		}
 	}
 }

@@ -31,8 +31,7 @@ type storeBug struct {
 	// cell is the name of a cell of examples/branch.yaml, or its fault if it has no name. The bug must act there, and
 	// the cell must be invalid. It replaces ordinaryRuns too.
 	cell string
-	// suspicion is set if the bug leaves no proof, so that its cell must be unknown. It is a pattern of the reason,
-	// which names the node.
+	// suspicion is set if the bug leaves no proof, so that its cell must be unknown. It is a pattern of the reason.
 	suspicion string
 }
 
@@ -78,6 +77,17 @@ var storeBugs = []storeBug{
 	{name: "watch-ends-with-its-first-batch", cell: "uncompacted"},
 	{name: "defragmentation-drops-deletions", cell: "from-the-log"},
 	{name: "slow-watcher-loses-events", cell: "slow-watchers"},
+	{name: "watch-skips-the-current-revision", cell: "compacted-deletion"},
+
+	// These need a backup, a clean stop, a change of members or a large database.
+	{name: "backup-has-zeroed-pages", cell: "backup", commands: []string{restoreRun}, provenBy: restoreRun},
+	{name: "backup-precedes-commit", cell: "backup"},
+	{name: "backup-changes-values", cell: "backup"},
+	{name: "clean-stop-loses-its-index", cell: "clean-stops"},
+	{name: "promotion-is-not-saved", cell: "members"},
+	{name: "new-member-lists-the-old-one", cell: "members"},
+	{name: "removal-is-not-saved", cell: "members", suspicion: `The store kept refusing .*Peer URLs already exists`},
+	{name: "start-skips-a-revision", cell: "long-history"},
 
 	// These leave a node stuck, while the others serve.
 	{name: "stops-applying-after-a-cut", cell: "partial-partition"},
@@ -106,6 +116,7 @@ const (
 	leaderCutOff = "simple uniform one-way --balance pinned --number-clients 3 --rate 50"
 	// longHistory has more revisions than one watch collects.
 	longHistory = "simple uniform leader --rate 200"
+	restoreRun  = "simple uniform restore-snapshot --rate 50"
 	leasesAlone = "simple lease none --lease-ttl 2s"
 	lossyLinks  = "simple uniform none --leader n1 --max-key 20 --rate 50 --link-loss "
 	// lossyCut has a follower that must catch up over a lossy link, where a backlog can excuse it.

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,17 +19,26 @@ func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 	if !ok {
 		return "", nil, errors.New("this store sends no snapshots")
 	}
+	s, err := t.newSnapshot()
+	if err != nil {
+		return "", nil, err
+	}
 	// The stream outlives ctx, which ends with the load.
 	streamCtx, cancel := context.WithCancel(t.RunCtx)
 	begun, ended := make(chan struct{}), make(chan struct{})
-	start := t.Clock.Now()
 	var arrival history.Event
 	var streamErr error
 	go func() {
 		defer close(ended)
 		defer cancel()
-		bytes, err := source.BackUp(streamCtx, t.m, t.Hosts[to].Dial, func() { close(begun) })
-		arrival, streamErr = t.backupArrival(to, bytes, t.Clock.Now()-start, err)
+		var err error
+		s.Backup, err = source.BackUp(streamCtx, t.m, s.file, t.Hosts[to].Dial, func() { close(begun) })
+		arrival, streamErr = t.backupArrival(to, s.Bytes, t.Clock.Now()-s.requested, err)
+		if err == nil {
+			t.keepForInspection(s)
+		} else {
+			s.remove()
+		}
 	}()
 	select {
 	case <-begun:
@@ -43,7 +51,10 @@ func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 	default:
 		cancel()
 		<-ended
-		return "", nil, fmt.Errorf("no snapshot arrives: %w", cmp.Or(ctx.Err(), streamErr))
+		if ctx.Err() != nil && source.Refusal(streamErr) == "" {
+			streamErr = ctx.Err()
+		}
+		return "", nil, fmt.Errorf("no snapshot arrives: %w", streamErr)
 	}
 	return to + " receives a snapshot", func(ctx context.Context) error {
 		stop := context.AfterFunc(ctx, cancel)
@@ -57,7 +68,7 @@ func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 			return nil
 		case streamErr != nil && ctx.Err() != nil:
 			return fmt.Errorf("back up %s to %s: it has not ended after %v",
-				t.m.Name, to, (t.Clock.Now() - start).Round(time.Second))
+				t.m.Name, to, (t.Clock.Now() - s.requested).Round(time.Second))
 		case streamErr == nil:
 			t.Event(arrival)
 		}

@@ -49,8 +49,9 @@ type Administrator struct {
 
 	mu         sync.Mutex
 	saved      snapshot
-	downgraded bool           // a downgrade was allowed: from then on new members get the older version
-	expired    map[string]int // by host: the number of active faults that expire its certificate
+	unopened   []arrivedSnapshot // backups, the oldest first
+	downgraded bool              // a downgrade was allowed: from then on new members get the older version
+	expired    map[string]int    // by host: the number of active faults that expire its certificate
 }
 
 // NewAdministrator returns an administrator.
@@ -82,19 +83,30 @@ func (a *Administrator) Running() []string { return a.Monitor.Answering() }
 // retryInterval is the pause before retrying a request that the store was not ready for.
 const retryInterval = 50 * time.Millisecond
 
-// eventually retries do until it succeeds. If ctx ends first, it returns the last error.
+// eventually retries do until it succeeds. If ctx ends first, it returns the last error before that, because an attempt
+// that is cut short says nothing about the store.
 func eventually(ctx context.Context, do func() error) error {
+	var last error
 	for {
 		err := do()
 		if err == nil {
 			return nil
 		}
+		if last == nil || !hasEnded(ctx) {
+			last = err
+		}
 		select {
 		case <-ctx.Done():
-			return err
+			return last
 		case <-time.After(retryInterval):
 		}
 	}
+}
+
+// hasEnded reports whether ctx has ended. A server may notice its deadline before ctx does.
+func hasEnded(ctx context.Context) bool {
+	deadline, ok := ctx.Deadline()
+	return ctx.Err() != nil || (ok && time.Until(deadline) <= 0)
 }
 
 // Do performs the step on the member for the injection s, and returns a function that undoes it.
@@ -173,8 +185,10 @@ func (t task) perform(ctx context.Context, step admin.Step) (seen string, undo u
 		return t.defragment(ctx, system)
 	case admin.Lower:
 		return t.allowDowngrade(ctx, system)
-	case admin.Replace, admin.ReplaceByLearner:
-		return t.replace(ctx, system, step == admin.ReplaceByLearner)
+	case admin.Replace:
+		return t.replace(ctx, system, history.Voter)
+	case admin.ReplaceByLearner:
+		return t.replace(ctx, system, history.Learner)
 	}
 	if bump, ok := step.Restores(); ok {
 		return t.restore(system, bump)

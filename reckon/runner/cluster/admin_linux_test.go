@@ -39,3 +39,19 @@ func TestFailedHealIsRecordedAtOnce(t *testing.T) {
 		t.Errorf("the heal returned %v, and recorded %v", err, last)
 	}
 }
+
+func TestTheDeadlineDoesNotReplaceTheLastError(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	attempts := 0
+	err := eventually(ctx, func() error {
+		if attempts++; attempts == 1 {
+			return errRefused
+		}
+		cancel()
+		return ctx.Err()
+	})
+	if err != errRefused {
+		t.Errorf("got %v, want %v", err, errRefused)
+	}
+}

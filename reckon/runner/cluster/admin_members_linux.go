@@ -4,18 +4,80 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// replace removes the member from the cluster. The undo function adds it again as a new member without data.
-func (t task) replace(ctx context.Context, system admin.System, learner bool) (string, undoFunc, error) {
+// changeRole is askLeader for a request that gives the member a role. It records the step, unless the store has refused
+// every attempt.
+func (t task) changeRole(ctx context.Context, role history.Role, request func(reckon.Member, reckon.Dial) error) error {
+	mayHaveChanged := false
 	err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
+		err := request(via, dial)
+		mayHaveChanged = mayHaveChanged || admin.RefusalOf(t.System, err) == ""
+		return err
+	})
+	if mayHaveChanged {
+		t.Event(history.NewMemberStep(t.m.Name, role, err == nil))
+	}
+	return err
+}
+
+// RecordMemberLists records what each of the members says that the cluster's members are.
+func (a *Administrator) RecordMemberLists(ctx context.Context, members []reckon.Member) {
+	system, ok := a.System.(admin.System)
+	if !ok {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, a.Bound)
+	defer cancel()
+	var requests sync.WaitGroup
+	for _, m := range members {
+		requests.Go(func() {
+			var all map[uint64]string
+			var learners map[uint64]bool
+			err := eventually(ctx, func() (err error) {
+				all, learners, err = system.Members(ctx, m, a.Hosts[m.Name].Dial)
+				return err
+			})
+			list := history.MemberList{}
+			for id, listed := range all {
+				role := history.Voter
+				if learners[id] {
+					role = history.Learner
+				}
+				name := a.nodeName(listed)
+				list[name] = append(list[name], role)
+			}
+			a.Event(history.NewMemberList(m.Name, list, err))
+		})
+	}
+	requests.Wait()
+}
+
+// nodeName returns the node that an entry of a member list stands for. A member that has never started is listed by
+// its URL.
+func (a *Administrator) nodeName(listed string) string {
+	u, err := url.Parse(listed)
+	for _, m := range a.Members {
+		if err == nil && u.Hostname() == m.Addr.String() {
+			return m.Name
+		}
+	}
+	return listed
+}
+
+// replace removes the member from the cluster. The undo function adds it again in the role, without data.
+func (t task) replace(ctx context.Context, system admin.System, role history.Role) (string, undoFunc, error) {
+	err := t.changeRole(ctx, history.NoMember, func(via reckon.Member, dial reckon.Dial) error {
 		return system.Remove(ctx, t.m, via, dial)
 	})
 	if err != nil {
@@ -32,8 +94,8 @@ func (t task) replace(ctx context.Context, system admin.System, learner bool) (s
 		if err := clearDir(t.m.Dir); err != nil {
 			return err
 		}
-		err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
-			return system.Add(ctx, t.m, via, learner, dial)
+		err := t.changeRole(ctx, role, func(via reckon.Member, dial reckon.Dial) error {
+			return system.Add(ctx, t.m, via, role == history.Learner, dial)
 		})
 		if err != nil {
 			return fmt.Errorf("add %s: %w", t.m.Name, err)
@@ -59,7 +121,7 @@ func (t task) promote(ctx context.Context) error {
 	if !ok {
 		return errors.New("this store has no learners")
 	}
-	err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
+	err := t.changeRole(ctx, history.Voter, func(via reckon.Member, dial reckon.Dial) error {
 		all, learners, err := system.Members(ctx, via, dial)
 		if err != nil {
 			return err

@@ -20,7 +20,7 @@ func (t task) loseData(system admin.System) (string, undoFunc, error) {
 	return "its directory is empty", func(ctx context.Context) error {
 		var peers []string
 		// etcd accepts a member only once the others have been connected for a while.
-		err := t.askLeader(ctx, func(via reckon.Member, dial reckon.Dial) error {
+		err := t.changeRole(ctx, history.Voter, func(via reckon.Member, dial reckon.Dial) error {
 			all, _, err := system.Members(ctx, via, dial) // before Add: two members lack a quorum until both run
 			if err != nil {
 				return err
@@ -56,6 +56,11 @@ func (t task) salvage(ctx context.Context, system admin.System) (string, undoFun
 		return "", nil, err
 	}
 	t.Event(history.NewSalvaged(t.m.Name, revision))
+	for _, m := range t.Members {
+		if m.Name != t.m.Name { // it is removed when the survivor starts
+			t.Event(history.NewMemberStep(m.Name, history.NoMember, false))
+		}
+	}
 	t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) { m.Alone = true })
 	seen := fmt.Sprintf("it has no leader, and what was written up to revision %d", revision)
 	return seen, func(ctx context.Context) error {

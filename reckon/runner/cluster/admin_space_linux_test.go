@@ -21,6 +21,15 @@ type quota struct {
 
 type administered struct{ admin.System }
 
+var errRefused = errors.New("not now")
+
+func (administered) Refusal(err error) string {
+	if errors.Is(err, errRefused) {
+		return errRefused.Error()
+	}
+	return ""
+}
+
 var _ admin.System = (*quota)(nil)
 
 func (q *quota) Full(_ context.Context, _ reckon.Member, full bool, _ reckon.Dial) error {

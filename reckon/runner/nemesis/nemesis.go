@@ -46,6 +46,9 @@ type Config struct {
 	// ElectionTimeout is the store's election timeout. The retry interval is a fraction of it.
 	ElectionTimeout time.Duration
 	Bound           time.Duration // the time limit of one heal
+	// Refusal returns the store's answer if the error says that the store refused a step, and otherwise "". It is nil
+	// if no store is administered.
+	Refusal func(error) string
 }
 
 // A Nemesis injects and heals the faults of a run. It runs their queues concurrently.
@@ -62,6 +65,9 @@ type Nemesis struct {
 
 // New returns a nemesis.
 func New(c Config) *Nemesis {
+	if c.Refusal == nil {
+		c.Refusal = func(error) string { return "" }
+	}
 	return &Nemesis{Config: c, agenda: agenda{timeout: c.ElectionTimeout, target: c.Target}}
 }
 
@@ -271,6 +277,9 @@ func (n *Nemesis) inject(
 			return n.recordInjected(s, injection, firstActionTime(c, begun), failed.count+1), true
 		}
 		now := n.Clock.Now()
+		if ctx.Err() != nil && n.Refusal(failed.lastErr) != "" {
+			err = failed.lastErr // the end of the load does not replace the store's answer
+		}
 		failed.add(err, firstActionTime(c, now), now)
 		left := n.undoLeftovers(ctx, s.Index)
 		if left != "" { // a mistake in the fault, which a retry does not fix
@@ -312,6 +321,8 @@ func (n *Nemesis) recordGivenUp(ctx context.Context, s plan.Injection, failed fa
 	isSkippable := maySkip && failed.noticedAt == 0
 	switch {
 	case isRunCutShort: // that is no miss
+	case n.Refusal(err) != "":
+		n.recordAttempted(s, failed, err.Error()+timesTried(failed.count))
 	case wasEndedByLoad && isSkippable:
 		n.Event(plan.NewRepeatSkipped(s.Index, s.Fault))
 	case wasEndedByLoad:
@@ -325,7 +336,7 @@ func (n *Nemesis) recordGivenUp(ctx context.Context, s plan.Injection, failed fa
 
 // recordAttempted records a miss, with the time for which the store may have noticed the attempts.
 func (n *Nemesis) recordAttempted(s plan.Injection, failed failedAttempts, why string) {
-	e := history.NewMissed(s.Index, s.Fault, why)
+	e := history.NewMissed(s.Index, s.Fault, why).WithRefusal(n.Refusal(failed.lastErr))
 	if failed.noticedAt > 0 {
 		now := n.Clock.Now()
 		e = e.Attempted(now - failed.noticedAt).When(now)
@@ -385,7 +396,11 @@ func (n *Nemesis) heal(ctx context.Context, index int) error {
 		err = errors.Join(err, errors.New("it left "+left))
 	}
 	if err != nil {
-		n.recordMissed(e.Injection, "heal: "+err.Error())
+		refusal := n.Refusal(err)
+		n.Event(history.NewMissed(index, e.Fault, "heal: "+err.Error()).WithRefusal(refusal))
+		if refusal != "" {
+			return nil // reckon has not failed, so the run goes on to check the store
+		}
 		return fmt.Errorf("heal %s: %w", e.Fault, err)
 	}
 	n.Event(history.NewHealed(index, e.Fault))

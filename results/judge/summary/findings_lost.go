@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -78,7 +79,6 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 		case c.Verdict != check.Valid:
 		case kept != nil && (l == nil || kept.Writes+kept.WithQuorum > l.Of):
 			l = &results.LostWrites{N: kept.WithQuorum, Of: kept.Writes + kept.WithQuorum, Unseen: kept.Unseen}
-			l.Partly = l.Of < acknowledged
 			if kept.WithQuorum > 0 {
 				l.Allowed = results.QuorumLost
 			}
@@ -86,7 +86,26 @@ func lostWrites(s *results.Summary) (l *results.LostWrites) {
 			l = &results.LostWrites{Of: acknowledged}
 		}
 	}
+	if l != nil {
+		l.Of = max(l.Of, min(acknowledged, keptByWorkloads(s.Checks)+l.N))
+		l.Partly = l.Of < acknowledged
+	}
 	return l
+}
+
+// keptByWorkloads adds up the writes that the checks of several workloads tracked, each on its own keys.
+func keptByWorkloads(checks []check.Result) (sum int) {
+	most := map[string]int{} // by workload
+	for _, c := range checks {
+		workload, isOwn := strings.CutSuffix(c.Name, " "+string(check.KindOf(c)))
+		if isOwn && c.Verdict == check.Valid && c.Kept != nil {
+			most[workload] = max(most[workload], c.Kept.Writes)
+		}
+	}
+	for _, writes := range most {
+		sum += writes
+	}
+	return sum
 }
 
 // clusterVanished reports whether an observed cluster was down when the load of an inconclusive run ended, and

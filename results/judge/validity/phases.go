@@ -254,6 +254,13 @@ var subjectRules = map[history.EventKind]func(*validator, history.Event) bool{
 	answers.WatchDisorderedKind: namesNode,
 	answers.WatchStalledKind:    namesNode,
 
+	history.SnapshotOpenedKind:   namesNode,
+	history.SnapshotDamagedKind:  namesNode,
+	history.SnapshotUnopenedKind: namesNode,
+	history.MemberStepKind:       namesNode,
+	history.MemberListKind:       namesNode,
+	history.InitialDataKind:      namesNode,
+
 	history.Held:           namesHeldTarget,
 	history.Released:       namesHeldTarget,
 	history.Settled:        namesSettledLeader,

@@ -1,6 +1,7 @@
 package validity
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -15,6 +16,7 @@ func (r *validator) checkMaintenance() {
 	r.checkIntervals(r.eventsOf(history.Compacted), r.plan.Options.CompactEvery)
 	r.checkIntervals(r.hashedDuringLoad(), r.plan.Options.HashEvery)
 	r.checkDefragmentations()
+	r.checkRefusedCompactions()
 	last, newest := float64(reckon.FirstRevision), 0.
 	for _, e := range r.eventsOf(history.Collected) {
 		newest = e.Data["revision"]
@@ -28,6 +30,19 @@ func (r *validator) checkMaintenance() {
 				to, e.Subject, last, newest)
 		}
 		last = to
+	}
+}
+
+// checkRefusedCompactions checks that the store did not refuse two compactions in a row while no fault was active.
+func (r *validator) checkRefusedCompactions() {
+	all := r.eventsOf(history.Compacted)
+	for i := 1; i < len(all); i++ {
+		first, second := all[i-1], all[i]
+		if first.Refusal() != "" && second.Refusal() != "" && !r.faultActiveBetween(first.At, second.At) {
+			r.storeDefect(Upkeep, fmt.Sprintf("%s kept refusing to compact: %q", second.Subject, second.Refusal()),
+				"at %s, with no fault active", r.loadTime(second.At))
+			return
+		}
 	}
 }
 
@@ -45,6 +60,9 @@ func (r *validator) checkDefragmentations() {
 		case d.To <= d.From || d.From < last || d.To-d.From > plan.WorkBound+r.maxLateness():
 			r.harnessDefect(Upkeep, "%s was defragmented from %s to %s, after the one before had ended at %s",
 				d.Member, r.loadTime(d.From), r.loadTime(d.To), r.loadTime(last))
+		case e.Refusal() != "" && !r.faultActiveBetween(d.From, d.To):
+			r.storeDefect(Upkeep, fmt.Sprintf("%s refused to defragment: %q", d.Member, e.Refusal()),
+				"at %s, with no fault active", r.loadTime(d.From))
 		case d.Failed != "" && !r.faultActiveBetween(d.From, d.To):
 			r.harnessDefect(Upkeep, "%s could not be defragmented at %s, with no fault active: %s",
 				d.Member, r.loadTime(d.From), d.Failed)

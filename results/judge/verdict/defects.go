@@ -155,16 +155,19 @@ func (r reading) processExited() bool {
 	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Ended })
 }
 
-// injectionDefects returns a defect for each fault that was not injected, verified and healed as planned.
+// injectionDefects returns a defect for each fault that was not injected, verified and healed as planned. Once the
+// store has refused a step, the rest of the plan cannot be expected to work.
 func (r reading) injectionDefects(s *results.Summary) []defect {
-	var d []defect
-	endedEarly := s.Interrupted || r.processExited()
+	misses := r.misses()
+	d, refusedAt := refusalDefects(s.Injections, misses)
+	endedEarly := s.Interrupted || r.processExited() || len(d) > 0
 	terminations := r.terminations()
 	for i, k := range s.Injections {
 		name := fmt.Sprintf("fault %d (%s)", i+1, k.Fault)
 		injected, healed := r.Observed(i)
 		switch {
 		case k.Stopped, k.Skipped:
+		case k.Missed != "" && misses[i].at >= refusedAt:
 		case k.Missed != "":
 			d = append(d, defect{why: name + " failed: " + k.Missed, unhealed: k.InEffect != nil})
 		case k.Marked: // only the user can observe a marked fault

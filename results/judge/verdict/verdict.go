@@ -42,6 +42,7 @@ func Decide(s *results.Summary, record *numbers.Reading) {
 	defects := r.defects(s)
 	r.tolerateSilentDrop(s)
 	r.excuseFailedRecovery(s.Checks, defects)
+	r.excuseStarvedPasses(s)
 	if r.isDrilled() {
 		defects = r.drillDefects(s, defects)
 	}

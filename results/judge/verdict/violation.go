@@ -20,6 +20,8 @@ func CheckTitle(name string) string { return strings.Join(slices.Compact(strings
 // guarantees names what a check judges, by its kind.
 var guarantees = map[check.Kind]string{
 	check.KindBackups:           "Integrity of backups",
+	check.KindInitialData:       "Durability",
+	check.KindMembers:           "Membership",
 	check.KindDurable:           "Durability",
 	check.KindLinearizable:      "Linearizability",
 	check.KindReplicas:          "Agreement of replicas",

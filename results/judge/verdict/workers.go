@@ -32,8 +32,37 @@ func undecidedReason(checks []check.Result, names []string, isUnsettled bool) st
 	return reason + "."
 }
 
-// dropoutDefects returns a defect if the run is undecided only because workers lost their leases or gave no result, and
-// disturbances cover each of those passes.
+// starvedPassReason says why a pass did not end, if the workers' only violations are passes that ran out of time, and
+// disturbances cover each of them. Otherwise it returns "".
+func (r reading) starvedPassReason(s *results.Summary) (why string) {
+	hasUnended := slices.ContainsFunc(r.H.Passes, func(p history.Pass) bool { return p.Outcome == history.Unknown })
+	if !hasUnended || StarvesItself(s) {
+		return ""
+	}
+	for _, p := range slices.Backward(check.TimedOutPasses(r.H)) {
+		during := r.covering(r.AllDisturbances(), p.Call, p.Return)
+		if during == "" {
+			return ""
+		}
+		why = fmt.Sprintf("%s %d did not end in time, while %s", p.Command, p.Number, during)
+	}
+	return why
+}
+
+// excuseStarvedPasses makes the workers' check Unknown if starvedPassReason explains its violations.
+func (r reading) excuseStarvedPasses(s *results.Summary) {
+	why := r.starvedPassReason(s)
+	for i, c := range s.Checks {
+		if why != "" && IsOfWorkers(c) && c.Verdict == check.Invalid {
+			s.Checks[i].Verdict = check.Unknown
+			s.Checks[i].Finding = "not decided, because " + why
+			s.Checks[i].Detail = s.Checks[i].Finding + "; " + c.Detail
+		}
+	}
+}
+
+// dropoutDefects returns a defect if the run is undecided only because workers lost their leases, gave no result or ran
+// out of time, and disturbances cover each of those passes.
 func (r reading) dropoutDefects(s *results.Summary) []defect {
 	if !isUndecidedOnlyByWorkers(s.Checks) || s.Interrupted {
 		return nil
@@ -43,6 +72,9 @@ func (r reading) dropoutDefects(s *results.Summary) []defect {
 	}
 	causes, all := check.PassCausesOf(r.H), r.AllDisturbances()
 	var first []defect // of the first dropout; disturbances cover every dropout so far
+	if why := r.starvedPassReason(s); why != "" {
+		first = []defect{{why: why, tooBusy: true}}
+	}
 	for _, pass := range check.PassOutcomeOf(r.H) {
 		p := pass.Record
 		for i := range p.Nodes {
