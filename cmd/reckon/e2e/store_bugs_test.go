@@ -84,9 +84,9 @@ var storeBugs = []storeBug{
 	{name: "backup-precedes-commit", cell: "backup"},
 	{name: "backup-changes-values", cell: "backup"},
 	{name: "clean-stop-loses-its-index", cell: "clean-stops"},
-	{name: "promotion-is-not-saved", cell: "members"},
-	{name: "new-member-lists-the-old-one", cell: "members"},
-	{name: "removal-is-not-saved", cell: "members", suspicion: `The store kept refusing .*Peer URLs already exists`},
+	{name: "promotion-is-not-saved", cell: "learner"},
+	{name: "new-member-lists-the-old-one", cell: "new-member"},
+	{name: "removal-is-not-saved", cell: "new-member", suspicion: `The store kept refusing .*Peer URLs already exists`},
 	{name: "start-skips-a-revision", cell: "long-history"},
 
 	// These leave a node stuck, while the others serve.

@@ -30,7 +30,8 @@ func planWorkloads(names ...string) (*plan.Plan, error) {
 func TestEveryTripleOfWorkloadsIsValid(t *testing.T) {
 	var names []string
 	for _, w := range reckon.Workloads.All() {
-		if _, err := planWorkloads(w.Name); err == nil {
+		// Workers are real processes, and a frontend cannot share a run.
+		if p, err := planWorkloads(w.Name); err == nil && len(p.Launchers()) == 0 && p.Front() == nil {
 			names = append(names, w.Name)
 		}
 	}
