@@ -311,7 +311,7 @@ func (r *run) finish(err error) error {
 	if r.cluster != nil {
 		r.cluster.Close()
 		r.cluster.Verified()
-		r.administrator.InspectBackups()
+		r.administrator.InspectBackups() // if the run ended before collect
 	}
 	r.stop()
 	r.verifier.Wait()
