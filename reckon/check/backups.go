@@ -65,7 +65,7 @@ func judgeSnapshots(in Recording, all []history.Snapshot) Result {
 	}
 	r := Result{Name: string(KindBackups), Kind: KindBackups}
 	r.Detail = count(len(all), "snapshot") + " opened, each sound and up to date"
-	covered := slices.DeleteFunc(slices.Clone(all), func(s history.Snapshot) bool { return isLostInRebuild(in, s) })
+	covered := slices.DeleteFunc(slices.Clone(all), func(s history.Snapshot) bool { return isBeyondHistory(in, s) })
 	slices.SortFunc(covered, func(a, b history.Snapshot) int { return cmp.Compare(a.Revision, b.Revision) })
 	sums := keySumsAt(in, covered)
 	if !isCollected(in) || in.Err() != nil {
@@ -89,11 +89,13 @@ func isCollected(in Recording) bool {
 	return eventOf(&history.History{Events: in.Events()}, history.Collected) != nil
 }
 
-// isLostInRebuild reports whether the cluster was later rebuilt from older data, so that its history lacks changes that
-// the snapshot has.
-func isLostInRebuild(in Recording, s history.Snapshot) bool {
+// isBeyondHistory reports whether the store's history may lack changes that the snapshot has. The cluster may later
+// have been rebuilt from older data. And a session at the prompt goes on after the history has been collected.
+func isBeyondHistory(in Recording, s history.Snapshot) bool {
 	return slices.ContainsFunc(in.Events(), func(e history.Event) bool {
-		return e.Kind == history.Salvaged && e.At > s.Requested && e.Salvaged() < s.Revision
+		isLost := e.Kind == history.Salvaged && e.At > s.Requested && e.Salvaged() < s.Revision
+		isLater := e.Kind == history.Collected && e.At < s.Requested
+		return isLost || isLater
 	})
 }
 

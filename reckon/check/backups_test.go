@@ -28,7 +28,7 @@ func TestBackups(t *testing.T) {
 		})
 	}
 	rebuilt := func(at time.Duration) history.Event { return history.NewSalvaged("n1", 3).When(at * time.Second) }
-	collected := history.NewCollected("n1", len(log), 5)
+	collected := history.NewCollected("n1", len(log), 5).When(time.Minute)
 	otherValue := history.Change{Revision: 2, Version: 1, Key: "a", Value: "x"}
 	unopened := history.NewSnapshotUnopened("n2", errors.New("canceled"))
 	unsound := history.NewSnapshotDamaged("n3", errors.New("zeroes"))
@@ -49,6 +49,7 @@ func TestBackups(t *testing.T) {
 		"another value":           {events{opened(2, 2, otherValue), collected}, "invalid: n2's snapshot differs"},
 		"a key is missing":        {events{opened(3, 3, log[1]), collected}, "invalid: n2's snapshot differs"},
 		"a deletion is missing":   {events{opened(5, 5, log[:3]...), collected}, "invalid: n2's snapshot differs"},
+		"after the collection":    {events{collected.When(1), opened(2, 2, otherValue)}, "valid: 1 snapshot"},
 		"no history":              {events{opened(2, 2, otherValue)}, "unknown: 1 snapshot opened"},
 		"lost in a later rebuild": {events{opened(4, 4, otherValue), rebuilt(9), collected}, "valid: 1 snapshot"},
 		"kept by a later rebuild": {events{opened(2, 2, otherValue), rebuilt(9), collected}, "invalid: n2's snapshot"},

@@ -49,13 +49,16 @@ func Members(h *history.History, nodes []string) (r Result, applies bool) {
 	return r, steps > 0
 }
 
-// possibleRoles returns the roles that each node may have after the recorded steps, and how many steps there were.
+// possibleRoles returns the roles that each node may have when the members are listed, and the number of steps.
 func possibleRoles(h *history.History, nodes []string) (possible map[string][]history.Role, steps int) {
 	possible = map[string][]history.Role{}
 	for _, node := range nodes {
 		possible[node] = []history.Role{history.Voter}
 	}
 	for _, e := range h.Events {
+		if e.Kind == history.MemberListKind { // a session at the prompt may take further steps
+			break
+		}
 		if e.Kind != history.MemberStepKind {
 			continue
 		}

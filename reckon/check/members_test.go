@@ -29,6 +29,7 @@ func TestMembers(t *testing.T) {
 		"lost without a step":     {events{list()}, "invalid: n1 does not list n2"},
 		"a stranger":              {events{stranger}, "invalid: n1 lists x, which was never added"},
 		"removed":                 {events{removed, list()}, "valid"},
+		"a step after the lists":  {events{list(voter), removed}, "does not apply"},
 		"still there":             {events{removed, list(voter)}, "invalid: n1 lists n2 as a voting member"},
 		"promoted":                {events{removed, added, promoted, list(voter)}, "valid"},
 		"the promotion is lost":   {events{added, promoted, list(voter), list(learner)}, "invalid: n1 lists n2 as"},
