@@ -20,8 +20,6 @@ func CheckTitle(name string) string { return strings.Join(slices.Compact(strings
 // guarantees names what a check judges, by its kind.
 var guarantees = map[check.Kind]string{
 	check.KindBackups:           "Integrity of backups",
-	check.KindInitialData:       "Durability",
-	check.KindMembers:           "Membership",
 	check.KindDurable:           "Durability",
 	check.KindLinearizable:      "Linearizability",
 	check.KindReplicas:          "Agreement of replicas",
@@ -33,6 +31,8 @@ var guarantees = map[check.Kind]string{
 	check.KindCycles:            "Strict serializability",
 	check.KindSessions:          "Session guarantee",
 	check.KindConverges:         "Convergence",
+	check.KindInitialData:       "Durability",
+	check.KindMembers:           "Membership",
 	answers.CollectionCheckName: "Watch guarantee",
 }
 
