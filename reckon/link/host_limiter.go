@@ -11,5 +11,6 @@ type HostLimiter interface {
 }
 
 // ProbePort is the UDP port of the probes that verify paths: that of OWAMP, the protocol for one-way measurements
-// (RFC 4656). Probes bypass the queues of a HostLimiter, so that an overloaded host does not look like a faulty path.
+// (RFC 4656). Probes bypass the queues of a HostLimiter and those of Shared, so that overload does not look like a
+// faulty path.
 const ProbePort = 861

@@ -64,7 +64,7 @@ func renameLatency(err error) error {
 	return errors.New(strings.ReplaceAll(err.Error(), flagLatency, wordLatency))
 }
 
-// Spec returns the shape as ParseShape reads it; "" for a perfect wire.
+// Spec returns the shape as ParseShape reads it; "" for a perfect wire. A shared rate becomes the path's own.
 func (s Shape) Spec() string {
 	if s.Cut {
 		return wordCut
@@ -76,7 +76,7 @@ func (s Shape) Spec() string {
 	}
 	f.loss, f.duplicate, f.corrupt, f.reorder = s.Loss, s.Duplicate, s.Corrupt, s.Reorder
 	f.correlation = correlationValue(s.Correlation)
-	f.burst, f.rate, f.mtu = burstValue(s.Burst), rateValue(s.Rate), mtuValue(s.MTU)
+	f.burst, f.rate, f.mtu = burstValue(s.Burst), rateValue(s.TopRate()), mtuValue(s.MTU)
 	var words []string
 	f.Set.VisitAll(func(part *pflag.Flag) {
 		if value := part.Value.String(); value != part.DefValue {

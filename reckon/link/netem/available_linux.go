@@ -26,15 +26,15 @@ func Available() error {
 	return err
 }
 
-// CanLimitPaths returns an error if this machine's kernel lacks what the fabric needs to limit a path's rate, or to
-// duplicate its packets, beyond what Available tries.
+// CanLimitPaths returns an error if this machine's kernel lacks what the fabric needs to limit the rate of a path or
+// between regions, or to duplicate packets, beyond what Available tries.
 func CanLimitPaths() error { return probeRedirect() }
 
 // CanLimitHosts returns an error if this machine's kernel lacks what LimitHosts needs, beyond what Available tries.
 func CanLimitHosts() error { return probeRedirect(policer(1e6)) }
 
 // probeRedirect tries, in a temporary namespace, a filter that applies the actions and then redirects packets to an
-// intermediate device.
+// intermediate device. It also tries a routing rule.
 func probeRedirect(actions ...netlink.Action) error {
 	h, err := host.New("netem")
 	if err != nil {
@@ -59,6 +59,9 @@ func probeRedirect(actions ...netlink.Action) error {
 		filter.Actions = append(actions, netlink.NewMirredAction(device.Attrs().Index))
 		if err := nl.FilterAdd(filter); err != nil {
 			return fmt.Errorf("add a filter with %s: %w", filter.Actions[0].Type(), err)
+		}
+		if err := nl.RuleAdd(probeRule()); err != nil {
+			return fmt.Errorf("add a routing rule: %w", err)
 		}
 		return nil
 	})

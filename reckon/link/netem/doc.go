@@ -15,6 +15,8 @@
 // duplicates has a third queue, on an intermediate device (ifb) that its packets pass first. The same device limits
 // the bytes that wait for a path's rate, and draws that path's losses first.
 //
+// A rate that regions share is a veth pair in the hub. Routing rules send packets through it before their path.
+//
 // Packets above a path's MTU go to another class, whose queue holds nothing and so drops them. Filters
 // on the packet's length come before that on its source.
 //
@@ -27,7 +29,7 @@
 //   - Jitter is at most 2.147 s.
 //   - From Linux 6.6 on, loss, jitter, reordering and duplication are drawn from the run's seed; the
 //     flipped bit is not, and before 6.6 nothing is. Describe says which.
-//   - A router has forwarded every packet: its TTL is one less.
+//   - A router has forwarded every packet: its TTL is one less, and two less again for each shared queue.
 //   - The queue for a rate is limited before reordering is drawn, so packets that overtake take room in it too. So do
 //     lost packets on a path that also duplicates.
 //   - On paths that never duplicated or had a rate, bytes of lost packets are not counted, because the kernel does not

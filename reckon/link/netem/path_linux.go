@@ -20,6 +20,8 @@ type path struct {
 	uncertain bool    // a change failed half way, so the queues may not match the shape
 	detour    *detour // nil until the path duplicates or has a rate
 	large     bool    // it has a class for packets above an MTU
+	// shared has the queues that it has ever shared with other paths, in the order of link.Shared.Queues.
+	shared [link.SharedStages]*sharedQueue
 
 	changes    map[string]int // number of changes by queue: each draws from a stream of its own
 	hasTable   bool           // the delay queue has a table, which cannot be removed
@@ -140,12 +142,12 @@ func (f *Fabric) change(p *path, s link.Shape) error {
 	if err := p.readDrops(f, p.shape, p.shape); err != nil {
 		return err
 	}
-	steps := []func(*path, link.Shape) error{f.ensureDetour, f.setDetour, f.setMTU}
+	steps := []func(*path, link.Shape) error{f.setShared, f.ensureDetour, f.setDetour, f.setMTU}
 	// The gate is never faster than the delay queue, where a backlog would build up.
 	switch {
 	case s.Cut:
 		steps = append(steps, f.setLoss, f.setDelay, f.setGate)
-	case narrows(p.shape, s):
+	case narrows(gateRate(p.shape), gateRate(s)):
 		steps = append(steps, f.setGate, f.setDelay, f.setLoss)
 	default:
 		steps = append(steps, f.setDelay, f.setGate, f.setLoss)

@@ -26,7 +26,7 @@ func (n *Network) LimitHosts(rate uint64, exempt ...string) {
 	}
 }
 
-// A card is a host's queue, which all its paths share.
+// A card is a queue that several paths share: that of a host, or one between regions.
 type card struct {
 	rate  uint64 // bits a second
 	queue rateQueue
@@ -39,11 +39,16 @@ type rateQueue struct {
 	free    time.Duration // when it has sent what is queued
 }
 
+// hasRoom reports whether a packet fits. A message outside a stream may be larger than the queue, so only its first wire
+// packet must fit.
+func (q *rateQueue) hasRoom(now time.Duration, size int, rate uint64) bool {
+	return q.waiting.HasRoom(now, min(size, mtu), rate)
+}
+
 // add queues a packet at the time now, and returns when its last byte has been sent. Sending does not begin before
 // ready. It returns never if the queue is full.
 func (q *rateQueue) add(now, ready time.Duration, size int, rate uint64) time.Duration {
-	// A message outside a stream may be larger than the queue, so only its first wire packet must fit.
-	if !q.waiting.HasRoom(now, min(size, mtu), rate) {
+	if !q.hasRoom(now, size, rate) {
 		return never
 	}
 	for left := size; left > 0; left -= mtu {

@@ -83,6 +83,8 @@ func TestLiars(t *testing.T) {
 		// A busy machine may send only a fraction of the flow, which must still overflow the queue.
 		{"even flows of 64 bytes", func(_ link.Path, s link.Shape) link.Shape { s.Rate /= 40; return s }},
 		{"pings have the quantiles", func(_ link.Path, s link.Shape) link.Shape { s.Jitter /= 2; return s }},
+		{"the paths of a link share", ownQueue},
+		{"an uplink holds", ownQueue},
 	} {
 		t.Run(tt.rule, func(t *testing.T) {
 			if testing.Short() && i%3 != 0 {
@@ -104,6 +106,9 @@ func TestLiars(t *testing.T) {
 		})
 	}
 }
+
+// ownQueue gives a path a queue of its own in place of those that it shares.
+func ownQueue(_ link.Path, s link.Shape) link.Shape { return link.Shape{Rate: s.TopRate()} }
 
 func find(t *testing.T, name string) linktest.Rule {
 	for _, r := range linktest.Rules() {

@@ -63,8 +63,8 @@ type violation struct{ error }
 func Rules() []Rule {
 	var all []Rule
 	groups := [][]Rule{
-		wireRules, timeRules, chanceRules, correlationRules, rateRules, hostRateRules, evenFlowRules(), changeRules,
-		busyRules, endRules,
+		wireRules, timeRules, chanceRules, correlationRules, rateRules, hostRateRules, sharedRateRules,
+		evenFlowRules(), changeRules, busyRules, endRules,
 	}
 	for _, rules := range groups {
 		all = append(all, rules...)
@@ -107,6 +107,7 @@ type Lab struct {
 	hosts  []*host.Host
 	fabric Fabric
 	closes []func()
+	ports  uint16 // how many UDP ports Lab.flows has used
 }
 
 // fail ends the test of a rule that is broken.

@@ -1,0 +1,62 @@
+package userspace
+
+import "github.com/reckon-bench/reckon/reckon/link"
+
+// The code in this file handles the queues that regions share. Like a host's card, each is a path that has only a rate.
+
+// share puts the path behind the shared queues of its shape, and gives them their rates. It adds to drains how that
+// moves the packets which wait there.
+func (s *vswitch) share(p *path, drains map[*path]link.Drain) {
+	if p.shared == (sharedQueues{}) && p.shape.Shared == (link.Shared{}) {
+		return
+	}
+	for stage, want := range p.shape.Shared.Queues() {
+		if p.shared[stage] == nil && want.Rate > 0 {
+			p.shared[stage] = s.sharedQueue(want.Name)
+		}
+		if q := p.shared[stage]; q != nil && q.shape.Rate != want.Rate {
+			s.delaying += btoi(want.Rate > 0) - btoi(q.shape.Rate > 0)
+			drains[q] = q.reshape(link.Shape{Rate: want.Rate}, s.clock.now())
+		}
+		if want.Rate == 0 {
+			p.shared[stage] = nil
+		}
+	}
+}
+
+// sharedQueue returns the queue of that name, and makes it on first use.
+func (s *vswitch) sharedQueue(name link.Path) *path {
+	if s.shared[name] == nil {
+		s.shared[name] = newPath(name, noPort, s.seed)
+	}
+	return s.shared[name]
+}
+
+// noPort is where a shared queue leads, because each of its packets has its own destination.
+const noPort = -1
+
+// advance hands a frame to the first of the path's shared queues from that stage on, or else to the path itself.
+func (s *vswitch) advance(p *path, stage int, f []byte, arrival int64) {
+	for i := stage; i < len(p.shared); i++ {
+		if q := p.shared[i]; q != nil {
+			s.queueBefore(q, p, i+1, f, arrival)
+			return
+		}
+	}
+	s.enter(p, s.ports[p.to], f, arrival)
+}
+
+// queueBefore puts each wire packet of the frame into q, a card or a shared queue. From there it advances to that stage
+// of the path next.
+func (s *vswitch) queueBefore(q, next *path, stage int, f []byte, arrival int64) {
+	t, before := superframeOf(f), q.counters.Overflow
+	for i := range t.segments {
+		x := s.copySegments(q, t, f, i, i+1)
+		x.next = next
+		x.stage = stage
+		s.enqueue(x, arrival)
+	}
+	if dropped := q.counters.Overflow - before; dropped > 0 && arrival < s.drops.until {
+		s.drops.add(f, link.Drop{Path: next.name, Overflow: int(dropped), Of: t.segments})
+	}
+}
