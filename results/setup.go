@@ -30,6 +30,8 @@ type Setup struct {
 	// LossOrRateLimit is true if links had loss or a rate limit, also by a fault. TCP's congestion control then decides
 	// much of the result.
 	LossOrRateLimit bool `json:"loss_or_rate_limit,omitempty"`
+	// SharedRate is true if a rate from one region to another was one queue for all their hosts, also by a fault.
+	SharedRate bool `json:"shared_rate,omitempty"`
 	// LeaderRegion is where the leader was when the load began. It is absent without regions or a leader.
 	LeaderRegion string `json:"leader_region,omitempty"`
 	// FirstLeader is the node that led when the load began. It is absent without a leader.

@@ -21,10 +21,15 @@ type linkLimits struct {
 	leaderless     bool
 	patience       time.Duration         // how long an answer may take
 	usualRate      map[link.Path]float64 // what each path carried before the first fault, in bits per second
+	// usualSharedRate has the sum of those for the paths from each region to each other.
+	usualSharedRate map[link.Path]float64
 }
 
 func newLinkLimits(r *record, window faultWindow, state *faultState, patience time.Duration) linkLimits {
-	l := linkLimits{state.members, state.clients, r.Info.Leaderless, patience, map[link.Path]float64{}}
+	l := linkLimits{
+		nodes: state.members, clients: state.clients, leaderless: r.Info.Leaderless, patience: patience,
+		usualRate: map[link.Path]float64{}, usualSharedRate: map[link.Path]float64{},
+	}
 	limitsRate := func(e history.Event) bool {
 		return slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.Rate > 0 })
 	}
@@ -35,15 +40,21 @@ func newLinkLimits(r *record, window faultWindow, state *faultState, patience ti
 	if before, _ := slices.BinarySearch(samples.To, r.Since(window.FaultFrom)); before > 0 {
 		for path, kBps := range samples.Rates {
 			l.usualRate[path] = 8e3 * stats.Median(slices.Sorted(slices.Values(kBps[:before])))
+			regions := link.Path{From: r.Info.Regions[path.From], To: r.Info.Regions[path.To]}
+			l.usualSharedRate[regions] += l.usualRate[path]
 		}
 	}
 	return l
 }
 
 // isSevere reports whether the layer loses too many packets, makes a round trip longer than the patience, or leaves its
-// path less than its usual rate.
+// path or its shared queue less than the usual rate.
 func (l linkLimits) isSevere(layer history.Layer) bool {
-	isTooSlow := 0 < layer.Rate && float64(layer.Rate) < l.usualRate[link.Path{From: layer.From, To: layer.To}]
+	usual := l.usualRate[link.Path{From: layer.From, To: layer.To}]
+	if layer.FromRegion != "" {
+		usual = l.usualSharedRate[link.Path{From: layer.FromRegion, To: layer.ToRegion}]
+	}
+	isTooSlow := 0 < layer.Rate && float64(layer.Rate) < usual
 	return layer.Loss >= severeLoss || 2*layer.Delay > l.patience || isTooSlow
 }
 

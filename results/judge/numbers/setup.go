@@ -26,7 +26,7 @@ func (i Info) Setup() results.Setup {
 			delays = append(delays, human.Millis(shape.Delay))
 			s.LinkJitter = max(s.LinkJitter, human.Millis(shape.Jitter))
 			shape.Delay, shape.Jitter, shape.Distribution, shape.Correlation.Jitter = 0, 0, link.Uniform, 0
-			if shape != (link.Shape{}) {
+			if shape = shape.WithoutUplinks(); shape != (link.Shape{}) {
 				impairments[shape.String()] = true
 			}
 		}
@@ -41,6 +41,9 @@ func (i Info) Setup() results.Setup {
 			s.LinkJitter = 0
 		}
 	}
+	if uplinks := i.describeUplinks(); uplinks != "" {
+		s.Impairments = strings.TrimPrefix(s.Impairments+", "+uplinks, ", ")
+	}
 	if rate := i.ChangedFlags["host-rate"]; rate != "" {
 		s.Impairments = strings.TrimPrefix(s.Impairments+", host rate "+rate, ", ")
 	}
@@ -51,7 +54,7 @@ func (i Info) Setup() results.Setup {
 var flagsWithFields = []string{
 	"number-nodes", "failure-timeout", "balance", "tls", "auth", "payload-size", "rate", "in-flight", "host-rate",
 	"link-latency", "link-jitter", "link-loss", "link-burst", "link-rate", "link-mtu", "link-corrupt", "link-duplicate",
-	"link-reorder",
+	"link-reorder", "region-rate",
 }
 
 // describeSetup adds to Info.Setup the other changed flags, and the defaults that decided this run's result.
@@ -72,6 +75,7 @@ func describeSetup(r *record, cluster *clusterState) results.Setup {
 		shown["client-keepalive"] = idle
 	}
 	s.LossOrRateLimit, s.LockPause = links.lossOrRate, human.Millis(lockPause(r))
+	s.SharedRate = links.sharedRate
 	if r.Info.Conditions.SendBuffer > 0 {
 		s.PeakInFlight = max(s.Payload, peakBytesWithin(r.H, 2*links.delay))
 	}
@@ -92,15 +96,21 @@ func describeSetup(r *record, cluster *clusterState) results.Setup {
 // linkConditions says what any link did at any time, by the plan or by a fault.
 type linkConditions struct {
 	lossOrRate, jitter, cut bool
+	sharedRate              bool          // from one region to another; an uplink does not count
 	delay                   time.Duration // the longest, one way
 }
 
 func readLinkConditions(r *record) linkConditions {
 	c, layers := linkConditions{lossOrRate: r.Info.HostRate > 0}, r.Info.Links.Layers()
+	for _, shape := range r.Info.Links {
+		c.sharedRate = c.sharedRate || shape.Shared.Link > 0
+	}
 	for i := range r.H.Events {
 		if e := &r.H.Events[i]; e.Kind == history.Degraded {
 			layers = append(layers, e.Overlay...)
 			c.cut = c.cut || slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.Cut })
+			isShared := func(l history.Layer) bool { return l.FromRegion != "" }
+			c.sharedRate = c.sharedRate || slices.ContainsFunc(e.Overlay, isShared)
 		}
 	}
 	for _, l := range layers {

@@ -13,11 +13,14 @@ var rereadFlags = []struct{ file, reading string }{
 	{"etcd-config", "number-nodes"},
 }
 
-// Reread says which unchanged file gives run b other links or another number of nodes than run a, because another
-// version of reckon has read it. It returns "" if there is none. Both must come from Load.
+// Reread says which unchanged file or flag gives run b other links or another number of nodes than run a, because
+// another version of reckon has read it. It returns "" if there is none. Both must come from Load.
 func Reread(a, b Run) string {
 	if results.ProgramVersion(a.plan.Versions) == results.ProgramVersion(b.plan.Versions) {
 		return ""
+	}
+	if sharesFormerRate(a.Conditions().Setup, b.Conditions().Setup) {
+		return "the hosts of two regions now share the rate between them"
 	}
 	then := axesOf(*a.plan)
 	now := axesOf(*b.plan)
@@ -28,6 +31,11 @@ func Reread(a, b Run) string {
 		}
 	}
 	return ""
+}
+
+// sharesFormerRate reports whether a rate that each path may have had then is now one queue between regions.
+func sharesFormerRate(then, now results.Setup) bool {
+	return now.SharedRate && !then.SharedRate && then.LossOrRateLimit
 }
 
 // takesFromFile reports whether the file that fileFlag names has set the flag, and not the command line.

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
 
@@ -37,6 +39,29 @@ func TestOnlyAnotherReleasesReadingOfTheSameFileIsReread(t *testing.T) {
 	} {
 		if got := Reread(tc.then, tc.now); got != tc.want {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
+		}
+	}
+}
+
+func TestRateThatHostsNowShareIsReread(t *testing.T) {
+	run := func(release string, setup results.Setup) Run {
+		p := &archive.Plan{Versions: map[string]string{"reckon": release}}
+		return Run{plan: p, conditions: &conditions.Conditions{Setup: setup}}
+	}
+	perPath := results.Setup{LossOrRateLimit: true}
+	shared := results.Setup{LossOrRateLimit: true, SharedRate: true}
+	for name, tc := range map[string]struct {
+		then, now Run
+		want      bool
+	}{
+		"an upgrade":               {run("1", perPath), run("2", shared), true},
+		"a rate of each path":      {run("1", perPath), run("2", perPath), false},
+		"a later upgrade":          {run("2", shared), run("3", shared), false},
+		"a new rate":               {run("2", perPath), run("2", shared), false},
+		"a new rate in an upgrade": {run("1", results.Setup{}), run("2", shared), false},
+	} {
+		if got := Reread(tc.then, tc.now) != ""; got != tc.want {
+			t.Errorf("%s: got a new baseline: %t, want %t", name, got, tc.want)
 		}
 	}
 }
