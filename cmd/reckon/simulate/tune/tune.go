@@ -180,6 +180,9 @@ func (t *tuner) plan(p *plan.Plan) error {
 	switch {
 	case system != "etcd":
 		return fmt.Errorf("system %s: tune varies the settings of etcd: want etcd", t.args.System)
+	case slices.Contains(p.Given, "faults"):
+		return errors.New("--faults: tune only kills the leader; to compare timeouts under a timeline, give a matrix " +
+			"file your faults and failure-timeout: [1s, 2s, 5s], and run reckon matrix FILE --simulate")
 	case t.args.Fault != "leader":
 		return fmt.Errorf("fault %s: tune kills the leader: want leader", t.args.Fault)
 	case t.runs < 5:
