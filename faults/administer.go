@@ -39,6 +39,7 @@ var adminFaults = []struct {
 		name:    "replace-member",
 		summary: "remove a follower and add a new member",
 		group:   reckon.AdminFaults,
+		traits:  reckon.Procedure,
 		doc:     "a follower is lost with its data, and is removed from the cluster. A new member later joins in its place",
 		source:  "etcd's guide to replacing a failed member",
 		adminFault: adminFault{
@@ -51,6 +52,7 @@ var adminFaults = []struct {
 		name:    "add-learner",
 		summary: "replace a follower with a learner, then promote it",
 		group:   reckon.AdminFaults,
+		traits:  reckon.Procedure,
 		doc:     "as `replace-member`, but the new member joins as a learner, and votes once it has caught up",
 		source:  "etcd's guide to learners",
 		adminFault: adminFault{

@@ -20,7 +20,7 @@ func init() {
 		Name:    "defrag",
 		Summary: "defragment one node after another",
 		Group:   reckon.AdminFaults,
-		Traits:  reckon.TakesTurns,
+		Traits:  reckon.TakesTurns | reckon.Procedure,
 		Doc: "the nodes are defragmented in turn (etcdctl defrag), each only once the others answer. With a " +
 			"target, only that node is defragmented",
 		Source: "etcd's guide to maintenance; etcd-io/etcd#22425",

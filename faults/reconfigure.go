@@ -19,7 +19,7 @@ func init() {
 		Name:    "reconfigure",
 		Summary: "restart one node after another with other settings",
 		Group:   reckon.AdminFaults,
-		Traits:  reckon.Irreversible,
+		Traits:  reckon.Irreversible | reckon.TakesTurns | reckon.Procedure,
 		Doc:     "as `upgrade`, but the nodes are restarted with the settings of --to-setting",
 		Source:  "etcd's guide to tuning",
 		New: func(fs *pflag.FlagSet) reckon.Fault {

@@ -26,6 +26,7 @@ const (
 	PlainKill                       // it only kills its target, and is named after its default target
 	LeaderLink                      // it hits the link from the leader to a follower, of which one is the target
 	TargetOrEnds                    // it takes --fault-target only in place of the ends of links
+	Procedure                       // it is an operator's task, whose time is the measure "procedure time"
 )
 
 // A FaultGroup is a heading under which faults are listed, and its argument of reckon list.

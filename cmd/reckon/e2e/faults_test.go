@@ -278,6 +278,8 @@ var faultRuns = []faultRun{
 	{args: "etcd cut --fault-between n1,nodes --lease-ttl 3s", flags: sessions, load: "uniform,lease",
 		nodes: 3, injections: 1, want: []effect{endsSessions}},
 	{args: "etcd shape --fault-between leader,follower --fault-latency 50ms", nodes: 3, injections: 1, want: []effect{answers}},
+	{args: "etcd shape --wan-regions a,b,b --link-rate 20mbit --fault-between a,b --fault-rate 5mbit", topology: "wan",
+		nodes: 3, injections: 1, want: []effect{keeps, answers}},
 	{args: "etcd move-leader", nodes: 3, injections: 1, want: []effect{unseats, answers}},
 	{args: "etcd partial-partition", flags: brief, nodes: 3, injections: 1, want: []effect{keeps, answers}},
 	{args: "etcd partial-partition --cut reset", nodes: 5, injections: 1, want: []effect{answers}},
@@ -358,6 +360,7 @@ func runFault(t *testing.T, b faultRun) {
 			t.Errorf("%s: the injection or its heal was not observed: %s", k.Name, k.Missed)
 		}
 	}
+	checkProcedureTime(t, s)
 	for _, e := range b.want {
 		if why := e.seen(s); why != "" {
 			t.Errorf("%s: want that it %s; %s", b.args, e.name, why)

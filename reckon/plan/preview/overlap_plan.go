@@ -59,3 +59,9 @@ func TargetsAll(p *plan.Plan, s plan.Injection) bool {
 	target := targetOf(p, s)
 	return trait.Has(s.Fault, reckon.HitsAll) || (target == "all" && !trait.Has(s.Fault, reckon.TakesTurns))
 }
+
+// IsTurn reports whether the injection is one of a series that takes every node in turn.
+func IsTurn(p *plan.Plan, s plan.Injection) bool {
+	target := targetOf(p, s)
+	return trait.Has(s.Fault, reckon.TakesTurns) && (target == "" || target == "all")
+}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/plan/trait"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -14,6 +16,8 @@ func redefinedIn19(m Measure, o Outcome) bool {
 		return o.FaultFrom != nil && missedSLOAtAll(o)
 	case m.Name == rejoin:
 		return mayMeetFaultInRejoin(o)
+	case m.Name == ProcedureTime:
+		return slices.ContainsFunc(o.Injections, isProcedure)
 	case m.Name == NodeOutage:
 		return false
 	case m.IsOutage(), m.selector.Label == results.ByFault: // an injection counts until its outages end
@@ -23,6 +27,8 @@ func redefinedIn19(m Measure, o Outcome) bool {
 	}
 	return false
 }
+
+func isProcedure(k results.Injection) bool { return trait.Has(k.Fault, reckon.Procedure) }
 
 func missedSLOAtAll(o Outcome) bool {
 	if o.Degradation == nil || o.Degradation.WithinSLO.All == nil {

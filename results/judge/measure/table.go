@@ -15,7 +15,8 @@ var all = slices.Concat(
 	group("SLO", withinSLO()), group("latency", latencies()),
 	group("latency of all operations", latenciesOfAll()),
 	group("operations", slices.Concat(rates(), operations, leaderChanges())),
-	group("watches", watching), group("workers", workers()), group("nodes", nodes), group("Kubernetes", kubernetes),
+	group("watches", watching), group("workers", workers()), group("nodes", slices.Concat(nodes, procedures)),
+	group("Kubernetes", kubernetes),
 	group("application", application), group("network", needing("emulated links", network)),
 	group("bottlenecks", slices.Concat(linksAlone(), excess(), bottlenecks)),
 )

@@ -74,6 +74,7 @@ type Planned struct {
 	Continues   bool   // as in reckon.Strike
 	Queue       string // as in plan.Injection
 	AllNodes    bool   // as in results.Injection
+	IsTurn      bool   // it is one of a series that takes every node in turn
 
 	ShortGrace time.Duration // as in reckon.Strike
 }

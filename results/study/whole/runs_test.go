@@ -120,7 +120,8 @@ func simulate(t *testing.T, scene string) run {
 	return r
 }
 
-// addUnsimulated adds workers, an application, a control plane and the nodes' metrics. They wait if the store does.
+// addUnsimulated adds workers, an application, a control plane, a procedure and the nodes' metrics. They wait if the
+// store does.
 func addUnsimulated(s *results.Summary) {
 	isDown := s.Findings.EndsInOutage()
 	took := &results.PassTime{P50: 400}
@@ -138,6 +139,7 @@ func addUnsimulated(s *results.Summary) {
 		StillUnregistered: isDown, Rules: []results.AppRule{{Name: "updates", Outcome: "kept"}}, UpdateDelay: 2700,
 	}
 	s.Kubernetes = &results.Kubernetes{}
+	s.Procedure = &results.Procedure{Fault: "reconfigure", Took: 2900, Unfinished: isDown}
 	s.Resources = &results.Resources{
 		PeakMemory: new(64e6), CPUTime: new(2500.0), Database: new(3.5e6), FsyncP99: new(7.5), LateHeartbeats: new(2.0),
 	}
