@@ -5,6 +5,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,6 +55,10 @@ func simulateSites(t *testing.T, line string, isBroken bool) (*history.History, 
 	}
 	if err := s.Carry(); err != nil {
 		t.Fatal(err)
+	}
+	if isBroken { // the simulator also compares the shapes of a fault, but only the bytes give a real fabric away
+		isMiss := func(e history.Event) bool { return e.Kind == history.Missed }
+		s.History.Events = slices.DeleteFunc(s.History.Events, isMiss)
 	}
 	return &s.History, judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, s.Verdicts(t.Context()))
 }
