@@ -68,7 +68,7 @@ func TestBottleneckIsShown(t *testing.T) {
 		},
 		{
 			"paths of a WAN", "wan uniform none --leader n2 --link-rate 2mbit" + patient + writes + "3000",
-			linkRow, "on n2>n", false,
+			linkRow, "on [data centre 2]>[", false,
 		},
 
 		{

@@ -95,7 +95,7 @@ var variedFaults = []faultStory{
 	{
 		fault: "detach-follower", headline: "No outage", never: allAnswered,
 		flags: []string{"link-loss=0.1", "link-jitter=2ms", "link-rate=100mbit", "failure-timeout=2s"},
-		rows:  []string{"one way, jitter 2.00 ms, loss 0.1%, rate 100 Mbit/s, election timeout 2.00 s, 100 ops/s"},
+		rows:  []string{"one way, jitter 2.00 ms, loss 0.1%, shared rate 100 Mbit/s, election timeout 2.00 s, 100 ops/s"},
 	},
 }
 

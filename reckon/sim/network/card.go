@@ -39,8 +39,8 @@ type rateQueue struct {
 	free    time.Duration // when it has sent what is queued
 }
 
-// hasRoom reports whether a packet fits. A message outside a stream may be larger than the queue, so only its first wire
-// packet must fit.
+// hasRoom reports whether a packet fits. A message outside a stream may be larger than the queue, so only its first
+// wire packet must fit.
 func (q *rateQueue) hasRoom(now time.Duration, size int, rate uint64) bool {
 	return q.waiting.HasRoom(now, min(size, mtu), rate)
 }
