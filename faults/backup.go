@@ -16,6 +16,7 @@ func init() {
 	register(reckon.Word[reckon.Fault]{
 		Name:    "backup",
 		Summary: "stream a snapshot from a follower to a client",
+		Traits:  reckon.Procedure,
 		Group:   reckon.AdminFaults,
 		Doc: "a follower streams a snapshot over the links to a client host (etcdctl snapshot save), and reckon " +
 			"checks its contents. The fault lasts until the snapshot has arrived",

@@ -89,5 +89,6 @@ func (t task) backupArrival(to string, bytes int64, took time.Duration, err erro
 	} else {
 		seen += ", with the size and the hash that " + t.m.Name + " stated"
 	}
-	return history.NewVerified(t.injection.Number(), history.EndHealed, t.m.Name, seen).WithBackup(isDamaged), nil
+	arrival := history.NewVerified(t.injection.Number(), history.EndHealed, t.m.Name, seen)
+	return arrival.WithBackup(isDamaged).WithWork(took), nil
 }

@@ -33,9 +33,11 @@ func (t task) defragment(ctx context.Context, system admin.System) (string, undo
 	ended := make(chan struct{})
 	var requestErr error
 	var reclaimed history.Reclaimed
+	var took time.Duration
 	go func() {
 		defer close(ended)
 		requestErr = system.Defragment(requestCtx, t.m, dial)
+		took = time.Since(start)
 		if after, ok := t.space(requestCtx); ok && measured { // at once, before the load fills the file again
 			reclaimed.Bytes = new(max(0, spaceBefore.Bytes-after.Bytes))
 		}
@@ -69,7 +71,9 @@ func (t task) defragment(ctx context.Context, system admin.System) (string, undo
 			return fmt.Errorf("defragment %s: it counts %d defragmentations after %d (%v)",
 				t.m.Name, current, before, err)
 		}
-		t.recordReclaimed("it has rewritten its database, by its own count", reclaimed)
+		const seen = "it has rewritten its database, by its own count"
+		done := history.NewVerified(t.injection.Number(), history.EndHealed, t.m.Name, seen)
+		t.Event(done.WithReclaimed(reclaimed).WithWork(took))
 		return nil
 	}, nil
 }
