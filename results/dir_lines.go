@@ -11,14 +11,15 @@ import (
 
 // recordFiles are the files whose lines a summary counts.
 var recordFiles = []string{
-	EventsFile, OpsFile, PassesFile, ChangesFile, WatchesFile, answers.File,
+	EventsFile, OpsFile, PassesFile, ChangesFile, WatchesFile, answers.File, APIFile,
 }
 
-// CountLines returns the number of lines of each file of the run's record. It omits a file that cannot be read.
+// CountLines returns the number of lines of each file of the run's record. It omits a file that cannot be read,
+// and APIFile from the runs that have none.
 func CountLines(dir *Dir) map[string]int {
 	lines := map[string]int{}
 	for _, name := range recordFiles {
-		if n, ok := countLines(dir.Path(name)); ok {
+		if n, ok := countLines(dir.Path(name)); ok && (n > 0 || name != APIFile) {
 			lines[name] = n
 		}
 	}

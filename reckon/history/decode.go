@@ -59,7 +59,7 @@ func (d *opDecoder) fastOp(line []byte, o *Op) bool {
 		case "outcome":
 			outcome = readEnum(&r, &o.Outcome, OK, Failed, Unknown)
 		case "verb":
-			readEnum(&r, &o.Verb, Data, Grant, KeepAlive, Revoke)
+			readEnum(&r, &o.Verb, Data, Grant, KeepAlive, Revoke, API)
 		case "client":
 			o.Client = r.internedText()
 		case "key":

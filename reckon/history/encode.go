@@ -176,7 +176,7 @@ func (o *Op) UnmarshalJSON(b []byte) error {
 	o.Stage, stageOK = parseEnum(j.Stage, Load, Preload, Final, Probing, Retry)
 	o.Kind, kindOK = parseEnum(j.Kind, Read, Write)
 	o.Outcome, outcomeOK = parseEnum(j.Outcome, Unknown, OK, Failed)
-	o.Verb, verbOK = parseEnum(cmp.Or(j.Verb, Data.String()), Data, Grant, KeepAlive, Revoke)
+	o.Verb, verbOK = parseEnum(cmp.Or(j.Verb, Data.String()), Data, Grant, KeepAlive, Revoke, API)
 	switch {
 	case !stageOK:
 		return fmt.Errorf("operation: unknown stage %s", j.Stage)

@@ -11,6 +11,8 @@ type Recorder interface {
 	Ops(lines []byte) error
 	// Notices appends whole lines of notices of watch streams, encoded like operations.
 	Notices(lines []byte) error
+	// API appends a whole line of the record of the workload api.
+	API(line []byte) error
 	Event(e Event) error
 	Change(c Change) error
 	Pass(p Pass) error

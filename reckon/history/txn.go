@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A Verb distinguishes operations on keys from the operations on leases.
+// A Verb distinguishes operations on keys from the operations on leases, and from those of the workload api.
 type Verb uint8
 
 const (
@@ -19,6 +19,8 @@ const (
 	KeepAlive
 	// Revoke ends the lease, and deletes its keys.
 	Revoke
+	// API is a request of the workload api. Key names it, and a record of its own has the request and the answer.
+	API
 )
 
 func (v Verb) String() string {
@@ -31,6 +33,8 @@ func (v Verb) String() string {
 		return "keep-alive"
 	case Revoke:
 		return "revoke"
+	case API:
+		return "api"
 	}
 	return fmt.Sprintf("Verb(%d)", uint8(v))
 }

@@ -352,6 +352,8 @@ func (d *opDecoder) fastChange(line []byte, c *Change) bool {
 			c.Deleted = r.boolean()
 		case "member":
 			c.Member = r.internedText()
+		case "lease":
+			c.Lease = r.number()
 		default:
 			r.bad = true
 		}

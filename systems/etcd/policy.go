@@ -30,7 +30,10 @@ var _ reckon.PolicyDialer = (*etcd)(nil)
 func (e *etcd) DialWithPolicy(
 	_ context.Context, members []reckon.Member, dial reckon.Dial, policy reckon.ClientPolicy,
 ) (reckon.Client, error) {
-	var options []grpc.DialOption
+	return e.client(members, dial, policyOptions(policy)...)
+}
+
+func policyOptions(policy reckon.ClientPolicy) (options []grpc.DialOption) {
 	if config, ok := serviceConfigs[policy.Balance]; ok {
 		options = append(options, grpc.WithDisableServiceConfig(), grpc.WithDefaultServiceConfig(config))
 	}
@@ -38,7 +41,7 @@ func (e *etcd) DialWithPolicy(
 	if retry || policy.RequireLeader == reckon.RequireLeaderYes {
 		options = append(options, grpc.WithChainUnaryInterceptor(requireLeader(retry)))
 	}
-	return e.client(members, dial, options...)
+	return options
 }
 
 // loadKey marks the context of an operation of the load.

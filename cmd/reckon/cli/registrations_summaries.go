@@ -22,6 +22,7 @@ var summaries = map[string]map[string]string{
 		"wan":    "one data centre per node, with local clients",
 	},
 	"workload": {
+		"api":           "random requests from etcd's whole API",
 		"app":           "your own application on each client host",
 		"append":        "transactions that append to lists, as in Jepsen",
 		"control-plane": "a real Kubernetes control plane and its clients",

@@ -75,7 +75,7 @@ func newExport() *cobra.Command {
 
 // recordedRun prepares the run in the directory for export. With all, that includes operations outside the load.
 func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
-	unneeded := []string{results.ChangesFile, results.PassesFile, answers.File, results.PlanName}
+	unneeded := []string{results.ChangesFile, results.PassesFile, answers.File, results.APIFile, results.PlanName}
 	if err := results.CheckRecord(dir, unneeded...); err != nil {
 		fmt.Fprintln(os.Stderr, "warning: the export may lack a part of the run, because", err)
 	}

@@ -14,11 +14,13 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
+	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 )
 
@@ -90,6 +92,9 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	}
 	if p.Setting.HasTrees {
 		fmt.Fprintf(out, "  %s\n", answers.CheckName)
+	}
+	if judge.HasAPICheck(p) {
+		fmt.Fprintf(out, "  %s\n", check.KindAPI)
 	}
 	return nil
 }

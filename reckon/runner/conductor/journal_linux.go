@@ -72,6 +72,9 @@ func (j *Journal) Notices(lines []byte) {
 	j.noteError(j.Recorder.Notices(lines))
 }
 
+// API records a line of the workload api that a load driver has encoded.
+func (j *Journal) API(line []byte) { j.noteError(j.Recorder.API(line)) }
+
 // Op records one operation.
 func (j *Journal) Op(op reckon.Op) {
 	j.ops.Add(1)

@@ -110,6 +110,9 @@ func serveCommands(
 	d := newDriver(p, j, members, client, out)
 	d.dial = dial
 	d.cutShort = run.Done()
+	if err := d.dialAPI(); err != nil {
+		return err
+	}
 	defer func() {
 		if d.external != nil {
 			d.external.Close()
@@ -202,7 +205,8 @@ type driver struct {
 	job     job
 	members []reckon.Member // the members that the client uses
 	client  reckon.Client
-	dial    reckon.Dial // connects to members
+	api     reckon.Client // of the workload api; nil without it
+	dial    reckon.Dial   // connects to members
 	clock   *clock.Monotonic
 	out     *lineWriter
 
@@ -289,8 +293,10 @@ func (d *driver) sendLoad(ctx context.Context, start time.Duration) Report {
 	if d.external != nil {
 		return newReport(d.external.Offer(ctx, start))
 	}
+	client, done := d.loadClient()
+	defer done()
 	g := load.NewGenerator(load.Config{
-		Name: d.job.name(), Client: d.client, Clock: d.clock, Wait: clock.Waiter(d.clock), Record: d.record,
+		Name: d.job.name(), Client: client, Clock: d.clock, Wait: clock.Waiter(d.clock), Record: d.record,
 		Timeout: d.job.Setting.OpTimeout, InFlight: plan.MaxInFlight,
 		Index: d.job.Client, Clients: len(d.job.Setting.Clients), Processes: &d.processes,
 		Failover: plan.KeepAliveFailoverOf(d.job.Setting),

@@ -30,6 +30,8 @@ type Sink interface {
 	Ops(lines []byte)
 	// Notices receives whole lines of encoded notices of watch streams.
 	Notices(lines []byte)
+	// API receives a whole line of the record of the workload api.
+	API(line []byte)
 	Progress(load.Progress)
 	Event(history.Event)
 	// Answered receives the outcome of a client's operation that was sent through one member.
@@ -326,8 +328,13 @@ func readLine(r *bufio.Reader) ([]byte, error) {
 	return append(line, rest...), err
 }
 
-// handleControlLine passes progress and answers to the sink, and queues any other line for expect.
+// handleControlLine passes progress, answers and the workload api's lines to the sink. It queues any other line for
+// expect.
 func (d *driverConn) handleControlLine(line string) {
+	if rest, ok := strings.CutPrefix(line, apiMark); ok {
+		d.sink.API([]byte(rest + "\n"))
+		return
+	}
 	if rest, ok := strings.CutPrefix(line, "progress "); ok {
 		var p load.Progress
 		if json.Unmarshal([]byte(rest), &p) == nil { // a lost progress line only affects the display

@@ -7,6 +7,7 @@
 //	-> preload             <- preloaded
 //	-> load NANOSECONDS    <- operations, one JSON object a line, and progress lines
 //	                       <- notices of watch streams, likewise, each after a noticeMark
+//	                       <- lines of the record of the workload api, each after an apiMark
 //	                       <- done {report}
 //	-> stop                   (ends a load early)
 //	-> settle                 (asks members whether they serve, whatever went through them)

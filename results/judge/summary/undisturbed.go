@@ -23,7 +23,7 @@ type restKind struct {
 // undisturbedOutcome returns the outcome of the run without the times that can excuse. It is empty if steady work
 // leaves no time. It streams the record itself, so the result does not depend on how the run is judged.
 func undisturbedOutcome(dir *results.Dir, s results.Summary, kind restKind) (o measure.Outcome, err error) {
-	if err := results.CheckRecord(dir, answers.File); err != nil {
+	if err := results.CheckRecord(dir, answers.File, results.APIFile); err != nil {
 		return o, err
 	}
 	p, file, err := dir.Plan()

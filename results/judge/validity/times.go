@@ -186,7 +186,9 @@ func extendedFieldError(o *history.Op) string {
 	switch {
 	case o.Stage != history.Load && o.Stage != history.Retry && !plain:
 		return "is no plain read or write, which is all that there is besides the load"
-	case o.Verb != history.Data && !isWellFormedLeaseOp(o):
+	case o.Verb == history.API && !isWellFormedAPIOp(o):
+		return "is a request of the workload api, and has fields that belong to another operation"
+	case o.Verb != history.Data && o.Verb != history.API && !isWellFormedLeaseOp(o):
 		return "is about a lease, and has more or less than one"
 	case o.Txn != nil && !isWellFormedTxnOp(o):
 		return "is a transaction, and has fields that belong to another operation"
@@ -201,6 +203,13 @@ func extendedFieldError(o *history.Op) string {
 func isWellFormedLeaseOp(o *history.Op) bool {
 	hasDataFields := o.Txn != nil || o.Revision != 0 || (o.Key != "" && o.Verb != history.Grant)
 	return o.Kind == history.Write && o.Lease != 0 && !hasDataFields
+}
+
+// isWellFormedAPIOp reports whether a request of the workload api has its name, and no part of a request or an answer.
+func isWellFormedAPIOp(o *history.Op) bool {
+	hasRequest := o.Txn != nil || o.Value != "" || o.Lease != 0 || o.Delete
+	hasAnswer := o.Revision != 0 || o.Version != 0
+	return o.Key != "" && !hasRequest && !hasAnswer
 }
 
 // isWellFormedTxnOp reports whether a transaction has no fields of single-key operations, has a result only if it was
@@ -263,7 +272,7 @@ func leaseFieldError(o *history.Op) string {
 // storeRevisionError returns what is wrong with the store's revision and the key's creation revision, or "". recorded
 // says whether the recording has these fields. It applies to stores with global revisions.
 func storeRevisionError(o *history.Op, recorded bool) string {
-	needsStore := recorded && o.Outcome == history.OK
+	needsStore := recorded && o.Outcome == history.OK && o.Verb != history.API // its own record has the revision
 	needsCreated := needsStore && o.Kind == history.Read && o.Version != 0
 	switch {
 	case (o.Store != 0) != needsStore || (needsStore && o.Store < o.Revision):

@@ -63,6 +63,8 @@ func noRegister(o *history.Op) string {
 	switch {
 	case o.Txn != nil:
 		return "transactions"
+	case o.Verb == history.API:
+		return "requests of the workload api"
 	case o.Verb != history.Data || o.Lease != 0:
 		return "keys with a lease"
 	case o.Lock != "":

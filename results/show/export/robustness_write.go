@@ -53,6 +53,8 @@ func operationOf(o *history.Op) (out operation, err error) {
 	out = operation{ClientID: o.Process + 1, Call: int64(o.Call + shift), Return: int64(max(o.Return-1, o.Call+1) + shift)}
 	t := o.Txn
 	switch {
+	case o.Verb == history.API:
+		return out, fmt.Errorf("etcd's model does not have the requests of the workload api")
 	case o.Verb != history.Data || o.Lease != 0:
 		return out, fmt.Errorf("etcd's model does not have leases that expire")
 	case o.Lock != "":

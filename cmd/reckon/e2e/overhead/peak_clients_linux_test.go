@@ -150,6 +150,7 @@ func (r *recorder) Ops(lines []byte) {
 	}
 }
 
+func (*recorder) API([]byte)                   {}
 func (*recorder) Notices([]byte)               {}
 func (*recorder) Progress(runload.Progress)    {}
 func (*recorder) Event(history.Event)          {}
