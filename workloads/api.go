@@ -58,7 +58,7 @@ var largeSteps = []struct {
 }{
 	{etcdapi.LargePut, 1000 * time.Millisecond}, {etcdapi.LargePut, 1100 * time.Millisecond},
 	{etcdapi.LargePut, 1200 * time.Millisecond}, {etcdapi.LargePut, 1300 * time.Millisecond},
-	{etcdapi.LargeWatch, 1600 * time.Millisecond},
+	{etcdapi.LargeWatch, 2500 * time.Millisecond},
 }
 
 func deviationNames() (names []string) {

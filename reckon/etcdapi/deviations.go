@@ -12,8 +12,6 @@ type Deviation struct {
 	// Since is the first minor version that has it, or "" for all. Mended is the first version that does not, or "" if
 	// there is none yet.
 	Since, Mended string
-	// Requests describes the requests that show it.
-	Requests string
 }
 
 // The names of the known deviations.
@@ -26,11 +24,10 @@ const (
 
 // Deviations lists the known deviations. docs/tasks/load.md describes them.
 var Deviations = []Deviation{
-	{Name: KeysOnlyLease, Since: "3.7", Requests: "keys_only reads of keys with a lease"}, // etcd issue 22209
-	{Name: UnorderedLimit, Requests: "limited or streamed reads with a sort target and no order"},
-	{Name: NegativeRevision, Requests: "reads of a negative revision in a transaction"},
-	// etcd issue 18667
-	{Name: PastReadInWrite, Mended: "3.7", Requests: "reads of a given revision in a writing transaction"},
+	{Name: KeysOnlyLease, Since: "3.7"}, // etcd issue 22209
+	{Name: UnorderedLimit},
+	{Name: NegativeRevision},               // etcd issue 13871
+	{Name: PastReadInWrite, Mended: "3.7"}, // etcd issue 18667
 }
 
 // Avoided returns the names of the deviations that one of the versions has, except those in sent.

@@ -21,12 +21,12 @@ var optionalInterfaces = map[string]string{
 		reckon.Versioner reckon.Initializer reckon.Historian reckon.Hasher reckon.MetricsReader reckon.LeadershipMover
 		reckon.PolicyDialer reckon.ToolProvider admin.System admin.Compactor admin.TLSSystem admin.MetricQuerier
 		admin.Bootstrapper admin.Prefiller admin.StartupLogReader external.System worker.ChangeConverter
-		apprecord.Store plan.StandInChooser plan.CommandRunner world.Simulable`,
+		apprecord.Store plan.StandInChooser plan.CommandRunner world.Simulable etcdapi.Dialer`,
 	"reckon.Client":   `reckon.Watcher reckon.DurableClient`,
 	"reckon.Topology": `reckon.Requirer reckon.Noter reckon.Warner plan.Contradicted`,
 	"reckon.Workload": `reckon.Describer reckon.Validator reckon.Preparer reckon.Noter reckon.Warner reckon.Preloader
 		reckon.FinalReader reckon.WatchStarter worker.Launcher worker.TreeSizer worker.Frontend apprecord.Workload
-		apprecord.Observed plan.VersionedLoad plan.CommandRunner`,
+		apprecord.Observed plan.VersionedLoad plan.CommandRunner etcdapi.Workload`,
 	"reckon.Fault": `reckon.Describer reckon.Validator reckon.Requirer reckon.Noter reckon.Warner reckon.SelfHealing
 		reckon.Targeter reckon.Trialer plan.Timeline plan.InjectionCounter plan.FlagSharer plan.CompositeFault`,
 	"reckon.Cluster": `admin.Cluster worker.Cluster worker.GenerateWatcher apprecord.ServiceLocator`,

@@ -1,0 +1,46 @@
+package workloads
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/etcdapi"
+)
+
+func TestAPIPlansEveryKindAndFewLargeValues(t *testing.T) {
+	s := reckon.Setting{Clients: []string{"c1", "c2"}, Duration: 2 * time.Minute}
+	kinds, names := map[etcdapi.Kind]int{}, map[string]bool{}
+	for client := range s.Clients {
+		for op := range (&apiWorkload{rate: 50}).Ops(s, client, rand.New(rand.NewPCG(1, uint64(client)))) {
+			if op.Due >= s.Duration {
+				break
+			}
+			kinds[etcdapi.KindOf(op.Key)]++
+			names[op.Key] = true
+		}
+	}
+	if len(names) != 6000 {
+		t.Errorf("got %d different names of requests, want 6000", len(names))
+	}
+	for _, share := range apiMix {
+		if got, want := kinds[share.kind], 60*share.percent; got < want/2 || got > want*2 {
+			t.Errorf("got %d requests of the kind %s, want about %d", got, share.kind, want)
+		}
+	}
+	for kind, want := range map[etcdapi.Kind]int{etcdapi.LargePut: 8, etcdapi.LargeWatch: 2} {
+		if kinds[kind] != want {
+			t.Errorf("got %d requests of the kind %s, want %d", kinds[kind], kind, want)
+		}
+	}
+}
+
+func TestAPIRefusesAClusterThatOthersUse(t *testing.T) {
+	const want = "needs a cluster of its own"
+	err := (&apiWorkload{rate: 50}).Validate(reckon.Setting{Shared: true})
+	if err == nil || !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("got the error %v, want %q", err, want)
+	}
+}
