@@ -90,7 +90,7 @@ var _ reckon.Validator = (*apiWorkload)(nil)
 func (w *apiWorkload) Validate(s reckon.Setting) error {
 	switch {
 	case s.Simulated:
-		return errors.New("cannot be simulated, because the simulator has only a part of etcd's API; use mixed or watch")
+		return errors.New("cannot be simulated, as the simulator has only a part of etcd's API; use mixed or watch")
 	case s.Shared:
 		return errors.New("needs a cluster of its own, whose whole history reckon can read; use mixed or watch")
 	case !(w.rate > 0 && w.rate <= 1e6):
@@ -98,7 +98,8 @@ func (w *apiWorkload) Validate(s reckon.Setting) error {
 	}
 	for _, name := range w.SentDeviations() {
 		if !slices.Contains(deviationNames(), name) && !s.Recorded {
-			return fmt.Errorf("--send-deviations %s: want all, or some of %s", name, strings.Join(deviationNames(), ", "))
+			return fmt.Errorf("--send-deviations %s: want all, or some of %s", name,
+				strings.Join(deviationNames(), ", "))
 		}
 	}
 	return nil

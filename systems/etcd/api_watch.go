@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// maxHeldStreams is how many streams of a client only receive at one time. Further ones end at once, so that the events
-	// do not grow with the square of the rate.
+	// maxHeldStreams is how many streams of a client only receive at one time. Further ones end at once, so that the
+	// events do not grow with the square of the rate.
 	maxHeldStreams = 4
-	// progressAttempts is how often a stream asks for a progress notification. etcd sends none while a watch is behind or
-	// ahead, or if none is left.
+	// progressAttempts is how often a stream asks for a progress notification. etcd sends none while a watch is behind
+	// or ahead, or if none is left.
 	progressAttempts = 4
 )
 
@@ -33,8 +33,8 @@ type apiStream struct {
 	hasProgress bool
 }
 
-// startStream opens a stream and creates the script's watches, which ctx limits. It returns the node, if it reached one.
-// The rest of the script runs in the background, and then records the stream.
+// startStream opens a stream and creates the script's watches, which ctx limits. It returns the node, if it reached
+// one. The rest of the script runs in the background, and then records the stream.
 func (c *apiClient) startStream(ctx context.Context, name string, script draw.Script) (node string, err error) {
 	trace := new(callTrace)
 	streamCtx, cancel := context.WithCancel(context.WithValue(c.open, traceKey{}, trace))

@@ -1,7 +1,7 @@
 // Package draw makes random requests from the whole of etcd's services KV, Lease and Watch.
 //
-// The requests meet on a few keys. Their revisions and versions lie within one of those that the client has seen, because
-// that is where comparisons go wrong.
+// The requests meet on a few keys. Their revisions and versions lie within one of those that the client has seen,
+// because that is where comparisons go wrong.
 package draw
 
 import (

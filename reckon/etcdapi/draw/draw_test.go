@@ -114,7 +114,8 @@ func TestEveryMethodAndFieldIsDrawn(t *testing.T) {
 	}
 	for name := range declared {
 		if reason, isListed := notDrawn[name]; sent[name] == isListed {
-			t.Errorf("%s: drawn is %t, and its reason in notDrawn is %q; want exactly one of them", name, sent[name], reason)
+			t.Errorf("%s: drawn is %t, and its reason in notDrawn is %q; want exactly one of them", name, sent[name],
+				reason)
 		}
 	}
 }

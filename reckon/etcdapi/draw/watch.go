@@ -23,8 +23,8 @@ const (
 type Script struct {
 	Creations []*pb.WatchRequest
 	Hold      time.Duration
-	// Ending cancels some watches. Its last request is a creation that must be refused. etcd answers both in order, so that
-	// refusal shows that no answer is still to come.
+	// Ending cancels some watches. Its last request is a creation that must be refused. etcd answers both in order, so
+	// that refusal shows that no answer is still to come.
 	Ending   []*pb.WatchRequest
 	Progress *pb.WatchRequest
 }
@@ -54,7 +54,8 @@ func (s *Source) Script(kind etcdapi.Kind, rng *rand.Rand) Script {
 				&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CancelRequest{CancelRequest: cancel}})
 		}
 	}
-	script.Ending = append(script.Ending, creation(&pb.WatchCreateRequest{Key: s.key(1), RangeEnd: s.key(s.rng.IntN(2))}))
+	script.Ending = append(script.Ending,
+		creation(&pb.WatchCreateRequest{Key: s.key(1), RangeEnd: s.key(s.rng.IntN(2))}))
 	return script
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/etcdapi"
 )
 
-// unexplainedChange returns a violation for the first revision that no answer has claimed, and that neither the end of a
-// lease nor an unconfirmed write explains.
+// unexplainedChange returns a violation for the first revision that no answer has claimed, and that neither the end of
+// a lease nor an unconfirmed write explains.
 func (c *checker) unexplainedChange() *violation {
 	m := c.newMatching()
 	for i := 1; i < len(c.store.steps); i++ {

@@ -97,8 +97,8 @@ func (e *execution) put(r *pb.PutRequest, got proto.Message) *pb.PutResponse {
 		e.leases = append(e.leases, r.Lease)
 	}
 	kv := &mvccpb.KeyValue{
-		Key: r.Key, Value: r.Value, Lease: r.Lease,
-		CreateRevision: cmp.Or(old.GetCreateRevision(), e.base+1), ModRevision: e.base + 1, Version: old.GetVersion() + 1,
+		Key: r.Key, Value: r.Value, Lease: r.Lease, Version: old.GetVersion() + 1,
+		CreateRevision: cmp.Or(old.GetCreateRevision(), e.base+1), ModRevision: e.base + 1,
 	}
 	if r.IgnoreValue {
 		kv.Value = old.GetValue()

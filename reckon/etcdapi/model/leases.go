@@ -84,7 +84,8 @@ func (c *checker) checkRevocation(x *etcdapi.Exchange, id int64, e *epoch) *viol
 	}
 	revision := etcdapi.HeaderOf(x.Response).GetRevision()
 	if left := c.store.stateAt(revision).withLease(id); len(left) > 0 {
-		return wrongField(x, "header.revision", revision, fmt.Sprintf("a revision without the lease's key %s", left[0].Key))
+		return wrongField(x, "header.revision", revision,
+			fmt.Sprintf("a revision without the lease's key %s", left[0].Key))
 	}
 	return nil
 }
@@ -125,7 +126,8 @@ func (c *checker) checkTimeToLive(x *etcdapi.Exchange, r *pb.LeaseTimeToLiveRequ
 	}
 	remaining := int64((l.firstGrant() + l.shortestLife() - x.Return) / time.Second)
 	// A new leader adds an election timeout to every lease.
-	added := int64(math.Ceil(c.in.ElectionTimeout.Seconds())) + int64(len(c.leases)+c.in.OtherLeases)/leasesEndedPerSecond
+	added := int64(math.Ceil(c.in.ElectionTimeout.Seconds()))
+	added += int64(len(c.leases)+c.in.OtherLeases) / leasesEndedPerSecond
 	v := cmp.Or(
 		c.checkGrantedTTL(x, "grantedTTL", got.GrantedTTL, l),
 		checkBounds(x, "TTL", got.TTL, remaining, got.GrantedTTL+added),
@@ -161,7 +163,8 @@ func (c *checker) checkLeasedKeys(x *etcdapi.Exchange, got *pb.LeaseTimeToLiveRe
 	return nil
 }
 
-// hadLease reports whether the key had the lease after one of the steps. It begins with the last, which is the likeliest.
+// hadLease reports whether the key had the lease after one of the steps. It begins with the last, which is the
+// likeliest.
 func hadLease(steps []step, key []byte, id int64) bool {
 	for _, s := range slices.Backward(steps) {
 		if s.state.get(key).GetLease() == id {
@@ -209,7 +212,9 @@ func (c *checker) indexGrants() {
 			}
 		}
 	}
-	slices.SortFunc(c.grants, func(a, b grantTime) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.id, b.id)) })
+	slices.SortFunc(c.grants, func(a, b grantTime) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.id, b.id))
+	})
 }
 
 // recentGrants returns the grants before the call that are not all old enough to have expired.

@@ -78,23 +78,25 @@ func (l lease) mayExist(x *etcdapi.Exchange, e *epoch) bool {
 // mustExist reports whether the lease certainly existed throughout the call. Renewals do not count: the workload lease
 // checks what they guarantee.
 func (l lease) mustExist(x *etcdapi.Exchange, e *epoch) bool {
-	return slices.ContainsFunc(l.grants, func(g leaseRequest) bool {
+	return !l.mayExpireBy(x.Return) && slices.ContainsFunc(l.grants, func(g leaseRequest) bool {
 		isGranted := g.epoch == e && g.ret < x.Call
-		mayHaveExpired := x.Return >= g.call+l.shortestLife()
 		mayEndIt := func(r leaseRequest) bool { return !r.isRefused && r.call <= x.Return && r.ret >= g.call }
-		return isGranted && !mayHaveExpired && !slices.ContainsFunc(l.revocations, mayEndIt)
+		return isGranted && !slices.ContainsFunc(l.revocations, mayEndIt)
 	})
 }
 
+// mayExpireBy reports whether the lease can have expired by the time. It counts from the first grant, because a leader
+// may propose an expiry twice, and so end a later grant of the ID.
+func (l lease) mayExpireBy(at time.Duration) bool { return l.firstGrant() <= at-l.shortestLife() }
+
 // mayEndBy reports whether the lease can have expired or been revoked by the time.
 func (l lease) mayEndBy(at time.Duration) bool {
-	mayHaveExpired := l.firstGrant() <= at-l.shortestLife()
 	mayEndIt := func(r leaseRequest) bool { return !r.isRefused && r.call <= at }
-	return mayHaveExpired || slices.ContainsFunc(l.revocations, mayEndIt)
+	return l.mayExpireBy(at) || slices.ContainsFunc(l.revocations, mayEndIt)
 }
 
-// asKnownTo returns the lease for a node that answers from its own state. It is only certain to have applied the requests
-// that it has answered since it last stopped.
+// asKnownTo returns the lease for a node that answers from its own state. It is only certain to have applied the
+// requests that it has answered since it last stopped.
 func (l lease) asKnownTo(node string, since time.Duration) lease {
 	known := l
 	known.grants = slices.Clone(l.grants)

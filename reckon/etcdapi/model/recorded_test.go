@@ -115,8 +115,9 @@ var uncheckedFields = []protoreflect.FullName{
 	"etcdserverpb.ResponseHeader.cluster_id", "etcdserverpb.ResponseHeader.member_id",
 	"etcdserverpb.ResponseHeader.raft_term",
 	// TestLeases and TestWatches have the cases in which these are certain.
-	"etcdserverpb.LeaseLeasesResponse.leases", "etcdserverpb.LeaseStatus.ID", "etcdserverpb.LeaseTimeToLiveResponse.keys",
-	"etcdserverpb.LeaseGrantResponse.ID", "etcdserverpb.WatchResponse.fragment", "mvccpb.Event.prev_kv",
+	"etcdserverpb.LeaseLeasesResponse.leases", "etcdserverpb.LeaseStatus.ID",
+	"etcdserverpb.LeaseTimeToLiveResponse.keys", "etcdserverpb.LeaseGrantResponse.ID",
+	"etcdserverpb.WatchResponse.fragment", "mvccpb.Event.prev_kv",
 }
 
 // addAlterations adds an alteration for each path of fields that does not have one yet.
@@ -182,7 +183,8 @@ func TestEveryWrongFieldIsCaught(t *testing.T) {
 		a := fresh[path]
 		a.apply()
 		altered := slices.Clone(lines)
-		altered[1+a.exchange] = slices.Collect(bytes.Lines(encodeRecord(etcdapi.Setup{}, exchanges[a.exchange:][:1])))[1]
+		alone := encodeRecord(etcdapi.Setup{}, exchanges[a.exchange:][:1])
+		altered[1+a.exchange] = slices.Collect(bytes.Lines(alone))[1]
 		if got := (recording{slices.Concat(altered...), r.changes}).check(); got.Verdict != check.Invalid {
 			t.Errorf("%s of request %s is wrong: got %v, want invalid", path, exchanges[a.exchange].Name, got)
 		}

@@ -51,7 +51,8 @@ func TestReadsAndWrites(t *testing.T) {
 	runScenarios(t, []scenario{
 		{"either tie at the limit", "", func(r *run) {
 			for _, key := range []string{keyA, keyB} {
-				r.read(all+` limit:1 sort_target:VERSION sort_order:ASCEND`, `header{revision:3} count:2 more:true kvs`+key)
+				r.read(all+` limit:1 sort_target:VERSION sort_order:ASCEND`,
+					`header{revision:3} count:2 more:true kvs`+key)
 			}
 		}},
 		{"cut before the sort", "wrong kvs[0].key", func(r *run) {
@@ -67,7 +68,9 @@ func TestReadsAndWrites(t *testing.T) {
 			r.read(`key:"api/c"`, `header{revision:4}`)
 			r.putAgain()
 		}},
-		{"revision beyond the history", "the history's end", func(r *run) { r.read(`key:"api/c"`, `header{revision:4}`) }},
+		{"revision beyond the history", "the history's end", func(r *run) {
+			r.read(`key:"api/c"`, `header{revision:4}`)
+		}},
 		{"lost write", "history does not have", func(r *run) {
 			r.answered(api.MethodPut, `key:"api/a" value:"3"`, `header{revision:4}`)
 			r.stored(history.Change{Revision: 4, Key: "other"})
@@ -99,11 +102,16 @@ func TestRefusals(t *testing.T) {
 		{"malformed with another error", wrongReason, func(r *run) { r.refused(api.MethodPut, ``, api.DuplicateKey) }},
 		{"wrong code", wrongReason, func(r *run) { r.refused(api.MethodPut, ``, api.EmptyKey).Code++ }},
 		{"one key in both branches", wrongReason, func(r *run) {
-			r.refused(api.MethodTxn, `success{request_put{key:"api/a"}} failure{request_put{key:"api/a"}}`, api.DuplicateKey)
+			r.refused(api.MethodTxn, `success{request_put{key:"api/a"}} failure{request_put{key:"api/a"}}`,
+				api.DuplicateKey)
 		}},
-		{"accepted compaction", mustRefuse, func(r *run) { r.answered(api.MethodCompact, `revision:-1`, `header{revision:3}`) }},
+		{"accepted compaction", mustRefuse, func(r *run) {
+			r.answered(api.MethodCompact, `revision:-1`, `header{revision:3}`)
+		}},
 		{"existing key not found", wrongReason, func(r *run) { r.refused(api.MethodPut, keepValue, api.KeyNotFound) }},
-		{"key created during the call", "", func(r *run) { r.refused(api.MethodPut, keepValue, api.KeyNotFound).Call = 0 }},
+		{"key created during the call", "", func(r *run) {
+			r.refused(api.MethodPut, keepValue, api.KeyNotFound).Call = 0
+		}},
 		{"key deleted after the call", wrongReason, func(r *run) {
 			r.refused(api.MethodPut, keepValue, api.KeyNotFound)
 			r.answered(api.MethodDeleteRange, `key:"api/a"`, `header{revision:4} deleted:1`)
@@ -114,7 +122,9 @@ func TestRefusals(t *testing.T) {
 			r.refused(api.MethodRange, old+` serializable:true`, api.FutureRevision)
 		}},
 		{"future answered", mustRefuse, func(r *run) { r.read(`key:"api/c" revision:4`, `header{revision:3}`) }},
-		{"compacted without a compaction", wrongReason, func(r *run) { r.refused(api.MethodRange, old, api.Compacted) }},
+		{"compacted without a compaction", wrongReason, func(r *run) {
+			r.refused(api.MethodRange, old, api.Compacted)
+		}},
 		{"compacted at the compaction", wrongReason, func(r *run) {
 			r.event(history.NewCompacted("n1", 2, nil))
 			r.refused(api.MethodRange, old, api.Compacted)
@@ -227,18 +237,31 @@ func TestLeases(t *testing.T) {
 			r.answered(api.MethodPut, withLease, `header{revision:5}`)
 			r.stored(history.Change{Revision: 5, Created: 2, Version: 2, Key: "api/a", Value: "3", Lease: 7})
 		}},
-		{"granted twice", mustRefuse, func(r *run) { r.answered(api.MethodGrant, `ID:7 TTL:10`, `header{revision:3} ID:7 TTL:10`) }},
+		{"granted twice", mustRefuse, func(r *run) {
+			r.answered(api.MethodGrant, `ID:7 TTL:10`, `header{revision:3} ID:7 TTL:10`)
+		}},
 		{"granted again after its end", "", func(r *run) {
 			r.revoke()
 			r.answered(api.MethodGrant, `ID:7 TTL:10`, `header{revision:4} ID:7 TTL:10`)
 			r.refused(api.MethodGrant, `ID:7 TTL:10`, api.LeaseExists)
+		}},
+		{"a repeated expiry ends the next grant", "", func(r *run) {
+			r.now += 10 * time.Second
+			r.stored(deleted("api/b", 4))
+			r.answered(api.MethodGrant, `ID:7 TTL:10`, `header{revision:4} ID:7 TTL:10`)
+			r.refused(api.MethodRevoke, `ID:7`, api.LeaseNotFound)
+		}},
+		{"another ID granted", "wrong ID", func(r *run) {
+			r.answered(api.MethodGrant, `ID:8 TTL:10`, `header{revision:3} ID:9 TTL:10`)
 		}},
 		{"new ID exists", wrongReason, func(r *run) { r.refused(api.MethodGrant, `ID:8 TTL:10`, api.LeaseExists) }},
 		{"revocation leaves a key", "without the lease's key api/b", func(r *run) {
 			r.answered(api.MethodRevoke, `ID:7`, `header{revision:3}`)
 		}},
 		{"stale list", "", func(r *run) { r.answered(api.MethodLeases, ``, `header{revision:3}`).Node = "n2" }},
-		{"list of the granting node", "a list without 7", func(r *run) { r.answered(api.MethodLeases, ``, `header{revision:3}`) }},
+		{"list of the granting node", "a list without 7", func(r *run) {
+			r.answered(api.MethodLeases, ``, `header{revision:3}`)
+		}},
 		{"list of the revoking node", "a list with 7", func(r *run) {
 			r.revoke()
 			r.answered(api.MethodLeases, ``, `header{revision:4} leases{ID:7}`)
@@ -265,10 +288,14 @@ func TestWatches(t *testing.T) {
 		deletionB = `header{revision:4} events{type:DELETE kv{key:"api/b" mod_revision:4}}`
 	)
 	runScenarios(t, []scenario{
-		{"all events", "", func(r *run) { r.stream(create+`}`, created, at3+eventA+eventB, progress, at3+`watch_id:-1`) }},
+		{"all events", "", func(r *run) {
+			r.stream(create+`}`, created, at3+eventA+eventB, progress, at3+`watch_id:-1`)
+		}},
 		{"gap", "wrong events[0].kv.key", func(r *run) { r.stream(create+`}`, created, at3+eventB) }},
 		{"repeat", "wrong events", func(r *run) { r.stream(create+`}`, created, at3+eventA, at3+eventA) }},
-		{"early progress", "first the event", func(r *run) { r.stream(create+`}`, created, progress, at3+`watch_id:-1`) }},
+		{"early progress", "first the event", func(r *run) {
+			r.stream(create+`}`, created, progress, at3+`watch_id:-1`)
+		}},
 		{"unasked progress", "no progress notifications", func(r *run) { r.stream(create+`}`, created, at3) }},
 		{"filter ignored", "wrong events", func(r *run) { r.stream(create+`filters:NOPUT}`, created, at3+eventA) }},
 		{"event after the cancellation", "an open watch", func(r *run) {
@@ -303,12 +330,14 @@ func TestWatches(t *testing.T) {
 		}},
 		{"no previous value", "wrong events[0].prev_kv", func(r *run) {
 			deleteBoth(r)
-			r.stream(`>create_request{key:"api/a" start_revision:4 prev_kv:true}`, `header{revision:2} created:true`, deletionA)
+			r.stream(`>create_request{key:"api/a" start_revision:4 prev_kv:true}`, `header{revision:2} created:true`,
+				deletionA)
 		}},
 		{"no previous value at a compaction", "", func(r *run) {
 			deleteBoth(r)
 			r.event(history.NewCompacted("n1", 4, nil))
-			r.stream(`>create_request{key:"api/a" start_revision:4 prev_kv:true}`, `header{revision:2} created:true`, deletionA)
+			r.stream(`>create_request{key:"api/a" start_revision:4 prev_kv:true}`, `header{revision:2} created:true`,
+				deletionA)
 		}},
 	})
 }

@@ -17,7 +17,9 @@ import (
 type state []*mvccpb.KeyValue
 
 func (s state) find(key []byte) (int, bool) {
-	return slices.BinarySearchFunc(s, key, func(kv *mvccpb.KeyValue, key []byte) int { return bytes.Compare(kv.Key, key) })
+	return slices.BinarySearchFunc(s, key, func(kv *mvccpb.KeyValue, key []byte) int {
+		return bytes.Compare(kv.Key, key)
+	})
 }
 
 // get returns the key, or nil.

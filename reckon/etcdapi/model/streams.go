@@ -68,7 +68,8 @@ func (s *stream) checkResponse(r *pb.WatchResponse) *violation {
 	isCompaction := r.CompactRevision != 0 // its header has no revision
 	switch {
 	case revision > s.store.end || (revision < 1 && !isCompaction):
-		return s.wrongField(w, r, "header.revision", revision, fmt.Sprintf("from 1 to %d, the history's end", s.store.end))
+		return s.wrongField(w, r, "header.revision", revision,
+			fmt.Sprintf("from 1 to %d, the history's end", s.store.end))
 	case r.Created, r.Canceled && !isCompaction:
 		return s.checkControl(r)
 	case r.WatchId == noWatch && s.progressRequests > 0:
@@ -99,7 +100,8 @@ func (s *stream) checkControl(r *pb.WatchResponse) *violation {
 	}
 	create := request.GetCreateRequest()
 	if reason := s.refusalOf(create); reason != "" {
-		return s.compare(create, r, &pb.WatchResponse{WatchId: noWatch, Created: true, Canceled: true, CancelReason: reason})
+		return s.compare(create, r,
+			&pb.WatchResponse{WatchId: noWatch, Created: true, Canceled: true, CancelReason: reason})
 	}
 	id := create.WatchId
 	if id == 0 { // etcd chooses any that is free
@@ -132,7 +134,8 @@ func (s *stream) checkCompaction(w *watch, r *pb.WatchResponse) *violation {
 		return s.wrongField(w, r, "compact_revision", r.CompactRevision,
 			fmt.Sprintf("no cancellation, or a revision above %d and at most %d", needed, possible))
 	}
-	return s.compare(w.request, r, &pb.WatchResponse{WatchId: r.WatchId, Canceled: true, CompactRevision: r.CompactRevision})
+	return s.compare(w.request, r,
+		&pb.WatchResponse{WatchId: r.WatchId, Canceled: true, CompactRevision: r.CompactRevision})
 }
 
 func (s *stream) checkProgressOfAll(r *pb.WatchResponse) *violation {

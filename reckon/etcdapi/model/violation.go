@@ -32,8 +32,9 @@ func newViolation(x *etcdapi.Exchange, brief, difference, expected string) *viol
 	if difference != "" {
 		difference = ": " + difference
 	}
-	return &violation{at: x.Return, brief: brief, detail: fmt.Sprintf("%s%s. Request %q of %s: %s. Answer: %s. Expected: %s",
-		brief, difference, x.Name, x.Client, text(x.Request), answer, expected)}
+	detail := fmt.Sprintf("%s%s. Request %q of %s: %s. Answer: %s. Expected: %s",
+		brief, difference, x.Name, x.Client, text(x.Request), answer, expected)
+	return &violation{at: x.Return, brief: brief, detail: detail}
 }
 
 func methodName(x *etcdapi.Exchange) string { return path.Base(string(x.Method)) }
@@ -53,19 +54,22 @@ func wrongFieldBrief(x *etcdapi.Exchange, field string) string {
 
 // wrongField is for a response of which the model knows only what the field must be.
 func wrongField(x *etcdapi.Exchange, field string, got, want any) *violation {
-	return newViolation(x, wrongFieldBrief(x, field), fmt.Sprintf("it is %v", got), fmt.Sprintf("for %s, %v", field, want))
+	return newViolation(x, wrongFieldBrief(x, field), fmt.Sprintf("it is %v", got),
+		fmt.Sprintf("for %s, %v", field, want))
 }
 
 // wrongResponse is for a response that differs from the model's.
 func wrongResponse(x *etcdapi.Exchange, want proto.Message) *violation {
 	d := firstDifference(x.Response.ProtoReflect(), want.ProtoReflect())
-	return newViolation(x, wrongFieldBrief(x, d.field), fmt.Sprintf("it is %s, and must be %s", d.got, d.want), text(want))
+	return newViolation(x, wrongFieldBrief(x, d.field), fmt.Sprintf("it is %s, and must be %s", d.got, d.want),
+		text(want))
 }
 
 func staleAnswer(x *etcdapi.Exchange, known int64) *violation {
 	brief := fmt.Sprintf("%s answered a %s from a stale state", x.Node, methodName(x))
 	difference := fmt.Sprintf("its header.revision puts it after revision %d", baseRevision(x))
-	return newViolation(x, brief, difference, fmt.Sprintf("an answer after revision %d, which a client had seen", known))
+	return newViolation(x, brief, difference,
+		fmt.Sprintf("an answer after revision %d, which a client had seen", known))
 }
 
 // wrongChanges is for a write whose revision has other changes in the store's history.

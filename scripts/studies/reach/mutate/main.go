@@ -19,8 +19,8 @@ const switchImport = `; import "go.etcd.io/etcd/server/v3/mutant"`
 
 var (
 	skippedFile = regexp.MustCompile(`_test|metrics|testing|testutil|/util\.go`)
-	// skippedCode matches logs, metrics, traces, mutexes and the handling of errors. They say nothing about the answers of
-	// a working store.
+	// skippedCode matches logs, metrics, traces, mutexes and the handling of errors. They say nothing about the answers
+	// of a working store.
 	skippedCode = regexp.MustCompile(
 		`(?i)\berr\b|lg\.|zap\.|trace|lock\(|gauge|counter|observe|\.inc\(|\.dec\(|panic|verify|span|total\.|metric`)
 	call          = regexp.MustCompile(`\w\(`)
@@ -129,4 +129,6 @@ func (m *mutator) wrap(n ast.Node, kind, left, right string) {
 
 func (m *mutator) offset(p token.Pos) int { return m.files.Position(p).Offset }
 
-func (m *mutator) text(n ast.Node) string { return string(m.source[m.offset(n.Pos()):m.offset(n.End())]) }
+func (m *mutator) text(n ast.Node) string {
+	return string(m.source[m.offset(n.Pos()):m.offset(n.End())])
+}
