@@ -90,7 +90,7 @@ var _ reckon.Validator = (*apiWorkload)(nil)
 func (w *apiWorkload) Validate(s reckon.Setting) error {
 	switch {
 	case s.Simulated:
-		return errors.New("cannot be simulated, as the simulator has only a part of etcd's API; use mixed or watch")
+		return errors.New("cannot be simulated, as the simulator has only a part of etcd's API")
 	case s.Shared:
 		return errors.New("needs a cluster of its own, whose whole history reckon can read; use mixed or watch")
 	case !(w.rate > 0 && w.rate <= 1e6):

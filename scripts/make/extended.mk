@@ -28,13 +28,13 @@ liars: ## measure how often the checks catch a faulty store
 	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e/liar -run '^TestTable$$' -parallel 8 -timeout 40m -v
 
 .PHONY: etcd-coverage
-etcd-coverage: build ## measure the statement coverage of etcd's server under examples/branch.yaml (6 min)
+etcd-coverage: build ## measure the statement coverage of etcd's server under examples/branch.yaml
 	scripts/studies/reach/coverage bin/etcd-coverage
 
 MUTANTS ?= 100
 MUTANT_SEED ?= 1
 .PHONY: etcd-mutants
-etcd-mutants: build ## run MUTANTS random mutants of etcd, and count the invalid runs (20 min)
+etcd-mutants: build ## run MUTANTS random mutants of etcd, and count the invalid runs
 	scripts/studies/reach/mutants bin/etcd-mutants $(MUTANTS) $(MUTANT_SEED)
 
 .PHONY: guarantees
