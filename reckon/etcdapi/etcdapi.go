@@ -20,6 +20,10 @@ const Feature reckon.Feature = "etcd's whole API"
 // Prefix begins every key of the workload.
 const Prefix = "api/"
 
+// IsKey reports whether the key ends with Prefix and one letter, as those of the workload do. A dataset's prefix may
+// come before that.
+func IsKey(key string) bool { return key != "" && strings.HasSuffix(key[:len(key)-1], Prefix) }
+
 // The lease IDs that clients choose are FirstLeaseID and the LeaseIDs-1 that follow it.
 const (
 	FirstLeaseID = 0xa91 << 40

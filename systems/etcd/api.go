@@ -1,7 +1,6 @@
 package etcd
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -70,10 +69,9 @@ func (e *etcd) maxTxnOps() int {
 	return limits[0]
 }
 
-// recordedLease returns the lease of a key of the workload api, whose model needs it, and 0 for any other key. Such a
-// key ends with the workload's prefix and one letter. A dataset's prefix may come before that.
+// recordedLease returns the lease of a key of the workload api, whose model needs it, and 0 for any other key.
 func recordedLease(kv *mvccpb.KeyValue) int64 {
-	if len(kv.Key) > 0 && bytes.HasSuffix(kv.Key[:len(kv.Key)-1], []byte(etcdapi.Prefix)) {
+	if etcdapi.IsKey(string(kv.Key)) {
 		return kv.Lease
 	}
 	return 0

@@ -9,6 +9,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/etcdapi"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -71,6 +72,10 @@ func (r *validator) checkChanges(member string) (newest int64) {
 			r.recordDefect(Account, "the change of %s at revision %d is of %s; the account is that of %s",
 				c.Key, c.Revision, c.Member, member)
 		}
+		if hasStrayLease(*c) {
+			r.recordDefect(Account, "the change of %s at revision %d has a lease, which is not recorded for that key",
+				c.Key, c.Revision)
+		}
 		hasContent := c.Value != "" || c.Version != 0
 		isDeletionWithContent := c.Deleted && hasContent
 		if c.Version < 0 || isDeletionWithContent {
@@ -80,6 +85,9 @@ func (r *validator) checkChanges(member string) (newest int64) {
 	}
 	return newest
 }
+
+// hasStrayLease reports whether the change has a lease, although it is not of a key of the workload api.
+func hasStrayLease(c history.Change) bool { return c.Lease != 0 && !etcdapi.IsKey(c.Key) }
 
 // checkCollectedTotals compares the count and the revision that each collection reported with the recorded changes.
 func (r *validator) checkCollectedTotals(collected []history.Event, newest int64) {

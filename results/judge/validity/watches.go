@@ -185,6 +185,8 @@ func noticeFieldError(n *history.Notice) string {
 		return "lacks events, or should have none"
 	case slices.ContainsFunc(n.Changes, func(c history.Change) bool { return c.Member != "" }):
 		return "has an event with a member of its own"
+	case slices.ContainsFunc(n.Changes, hasStrayLease):
+		return "has an event with a lease, which is not recorded for its key"
 	}
 	switch n.Kind {
 	case history.WatchCreated, history.WatchEvents, history.WatchProgress, history.WatchCanceled, history.WatchLost:
