@@ -24,6 +24,7 @@ func record(t *testing.T, killed bool) *Dir {
 	mustSucceed(t, err)
 	for range 3 {
 		mustSucceed(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
+		mustSucceed(t, dir.API([]byte("{}")))
 	}
 	mustSucceed(t, dir.Event(history.Event{Kind: history.Injected}), dir.Event(history.NewPhase("load")))
 	s := Summary{Ops: Ops{Offered: 3}, Phases: []PhaseAt{{Name: "load"}}}
