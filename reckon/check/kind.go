@@ -8,6 +8,7 @@ type Kind string
 
 // The kinds that reckon treats in a way of their own.
 const (
+	KindAPI          Kind = "api"
 	KindBackups      Kind = "backups"
 	KindConverges    Kind = "converges"
 	KindCycles       Kind = "cycles"

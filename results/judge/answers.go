@@ -28,6 +28,9 @@ func (r *record) answerChecks() (all []check.Result) {
 		}
 		all = append(all, result)
 	}
+	if HasAPICheck(r.Plan) {
+		all = append(all, r.checkAPI())
+	}
 	return all
 }
 

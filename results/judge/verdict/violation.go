@@ -19,6 +19,7 @@ func CheckTitle(name string) string { return strings.Join(slices.Compact(strings
 
 // guarantees names what a check judges, by its kind.
 var guarantees = map[check.Kind]string{
+	check.KindAPI:               "API contract",
 	check.KindBackups:           "Integrity of backups",
 	check.KindDurable:           "Durability",
 	check.KindLinearizable:      "Linearizability",

@@ -37,7 +37,7 @@ var optionalInterfaces = map[string]string{
 }
 
 // plainInterfaces are the other interfaces of the packages that hold only contracts. Nothing about them is optional.
-const plainInterfaces = "reckon.Node worker.Process worker.Worker"
+const plainInterfaces = "reckon.Node admin.DatasetIndex worker.Process worker.Worker"
 
 // exemptMethods need no assertion.
 var exemptMethods = []string{
