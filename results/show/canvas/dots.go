@@ -26,6 +26,7 @@ const (
 	Round   Shape = iota
 	Diamond       // an invalid run
 	Wedge         // a run in which service did not recover
+	Square        // a run that neither passed nor failed
 )
 
 // A DotPlot draws each by itself.
@@ -40,6 +41,9 @@ func (d DotPlot) Plot(c draw.Canvas, p *plot.Plot) {
 			switch dot.Shape {
 			case Diamond:
 				c.FillPolygon(Vermilion, []vg.Point{{X: at.X - r - 1, Y: at.Y}, {X: at.X, Y: at.Y + r + 1}, {X: at.X + r + 1, Y: at.Y}, {X: at.X, Y: at.Y - r - 1}})
+			case Square:
+				c.SetColor(Orange)
+				c.Fill(vg.Rectangle{Min: at.Sub(vg.Point{X: r, Y: r}), Max: at.Add(vg.Point{X: r, Y: r})}.Path())
 			case Wedge:
 				fillWedge(c, Vermilion, at.X, at.Y, r+1)
 			default:

@@ -15,7 +15,7 @@ func (c *comparer) newChange(s *series, r *compare.Result, comparison *compare.C
 	change := index.Change{
 		Configuration: s.now.Name, ShortName: s.now.shortName, Measure: s.title(), MeasureName: s.measure.Name,
 		Cell: s.worstCell(), Advisory: s.advisory, Runs: [2]int{r.A.N, r.B.N}, Medians: r.Medians(),
-		Difference: r.ChangeText(), LeaderHits: s.leaderHits, FirstNights: s.referenceNights(), Drift: s.drift != nil,
+		Difference: r.ChangeText(), LeaderHits: s.leaderHits, FirstNights: s.referenceNights(), Drift: s.hasDrifted(),
 	}
 	s.describeGaps(&change, r)
 	if n := len(s.pending); n > 0 {
@@ -26,6 +26,9 @@ func (c *comparer) newChange(s *series, r *compare.Result, comparison *compare.C
 	e := c.evidenceOf(s, r, comparison, gain)
 	state := decideState(e)
 	s.storeState(&change, state, e)
+	if state < stateUndecided {
+		change.Recovery = s.recovery(e)
+	}
 	change.Conclusion = s.conclusion(change, state, e, r, comparison) + s.remarksOn(state)
 	return change
 }
@@ -111,11 +114,12 @@ func (s *series) remarksOn(state state) (text string) {
 	if s.advisory && state != stateAccepted {
 		text += "; not gated"
 	}
-	if s.drift != nil {
-		text += "; a slow drift from the good nights since " + s.reference[0].night.label()
-	}
-	if len(s.pooled) > 0 {
-		text += "; tested with " + human.CountOf(len(s.pooled), "earlier night")
+	switch {
+	case s.stretch == nil:
+	case s.stretch.isDrift:
+		text += "; a slow drift from the good nights since " + s.stretch.before[0].night.label()
+	default:
+		text += "; tested with " + human.CountOf(len(s.stretch.earlier), "earlier night")
 	}
 	return text
 }

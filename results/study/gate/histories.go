@@ -14,6 +14,8 @@ type Place struct {
 	// Latest has the runs of the newest night in the same history. Their flags differ from the run's after an edit.
 	Latest []string
 	Failed bool // the gate failed the run's configuration in its night
+	// Undecided is set if the gate could neither pass nor fail the run's configuration in its night.
+	Undecided bool
 }
 
 // Histories returns the place of each run in the archive's matrices. All paths are relative to the archive's root.
@@ -44,6 +46,7 @@ func Histories(x *archive.Index) map[string]Place {
 				lineages = append(lineages, newLineage(r))
 			}
 			place := Place{Latest: head.runPaths(), Failed: r.hasRegression() && n.Baseline.Gate}
+			place.Undecided = slices.ContainsFunc(r.changes, index.Change.IsUndecided) && n.Baseline.Gate
 			for _, run := range r.runPaths() {
 				places[run] = place
 			}

@@ -98,6 +98,10 @@ func (n *night) label() string {
 // readEarlier reads the matrices that began before the current one, and are real or simulated as it is.
 func (c *comparer) readEarlier() error {
 	matrices, left, err := archive.FindMatrices(c.Dir)
+	if errors.Is(err, os.ErrNotExist) {
+		c.Lost = true
+		return nil
+	}
 	if err != nil {
 		return fmt.Errorf("--baseline: %w", err)
 	}

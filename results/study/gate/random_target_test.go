@@ -39,14 +39,14 @@ type cluster struct {
 	repeats   int
 }
 
-// A stretch is some nights with the same settings.
-type stretch struct {
+// A period is some nights with the same settings.
+type period struct {
 	nights         int
 	links, timeout float64 // factors
 	leader         int     // from 1; with 0, the leader rotates
 }
 
-func (c cluster) night(w *nightly, st stretch, minChange float64) *index.Index {
+func (c cluster) night(w *nightly, st period, minChange float64) *index.Index {
 	rng := rand.New(rand.NewPCG(w.seed, uint64(w.count)))
 	nodes := len(c.latencies)
 	leaders := rng.Perm(nodes)
@@ -86,18 +86,18 @@ var (
 
 func TestRegressionsThatChanceCouldHide(t *testing.T) {
 	t.Parallel()
-	usual := func(nights int) stretch { return stretch{nights, 1, 1, 0} }
+	usual := func(nights int) period { return period{nights, 1, 1, 0} }
 	for _, tc := range testenv.Few(1, []struct {
 		name      string
 		cluster   cluster
-		stretches []stretch
+		periods []period
 		want      string // the exit statuses of the last nights
 	}{
-		{"doubled latency", cluster{fiveSites, true, 3}, []stretch{usual(11), {3, 2, 1, 0}, usual(1)}, "1110"},
-		{"a moved leader", cluster{threeSites, false, 5}, []stretch{{4, 1, 1, 1}, {2, 1, 1, 3}}, "11"},
-		{"two long failovers", cluster{equalSites, true, 6}, []stretch{usual(8), {4, 1, 5, 0}, usual(1)}, "1110"},
-		{"one long failover", cluster{equalSites, true, 3}, []stretch{usual(11), {4, 1, 5, 0}, usual(1)}, "110"},
-		{"slower links", cluster{threeSites, false, 5}, []stretch{usual(8), {3, 1.3, 1, 0}}, "111"},
+		{"doubled latency", cluster{fiveSites, true, 3}, []period{usual(11), {3, 2, 1, 0}, usual(1)}, "1110"},
+		{"a moved leader", cluster{threeSites, false, 5}, []period{{4, 1, 1, 1}, {2, 1, 1, 3}}, "11"},
+		{"two long failovers", cluster{equalSites, true, 6}, []period{usual(8), {4, 1, 5, 0}, usual(1)}, "1110"},
+		{"one long failover", cluster{equalSites, true, 3}, []period{usual(11), {4, 1, 5, 0}, usual(1)}, "110"},
+		{"slower links", cluster{threeSites, false, 5}, []period{usual(8), {3, 1.3, 1, 0}}, "111"},
 	}) {
 		// A split vote in the repaired night looks like one more long failover.
 		const seeds, maxWrong = 10, 2
@@ -105,7 +105,7 @@ func TestRegressionsThatChanceCouldHide(t *testing.T) {
 		for seed := range uint64(seeds) {
 			w := &nightly{TB: t, seed: seed}
 			statuses := ""
-			for _, st := range tc.stretches {
+			for _, st := range tc.periods {
 				for range st.nights {
 					statuses += fmt.Sprint(tc.cluster.night(w, st, 0.1).Worst().Exit())
 				}
@@ -175,7 +175,7 @@ func checkPlacebos(t testing.TB, histories int) {
 	for seed := range histories {
 		w := &nightly{TB: t, seed: uint64(seed)}
 		for range 25 {
-			x := clusters[seed%len(clusters)].night(w, stretch{links: 1, timeout: 1}, 0.01)
+			x := clusters[seed%len(clusters)].night(w, period{links: 1, timeout: 1}, 0.01)
 			placebos.count(x.Baseline.Status().Exit() != 0)
 		}
 	}

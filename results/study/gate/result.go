@@ -76,6 +76,11 @@ func (r *result) beganHistoryAfter(previous *result) bool {
 	return a.Args.System != b.Args.System || (isEdited && r.night.Baseline.WithoutHistory == 0)
 }
 
+// wasPostponed reports whether the result's own gate kept it from beginning a baseline.
+func (r *result) wasPostponed() bool {
+	return r.night.Baseline != nil && slices.Contains(r.night.Baseline.Postponed, r.Name)
+}
+
 // leftUngated reports whether the result's own gate had the default measures of its release, and these lacked the
 // test's. Nobody had to accept a change of that measure up to this result.
 func (r *result) leftUngated(t test) bool {

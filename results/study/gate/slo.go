@@ -30,7 +30,7 @@ func (r *result) canBeJudgedLike(other *result) bool {
 // significant.
 func (s *series) needsSLO(comparison *compare.Comparison) bool {
 	r := s.cell.Result(s.measure.Name)
-	if r == nil || s.measure.Name == measure.SLO || s.now.setsSLO() {
+	if r == nil || s.stretch != nil || s.measure.Name == measure.SLO || s.now.setsSLO() {
 		return false
 	}
 	a, b := len(valuesOf(s.sides[0], s.measure)), len(valuesOf(s.sides[1], s.measure))

@@ -93,22 +93,22 @@ func TestWaitingNights(t *testing.T) {
 		{"a better night", 12, "b", [2]int{12, 1}, passes},
 		{"a night that is far worse", 12, "L", [2]int{12, 1}, waits},
 		{"unless the minimum change allows it", 12, "Wm", [2]int{12, 1}, passes},
-		{"two of them", 12, "L L", [2]int{12, 2}, "since c13 of 2027-01-13; tested with 1 earlier night"},
-		{"at most five are tested", 12, "L L L L L L L", [2]int{12, 5}, fails},
-		{"a repair", 12, "L L u", [2]int{12, 1}, passes},
-		{"a regression stays out", 12, "L L u u", [2]int{13, 1}, passes},
+		{"two of them", 12, "L L", [2]int{12, 1}, waits},
+		{"three", 12, "L L L", [2]int{10, 3}, "since c13 of 2027-01-13; tested with 2 earlier nights"},
+		{"all are tested", 12, "L L L L L L L", [2]int{10, 7}, fails},
+		{"a repair", 12, "L L L u", [2]int{12, 1}, passes},
+		{"its red nights stay out", 12, "L L L L u u", [2]int{15, 1}, passes},
 		{"a lucky run is no repair", 12, "L L n", [2]int{12, 1}, waits},
-		{"so the regression goes on", 12, "L L n n L", [2]int{12, 3}, fails},
+		{"so the regression goes on", 12, "L L n n L", [2]int{10, 5}, fails},
 		{"a wait ends", 12, "L u L", [2]int{14, 1}, waits},
-		{"also if the next night is a little worse", 12, "W n u", [2]int{14, 1}, passes},
+		{"but not while the next night is a little worse", 12, "W n u", [2]int{12, 1}, passes},
 		{"a missed threshold stays out", 12, "Lt u u", [2]int{13, 1}, passes},
-		{"so does a suspect night", 9, "L L u u", [2]int{11, 1}, passes},
 		{"no hit", 12, "L -", [2]int{}, "as no run hit the leader"},
 		{"the first hit", 0, "- - - L", [2]int{}, "the baseline has no hit on the leader"},
-		{"no hit ends no wait", 12, "L - L", [2]int{12, 2}, fails},
-		{"nor does a night that was not compared", 12, "L L? L", [2]int{12, 2}, fails},
-		{"the cache keeps a wait", 12, "L " + month + "ui L", [2]int{12, 2}, fails},
-		{"a starved night fails nothing", 12, "L L Ls", [2]int{12, 3}, "undecided: the runs were disturbed"},
+		{"no hit ends no wait", 12, "L L - L", [2]int{10, 3}, fails},
+		{"nor does a night that was not compared", 12, "L L L? L", [2]int{10, 3}, fails},
+		{"the cache keeps a wait", 12, "L L " + month + "ui L", [2]int{10, 3}, fails},
+		{"a starved night fails nothing", 12, "L L Ls", [2]int{10, 3}, "undecided: the runs were disturbed"},
 		{"nor is it accepted", 12, "Lsa", [2]int{12, 1}, waits},
 		{"identical simulations", 12, "L= L= L=", [2]int{12, 1}, "Identical simulated runs count once"},
 		{"join once", 12, "L= L= L= u u=", [2]int{14, 1}, passes},
@@ -118,13 +118,13 @@ func TestWaitingNights(t *testing.T) {
 		{"it was starved", 12, "Xs", [2]int{12, 1}, "undecided: the runs were disturbed"},
 		{"so it cannot be accepted", 12, "Xsa", [2]int{12, 1}, "undecided: the runs were disturbed"},
 		{"a small baseline", 4, "L L L L L", [2]int{4, 5}, fails},
-		{"at most four join", 1, "L L L L L L u u", [2]int{6, 1}, passes},
+		{"they never outnumber the baseline", 1, "L L L L L L u u", [2]int{2, 1}, passes},
 		{"an accepted wait", 12, "La", [2]int{12, 1}, "Accepted as the new normal"},
 		{"with the similar nights", 2, "X L L La L", [2]int{3, 1}, passes},
 		{"and the failed ones", 12, "L L L La L", [2]int{4, 1}, passes},
-		{"accepting a repair keeps the baseline", 12, "L L ua u", [2]int{13, 1}, passes},
+		{"accepting a repair keeps the baseline", 12, "L L L ua u", [2]int{15, 1}, passes},
 		{"a released night passed", 12, "u/P u", [2]int{13, 1}, passes},
-		{"a released night failed", 12, "L/F L", [2]int{12, 2}, fails},
+		{"a released night failed", 12, "L/F L", [2]int{12, 1}, "undecided: it has not recovered"},
 		{"a released night was suspect", 12, "L/S L", [2]int{12, 1}, waits},
 		{"a released night was accepted", 12, "L/F L/A L", [2]int{2, 1}, "3.01 s, now 3.02 s"},
 		{"without a hit", 12, "L/F -/A L/P L/P L", [2]int{2, 1}, passes},
@@ -153,18 +153,6 @@ func TestAWaitIsStored(t *testing.T) {
 	want[8] = results.StatusInvalid
 	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
-	}
-}
-
-// Without the failed night, the waiting one would join the baseline.
-func TestTheNightThatKeepsAWaitOutIsNeeded(t *testing.T) {
-	w := &nightly{TB: t}
-	var x *index.Index
-	for name := range strings.FieldsSeq(strings.Repeat("u ", 12) + "L Lt u u") {
-		x = failoverNight(w, name)
-	}
-	if !slices.Contains(x.Baseline.Needed, "c14") {
-		t.Errorf("got %v, want c14 among them", x.Baseline.Needed)
 	}
 }
 

@@ -40,7 +40,7 @@ func TestAFarWorseNightNeverJoinsAYoungBaseline(t *testing.T) {
 		{"nor after a repair", "gwgg", false, 10},
 		{"nor does a luckier night after it", "gwnw", false, 5},
 		{"nights with one seed count once", "ggggwwgw", true, 5},
-		{"a mature baseline takes in what no test can tell apart", "gggmg", false, 20},
+		{"a mature baseline takes it in after a good night", "gggmgg", false, 25},
 	} {
 		w := &nightly{TB: t, seed: 1}
 		var x *index.Index

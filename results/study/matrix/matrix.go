@@ -46,6 +46,8 @@ type File struct {
 	Seed uint64
 	// StatesSeed is set if the text has the key seed.
 	StatesSeed bool
+	// StatesRepeats is set if the text has the key repeats at its top level.
+	StatesRepeats bool
 	// Simulated has the cells run in virtual time. It is set before Cells is called.
 	Simulated bool
 	// Secrets has the real values of the commands that Masked has masked.

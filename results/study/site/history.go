@@ -25,7 +25,7 @@ func historiesOf(x *archive.Index) histories {
 }
 
 // follow returns copies of the runs, each with the latest configuration of its history. A run whose configuration
-// failed the gate counts as failed.
+// failed the gate counts as failed, and one that the gate left undecided as unknown.
 func (h histories) follow(runs []*archive.Run) (followed []*archive.Run) {
 	for _, r := range runs {
 		run, place := *r, h.places[r.Path]
@@ -34,6 +34,9 @@ func (h histories) follow(runs []*archive.Run) (followed []*archive.Run) {
 			run.Args = latest.Args
 			run.Flags = latest.Flags
 			run.Written = latest.Written
+		}
+		if place.Undecided {
+			run.Outcome = run.Outcome.Worst(results.StatusUnknown)
 		}
 		if place.Failed {
 			run.Outcome = results.StatusInvalid

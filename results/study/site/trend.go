@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/compare"
 )
 
 // A panel shows one configuration over time.
@@ -191,6 +192,8 @@ func (s *sheet) dot(pt archive.Point, x, y float64) canvas.Dot {
 		d.Shape = canvas.Wedge
 	case r.Outcome == results.StatusInvalid:
 		d.Shape = canvas.Diamond
+	case r.Outcome == results.StatusUnknown:
+		d.Shape = canvas.Square
 	}
 	return d
 }
@@ -209,7 +212,10 @@ func (s *sheet) change(one *archive.Series, c archive.Change) change {
 		text = "at least half are still unbounded"
 	case before == after:
 		text = "the median is still " + c.After.Text(unit)
-	case before > 0 && !c.Before.IsMarked() && !c.After.IsMarked():
+	case c.Before.IsMarked() || c.After.IsMarked():
+	case unit == "%":
+		text += " (" + compare.DifferenceText(unit, after-before) + ")"
+	case before > 0:
 		text += fmt.Sprintf(" (%+.0f %%)", 100*(after/before-1))
 	}
 	word := "better"

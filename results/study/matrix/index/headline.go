@@ -106,6 +106,10 @@ func (b *Baseline) changedLine() string {
 func (b *Baseline) uncomparedCause() string {
 	list := func(items []string) string { return human.JoinFirst(items, headlineItems) }
 	switch {
+	case b.lacksHistory() && b.Unstored:
+		return "--baseline has no earlier night, and this one is not stored there; add --keep 30"
+	case b.lacksHistory():
+		return "the history is lost, as the directory of --baseline was missing; this night begins a new one"
 	case b.AlwaysStarved > 0:
 		return "all earlier runs of " + human.CountOf(b.AlwaysStarved, "configuration") +
 			" were disturbed; use a quieter runner"
@@ -143,6 +147,8 @@ func (b *Baseline) passingLine() string {
 		sentences = nil
 		list("Accepted as the new normal", Change.isAccepted)
 	}
+	list("The regression is gone", func(c Change) bool { return c.Recovery == RecoveryFull })
+	list("Passes again, but is not back to normal", func(c Change) bool { return c.Recovery == RecoveryPartial })
 	list("Better", func(c Change) bool { return c.Better && c.BetterFor < LastingGain })
 	list("A lasting gain is the new normal", func(c Change) bool { return c.BetterFor >= LastingGain })
 	list("Worse, but not gated", Change.IsWorse)

@@ -50,6 +50,9 @@ func WriteBaseline(b *bytes.Buffer, base *index.Baseline) {
 	if base == nil {
 		return
 	}
+	if c := base.FirstUndecided(); c != nil {
+		fmt.Fprintf(b, "\nTo decide, look at %s, and run another night.\n", human.MarkdownCode(index.CellsDir+"/"+c.Cell))
+	}
 	if notable := base.Notable(); len(notable) > 0 {
 		table := human.NewMarkdownTable("configuration", "measure", "earlier", "now", "change", "result")
 		table.AlignRight(2, 3, 4)

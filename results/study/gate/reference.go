@@ -3,12 +3,9 @@ package gate
 import (
 	"slices"
 	"time"
-
-	"github.com/reckon-bench/reckon/reckon/lib/stats"
-	"github.com/reckon-bench/reckon/results/study/compare"
 )
 
-// The baseline follows a slow drift, so a gated series is also tested against its reference: the first good results
+// The baseline follows a slow drift, so stretches of nights are tested against a reference: the first good results
 // since the last accept, lasting gain or restart. Each night's index passes the reference on to the next.
 const referenceSize = 10
 
@@ -86,73 +83,10 @@ func (s *series) referenceNights() (started []time.Time) {
 	return started
 }
 
-// referenceRuns returns the runs of the reference. Identical simulated ones count once.
-func (s *series) referenceRuns() []compare.Run {
-	if s.now.night.Simulated {
-		return runsOf(s.withoutRepeats(s.reference, nil))
-	}
-	return runsOf(s.reference)
-}
-
-// afterReference returns the latest good results that are newer than the reference.
-func (s *series) afterReference() []*result {
-	if len(s.reference) == 0 {
-		return nil
-	}
-	end := latest(s.reference, 1)[0].night.Started
-	isOlder := func(r *result) bool { return !r.night.Started.After(end) }
-	return slices.DeleteFunc(slices.Clone(latest(s.good, referenceSize)), isOlder)
-}
-
-// markDrifts tests the series against their references. If one is worse only than its reference, that becomes the side
-// with which it is compared.
-func markDrifts(all []*series) {
-	var tested []*series
-	var cells []*compare.Cell
-	for _, s := range all {
-		if len(s.afterReference()) > 0 {
-			cell := s.newCell()
-			cell.Runs[0] = s.referenceRuns()
-			tested, cells = append(tested, s), append(cells, cell)
-		}
-	}
-	comparison := compare.CompareCells(cells)
-	for i, s := range tested {
-		r, ofBaseline := cells[i].Result(s.measure.Name), s.cell.Result(s.measure.Name)
-		if r == nil || ofBaseline == nil || r.B.N == 0 || ofBaseline.Regression {
-			continue
-		}
-		usual, now := float64(r.A.Median), float64(r.B.Median)
-		s.stillDrifted = s.hadDrift() && s.measure.Worse(now-usual) && s.exceedsMinChange(usual, now)
-		if r.Regression && s.hasBaselineMoved(comparison.Families[r.Family]) {
-			s.drift = r
-			s.sides[0] = cells[i].Runs[0]
-		}
-	}
-}
-
-// hasBaselineMoved reports whether the latest good results are worse than the reference, corrected for that many tests.
-// If they are not, the baseline has hidden nothing, and a second test would only add false alarms.
-func (s *series) hasBaselineMoved(tests int) bool {
-	cell := s.newCell()
-	cell.Runs = [2][]compare.Run{s.referenceRuns(), runsOf(s.afterReference())}
-	cell.Gate = &compare.Gate{Family: s.family()}
-	compare.CompareCells([]*compare.Cell{cell})
-	r := cell.Result(s.measure.Name)
-	return r != nil && r.Regression && float64(r.TestP) <= stats.Level/float64(tests)
-}
-
-// hadDrift reports whether a recent night failed for a drift that nobody has accepted.
-func (s *series) hadDrift() bool {
-	return slices.ContainsFunc(s.regressions, func(r *result) bool {
-		return r.change(s.test).Drift && r.night.Started.After(s.levelSince)
-	})
-}
-
 // comparedWith returns the results that decided about the current one.
 func (s *series) comparedWith() []*result {
-	if s.drift != nil {
-		return s.reference
+	if s.hasDrifted() {
+		return s.stretch.before
 	}
 	return s.good
 }
