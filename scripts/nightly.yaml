@@ -12,6 +12,7 @@ fault: [none, leader-only, kill-n, restart-all, partial-partition, isolate-follo
   drop-connections, restore-snapshot, others]
 flags: {number-nodes: 3, duration: 9s, failure-timeout: 500ms, link-latency: 5ms, op-timeout: 1s, etcd-verify: all}
 trials: true
+repeats: 1
 seed: 1
 
 include:

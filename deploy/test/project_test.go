@@ -25,10 +25,12 @@ type project struct {
 }
 
 // standIns are shell scripts, by their paths. reckon simulates its runs, and takes a file of flags for etcd's binary.
+// With SEED, it draws no seed, so that chance decides no test.
 var standIns = map[string]string{
 	"simulated": `case $1 in
 doctor) exit ;;
-matrix | compare) set -- "$@" --simulate ;;
+matrix) shift; set -- matrix ${SEED:+--seed "$SEED"} "$@" --simulate ;;
+compare) set -- "$@" --simulate ;;
 esac
 for a; do
 	shift
@@ -36,7 +38,6 @@ for a; do
 	set -- "$@" "$a"
 done
 exec "$BUILT_RECKON" "$@"`,
-	"tools/date":     `exec /bin/date -u -d "2027-01-0$NIGHT 02:17" "$@"`,
 	"tools/sudo":     `exec "$@"`,
 	"tools/scontrol": "",
 	"tools/squeue":   "",
@@ -104,7 +105,6 @@ func newProject(t *testing.T, isInstalled bool) *project {
 	p.write("origin/etcd.txt", "etcd\n")
 	p.write("origin/.go-version", "1.26.12\n")
 	p.write("origin/Makefile", "build:\n\ttest \"$$GOTOOLCHAIN\" = go1.26.12\n\tmkdir -p bin && cp etcd.txt bin/etcd\n")
-	p.write("origin/nightly.sh", block(t, "Keep a history", "sh"))
 	p.git("origin", "init -q")
 	return p
 }
@@ -130,7 +130,7 @@ func (p *project) commit(timeout, thresholds string) {
 	p.write("origin/nightly.yaml", fmt.Sprintf(`{system: etcd, topology: simple, workload: uniform, fault: leader,
 flags: {duration: 16s, fault-at: 2s, rate: 10, max-key: 3, failure-timeout: %s}, repeats: 5, thresholds: [%s],
 reports: on-demand, figures: [{name: overview, panel: verification}]}`, timeout, thresholds))
-	p.git("origin", "add .", "commit -qm "+timeout)
+	p.git("origin", "add .", "commit --allow-empty -qm "+timeout)
 }
 
 // beginNight checks out the latest commit, and leaves the files of earlier nights in place.
@@ -140,8 +140,8 @@ func (p *project) beginNight(n int) {
 	}
 	p.git("etcd", "pull -q")
 	p.night = n
-	p.t.Setenv("NIGHT", fmt.Sprint(n))
-	p.t.Setenv("RECKON_VERSION", fmt.Sprint("v", n))
+	p.t.Setenv("SEED", fmt.Sprint(n))
+	p.t.Setenv("RECKON_VERSION", fmt.Sprint("v", min(n, 2)))
 	p.check(os.RemoveAll(p.path("used")))
 	p.check(os.Mkdir(p.path("used"), 0o777))
 	p.write("log", "")

@@ -2,11 +2,13 @@ package test
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -43,38 +45,104 @@ func block(t *testing.T, heading, language string) string {
 // A recipe runs one night with a stand-in for its service, and returns the job's exit status.
 type recipe func(p *project) int
 
-func TestEveryRecipeFailsOnItsSecondNight(t *testing.T) {
-	const gated = "FAILED  Worse: "
-	for _, tc := range []struct {
-		name         string
-		night        recipe
-		thresholds   string
-		says         string
-		buildsReckon bool
-	}{
-		{"cron", runCron, "", gated, false},
-		{"Docker and cron", runDocker, "", gated, false},
-		{"Jenkins", runJenkins, "", gated, false},
-		{"GitLab", runGitLab, "", gated, true},
-		{"GitHub", runGitHub, "", "## reckon matrix: FAILED\n\nWorse: ", true},
-		{"Slurm", runSlurm, "", gated, false},
-		{"Kubernetes", runKubernetes, "outage < 4s", "Thresholds missed", false},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			p := newProject(t, !tc.buildsReckon)
-			for i, timeout := range []string{"1s", "4s"} {
-				p.commit(timeout, tc.thresholds)
-				p.beginNight(i + 1)
-				if got := tc.night(p); got != i {
-					t.Fatalf("night %d: got the status %d, want %d", i+1, got, i)
-				}
-				if got, want := p.usedVersions(), fmt.Sprint("v", i+1); tc.buildsReckon && got != want {
-					t.Errorf("night %d: got reckon %q, want %s", i+1, got, want)
-				}
+// A service is a recipe, and where it keeps its files below the project's root.
+type service struct {
+	name    string
+	night   recipe
+	history string // a pattern, of which the last match counts
+	site    string // "" if it has none
+	// needsAccept is set if the history begins with an accepted night, and not with an empty directory.
+	needsAccept  bool
+	buildsReckon bool
+}
+
+var services = []service{
+	{name: "cron", night: runCron, history: "nights", site: "etcd/public"},
+	{name: "Docker and cron", night: runDocker, history: "nightly/nights", site: "nightly/public"},
+	{name: "Jenkins", night: runJenkins, history: "nights", site: "etcd/public"},
+	{name: "GitLab", night: runGitLab, history: "cache/nights", site: "etcd/public", needsAccept: true, buildsReckon: true},
+	{name: "GitHub", night: runGitHub, history: "cache/reckon-history-*", needsAccept: true, buildsReckon: true},
+	{name: "Slurm", night: runSlurm, history: "etcd/nights", site: "etcd/public"},
+	{name: "Kubernetes", night: runKubernetes, history: "cluster/runs/nights", site: "cluster/runs/public", needsAccept: true},
+}
+
+// play runs the next night with that election timeout, and expects its status, and a text on its first page.
+func (s service) play(p *project, timeout string, status int, says string) {
+	p.t.Helper()
+	p.commit(timeout, "")
+	p.beginNight(p.night + 1)
+	if p.night == 1 && !s.needsAccept {
+		p.check(os.MkdirAll(p.path(s.history), 0o777))
+	}
+	p.t.Setenv("ACCEPT", strconv.FormatBool(p.night == 1 && s.needsAccept))
+	if s.name == "Kubernetes" { // kubectl has only one status for a job that failed
+		status = min(status, 1)
+	}
+	if got := s.night(p); got != status {
+		p.t.Fatalf("night %d: got the status %d, want %d", p.night, got, status)
+	}
+	page := p.read("log")
+	if s.site != "" {
+		page = p.read(s.site, "index.html")
+		p.read(s.site, "junit.xml")
+	}
+	if !strings.Contains(page, says) {
+		p.t.Errorf("night %d does not say %q", p.night, says)
+	}
+	if got, want := p.usedVersions(), os.Getenv("RECKON_VERSION"); s.buildsReckon && got != want {
+		p.t.Errorf("night %d: got reckon %q, want %s", p.night, got, want)
+	}
+}
+
+// glob returns the paths that match the pattern, of which there must be one.
+func (p *project) glob(elem ...string) []string {
+	p.t.Helper()
+	found, err := filepath.Glob(filepath.Join(elem...))
+	if len(found) == 0 {
+		p.t.Fatalf("nothing matches %q; %v", elem, err)
+	}
+	return found
+}
+
+// addOldNights adds a file of the user and 30 nights without cells to a history that has one night.
+func addOldNights(p *project, history string) {
+	var first struct{ File string }
+	text, err := os.ReadFile(p.glob(history, "*", "index.json")[0])
+	p.check(err)
+	p.check(json.Unmarshal(text, &first))
+	const format = `{"version": 1, "file": %q, "simulated": true, "started": "%d-01-01T02:17:00Z"}`
+	for year := 1971; year <= 2000; year++ {
+		old := filepath.Join(history, fmt.Sprint(year, "0101-021700"))
+		p.check(os.Mkdir(old, 0o777))
+		p.check(os.WriteFile(filepath.Join(old, "matrix.yaml"), nil, 0o666))
+		p.check(os.WriteFile(filepath.Join(old, "index.json"), fmt.Appendf(nil, format, first.File, year), 0o666))
+	}
+	p.check(os.WriteFile(filepath.Join(history, "notes.txt"), nil, 0o666))
+}
+
+func TestEveryRecipeKeepsAHistory(t *testing.T) {
+	for _, s := range services {
+		t.Run(s.name, func(t *testing.T) {
+			p := newProject(t, !s.buildsReckon)
+			history := func() string { return slices.Max(p.glob(p.path(s.history))) }
+			s.play(p, "1s", 0, "Nothing was compared")
+
+			addOldNights(p, history())
+			s.play(p, "1s", 0, "Same as 1 earlier night")
+			if got := len(p.glob(history(), "*", "index.json")); got != 30 {
+				t.Errorf("got %d nights in the history, want 30", got)
 			}
-			if !strings.Contains(p.read("log"), tc.says) {
-				t.Errorf("the second night does not say %q", tc.says)
+			p.glob(history(), "notes.txt")
+
+			s.play(p, "4s", 1, "Worse: ")
+			if s.site != "" {
+				p.glob(p.path(s.site), "run/*/cells/*/plots/overview.svg") // of the worst run
 			}
+
+			for _, path := range p.glob(p.path(s.history)) {
+				p.check(os.RemoveAll(path))
+			}
+			s.play(p, "4s", 4, "the history is lost")
 		})
 	}
 }
@@ -97,6 +165,8 @@ func TestSchedulersRunAnUnchangedNightAgain(t *testing.T) {
 	}{"Slurm": {runSlurm, "etcd/runs/reckon-nightly"}, "Kubernetes": {runKubernetes, "cluster/runs"}} {
 		t.Run(name, func(t *testing.T) {
 			p := newProject(t, true)
+			p.check(os.MkdirAll(p.path("cluster/runs/nights"), 0o777))
+			p.write("origin/nights/.keep", "")
 			p.commit("1s", "")
 			for i, night := range []struct {
 				lost    string // the shards that never start, counted from 1
@@ -104,6 +174,7 @@ func TestSchedulersRunAnUnchangedNightAgain(t *testing.T) {
 				earlier int // nights
 			}{{"", true, 0}, {"1 2 3 4", false, 0}, {"2", false, 1}, {"", true, 1}} {
 				p.beginNight(i + 1)
+				t.Setenv("SEED", "1") // as when the same job is submitted again
 				t.Setenv("LOST_SHARDS", night.lost)
 				status := tc.night(p)
 				earlier, _ := filepath.Glob(p.path(tc.dir, "earlier", "*", "whole", "junit.xml"))
@@ -125,7 +196,7 @@ func TestSlurmNeverGatesTheNightBefore(t *testing.T) {
 		name, before, lost string
 		want               int
 	}{
-		{"a good night", "", "", 0},
+		{"a good night", "mkdir nights", "", 0},
 		{"all jobs are cancelled", "", "1 2 3 4 merge", 4},
 		{"the file is refused", "echo 'repeats: many' >nightly.yaml", "", 2},
 	} {
@@ -137,6 +208,10 @@ func TestSlurmNeverGatesTheNightBefore(t *testing.T) {
 			t.Fatalf("%s: got the status %d and the gated nights %v, want %d and only the first",
 				night.name, status, gated, night.want)
 		}
+		_, err := os.Stat(p.path("etcd/public/index.html"))
+		if got, want := err == nil, night.want == 0; got != want {
+			t.Errorf("%s: got a site: %t, want %t", night.name, got, want)
+		}
 	}
 }
 
@@ -145,7 +220,7 @@ func TestSlurmGatesANightThatMissesAThreshold(t *testing.T) {
 	p.commit("1s", "outage < 1ms")
 	p.beginNight(1)
 	status := runSlurm(p)
-	if _, err := os.Stat(p.path("etcd", "junit.xml")); status != 1 || err != nil {
+	if _, err := os.Stat(p.path("etcd/public/junit.xml")); status != 1 || err != nil {
 		t.Errorf("got the status %d and %v, want 1 and the night's junit.xml", status, err)
 	}
 }
@@ -174,31 +249,19 @@ func TestWorkflowsOfPullRequestsHaveTheirOwnValues(t *testing.T) {
 	}
 }
 
-func TestTheScriptAcceptsAndDeletesOldNights(t *testing.T) {
+func TestJenkinsAcceptsAChange(t *testing.T) {
 	p := newProject(t, true)
-	p.commit("1s", "")
-	p.beginNight(1)
-	runCron(p)
-	for day := range 30 { // later nights that are no baseline
-		p.check(os.Mkdir(p.path("nights", fmt.Sprintf("20270101-1200%02d", day)), 0o777))
-	}
-	p.check(os.Mkdir(p.path("nights", "0-notes"), 0o777))
-	p.commit("4s", "")
+	p.check(os.Mkdir(p.path("nights"), 0o777))
 	for i, night := range []struct {
-		accept string
-		want   int
-	}{{"", 1}, {"true", 0}, {"false", 0}} {
-		p.beginNight(i + 2)
+		timeout, accept string
+		want            int
+	}{{"1s", "", 0}, {"4s", "false", 1}, {"4s", "true", 0}, {"4s", "", 0}} {
+		p.commit(night.timeout, "")
+		p.beginNight(i + 1)
 		t.Setenv("ACCEPT", night.accept)
-		if got := runCron(p); got != night.want {
-			t.Fatalf("night %d: got the status %d, want %d", i+2, got, night.want)
+		if got := runJenkins(p); got != night.want {
+			t.Fatalf("night %d: got the status %d, want %d", i+1, got, night.want)
 		}
-		if kept, _ := os.ReadDir(p.path("nights")); i == 0 && len(kept) != 32 {
-			t.Errorf("got %d directories, want the latest 30 nights, the good one and the notes", len(kept))
-		}
-	}
-	for _, file := range []string{"junit.xml", "reckon-site/trends-outage.html"} {
-		p.read("etcd", file)
 	}
 }
 
@@ -250,28 +313,22 @@ func runCron(p *project) int {
 // engine.
 func runDocker(p *project) int {
 	const heading = "Docker and cron"
-	p.write("nightly/docker.sh", block(p.t, heading, "sh"))
-	for _, name := range []string{"nightly.sh", "nightly.yaml"} {
-		p.write("nightly/"+name, p.read("etcd", name))
-	}
+	p.write("nightly/nightly.yaml", p.read("etcd", "nightly.yaml"))
 	for _, name := range []string{"git", "reckon"} {
 		p.write("missing/"+name, "#!/bin/sh\nexit 127\n")
 	}
 	status := p.shell(fmt.Sprintf("cd %s\nPATH=$PWD/missing:$PATH\n%s", p.root, cronCommand(p, heading)))
-	p.read("nightly", "reckon-site", "index.html")
 	p.write("log", p.read("nightly", "nightly.log"))
 	return status
 }
 
 func runJenkins(p *project) int {
 	pipeline := block(p.t, "Jenkins", "groovy")
-	for _, m := range regexp.MustCompile(`(\w+) = "\$\{HOME\}(.*?)"`).FindAllStringSubmatch(pipeline, -1) {
-		p.t.Setenv(m[1], p.root+m[2])
-	}
+	p.t.Setenv("GIT_COMMIT", fmt.Sprint("c", p.night))
 	status := 0
 	for _, m := range regexp.MustCompile(`\bsh '(.*?)'`).FindAllStringSubmatch(pipeline, -1) {
 		if status == 0 {
-			status = p.shell(m[1])
+			status = p.shell(strings.ReplaceAll(m[1], "$HOME", p.root))
 		}
 	}
 	p.read("etcd", regexp.MustCompile(`junit '(.*?)'`).FindStringSubmatch(pipeline)[1])
@@ -281,12 +338,10 @@ func runJenkins(p *project) int {
 // runGitLab runs all jobs in one directory, which it never cleans. Only the cache's paths are removed and restored.
 func runGitLab(p *project) (status int) {
 	type job struct {
-		Parallel    int
-		When        string
-		Script      []string
-		AfterScript []string `json:"after_script"`
-		Variables   map[string]string
-		Cache       struct {
+		Parallel int
+		When     string
+		Script   []string
+		Cache    struct {
 			Paths []string
 			When  string
 		}
@@ -299,12 +354,8 @@ func runGitLab(p *project) (status int) {
 	}
 	p.check(yaml.Unmarshal([]byte(block(p.t, "GitLab", "yaml")), &pipeline))
 	run := func(j job, environment string) int {
-		for name, value := range j.Variables {
-			environment += " " + name + "=" + value
-		}
 		environment = fmt.Sprintf("export CI_PIPELINE_ID=%d CI_COMMIT_SHORT_SHA=c%[1]d %s\n", p.night, environment)
 		script := strings.Join(append(pipeline.Default.BeforeScript, j.Script...), "\n")
-		defer p.shell(environment + strings.Join(j.AfterScript, "\n"))
 		return p.shell(environment + script)
 	}
 	for i := range pipeline.Shard.Parallel {
@@ -336,13 +387,16 @@ func parseWorkflow(p *project, heading string) map[string]workflowJob {
 func runGitHub(p *project) (status int) {
 	if p.hub == nil {
 		p.hub = newHub(p.t)
+		p.hub.cache = p.path("cache")
+		p.check(os.Mkdir(p.hub.cache, 0o777))
 	}
 	h := p.hub
 	h.workspace, h.source, h.artifacts, h.runNumber = p.path("etcd"), p.path("etcd", ".reckon"), p.t.TempDir(), p.night
 	p.t.Setenv("GOFLAGS", "-modfile=tools.mod") // of the caller's module
 	run := func(j workflowJob, shard int) int {
 		p.check(os.RemoveAll(h.source)) // each job has a fresh runner
-		expressions := strings.NewReplacer("${{ matrix.shard }}", strconv.Itoa(shard), "${{ inputs.accept }}", "")
+		expressions := strings.NewReplacer(
+			"${{ matrix.shard }}", strconv.Itoa(shard), "${{ inputs.accept }}", os.Getenv("ACCEPT"))
 		for _, s := range j.Steps {
 			if s.Run != "" && p.shell(s.Run) != 0 {
 				p.t.Fatalf("%s failed", s.Run)

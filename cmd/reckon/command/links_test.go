@@ -14,7 +14,7 @@ import (
 func TestServerAndSiteHaveNoDeadLinks(t *testing.T) {
 	t.Parallel()
 	const file = "{system: etcd, topology: simple, workload: uniform, fault: [none, leader], reports: on-demand, " +
-		"flags: {duration: 6s, rate: 20, max-key: 4}}"
+		"repeats: 1, flags: {duration: 6s, rate: 20, max-key: 4}}"
 	night := func(name string) []string {
 		return strings.Fields("matrix m.yaml --simulate --baseline runs --seed " + name + " --resume runs/" + name)
 	}

@@ -84,7 +84,7 @@ func TestADrillIsGatedOnlyOnRequest(t *testing.T) {
 			t.Fatal(err)
 		}
 		dir.Index.Baseline = request
-		if err := compareWithBaseline(dir); err != nil || dir.Index.Baseline.Gate != want {
+		if err := (nightly{}).compareWithBaseline(dir); err != nil || dir.Index.Baseline.Gate != want {
 			t.Errorf("--fail-on %q: got a gate: %t (%v), want %t", failOn, dir.Index.Baseline.Gate, err, want)
 		}
 	}

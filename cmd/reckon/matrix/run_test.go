@@ -23,7 +23,7 @@ func TestAResumeReplacesGreenReportsBeforeItsFirstCell(t *testing.T) {
 	// The session ends before its first cell, as if it was killed: it cannot set a crashed run aside.
 	must(t, os.WriteFile(d.Path(index.AsideDir), nil, 0o666))
 	d.Index.Cells[1].Outcome = index.Crashed("It was killed.", nil)
-	if err := runMatrix(d, campaign.Options{Jobs: 1, RetryInconclusive: 1}, Runner{}); err == nil {
+	if err := runMatrix(d, campaign.Options{Jobs: 1, RetryInconclusive: 1}, Runner{}, nightly{}); err == nil {
 		t.Fatal("the session did not end early")
 	}
 	summary, err := os.ReadFile(d.Path(index.SummaryFile))

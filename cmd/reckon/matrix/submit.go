@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -30,6 +31,7 @@ var jobFiles embed.FS
 var templates = sync.OnceValue(func() *template.Template {
 	funcs := template.FuncMap{
 		"scalar": yamlScalar, "quote": results.Quote, "comment": oneLineComment, "count": human.CountOf,
+		"argument": podArgument,
 	}
 	return template.Must(template.New("").Funcs(funcs).ParseFS(jobFiles, "*.tmpl"))
 })
@@ -42,8 +44,10 @@ var schedulers = []string{"kubernetes", "slurm"}
 type submission struct {
 	Scheduler string
 	Shards    int
-	Flags     []string  // more flags of reckon matrix, one argument each: "--retry-harness=2"
-	Files     jobInputs // Slurm's machines share them, and Kubernetes' get a copy
+	Flags     []string // more flags of reckon matrix, one argument each: "--retry-harness=2"
+	// MergeFlags are the gate's flags for reckon merge. A flag and its value are two arguments.
+	MergeFlags []string
+	Files      jobInputs // Slurm's machines share them, and Kubernetes' get a copy
 }
 
 // write writes the job for its scheduler: a shell script, or manifests.
@@ -69,7 +73,34 @@ func (j submission) write(w io.Writer, f *matrix.File, cells int) error {
 	return t.Execute(w, map[string]any{
 		"File": f.Name, "Text": string(decoded), "Name": jobName(f.Name), "Shards": j.Shards, "Cells": cells,
 		"Flags": j.Flags, "Carried": embedded, "Digest": j.digest(f),
+		"MergeFlags": j.MergeFlags, "MergeLine": results.ShellJoin(j.MergeFlags...),
 	})
+}
+
+// podVolume is where the pods of a job mount the volume that outlasts them.
+const podVolume = "/runs"
+
+// moveToVolume turns the directories of the flags into paths of a pod. Relative ones are in its volume.
+func (b *baselineFlags) moveToVolume() error {
+	for _, dir := range []*string{&b.dir, &b.site} {
+		given := *dir
+		if given == "" {
+			continue
+		}
+		if !path.IsAbs(given) {
+			*dir = path.Join(podVolume, given)
+		}
+		if !strings.HasPrefix(path.Clean(*dir), podVolume+"/") {
+			return fmt.Errorf("--submit kubernetes: %s is not below the volume %s, so it would end with its pod; "+
+				"use a relative name such as nights", given, podVolume)
+		}
+	}
+	return nil
+}
+
+// podArgument returns an argument of a container as YAML. Kubernetes expands no variable in it.
+func podArgument(text string) string {
+	return strconv.QuoteToASCII(strings.ReplaceAll(text, "$", "$$"))
 }
 
 // digest identifies what the job runs. It begins the ID of each of its submissions.

@@ -69,7 +69,7 @@ func TestResumeRemovesSnapshotData(t *testing.T) {
 	} {
 		dir, images := killedMatrix(t, c.flags)
 		options := campaign.Options{Jobs: 1}
-		t.Log(runMatrix(dir, options, Runner{KeepData: c.keepBefore})) // the cell stays inconclusive
+		t.Log(runMatrix(dir, options, Runner{KeepData: c.keepBefore}, nightly{})) // the cell stays inconclusive
 		t.Log((&matrixCall{resume: dir.Path(), runner: Runner{KeepData: c.keepNow}, Options: options}).run(nil))
 		for _, image := range images {
 			if _, err := os.Stat(image); (err == nil) != c.kept {

@@ -1,0 +1,75 @@
+package site
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// exportedSite returns the directory of a site without runs.
+func exportedSite(t *testing.T) string {
+	s, err := New(t.TempDir())
+	must(t, err)
+	out := filepath.Join(t.TempDir(), "public")
+	must(t, s.Export(out, false))
+	must(t, os.MkdirAll(filepath.Join(out, runsDir, "night"), 0o777))
+	return out
+}
+
+func countEntries(t *testing.T, dir string) int {
+	entries, err := os.ReadDir(dir)
+	must(t, err)
+	return len(entries)
+}
+
+func TestClearLeavesADirectoryWithOtherFilesAlone(t *testing.T) {
+	for name, change := range map[string]func(out string) error{
+		"a file":      func(out string) error { return os.WriteFile(filepath.Join(out, "CNAME"), nil, 0o666) },
+		"a directory": func(out string) error { return os.Mkdir(filepath.Join(out, ".git"), 0o777) },
+		"a link":      func(out string) error { return os.Symlink(runsDir, filepath.Join(out, "junit.xml")) },
+		"no list":     func(out string) error { return os.Remove(filepath.Join(out, "matrices.html")) },
+		"another list": func(out string) error {
+			return os.WriteFile(filepath.Join(out, "matrices.html"), []byte("<title>Mine</title>"), 0o666)
+		},
+	} {
+		out := exportedSite(t)
+		must(t, change(out))
+		want := countEntries(t, out)
+		if err := Clear(out); err == nil {
+			t.Errorf("%s: got no error, want a refusal", name)
+		}
+		if got := countEntries(t, out); got != want {
+			t.Errorf("%s: got %d entries, want all %d", name, got, want)
+		}
+	}
+}
+
+// A process that is killed leaves the first few entries, whether it publishes or clears them.
+func TestEveryPartOfASiteCanBeCleared(t *testing.T) {
+	out := exportedSite(t)
+	must(t, os.Mkdir(filepath.Join(out, draftPrefix+"1"), 0o777))
+	names, err := siteEntries(out)
+	must(t, err)
+	if got, want := names[len(names)-1], "index.html"; got != want {
+		t.Errorf("got %s as the last entry, want %s", got, want)
+	}
+	for i := len(names) - 1; i >= 0; i-- {
+		must(t, os.RemoveAll(filepath.Join(out, names[i])))
+		if err := CheckReplaceable(out); err != nil {
+			t.Errorf("without %q: got %v, want no error", names[i:], err)
+		}
+	}
+}
+
+func TestClearKeepsTheDirectoryAndFollowsNoLinkInIt(t *testing.T) {
+	out, other := exportedSite(t), exportedSite(t)
+	want := countEntries(t, other)
+	must(t, os.Symlink(other, filepath.Join(out, runsDir, "link")))
+	must(t, Clear(out))
+	if got := countEntries(t, out); got != 0 {
+		t.Errorf("got %d entries, want none", got)
+	}
+	if got := countEntries(t, other); got != want {
+		t.Errorf("got %d entries behind the link, want %d", got, want)
+	}
+}
