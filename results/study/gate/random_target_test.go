@@ -88,10 +88,10 @@ func TestRegressionsThatChanceCouldHide(t *testing.T) {
 	t.Parallel()
 	usual := func(nights int) period { return period{nights, 1, 1, 0} }
 	for _, tc := range testenv.Few(1, []struct {
-		name      string
-		cluster   cluster
+		name    string
+		cluster cluster
 		periods []period
-		want      string // the exit statuses of the last nights
+		want    string // the exit statuses of the last nights
 	}{
 		{"doubled latency", cluster{fiveSites, true, 3}, []period{usual(11), {3, 2, 1, 0}, usual(1)}, "1110"},
 		{"a moved leader", cluster{threeSites, false, 5}, []period{{4, 1, 1, 1}, {2, 1, 1, 3}}, "11"},

@@ -3,7 +3,10 @@ package site
 import (
 	"testing"
 
+	"github.com/reckon-bench/reckon/results"
+	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/archive"
+	"github.com/reckon-bench/reckon/results/study/gate"
 )
 
 func TestATrendNamesAReplacedVersion(t *testing.T) {
@@ -17,5 +20,22 @@ func TestATrendNamesAReplacedVersion(t *testing.T) {
 	const want = "etcd@a, then etcd@b"
 	if got := h.edits(one); len(got) != 1 || got[0].Text != want {
 		t.Errorf("got %+v, want only %q", got, want)
+	}
+}
+
+func TestATrendMarksNightsThatDidNotPass(t *testing.T) {
+	for _, tc := range []struct {
+		place gate.Place
+		want  canvas.Shape
+	}{
+		{gate.Place{}, canvas.Round},
+		{gate.Place{Undecided: true}, canvas.Square},
+		{gate.Place{Undecided: true, Failed: true}, canvas.Diamond},
+	} {
+		h := histories{places: map[string]gate.Place{"1": tc.place}}
+		runs := h.follow([]*archive.Run{{Path: "1", Verdict: results.StatusValid, Outcome: results.StatusValid}})
+		if got := new(sheet).dot(archive.Point{Runs: runs}, 0, 0).Shape; got != tc.want {
+			t.Errorf("%+v: got the shape %d, want %d", tc.place, got, tc.want)
+		}
 	}
 }
