@@ -60,10 +60,16 @@ var services = []service{
 	{name: "cron", night: runCron, history: "nights", site: "etcd/public"},
 	{name: "Docker and cron", night: runDocker, history: "nightly/nights", site: "nightly/public"},
 	{name: "Jenkins", night: runJenkins, history: "nights", site: "etcd/public"},
-	{name: "GitLab", night: runGitLab, history: "cache/nights", site: "etcd/public", needsAccept: true, buildsReckon: true},
+	{
+		name: "GitLab", night: runGitLab, history: "cache/nights", site: "etcd/public",
+		needsAccept: true, buildsReckon: true,
+	},
 	{name: "GitHub", night: runGitHub, history: "cache/reckon-history-*", needsAccept: true, buildsReckon: true},
 	{name: "Slurm", night: runSlurm, history: "etcd/nights", site: "etcd/public"},
-	{name: "Kubernetes", night: runKubernetes, history: "cluster/runs/nights", site: "cluster/runs/public", needsAccept: true},
+	{
+		name: "Kubernetes", night: runKubernetes, history: "cluster/runs/nights", site: "cluster/runs/public",
+		needsAccept: true,
+	},
 }
 
 // play runs the next night with that election timeout, and expects its status, and a text on its first page.

@@ -61,7 +61,7 @@ func TestKeepDeletesOnlyOwnNightsThatNoGateNeeds(t *testing.T) {
 		{"tonight needs some", func(n nights) { n[6] = indexOfDay(6, 1, 3) }, 6, "1356"},
 		{"only an earlier night needed one", func(n nights) { n[5] = indexOfDay(5, 1) }, 6, "56"},
 		{"another file", func(n nights) { n[1].File = "weekly.yaml"; n[2].File = "weekly.yaml" }, 6, "1256"},
-		{"the same name in another folder", func(n nights) { n[1].File = "b/nightly.yaml"; n[1].Baseline = nil }, 6, "156"},
+		{"another folder", func(n nights) { n[1].File = "b/nightly.yaml"; n[1].Baseline = nil }, 6, "156"},
 		{"another spelling", func(n nights) { n[1].File = "./nightly.yaml" }, 6, "56"},
 		{"simulated nights", func(n nights) { n[1].Simulated = true; n[2].Simulated = true }, 6, "1256"},
 		{"other nights do not count", func(n nights) { n[5].File = "weekly.yaml" }, 6, "456"},

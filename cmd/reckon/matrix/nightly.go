@@ -92,7 +92,7 @@ func (n nightly) checkStored(path string, b *index.Baseline) error {
 	if n.site == "" || n.stores(path, b) {
 		return nil
 	}
-	return fmt.Errorf("--site shows the nights in --baseline, and %s lies elsewhere; add --keep 30 to copy it there", path)
+	return fmt.Errorf("--site shows the nights in --baseline, and %s lies elsewhere; add --keep 30 to copy it", path)
 }
 
 // isGated reports whether a regression fails the matrix. A drill measures no times, so its gate is off by default.

@@ -48,7 +48,7 @@ func BenchmarkNightlyGateWithASmallRegression(b *testing.B) {
 		for seed := range uint64(benchHistories()) {
 			r.addHistory(&nightly{TB: b, seed: seed}, good)
 		}
-		b.Logf("after %d good nights: %.0f %% of doubled outages are red at once, and %.0f %% of 1.5-fold ones end green",
+		b.Logf("%d good nights: %.0f %% of doubled outages are red at once; %.0f %% of 1.5-fold ones end green",
 			good, r.doubledAtOnce.percent(), r.endsGreen.percent())
 	}
 }

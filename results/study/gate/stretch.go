@@ -31,7 +31,11 @@ func (s *series) findWorseStretch(tests int) *stretch {
 	all := slices.Concat(first, later)
 	var best *stretch
 	for begin := 1; begin < len(all); begin++ {
-		t := s.testStretch(first[:min(begin, len(first))], all[begin:])
+		before, earlier := first[:min(begin, len(first))], all[begin:]
+		if !s.isWorseBy(1, s.median(before...), s.medianWith(earlier)) { // it is far cheaper than the test
+			continue
+		}
+		t := s.testStretch(before, earlier)
 		if t.test != nil && t.test.Regression && (best == nil || t.test.TestP < best.test.TestP) {
 			best = t
 		}
@@ -48,6 +52,11 @@ func (s *series) findWorseStretch(tests int) *stretch {
 	beginsInBaseline := !best.earlier[0].night.Started.After(s.good[len(s.good)-1].night.Started)
 	best.isDrift = beginsInBaseline || !s.isWorseBy(1, s.median(s.good...), s.median(s.now))
 	return best
+}
+
+// medianWith returns the median of the earlier results and the current one.
+func (s *series) medianWith(earlier []*result) float64 {
+	return s.median(append(slices.Clone(earlier), s.now)...)
 }
 
 // splitAtReference returns the results of the reference, and the good and pending ones after it. Identical simulated

@@ -51,7 +51,8 @@ func WriteBaseline(b *bytes.Buffer, base *index.Baseline) {
 		return
 	}
 	if c := base.FirstUndecided(); c != nil {
-		fmt.Fprintf(b, "\nTo decide, look at %s, and run another night.\n", human.MarkdownCode(index.CellsDir+"/"+c.Cell))
+		run := human.MarkdownCode(index.CellsDir + "/" + c.Cell)
+		fmt.Fprintf(b, "\nTo decide, look at %s, and run another night.\n", run)
 	}
 	if notable := base.Notable(); len(notable) > 0 {
 		table := human.NewMarkdownTable("configuration", "measure", "earlier", "now", "change", "result")
