@@ -119,14 +119,14 @@ var histories = []history{
 	},
 	{
 		"one lucky run does not end a regression",
-		[]adjustment{{11, 60, tripleTimeout}, {14, 14, luckyFirstRun}}, [][2]int{{11, 13}, {15, 60}},
-		map[int][]string{14: {"Undecided: outage", "2 of 3 runs of this matrix were far worse"}, 15: {outageRuns(10)}},
+		[]adjustment{{11, 60, tripleTimeout}, {14, 14, luckyFirstRun}}, [][2]int{{11, 60}},
+		map[int][]string{14: {"tested with 3 earlier nights", "2 of 3 runs of this matrix were far"}, 15: {outageRuns(10)}},
 	},
 	{
 		"nor does it end a smaller one",
 		[]adjustment{{11, 20, func(s *settings) { s.timeout, s.noise = 1.45, 0.01 }}, {14, 14, luckyFirstRun}},
-		[][2]int{{11, 13}, {15, 20}},
-		map[int][]string{14: {"Undecided: outage", "not recovered since c11"}, 15: {outageRuns(10)}},
+		[][2]int{{11, 20}},
+		map[int][]string{14: {"since c11", "tested with 3 earlier nights"}, 15: {outageRuns(10)}},
 	},
 	{
 		"a night is missing", []adjustment{{11, 11, func(s *settings) { s.missing = true }}},
