@@ -108,6 +108,10 @@ func (c *checker) checkKeepAlive(x *etcdapi.Exchange, id int64, e *epoch) *viola
 // leasesEndedPerSecond is the rate to which a new leader spreads the ends of many leases.
 const leasesEndedPerSecond = 750
 
+// newLeaderSlack is how many more seconds a new leader may add to a lease. The API sets no limit, so this is the slack
+// of the check lease.
+const newLeaderSlack = 5
+
 func (c *checker) checkTimeToLive(x *etcdapi.Exchange, r *pb.LeaseTimeToLiveRequest, e *epoch) *violation {
 	got, l, isCurrent := x.Response.(*pb.LeaseTimeToLiveResponse), c.leases[r.ID], e.knewLeader(x)
 	isFound := got.GrantedTTL != 0
@@ -128,6 +132,9 @@ func (c *checker) checkTimeToLive(x *etcdapi.Exchange, r *pb.LeaseTimeToLiveRequ
 	// A new leader adds an election timeout to every lease.
 	added := int64(math.Ceil(c.in.ElectionTimeout.Seconds()))
 	added += int64(len(c.leases)+c.in.OtherLeases) / leasesEndedPerSecond
+	if e.hasNewTermAfter(l.firstGrant()) {
+		added += newLeaderSlack
+	}
 	v := cmp.Or(
 		c.checkGrantedTTL(x, "grantedTTL", got.GrantedTTL, l),
 		checkBounds(x, "TTL", got.TTL, remaining, got.GrantedTTL+added),

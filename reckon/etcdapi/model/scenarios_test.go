@@ -203,11 +203,31 @@ func (r *run) timeToLive(response string) *api.Exchange {
 	return r.answered(api.MethodTimeToLive, `ID:7 keys:true`, `header{revision:3} ID:7 `+response)
 }
 
+// elect adds an answer in a new term.
+func (r *run) elect() { r.read(`key:"api/c"`, `header{revision:3 raft_term:5}`) }
+
 func TestLeases(t *testing.T) {
 	const withLease, alive = `key:"api/a" value:"3" lease:7`, `grantedTTL:10 keys:"api/b" `
 	runScenarios(t, []scenario{
 		{"after an election", "", func(r *run) { r.timeToLive(alive + `TTL:11`) }},
 		{"too long", "wrong TTL", func(r *run) { r.timeToLive(alive + `TTL:12`) }},
+		{"extended by a new leader", "", func(r *run) {
+			r.elect()
+			r.timeToLive(alive + `TTL:16`)
+		}},
+		{"extended too much", "wrong TTL", func(r *run) {
+			r.elect()
+			r.timeToLive(alive + `TTL:17`)
+		}},
+		{"extended, and the new term shows only later", "", func(r *run) {
+			r.timeToLive(alive + `TTL:16`)
+			r.elect()
+		}},
+		{"too long, and granted after the election", "wrong TTL", func(r *run) {
+			r.elect()
+			r.answered(api.MethodGrant, `ID:8 TTL:10`, `header{revision:3 raft_term:5} ID:8 TTL:10`)
+			r.answered(api.MethodTimeToLive, `ID:8`, `header{revision:3 raft_term:5} ID:8 grantedTTL:10 TTL:12`)
+		}},
 		{"too short", "wrong TTL", func(r *run) { r.timeToLive(alive + `TTL:8`) }},
 		{"key missing", "a list with api/b", func(r *run) { r.timeToLive(`grantedTTL:10 TTL:9`) }},
 		{"key of no lease", "without this api/a", func(r *run) { r.timeToLive(alive + `keys:"api/a" TTL:9`) }},

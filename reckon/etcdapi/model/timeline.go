@@ -157,6 +157,16 @@ func (e *epoch) knewLeader(x *etcdapi.Exchange) bool {
 	return e.nodeTermSince[nodeTerm{x.Node, term}] < x.Call
 }
 
+// hasNewTermAfter reports whether the first answer in some term came after the time.
+func (e *epoch) hasNewTermAfter(at time.Duration) bool {
+	for _, since := range e.termSince {
+		if since > at {
+			return true
+		}
+	}
+	return false
+}
+
 // lastStop returns when the node last may have stopped, up to the time, or 0.
 func (t *timeline) lastStop(node string, at time.Duration) time.Duration {
 	n, _ := slices.BinarySearch(t.stops[node], at)
