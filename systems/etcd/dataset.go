@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -140,8 +141,20 @@ func (e *etcd) Prefill(file string, m reckon.Member, peers []reckon.Member) reck
 // loggedKey matches the field in which etcd logs a key when it finds its index broken (server/storage/mvcc).
 var loggedKey = regexp.MustCompile(`"key": ?"(?:[^"\\]|\\.)*"`)
 
-// Redact removes keys from a line of etcd's log. etcd logs no stored value.
-func (*etcd) Redact(line []byte) []byte {
+// loggedRequest matches a request that etcd logs or traces because it was slow, from its first key to the end of the
+// quoted string. Before etcd 3.4, lines of the debug log end with a request that is not quoted. The reads of
+// datasetIndex.Compare begin and end at keys of the dataset.
+var loggedRequest = regexp.MustCompile(`\b(key:\\"|range_begin:)((?:[^"\\]|\\.)*)|request content = .*range_end:.*`)
+
+// Redact removes keys from a line of etcd's log. It keeps the requests of the load. etcd logs no stored value.
+func (e *etcd) Redact(line []byte) []byte {
+	line = loggedRequest.ReplaceAllFunc(line, func(request []byte) []byte {
+		parts := loggedRequest.FindSubmatch(request)
+		if prefix := e.dataset().Prefix; prefix != "" && bytes.HasPrefix(parts[2], []byte(prefix)) {
+			return request
+		}
+		return []byte("(hidden)")
+	})
 	return loggedKey.ReplaceAll(line, []byte(`"key":"(hidden)"`))
 }
 

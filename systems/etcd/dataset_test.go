@@ -77,3 +77,30 @@ func TestRedact(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// The check of the initial data reads ranges that begin and end at the user's keys.
+func TestRedactHidesSlowRequestsForTheSnapshotsKeys(t *testing.T) {
+	e := new(etcd)
+	e.program.Data = &reckon.Dataset{Prefix: "/reckon/"}
+	const ofLoad = `{"request":"key:\"/reckon/7\"","detail":"{range_begin:/reckon/7; range_end:; }"}`
+	for _, tc := range []struct{ line, want string }{
+		{
+			`{"request":"key:\"/a\\\"b\"  range_end:\"/reckon\\x00\"  serializable:true","response":"size:4"}`,
+			`{"request":"(hidden)","response":"size:4"}`,
+		},
+		{
+			`{"msg":"trace[1] range","detail":"{range_begin:/a\"; b; range_end:/c\u0000; response_count:9; }","n":1}`,
+			`{"msg":"trace[1] range","detail":"{(hidden)","n":1}`,
+		},
+		{ // before etcd 3.4
+			`W | etcdserver: read-only range request "key:\"/a\" range_end:\"/b\\000\" " with result "size:4"`,
+			`W | etcdserver: read-only range request "(hidden)" with result "size:4"`,
+		},
+		{`D | v3rpc: response size = 4, request content = key:"/a" range_end:"/b" `, `D | v3rpc: response size = 4, (hidden)`},
+		{ofLoad, ofLoad},
+	} {
+		if got := string(e.Redact([]byte(tc.line))); got != tc.want {
+			t.Errorf("got %s, want %s", got, tc.want)
+		}
+	}
+}
