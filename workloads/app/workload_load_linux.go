@@ -3,6 +3,7 @@ package app
 import (
 	"iter"
 	"math/rand/v2"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
 )
@@ -32,6 +33,17 @@ var _ reckon.FinalReader = (*workload)(nil)
 // Final reads every key of the light load.
 func (a *workload) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return withAppPrefix(a.Uniform.Final(s))
+}
+
+// loadChecks returns the checks of the light load. They own its keys, and not those of the workload uniform.
+func (a *workload) loadChecks(s reckon.Setting) []reckon.Check {
+	all := a.Uniform.Checks(s)
+	for i := range all {
+		if all[i].OwnsKey != nil {
+			all[i].OwnsKey = func(key string) bool { return strings.HasPrefix(key, appLoadPrefix) }
+		}
+	}
+	return all
 }
 
 func withAppPrefix(ops iter.Seq[reckon.Op]) iter.Seq[reckon.Op] {
