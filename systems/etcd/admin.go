@@ -24,6 +24,10 @@ var _ admin.System = (*etcd)(nil)
 // gaveUp matches the errors with which a member ends a request whose outcome it does not know.
 var gaveUp = regexp.MustCompile(`timed out|deadline exceeded|cancell?ed|server stopped`)
 
+// unavailable matches the errors of a member that is overloaded or between leaders. The plan's load and links can cause
+// those in a healthy cluster, and they concern every request alike.
+var unavailable = regexp.MustCompile(`too many requests|not? leader|leader changed|proposal dropped`)
+
 // Refusal implements admin.System.
 func (*etcd) Refusal(err error) string {
 	answer, ok := errors.AsType[interface {
@@ -36,7 +40,7 @@ func (*etcd) Refusal(err error) string {
 	s := answer.GRPCStatus()
 	codesOfGRPC := []codes.Code{codes.Canceled, codes.DeadlineExceeded, codes.Unavailable, codes.Internal}
 	isOfConnection := slices.Contains(codesOfGRPC, s.Code()) && !strings.HasPrefix(s.Message(), "etcdserver:")
-	if isOfConnection || gaveUp.MatchString(s.Message()) {
+	if isOfConnection || gaveUp.MatchString(s.Message()) || unavailable.MatchString(s.Message()) {
 		return ""
 	}
 	return s.Message()
