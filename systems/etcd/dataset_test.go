@@ -96,7 +96,7 @@ func TestRedactHidesSlowRequestsForTheSnapshotsKeys(t *testing.T) {
 			`W | etcdserver: read-only range request "key:\"/a\" range_end:\"/b\\000\" " with result "size:4"`,
 			`W | etcdserver: read-only range request "(hidden)" with result "size:4"`,
 		},
-		{`D | v3rpc: response size = 4, request content = key:"/a" range_end:"/b" `, `D | v3rpc: response size = 4, (hidden)`},
+		{`D | v3rpc: request content = key:"/a" range_end:"/b" `, `D | v3rpc: (hidden)`},
 		{ofLoad, ofLoad},
 	} {
 		if got := string(e.Redact([]byte(tc.line))); got != tc.want {
