@@ -1,6 +1,7 @@
 package network
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -130,5 +131,44 @@ func TestSharedQueueCountsItsDrops(t *testing.T) {
 	counters, _ := s.Counters(t.Context())
 	if got := counters[link.Path{From: "[a]", To: "[b]"}].Overflow; got != 5 {
 		t.Errorf("got %d drops, want 5", got)
+	}
+}
+
+func TestSharedRateKeepsOrderDespiteJitter(t *testing.T) {
+	there := link.Path{From: "s", To: "t"}
+	share := func(s link.Shape) link.Matrix {
+		return link.Matrix{there: s}.ShareRates(map[string]string{"s": "a", "t": "b"})
+	}
+	jitter, rate := link.Shape{Delay: 30 * ms, Jitter: 20 * ms}, link.Shape{Rate: burstRate}
+	for name, tc := range map[string]struct{ baseline, overlay link.Matrix }{
+		"both on the link": {share(link.Shape{Delay: 30 * ms, Jitter: 20 * ms, Rate: burstRate}), nil},
+		"a fault's jitter": {share(rate), share(jitter)},
+		"a fault's rate":   {share(jitter), share(rate)},
+	} {
+		s := newSites(t, "ab")
+		links, err := tc.baseline.Then(tc.overlay)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := s.Apply(t.Context(), links); err != nil {
+			t.Fatal(err)
+		}
+		var order []int
+		s.Receive(1, func(p Packet) { order = append(order, p.Payload.(int)) })
+		for i := range burstPackets {
+			s.Send(Packet{From: 0, To: 1, Size: burstBytes, Payload: i})
+		}
+		if err := s.loop.Run(loop.Stop{}); err != nil {
+			t.Fatal(err)
+		}
+		if len(order) != burstPackets {
+			t.Errorf("%s: got %d packets, want %d", name, len(order), burstPackets)
+		}
+		if !slices.IsSorted(order) {
+			t.Errorf("%s: got the packets %v, want them in order", name, order)
+		}
+		if got, want := links[there].String(), "30ms ±20ms, shared rate 8 Mbit/s"; got != want {
+			t.Errorf("%s: got the shape %q, want %q", name, got, want)
+		}
 	}
 }
