@@ -79,7 +79,7 @@ func TestTheWorstRunsOfEachMeasure(t *testing.T) {
 	}{
 		{"outages", "ttr", 1500, 4000, 0, nil, unknown},
 		{"a split vote in A", "ttr", 1500, 4000, 1, nil, unknown},
-		{"several of them", "ttr", 1500, 4000, 4, nil, none},
+		{"several of them", "ttr", 1500, 4000, 4, nil, suspect},
 		{"many", "ttr", 1500, 4000, 8, nil, none},
 		{"unanswered", "unanswered", 0, 1.1, 0, nil, unknown},
 		{"less than a point", "unanswered", 0, 0.9, 0, nil, none},

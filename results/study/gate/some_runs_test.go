@@ -130,6 +130,39 @@ func TestANightWithSomeFarWorseRunsStaysOut(t *testing.T) {
 	}
 }
 
+// Two bad runs of five are not significant among 20 configurations. In the baseline, they would hide the next ones.
+func TestSomeFarWorseRunsStopTheSecondNight(t *testing.T) {
+	t.Parallel()
+	twoLongOutages := func(s *settings) {
+		failovers := 0
+		s.timeout = 3
+		s.draw = func(rng *rand.Rand, timeout float64) numbers {
+			if timeout > 1 { // only the target has the timeout
+				failovers++
+			}
+			if failovers > 2 {
+				timeout = 1
+			}
+			return drawSteadily(rng, timeout)
+		}
+	}
+	always := func(s *settings) {
+		s.targetOnly = false
+		s.rates = "200, 300, 400, 500, 600"
+		s.draw = drawSteadily
+		gating("outage")(s)
+	}
+	nights := letters{'w': twoLongOutages}
+	story{"it stays", always, "gggg" + "wwwg", nights, "0000" + "0440", "2 of 5 runs"}.check(&nightly{TB: t})
+}
+
+// drawSteadily draws an election that varies by a few percent.
+func drawSteadily(rng *rand.Rand, timeout float64) numbers {
+	v := drawElection(rng, timeout)
+	v.outage = 1500 * timeout * (1 + 0.05*rng.Float64())
+	return v
+}
+
 func TestADisturbedNightCanBeAccepted(t *testing.T) {
 	t.Parallel()
 	for _, badRuns := range []int{3, 4} {
