@@ -88,13 +88,17 @@ func TestANightInTheWorseOfTwoModesPasses(t *testing.T) {
 	}
 	nights := letters{
 		'g': shares(0.3, 0.3, 0.3, 7, 7.1), 'l': shares(0.3, 0.3, 0.3, 0.3, 0.3),
+		'm': shares(0.3, 0.3, 6.9, 7, 7.1),
 		'h': shares(6.8, 6.9, 7, 7.1, 7.2), 'w': shares(14, 14, 15, 15, 15),
 	}
 	for _, st := range []story{
 		{name: "both modes are usual", nights: "gggh", want: "0000"},
 		{name: "the worse mode doubles", nights: "gggw", want: "0001"},
 		{name: "the worse mode is rare", nights: "gllh", want: "0001"},
-		{name: "the median lies between them", nights: "ggggghh", want: "0000000"},
+		{name: "the median lies between them", nights: "ggmmh", want: "00000"},
+		{name: "a run in the better mode ends a streak", nights: "ggggghmhg", want: "000000000"},
+		{name: "only the worse mode is left", nights: "gggggggggg" + "hhhg", want: "0000000000" + "0440"},
+		{name: "also after few good nights", nights: "ggghhg", want: "000040"},
 	} {
 		st.letters = nights
 		st.check(&nightly{TB: t})
