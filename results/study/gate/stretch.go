@@ -18,8 +18,15 @@ type stretch struct {
 }
 
 // stretchesFactor corrects for testing many stretches, night after night. They overlap, so it is far below their
-// number. With very few runs a night, most of them are too short to be significant.
-func (s *series) stretchesFactor() int { return min(4, len(s.now.runs)) }
+// number. With very few runs a night, most of them are too short to be significant. A minimum change
+// within the noise absorbs none of what chance gives, so it needs a stronger correction.
+func (s *series) stretchesFactor() int {
+	factor := min(4, len(s.now.runs))
+	if s.minChange < usualNoise {
+		return 4 * factor
+	}
+	return factor
+}
 
 // findWorseStretch returns the stretch that is most significantly worse than the reference before it. It returns nil
 // unless there is one, and the current result is nearer to it than to those nights. tests is the size of the family.
