@@ -264,7 +264,7 @@ var faultRuns = []faultRun{
 	{args: "etcd none --defrag-every 2s", nodes: 3, want: []effect{defragments}},
 	{args: "etcd defrag --order followers-first", nodes: 3, injections: 3, want: []effect{inTurn, answers, reclaims}},
 	{args: "etcd backup --tls all --auth --fault-at 1s --fault-every 3s", nodes: 3, injections: 3, want: []effect{keeps, answers}},
-	{args: "etcd reconfigure --to-setting election-timeout=1000 --to-setting heartbeat-interval=100 --to-setting max-txn-ops=200 --fault-at 1s --fault-for 6s",
+	{args: "etcd reconfigure --to-setting election-timeout=1000 --to-setting heartbeat-interval=100 --to-setting max-txn-ops=200 --duration 10s --fault-at 1s --fault-for 6s",
 		nodes: 3, injections: 3, want: []effect{inTurn, answers}},
 	{args: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s",
 		nodes: 3, injections: 7, want: []effect{inTurn, answers}},
