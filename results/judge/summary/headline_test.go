@@ -149,7 +149,7 @@ func TestHalfServedUntilTheEnd(t *testing.T) {
 		return 4 * ms, o.Due < at(10) || o.Due < at(28) && rng.Float64() < 0.47
 	}}.run()
 	recounted(t, s)
-	shows(t, s, "outage: ≥12.9 s, all clients, from 17.1 s", "degraded: 20.0 s")
+	shows(t, s, "outage: ≥12.9 s, all clients, from 17.1 s", "degraded: ≥20.0 s")
 }
 
 // Reads that went away long after writes did come back from an outage of their own.
