@@ -61,7 +61,9 @@ func (m Measure) Read(o Outcome) Reading {
 	} else {
 		for _, slice := range m.slicesOf(o) {
 			if one := m.whole.Read(slice); one.HidesEnd() {
-				r.bound, r.why, r.omitted = one.bound, one.why, one.omitted
+				r.bound = one.bound
+				r.why = one.why
+				r.omitted = one.omitted
 			}
 		}
 	}
