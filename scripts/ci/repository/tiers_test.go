@@ -89,6 +89,7 @@ esac`})
 		{"10", "one -- two", "2 passed, 0 failed", 0, []string{`one +passed +0\.\d`, `two +passed +0\.\d`}},
 		{"10", "bad one -- two", "2 passed, 1 failed", 1, []string{`bad +FAILED +0\.\d`, `one +passed +0\.\d`, `two +passed +0\.\d`}},
 		{"10", "one -- bad two", "2 passed, 1 failed", 1, []string{`one +passed +0\.\d`, `bad +FAILED +0\.\d`, `two +passed +0\.\d`}},
+		{"10", "one -- -- bad", "1 passed, 1 failed", 1, []string{`one +passed +0\.\d`, `bad +FAILED +0\.\d`}},
 		{"0.02", "hangs", "0 passed, 1 failed", 1, []string{`hangs +OUT OF TIME`}},
 	} {
 		cmd := script(t, "ci/tiers", strings.Fields(c.tiers)...)
@@ -108,6 +109,22 @@ esac`})
 				t.Errorf("%s: the last lines of %s are repeated: %t, want %t:\n%s", c.tiers, tier, repeated, want, text)
 			}
 		}
+	}
+}
+
+func TestQuietTiersBeginWhenTheOthersHaveEnded(t *testing.T) {
+	t.Parallel()
+	// The tier slow ends only after the script has reported the end of quick, which quiet would otherwise follow.
+	tools := stubs(t, map[string]string{"make": `[ "$1" = slow ] || exit 0
+timeout 60 sh -c 'until [ -e "$0" ]; do sleep 0.05; done' "$(dirname "$GOTESTSUM_JSONFILE")/quick.result"`})
+	cmd := script(t, "ci/tiers", "quick", "--", "slow", "--", "quiet")
+	cmd.Env = append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"))
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if !regexp.MustCompile(`(?s)quick passed.*slow passed.*make quiet`).Match(out) {
+		t.Errorf("got\n%s\nwant quick and slow to end before quiet begins", out)
 	}
 }
 
