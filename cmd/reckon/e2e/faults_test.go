@@ -90,6 +90,14 @@ var (
 		}
 		return ""
 	}}
+	// answersReads is answers for reads alone.
+	answersReads = effect{"answers reads before the heal", func(s results.Summary) string {
+		injectedAt, healed := window(s)
+		if r := s.Outages.Reads; r == nil || r.At[0] <= (injectedAt+healed)/2 && r.At[1] >= healed {
+			return fmt.Sprintf("injected from %.2f to %.2f s, and the longest gap of reads is %+v", injectedAt, healed, r)
+		}
+		return ""
+	}}
 	// reclaims: a compaction removed no more revisions than the load wrote. A defragmentation has a size.
 	reclaims = effect{"says what it reclaimed", func(s results.Summary) string {
 		for _, k := range s.Injections {
@@ -247,7 +255,7 @@ var faultRuns = []faultRun{
 	{args: "etcd bad-sector", nodes: 3, injections: 1, want: []effect{answers}},
 	{args: "etcd torn-write --fault-for 3s", nodes: 3, injections: 1, want: []effect{unseats, answers}},
 	{args: "etcd lost-flush", nodes: 3, injections: 2, invalid: true},
-	{args: "etcd rolling --fault-at 1s --fault-for 6s", nodes: 3, injections: 3, want: []effect{unseats}},
+	{args: "etcd rolling --duration 12s --fault-at 1s --fault-for 6s", nodes: 3, injections: 3, want: []effect{unseats}},
 	{args: "etcd rolling --fault-at 1s --fault-for 3s --signal term --order followers-first --move-leader", nodes: 3, injections: 3, want: []effect{unseats, answers}},
 	{args: "etcd leader --signal term", nodes: 3, injections: 1, want: []effect{unseats, answers}},
 	{args: "etcd cut --fault-between leader,others", nodes: 3, injections: 1, want: []effect{unseats, answers}},
@@ -262,9 +270,9 @@ var faultRuns = []faultRun{
 	{args: "etcd restore-snapshot --bump-revision 1000000000 --mark-compacted --fault-for 1s", load: "watch",
 		nodes: 3, injections: 2, want: []effect{losesWithQuorum, tellsWatchers}},
 	{args: "etcd none --defrag-every 2s", nodes: 3, want: []effect{defragments}},
-	{args: "etcd defrag --order followers-first", nodes: 3, injections: 3, want: []effect{inTurn, answers, reclaims}},
+	{args: "etcd defrag --order followers-first --duration 12s --fault-at 1s --fault-for 3s", nodes: 3, injections: 3, want: []effect{inTurn, answers, reclaims}},
 	{args: "etcd backup --tls all --auth --fault-at 1s --fault-every 3s", nodes: 3, injections: 3, want: []effect{keeps, answers}},
-	{args: "etcd reconfigure --to-setting election-timeout=1000 --to-setting heartbeat-interval=100 --to-setting max-txn-ops=200 --duration 10s --fault-at 1s --fault-for 6s",
+	{args: "etcd reconfigure --to-setting election-timeout=1000 --to-setting heartbeat-interval=100 --to-setting max-txn-ops=200 --duration 12s --fault-at 1s --fault-for 6s",
 		nodes: 3, injections: 3, want: []effect{inTurn, answers}},
 	{args: "etcd rotate-ca --tls all --duration 27s --fault-at 1s --fault-for 14s",
 		nodes: 3, injections: 7, want: []effect{inTurn, answers}},
@@ -308,7 +316,8 @@ var faultRuns = []faultRun{
 	{args: "etcd replace-member --auth --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, injections: 1, want: []effect{answers}},
 	{args: "etcd add-learner --duration 14s --fault-at 6s --fault-for 3s", nodes: 3, injections: 1, want: []effect{answers}},
 	{args: "etcd restore-empty", nodes: 3, injections: 1, invalid: true},
-	{args: "etcd quota", nodes: 3, injections: 1, want: []effect{answers}},
+	// Puts are refused, and they are about half of this load. So chance decides whether all operations have an outage.
+	{args: "etcd quota", nodes: 3, injections: 1, want: []effect{answersReads}},
 	{args: "etcd compact", nodes: 3, injections: 1, want: []effect{answers, reclaims}},
 	{args: "etcd unread-log --etcd-flag log-level=debug", nodes: 3, injections: 1, want: []effect{answers}},
 	{args: "etcd refuse", flags: brief, nodes: 3, injections: 1, want: []effect{answers}},
