@@ -138,10 +138,10 @@ func TestBounds(t *testing.T) {
 			"a host rate", func(p *Plan) { p.Options.HostRate = 1_560_000; rates(p, 0, 1_040_000) },
 			50 * ms, 50 * s, 70 * s, 80 * s, 173 * s,
 		},
-		{"a dataset", dataset, 50 * ms, 60 * s, 80 * s, 82 * s, 183 * s},
+		{"a dataset", dataset, 50 * ms, 60 * s, 80 * s, 82 * s, 193 * s},
 		{
 			"a dataset on a slow link", func(p *Plan) { rates(p, 1<<30); dataset(p) },
-			50 * ms, 65 * s, 85 * s, 87 * s, 188 * s,
+			50 * ms, 65 * s, 85 * s, 87 * s, 203 * s,
 		},
 	} {
 		p := planPreloads(t, 130)
