@@ -71,7 +71,16 @@ func (f *appDataFault) Targets() reckon.Targets {
 var _ reckon.Validator = (*appDataFault)(nil)
 
 func (f *appDataFault) Validate(s reckon.Setting) error {
-	if err := cmp.Or(s.CheckClusterKind(f), f.checkTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
+	if err := s.CheckClusterKind(f); err != nil {
+		return err
+	}
+	if err := f.checkTarget(s); err != nil {
+		return err
+	}
+	if err := checkAdminSupport(s); err != nil {
+		return err
+	}
+	if err := requireApp(s); err != nil {
 		return err
 	}
 	if f.step == apprecord.RewriteKeys && !s.Traced && !s.Recorded {

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -38,7 +37,13 @@ func (backup) Targets() reckon.Targets { return reckon.OneNode }
 var _ reckon.Validator = (*backup)(nil)
 
 func (f backup) Validate(s reckon.Setting) error {
-	return cmp.Or(s.CheckClusterKind(f), checkAdminSupport(s), validateTarget(s, f.Targets()))
+	if err := s.CheckClusterKind(f); err != nil {
+		return err
+	}
+	if err := checkAdminSupport(s); err != nil {
+		return err
+	}
+	return validateTarget(s, f.Targets())
 }
 
 func (backup) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,11 +38,13 @@ var _ reckon.Validator = (*constrained)(nil)
 
 func (f *constrained) Validate(s reckon.Setting) error {
 	from, to := middleThird(s)
-	err := cmp.Or(
-		requireNoTarget(s),
-		requireNodes(s, 5, 0, "so that a node that sees one other sees no majority"),
-		rejectLinkDown(f.mode),
-	)
+	err := requireNoTarget(s)
+	if err == nil {
+		err = requireNodes(s, 5, 0, "so that a node that sees one other sees no majority")
+	}
+	if err == nil {
+		err = rejectLinkDown(f.mode)
+	}
 	if half := s.ElectionTimeout / 2; err == nil && to-from <= half {
 		return fmt.Errorf("the fault lasts %v, but its second cut comes after half an election timeout; "+
 			"set --fault-for above %v", to-from, half)

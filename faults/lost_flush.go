@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -53,7 +52,13 @@ func (f lostFlush) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {
 		return nil
 	}
-	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, reckon.DiskBlock), requireFollower(s))
+	if err := validateTarget(s, f.Targets()); err != nil {
+		return err
+	}
+	if err := requireDisk(s, reckon.DiskBlock); err != nil {
+		return err
+	}
+	return requireFollower(s)
 }
 
 func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
@@ -91,7 +96,10 @@ func (lostFlush) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			nodes, err = tgt.resolveIn(c).targetNodes(ctx)
 		}
 		if len(nodes) == 0 {
-			return reckon.Injection{}, cmp.Or(err, errors.New("there is no node "+joinHosts(faulty)))
+			if err != nil {
+				return reckon.Injection{}, err
+			}
+			return reckon.Injection{}, errors.New("there is no node " + joinHosts(faulty))
 		}
 		return inject(ctx, "cut the power of "+joinNodes(nodes), holdAll(c, nodes, reckon.PowerOff)...)
 	}

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +36,13 @@ func (f leaderTransfer) Validate(s reckon.Setting) error {
 	if s.Target == roleLeader {
 		return errors.New("target leader: that node is already the leader; want follower or a node's name")
 	}
-	return cmp.Or(validateTarget(s, f.Targets()), checkLeaderTransfer(s), requireFollower(s))
+	if err := validateTarget(s, f.Targets()); err != nil {
+		return err
+	}
+	if err := checkLeaderTransfer(s); err != nil {
+		return err
+	}
+	return requireFollower(s)
 }
 
 // checkLeaderTransfer returns an error if the system does not support leadership transfer.

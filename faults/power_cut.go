@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,7 +69,10 @@ func (f *powerCut) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {
 		return nil
 	}
-	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, reckon.DiskFS))
+	if err := validateTarget(s, f.Targets()); err != nil {
+		return err
+	}
+	return requireDisk(s, reckon.DiskFS)
 }
 
 // window returns the period in which the power cuts happen.

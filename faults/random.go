@@ -126,7 +126,13 @@ func (f *random) Validate(s reckon.Setting) error {
 		return fmt.Errorf("--fault-at and --fault-for leave %v for faults: want at least %v, one election timeout; "+
 			"the first and the last election timeout of the load do not count", max(0, to-from), s.ElectionTimeout)
 	}
-	return cmp.Or(s.CheckClusterKind(f), requireNoTarget(s), f.checkImpairments(s))
+	if err := s.CheckClusterKind(f); err != nil {
+		return err
+	}
+	if err := requireNoTarget(s); err != nil {
+		return err
+	}
+	return f.checkImpairments(s)
 }
 
 // window returns the period in which faults are injected. It excludes the first and the last election timeout of the

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"errors"
 	"math/rand/v2"
 	"strings"
@@ -63,7 +62,13 @@ func (f *reconfigure) Info() reckon.FaultInfo {
 var _ reckon.Validator = (*reconfigure)(nil)
 
 func (f *reconfigure) Validate(s reckon.Setting) error {
-	err := cmp.Or(s.CheckClusterKind(f), checkAdminSupport(s), f.rolling.Validate(s))
+	err := s.CheckClusterKind(f)
+	if err == nil {
+		err = checkAdminSupport(s)
+	}
+	if err == nil {
+		err = f.rolling.Validate(s)
+	}
 	if err == nil && len(f.settings.Assignments) == 0 {
 		return errors.New("no setting is given; add one such as --to-setting " + exampleSetting)
 	}

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"errors"
 	"math/rand/v2"
 
@@ -64,7 +63,16 @@ func (requestFault) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reck
 var _ reckon.Validator = (*requestFault)(nil)
 
 func (f requestFault) Validate(s reckon.Setting) error {
-	if err := cmp.Or(s.CheckClusterKind(f), requireNoTarget(s), checkAdminSupport(s), requireApp(s)); err != nil {
+	if err := s.CheckClusterKind(f); err != nil {
+		return err
+	}
+	if err := requireNoTarget(s); err != nil {
+		return err
+	}
+	if err := checkAdminSupport(s); err != nil {
+		return err
+	}
+	if err := requireApp(s); err != nil {
 		return err
 	}
 	if !s.Traced && !s.Recorded {

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"context"
 	"math/rand/v2"
 	"time"
@@ -46,7 +45,10 @@ func (tornWrite) Targets() reckon.Targets { return reckon.AnyNodes }
 var _ reckon.Validator = (*tornWrite)(nil)
 
 func (f tornWrite) Validate(s reckon.Setting) error {
-	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, reckon.DiskBlock))
+	if err := validateTarget(s, f.Targets()); err != nil {
+		return err
+	}
+	return requireDisk(s, reckon.DiskBlock)
 }
 
 func (tornWrite) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {

@@ -82,11 +82,15 @@ var defaultUnits = map[string]string{"time": "s", "latency": "ms", "jitter": "ms
 func (t linkTrace) checkOtherLines(from *input.Table, header input.Row, columns []traceColumn) (err error) {
 	for _, c := range columns {
 		if unit := defaultUnits[c.Name]; unit != "" && len(t.bare[c.Name]) > 0 {
-			err = cmp.Or(err, from.CheckUnit(header, header.Cell(c.index), c.Name, unit))
+			if err == nil {
+				err = from.CheckUnit(header, header.Cell(c.index), c.Name, unit)
+			}
 		}
 		if c.Name == "latency" && !c.isOneWay {
 			const advice = `call the column "one-way" in its header, and halve any round trips`
-			err = cmp.Or(err, from.CheckDirection(header, true, advice))
+			if err == nil {
+				err = from.CheckDirection(header, true, advice)
+			}
 		}
 	}
 	return err

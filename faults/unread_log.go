@@ -1,8 +1,6 @@
 package faults
 
 import (
-	"cmp"
-
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -35,7 +33,10 @@ var _ reckon.Validator = (*unreadLog)(nil)
 
 // Validate overrides nodeFault.Validate, which accepts only simulated clusters.
 func (f *unreadLog) Validate(s reckon.Setting) error {
-	return cmp.Or(s.CheckClusterKind(f), validateTarget(s, f.Targets()))
+	if err := s.CheckClusterKind(f); err != nil {
+		return err
+	}
+	return validateTarget(s, f.Targets())
 }
 
 var _ reckon.Trialer = (*unreadLog)(nil)

@@ -147,10 +147,16 @@ func (c pairColumns) checkBareNumbers(t *input.Table, header input.Row) (err err
 		switch {
 		case column.lowestBare == 0:
 		case column.Name == link.PartJitter:
-			err = cmp.Or(err, t.CheckUnit(header, c.timeHeading, column.Name, "ms"))
+			if err == nil {
+				err = t.CheckUnit(header, c.timeHeading, column.Name, "ms")
+			}
 		case column.Name == link.PartRate:
-			err = cmp.Or(err, t.CheckUnit(header, column.heading, column.Name, "bit"),
-				link.CheckBareRates(column.lowestBare))
+			if err == nil {
+				err = t.CheckUnit(header, column.heading, column.Name, "bit")
+			}
+			if err == nil {
+				err = link.CheckBareRates(column.lowestBare)
+			}
 		}
 	}
 	return err

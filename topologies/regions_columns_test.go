@@ -27,7 +27,13 @@ func describeWAN(args ...string) (text, recorded string) {
 	recorded = fs.Lookup("wan-matrix").Value.String()
 	conflict := topology.(plan.Contradicted).Contradiction()
 	l, err := topology.Layout()
-	if err := cmp.Or(conflict, err, l.Links.Validate()); err != nil {
+	if conflict != nil {
+		return conflict.Error(), recorded
+	}
+	if err != nil {
+		return err.Error(), recorded
+	}
+	if err := l.Links.Validate(); err != nil {
 		return err.Error(), recorded
 	}
 	shape := func(from, to string) link.Shape { return l.Links[link.Path{From: from, To: to}] }
@@ -167,8 +173,14 @@ func TestOnlyAGivenLossContradictsThePairs(t *testing.T) {
 	w, _ := reckon.Topologies.Lookup("wan")
 	fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 	topology := w.New(fs)
-	err := cmp.Or(fs.Set("wan-matrix", fullPairs), fs.Lookup("link-loss").Value.Set("0"))
-	if err := cmp.Or(err, topology.(plan.Contradicted).Contradiction()); err != nil {
+	err := fs.Set("wan-matrix", fullPairs)
+	if err == nil {
+		err = fs.Lookup("link-loss").Value.Set("0")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := topology.(plan.Contradicted).Contradiction(); err != nil {
 		t.Errorf("with a recorded default: %v", err)
 	}
 	err = fs.Set("link-loss", "5")

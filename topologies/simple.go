@@ -1,8 +1,6 @@
 package topologies
 
 import (
-	"cmp"
-
 	"github.com/spf13/pflag"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -26,7 +24,10 @@ type simple struct{ commonFlags }
 
 // Layout gives every path the same shape, and assigns the clients to the nodes in turn.
 func (s *simple) Layout() (reckon.Layout, error) {
-	if err := cmp.Or(s.validateHosts(s.clients), asFlagError(s.link.Validate())); err != nil {
+	if err := s.validateHosts(s.clients); err != nil {
+		return reckon.Layout{}, err
+	}
+	if err := asFlagError(s.link.Validate()); err != nil {
 		return reckon.Layout{}, err
 	}
 	shape, err := s.shape()

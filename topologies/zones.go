@@ -115,5 +115,8 @@ func (w *wan) checkZones() error {
 	trial := *w
 	trial.ignoresZones = false
 	_, err := trial.layout()
-	return cmp.Or(err, trial.checkCloud())
+	if err != nil {
+		return err
+	}
+	return trial.checkCloud()
 }

@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"cmp"
 	"fmt"
 	"iter"
 	"math/rand/v2"
@@ -61,7 +60,10 @@ func (m *mixed) Validate(s reckon.Setting) error {
 	if s.Revisions != reckon.GlobalRevisions {
 		return fmt.Errorf("needs a store with a store-wide revision, such as etcd")
 	}
-	if err := cmp.Or(m.Uniform.Validate(s), m.checkRequestSize(s, 2)); err != nil { // a transaction puts two keys
+	if err := m.Uniform.Validate(s); err != nil {
+		return err
+	}
+	if err := m.checkRequestSize(s, 2); err != nil {
 		return err
 	}
 	if m.compareAllPercent < 0 || m.compareAllPercent > 100 {

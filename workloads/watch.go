@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -77,7 +76,10 @@ func (w *watch) Validate(s reckon.Setting) error {
 	case w.move < 100*time.Millisecond:
 		return fmt.Errorf("--watch-move %v: must be at least 100ms", w.move)
 	}
-	return cmp.Or(checkPatient(w.patient, s), w.mixed.Validate(s))
+	if err := checkPatient(w.patient, s); err != nil {
+		return err
+	}
+	return w.mixed.Validate(s)
 }
 
 // patientVar declares --watch-patient.

@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -28,7 +27,13 @@ func (s *Stay) vitals(ctx context.Context, m reckon.Member) (external.Vitals, er
 	conn.Close()
 	v, err := s.guest.Vitals(ctx, m, s.dial(http2))
 	if err != nil {
-		return v, cmp.Or(s.secured(ctx, m), s.alert(ctx, m), s.reason(ctx, err))
+		if err := s.secured(ctx, m); err != nil {
+			return v, err
+		}
+		if err := s.alert(ctx, m); err != nil {
+			return v, err
+		}
+		return v, s.reason(ctx, err)
 	}
 	if x, ok := s.guest.(admin.MetricQuerier); ok && v.Quota == 0 {
 		if quota, err := x.Measure(ctx, m, "etcd_server_quota_backend_bytes", s.dial(http1)); err == nil {

@@ -1,7 +1,6 @@
 package reckontest
 
 import (
-	"cmp"
 	"io"
 	"os"
 	"regexp"
@@ -54,7 +53,10 @@ func planOf(args []string) (*request, error) {
 	for _, sub := range []*cobra.Command{simulate.Scenarios(), simulate.Trials()} {
 		if len(args) > 1 && args[1] == sub.Name() {
 			r.cmd = sub
-			return r, cmp.Or(sub.ParseFlags(args[2:]), sub.ValidateArgs(sub.Flags().Args()))
+			if err := sub.ParseFlags(args[2:]); err != nil {
+				return r, err
+			}
+			return r, sub.ValidateArgs(sub.Flags().Args())
 		}
 	}
 	return r, r.planRun(plan.Simulated, args[1:])
@@ -71,7 +73,10 @@ func (r *request) planRun(newPlan func(plan.Args, plan.Flags) (*plan.Plan, error
 	}
 	fs.AddFlagSet(local) // a flag of the test's own system keeps its name
 	flags.AddAliases(fs)
-	if err := cmp.Or(r.cmd.ParseFlags(args), r.options.Seed(fs)); err != nil {
+	if err := r.cmd.ParseFlags(args); err != nil {
+		return err
+	}
+	if err := r.options.Seed(fs); err != nil {
 		return err
 	}
 	r.replays = local.Changed("replay")
@@ -84,7 +89,10 @@ func (r *request) planRun(newPlan func(plan.Args, plan.Flags) (*plan.Plan, error
 		return err
 	}
 	r.Origin.Warnings = append(r.Origin.Warnings, flags.SyntaxWarnings(fs)...)
-	return cmp.Or(launch.CheckOverlaps(r.Plan, fs), r.limits.Check(r.Plan))
+	if err := launch.CheckOverlaps(r.Plan, fs); err != nil {
+		return err
+	}
+	return r.limits.Check(r.Plan)
 }
 
 // isSingleRun reports whether the command line asks for one run and its summary.

@@ -13,7 +13,6 @@
 package reckontest
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -149,7 +148,10 @@ func named(p *plan.Plan, name string) (string, error) {
 			return "", err
 		}
 		all := []measure.Threshold{t}
-		return t.Text, cmp.Or(measure.CheckThresholds(all, p.Setting), measure.CheckUnambiguous(all, p.Options.SLO != nil))
+		if err := measure.CheckThresholds(all, p.Setting); err != nil {
+			return t.Text, err
+		}
+		return t.Text, measure.CheckUnambiguous(all, p.Options.SLO != nil)
 	}
 	var all []string
 	for _, c := range p.Checks() {
@@ -364,7 +366,10 @@ func newLocation(t testing.TB) string {
 		return filepath.Join(t.ArtifactDir(), fmt.Sprintf("run-%d", time.Now().UnixNano()))
 	}
 	path, err := os.MkdirTemp("", "reckon-"+strings.ReplaceAll(t.Name(), "/", "-")+"-")
-	if err := cmp.Or(err, os.Remove(path)); err != nil {
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
 	return path

@@ -5,7 +5,6 @@
 package etcd
 
 import (
-	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -205,11 +204,43 @@ var _ reckon.Validator = (*etcd)(nil)
 // Validate returns an error for what etcd would refuse when it starts, and for what would make the
 // plan differ from what runs.
 func (e *etcd) Validate(s reckon.Setting) error {
-	return cmp.Or(
-		e.keepalive.validate(), e.users.validate(s), e.tls.validate(s), e.checkEdition(), e.checkElectionTimeout(),
-		e.checkMembers(s.Nodes), e.checkFlags(), e.checkNewSettings(), e.checkCipherSuites(), e.checkStarts(s.Nodes),
-		e.checkDataSource(s), checkEnviron(os.Environ()), e.tls.checkRoundTrips(s),
-	)
+	if err := e.keepalive.validate(); err != nil {
+		return err
+	}
+	if err := e.users.validate(s); err != nil {
+		return err
+	}
+	if err := e.tls.validate(s); err != nil {
+		return err
+	}
+	if err := e.checkEdition(); err != nil {
+		return err
+	}
+	if err := e.checkElectionTimeout(); err != nil {
+		return err
+	}
+	if err := e.checkMembers(s.Nodes); err != nil {
+		return err
+	}
+	if err := e.checkFlags(); err != nil {
+		return err
+	}
+	if err := e.checkNewSettings(); err != nil {
+		return err
+	}
+	if err := e.checkCipherSuites(); err != nil {
+		return err
+	}
+	if err := e.checkStarts(s.Nodes); err != nil {
+		return err
+	}
+	if err := e.checkDataSource(s); err != nil {
+		return err
+	}
+	if err := checkEnviron(os.Environ()); err != nil {
+		return err
+	}
+	return e.tls.checkRoundTrips(s)
 }
 
 // checkRoundTrips returns an error if a link is so slow that no client could connect in time.

@@ -132,7 +132,9 @@ func (o *observer) endRecord() {
 	if o.recorder == nil {
 		return
 	}
-	if err := cmp.Or(o.recorder.Close(), o.recordFile.Close()); err != nil {
+	recorderErr := o.recorder.Close()
+	fileErr := o.recordFile.Close()
+	if err := cmp.Or(recorderErr, fileErr); err != nil {
 		o.env.Event(history.NewInconclusive(fmt.Sprintf("record the application: %v", err)))
 	}
 	o.recorder = nil

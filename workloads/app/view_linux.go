@@ -93,7 +93,10 @@ func (a *Application) rehearseChange(ctx context.Context, viewed []*viewedInstan
 	if slices.ContainsFunc(viewed, (*viewedInstance).isAltered) {
 		return nil
 	}
-	return cmp.Or(failureError("app-view", failures), errors.New("--app-change did not change what --app-view prints"))
+	if err := failureError("app-view", failures); err != nil {
+		return err
+	}
+	return errors.New("--app-change did not change what --app-view prints")
 }
 
 // takeOldViews first waits for the whole time to recover. Only the restart shows which view is right, so nothing tells

@@ -1,7 +1,6 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -188,10 +187,12 @@ func (l *pathList) Set(s string) error {
 	return err
 }
 
-func (l *pathList) Replace(paths []string) (err error) {
+func (l *pathList) Replace(paths []string) error {
 	*l = nil
 	for _, path := range paths {
-		err = cmp.Or(err, l.Set(path))
+		if err := l.Set(path); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }

@@ -1,7 +1,6 @@
 package kibishii
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -92,7 +91,8 @@ func (t *tree) openDir(parent *dir, name string, levels int) (*dir, error) {
 	d.refs.Store(1)
 	var st unix.Stat_t
 	if err := unix.Fstat(fd, &st); err != nil {
-		return nil, cmp.Or(fmt.Errorf("look at directory %s: %w", parent.path+name, err), d.release())
+		_ = d.release() // the first error is the cause
+		return nil, fmt.Errorf("look at directory %s: %w", parent.path+name, err)
 	}
 	d.dev = st.Dev
 	d.top = parent.top

@@ -87,7 +87,13 @@ func (t *tree) create(f *file) error {
 	}
 	linked, err := t.truncateExisting(f)
 	if err == nil && linked { // its other links, perhaps in a backup, must keep their content
-		if err = cmp.Or(unix.Close(f.fd), unix.Unlinkat(f.dir.fd, f.name, 0), createNew()); err != nil {
+		if err := unix.Close(f.fd); err != nil {
+			return fmt.Errorf("replace file %s, which has several links: %w", f.path(), err)
+		}
+		if err := unix.Unlinkat(f.dir.fd, f.name, 0); err != nil {
+			return fmt.Errorf("replace file %s, which has several links: %w", f.path(), err)
+		}
+		if err := createNew(); err != nil {
 			return fmt.Errorf("replace file %s, which has several links: %w", f.path(), err)
 		}
 	}
@@ -175,7 +181,8 @@ func (t *tree) releaseFile(f *file, finished bool) error {
 	if t.cmd == CmdGenerate && !f.incomplete && t.spec.Length >= minFsyncBytes {
 		_, err = retryEINTR(func() (int, error) { return 0, unix.Fsync(f.fd) })
 	}
-	if err = cmp.Or(err, unix.Close(f.fd)); err != nil && t.cmd == CmdGenerate {
+	closeErr := unix.Close(f.fd)
+	if err = cmp.Or(err, closeErr); err != nil && t.cmd == CmdGenerate {
 		return fmt.Errorf("sync file %s: %w", f.path(), err)
 	}
 	if f.incomplete {

@@ -17,7 +17,6 @@
 package kibishii
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"math/bits"
@@ -135,7 +134,10 @@ type Options struct {
 // Validate returns an error if the Spec or the identity is invalid, or if a required identity does not fit into a
 // block.
 func (o Options) Validate(s Spec) error {
-	if err := cmp.Or(s.Validate(), o.Identity.Validate()); err != nil || o.OptionalIdentity {
+	if err := s.Validate(); err != nil {
+		return err
+	}
+	if err := o.Identity.Validate(); err != nil || o.OptionalIdentity {
 		return err
 	}
 	return o.Identity.checkBlockSize(s)

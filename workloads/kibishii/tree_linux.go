@@ -173,7 +173,8 @@ func (t *tree) walk(ctx context.Context, d *dir, levels int) error {
 			continue // it is missing, and everything below it
 		}
 		err = t.walk(ctx, child, levels-1)
-		if err := cmp.Or(err, child.release()); err != nil {
+		releaseErr := child.release()
+		if err := cmp.Or(err, releaseErr); err != nil {
 			return err
 		}
 	}
@@ -224,7 +225,8 @@ func (t *tree) queueFileParts(ctx context.Context, d *dir) error {
 			f.refs.Add(1)
 			err = t.send(ctx, job{dir: d, file: f, from: n, to: min(n+part, blocks)})
 		}
-		if err = cmp.Or(err, t.releaseFile(f, err == nil)); err != nil {
+		releaseErr := t.releaseFile(f, err == nil)
+		if err = cmp.Or(err, releaseErr); err != nil {
 			return err
 		}
 	}

@@ -43,10 +43,14 @@ func (w *worker) report() {
 }
 
 func (w *worker) runJob(ctx context.Context, j job) (err error) {
-	defer func() { err = cmp.Or(err, j.dir.release()) }()
+	defer func() {
+		releaseErr := j.dir.release()
+		err = cmp.Or(err, releaseErr)
+	}()
 	if j.file != nil {
 		err := w.processBlocks(ctx, j.file, j.from, j.to)
-		return cmp.Or(err, w.releaseFile(j.file, err == nil))
+		releaseErr := w.releaseFile(j.file, err == nil)
+		return cmp.Or(err, releaseErr)
 	}
 	for i := j.from; i < j.to; i++ {
 		if err := checkInterrupted(ctx); err != nil {
@@ -58,7 +62,8 @@ func (w *worker) runJob(ctx context.Context, j job) (err error) {
 		ok, err := w.open(f)
 		if ok {
 			err = w.processBlocks(ctx, f, 0, w.spec.blockCount())
-			err = cmp.Or(err, w.releaseFile(f, err == nil))
+			releaseErr := w.releaseFile(f, err == nil)
+			err = cmp.Or(err, releaseErr)
 		}
 		if err != nil {
 			return err

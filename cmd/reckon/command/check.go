@@ -132,8 +132,9 @@ func (c *recordCheck) judge(dir *results.Dir, thresholds []judge.ThresholdFunc) 
 		status := cli.StatusOf(headline.StatusOf(summary.Verdict, summary.Thresholds).Outcome())
 		if errors.Is(err, results.ErrPruned) {
 			err = fmt.Errorf("nothing was checked, and this is the run's stored result; %w", err)
-			if thresholds == nil || c.certificate { // only thresholds can be decided without the record
-				status = cmp.Or(status, cli.StatusOf(results.StatusUnknown))
+			needsRecord := thresholds == nil || c.certificate // only thresholds can be decided without it
+			if needsRecord && status == nil {
+				status = cli.StatusOf(results.StatusUnknown)
 			}
 		}
 		cli.Result(os.Stdout, summary, c.verbose)
@@ -150,7 +151,10 @@ func (c *recordCheck) judge(dir *results.Dir, thresholds []judge.ThresholdFunc) 
 		cli.Summary(os.Stdout, dir, summary, c.verbose)
 	}
 	outcome := headline.StatusOf(summary.Verdict, summary.Thresholds).Outcome()
-	return cmp.Or(cli.StatusOf(summary.Verdict), cli.StatusOf(outcome))
+	if err := cli.StatusOf(summary.Verdict); err != nil {
+		return err
+	}
+	return cli.StatusOf(outcome)
 }
 
 // hasResultOrThresholds reports whether the run has anything that other thresholds would replace.

@@ -47,7 +47,10 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	if err := p.PrepareData(cmd.Context()); err != nil {
 		return err
 	}
-	if err := cmp.Or(launch.CheckVolumeSize(p), launch.CheckLinks(p)); err != nil {
+	if err := launch.CheckVolumeSize(p); err != nil {
+		return err
+	}
+	if err := launch.CheckLinks(p); err != nil {
 		return err
 	}
 	p.Use(p.Prepared)                       // for the bounds

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -95,8 +94,13 @@ func (c *compareOptions) checkBeforeRuns(runs *pairedRuns) error {
 	if err != nil {
 		return err
 	}
-	err = cmp.Or(preview.CheckOverlapsOfSeries(a), preview.CheckOverlapsOfSeries(b), runs.checkSidesDiffer(a, b))
-	if err != nil {
+	if err := preview.CheckOverlapsOfSeries(a); err != nil {
+		return err
+	}
+	if err := preview.CheckOverlapsOfSeries(b); err != nil {
+		return err
+	}
+	if err := runs.checkSidesDiffer(a, b); err != nil {
 		return err
 	}
 	if err := compare.CheckPlans(a, b); err != nil && !c.force {

@@ -1,7 +1,6 @@
 package e2e_test
 
 import (
-	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
@@ -58,7 +57,13 @@ func validRun(t *testing.T, env, command []string) (dir string, s results.Summar
 		return run.ProcessState.ExitCode()
 	})
 	text, readErr := os.ReadFile(filepath.Join(dir, "summary.json"))
-	if err := cmp.Or(err, readErr, json.Unmarshal(text, &s)); err != nil {
+	if err != nil {
+		t.Fatalf("%v: %v\n%s", command, err, out)
+	}
+	if readErr != nil {
+		t.Fatalf("%v: %v\n%s", command, readErr, out)
+	}
+	if err := json.Unmarshal(text, &s); err != nil {
 		t.Fatalf("%v: %v\n%s", command, err, out)
 	}
 	return dir, s

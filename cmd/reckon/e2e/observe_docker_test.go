@@ -105,8 +105,13 @@ func (c *containers) build() {
 	t, dir := c.t, c.t.TempDir()
 	t.Helper()
 	bin := filepath.Join(dir, "root/bin")
-	if err := cmp.Or(os.MkdirAll(bin, 0o755), os.WriteFile(bin+"/reckon", nil, 0o755),
-		os.Symlink("reckon", filepath.Join(bin, systems.EtcdRole))); err != nil {
+	if err := os.MkdirAll(bin, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(bin+"/reckon", nil, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink("reckon", filepath.Join(bin, systems.EtcdRole)); err != nil {
 		t.Fatal(err)
 	}
 	docker(t, "build", "-q", "-f", testenv.Path("Dockerfile"), "--target", "ready",

@@ -116,7 +116,10 @@ func (j job) options(node string) (options, args []string) {
 func (j job) start(c *containers, member int, node string, slow int) (container string) {
 	c.t.Helper()
 	err := os.CopyFS(filepath.Join(node, "etc/kubernetes/pki/etcd"), os.DirFS(c.pki.dir))
-	if err = cmp.Or(err, os.MkdirAll(filepath.Join(node, "var/lib/reckon"), 0o755)); err != nil {
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	if err := os.MkdirAll(filepath.Join(node, "var/lib/reckon"), 0o755); err != nil {
 		c.t.Fatal(err)
 	}
 	options, args := j.options(node)
@@ -211,7 +214,10 @@ func setClock(t *testing.T, run string, ahead time.Duration) {
 	}
 	was, err := strconv.ParseFloat(string(epoch[1]), 64)
 	moved := strings.Replace(string(text), string(epoch[0]), fmt.Sprintf(`"unix_s":%f`, was+ahead.Seconds()), 1)
-	if err = cmp.Or(err, os.WriteFile(file, []byte(moved), 0o644)); err != nil {
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, []byte(moved), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -226,7 +232,10 @@ func (s *staging) merge(runs ...string) (j matrix.Joint) {
 		s.t.Fatal(err)
 	}
 	text, err := os.ReadFile(filepath.Join(both, matrix.JointFile))
-	if err = cmp.Or(err, json.Unmarshal(text, &j)); err != nil || len(j.Parts) != len(runs) {
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	if err := json.Unmarshal(text, &j); err != nil || len(j.Parts) != len(runs) {
 		s.t.Fatalf("%v: %s", err, text)
 	}
 	return j

@@ -5,7 +5,6 @@
 package hunt
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -184,7 +183,13 @@ func discard(dir string) error {
 	if errors.Is(err, os.ErrNotExist) {
 		err = nil
 	}
-	return cmp.Or(resources.RemoveScratch(filepath.Join(dir, results.ScratchDir)), os.RemoveAll(dir), err)
+	if err := resources.RemoveScratch(filepath.Join(dir, results.ScratchDir)); err != nil {
+		return err // dir stays, because only its links lead to the folders that are left
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		return err
+	}
+	return err
 }
 
 func readTraits(path string) ([]string, error) {

@@ -99,7 +99,10 @@ func (s *searcher) run(file string) (err error) {
 		}
 		return nil
 	}
-	if err := cmp.Or(launch.CheckUnused(s.location, "search never overwrites runs"), s.prepareAreas(file)); err != nil {
+	if err := launch.CheckUnused(s.location, "search never overwrites runs"); err != nil {
+		return err
+	}
+	if err := s.prepareAreas(file); err != nil {
 		return err
 	}
 	if err := s.saveState(); err != nil {
@@ -115,7 +118,8 @@ func (s *searcher) run(file string) (err error) {
 		return err
 	})
 	_ = os.Remove(all.Location) // unless runs are kept there
-	return cmp.Or(err, stopped, s.conclude())
+	verdict := s.conclude()
+	return cmp.Or(err, stopped, verdict)
 }
 
 // open reads the file and the state, and checks the flags.

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -61,8 +60,12 @@ and 4 if a run was inconclusive.`,
 			}
 			for _, b := range bugs { // no run waits for a build
 				for _, w := range []plan.Args{b.Args(b.Affected), b.Controlled()} {
-					if _, _, refused, err := prepare(b, w); err != nil || refused != "" {
-						return fmt.Errorf("%s: %w", b.Issue, cmp.Or(err, errors.New(refused)))
+					_, _, refused, err := prepare(b, w)
+					if err != nil {
+						return fmt.Errorf("%s: %w", b.Issue, err)
+					}
+					if refused != "" {
+						return fmt.Errorf("%s: %s", b.Issue, refused)
 					}
 				}
 			}

@@ -1,7 +1,6 @@
 package matrix
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -34,7 +33,10 @@ func newScratchRun(workDir, cell, home string) (*scratchRun, error) {
 		err = resources.RemoveScratch(filepath.Join(e.run, results.ScratchDir))
 	}
 	if err == nil {
-		err = cmp.Or(os.RemoveAll(e.dir), os.Mkdir(e.dir, 0o700))
+		err = os.RemoveAll(e.dir)
+		if err == nil {
+			err = os.Mkdir(e.dir, 0o700)
+		}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("--work-dir: %w", err)

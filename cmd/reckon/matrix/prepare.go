@@ -1,7 +1,6 @@
 package matrix
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -48,7 +47,13 @@ func Prepare(cells []*index.Cell, jobs int) error {
 			continue
 		}
 		p := c.Plan()
-		if err := cmp.Or(launch.CheckLinks(p), launch.CheckPlacement(p, jobs), launch.Allowed(p)); err != nil {
+		if err := launch.CheckLinks(p); err != nil {
+			return fmt.Errorf("cell %d: %w", c.Number, err)
+		}
+		if err := launch.CheckPlacement(p, jobs); err != nil {
+			return fmt.Errorf("cell %d: %w", c.Number, err)
+		}
+		if err := launch.Allowed(p); err != nil {
 			return fmt.Errorf("cell %d: %w", c.Number, err)
 		}
 		if err := launch.Prepare(c.Plan()); err != nil {

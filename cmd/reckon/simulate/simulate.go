@@ -3,7 +3,6 @@
 package simulate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -150,7 +149,7 @@ func simulateOne(p *plan.Plan, o Options) error {
 		return nil
 	}
 	cli.Summary(os.Stdout, dir, summary, o.Verbose)
-	return cmp.Or(cli.StatusOf(summary.Verdict), launch.ReportThresholds(dir, summary), cli.HarnessError(dir.GiveBack()))
+	return launch.FinishRun(dir, summary)
 }
 
 // recordOne simulates the plan, records the run, and returns the result in a few words. It releases the

@@ -59,12 +59,17 @@ func gateOptions(rate uint64) (class, fifo []byte) {
 // addQueues gives the device the queues of an open gate.
 func (g *gate) addQueues(f *Fabric) error {
 	class, fifo := gateOptions(0)
-	if err := cmp.Or(
-		f.tc.ipQueue(create, g.place(root, netlink.HANDLE_ROOT), "netem", queue{limit: maxQueueLimit}.options()),
-		f.tc.queue(create, g.place(gateQueue, root|1), "htb", htbOptions(gateClass&0xffff)),
-		f.tc.class(create, g.place(gateClass, gateQueue), "htb", class),
-		f.tc.queue(create, g.place(gateFIFO, gateClass), "bfifo", fifo),
-	); err != nil {
+	unlimited := queue{limit: maxQueueLimit}.options()
+	if err := f.tc.ipQueue(create, g.place(root, netlink.HANDLE_ROOT), "netem", unlimited); err != nil {
+		return fmt.Errorf("add the queues: %w", err)
+	}
+	if err := f.tc.queue(create, g.place(gateQueue, root|1), "htb", htbOptions(gateClass&0xffff)); err != nil {
+		return fmt.Errorf("add the queues: %w", err)
+	}
+	if err := f.tc.class(create, g.place(gateClass, gateQueue), "htb", class); err != nil {
+		return fmt.Errorf("add the queues: %w", err)
+	}
+	if err := f.tc.queue(create, g.place(gateFIFO, gateClass), "bfifo", fifo); err != nil {
 		return fmt.Errorf("add the queues: %w", err)
 	}
 	return nil

@@ -45,7 +45,10 @@ func (c CPUs) pin(thread int) error {
 	for _, cpu := range c {
 		want.Set(cpu)
 	}
-	if err := cmp.Or(unix.SchedSetaffinity(thread, &want), unix.SchedGetaffinity(thread, &got)); err != nil {
+	if err := unix.SchedSetaffinity(thread, &want); err != nil {
+		return fmt.Errorf("pin to CPUs %s: %w", c, err)
+	}
+	if err := unix.SchedGetaffinity(thread, &got); err != nil {
 		return fmt.Errorf("pin to CPUs %s: %w", c, err)
 	}
 	if got != want {

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -90,8 +89,12 @@ func (t task) askLeader(ctx context.Context, request func(via reckon.Member, dia
 		if err != nil {
 			return err
 		}
-		if st, err := t.System.Status(ctx, via, dial); err != nil || !st.Leader {
-			return cmp.Or(err, fmt.Errorf("%s does not lead", via.Name))
+		st, err := t.System.Status(ctx, via, dial)
+		if err != nil {
+			return err
+		}
+		if !st.Leader {
+			return fmt.Errorf("%s does not lead", via.Name)
 		}
 		return request(via, dial)
 	})

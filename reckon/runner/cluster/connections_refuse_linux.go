@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -148,7 +147,10 @@ func (n *Connections) dialAny(ctx context.Context, paths []link.Path, want error
 				return a.path, nil
 			}
 			unanswered = slices.DeleteFunc(unanswered, func(p link.Path) bool { return p == a.path })
-			err = cmp.Or(a.err, fmt.Errorf("%s could connect to %s", a.path.From, a.path.To))
+			err = a.err
+			if err == nil {
+				err = fmt.Errorf("%s could connect to %s", a.path.From, a.path.To)
+			}
 		}
 	}
 	return link.Path{}, err

@@ -345,7 +345,8 @@ func (r *Run) Final(ctx context.Context) error {
 		reads.Members = r.serving
 		readErr = readFinal(ctx, reads)
 	}
-	return cmp.Or(readErr, r.Collect(ctx, r.serving))
+	collectErr := r.Collect(ctx, r.serving)
+	return cmp.Or(readErr, collectErr)
 }
 
 // interrupted reports whether a signal caused err. Before the load, that holds for every error after a signal. For

@@ -1,7 +1,6 @@
 package conductor
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,7 +55,10 @@ func (c FinalReads) readMember(ctx context.Context, m reckon.Member) error {
 	var resume atomic.Int64
 	for op := range c.Plan.Finals(c.Plan.Setting) {
 		if errors.Is(ctx.Err(), context.Canceled) { // after a timeout, the remaining reads are recorded as failed
-			return cmp.Or(g.Wait(), ctx.Err())
+			if err := g.Wait(); err != nil {
+				return err
+			}
+			return ctx.Err()
 		}
 		op.Client = m.Name
 		g.Go(func() error { return c.readWithRetries(ctx, client, &ps, op, &resume) })

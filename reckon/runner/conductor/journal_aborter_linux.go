@@ -1,7 +1,6 @@
 package conductor
 
 import (
-	"cmp"
 	"context"
 	"sync"
 
@@ -43,7 +42,12 @@ func (a *Aborter) FatalAs(e history.Event, why error) {
 
 // Err returns the reason why the run cannot go on: a part of the run has ended, or the record cannot be written. It
 // returns nil if there is none.
-func (a *Aborter) Err() error { return cmp.Or(a.Cause(), a.Journal.Err()) }
+func (a *Aborter) Err() error {
+	if err := a.Cause(); err != nil {
+		return err
+	}
+	return a.Journal.Err()
+}
 
 // Unrecoverable reports whether Err has a reason other than crashes of nodes. After a crash, the other nodes can still
 // be read.

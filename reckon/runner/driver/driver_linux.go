@@ -272,7 +272,8 @@ func (d *driver) preload(ctx context.Context) error {
 	stopProgress()
 	defer time.AfterFunc(preloadDrain, cancel).Stop()
 	writes.Wait()
-	return cmp.Or(err, d.out.flush())
+	flushErr := d.out.flush()
+	return cmp.Or(err, flushErr)
 }
 
 // load sends the load from start on and then writes its report. If the client ended by itself, the report has an error:

@@ -2,7 +2,6 @@ package load
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -85,7 +84,13 @@ func (l *Latencies) UnmarshalText(b []byte) error {
 		if l.h == nil {
 			l.h = hdrhistogram.New(1, maxLatency.Microseconds(), latencyDigits)
 		}
-		if err := cmp.Or(err1, err2, l.h.RecordValues(int64(us), int64(n))); err != nil {
+		if err1 != nil {
+			return fmt.Errorf("decode latencies: %w", err1)
+		}
+		if err2 != nil {
+			return fmt.Errorf("decode latencies: %w", err2)
+		}
+		if err := l.h.RecordValues(int64(us), int64(n)); err != nil {
 			return fmt.Errorf("decode latencies: %w", err)
 		}
 	}

@@ -152,7 +152,9 @@ func (s *kv) Txn(t *history.Txn) (held bool, answers []history.Answer, changed b
 	for i := range actions { // etcd checks before it writes, too (txn.checkTxn...)
 		a := &actions[i]
 		if a.Do == history.Put {
-			err = cmp.Or(err, s.leased(a.Lease))
+			if err == nil {
+				err = s.leased(a.Lease)
+			}
 		} else if a.Do == history.Get {
 			_, wrong := s.Range(a)
 			err = cmp.Or(err, wrong)

@@ -31,7 +31,10 @@ func workloadRows(measures []results.WorkloadMeasure) (rows []Measure, err error
 	byWorkload := func(a, b results.WorkloadMeasure) int { return cmp.Compare(a.Workload, b.Workload) }
 	for _, m := range slices.SortedStableFunc(slices.Values(measures), byWorkload) {
 		row := workloadRow(m)
-		if err := cmp.Or(checkWorkload(m.Workload), checkNameIsFree(row, rows)); err != nil {
+		if err := checkWorkload(m.Workload); err != nil {
+			return nil, fmt.Errorf("register measure %q: %w", m.Name, err)
+		}
+		if err := checkNameIsFree(row, rows); err != nil {
 			return nil, fmt.Errorf("register measure %q: %w", m.Name, err)
 		}
 		rows = append(rows, row)

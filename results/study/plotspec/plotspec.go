@@ -3,7 +3,6 @@
 package plotspec
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -92,7 +91,13 @@ func (s Spec) Check() error {
 	case s.PanelsPerRow < 0 || s.PanelsPerRow > maxPanels:
 		return fmt.Errorf("panels-per-row %d: want 1 to %d", s.PanelsPerRow, maxPanels)
 	}
-	return cmp.Or(s.checkY(), s.checkSliceAxis(), s.checkOverTime())
+	if err := s.checkY(); err != nil {
+		return err
+	}
+	if err := s.checkSliceAxis(); err != nil {
+		return err
+	}
+	return s.checkOverTime()
 }
 
 // Overview is the name of the figure that every matrix draws. Its further parts add "_2" and so on, which the files of

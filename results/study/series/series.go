@@ -120,7 +120,8 @@ func All[T any](ctx context.Context, s *Series, plans iter.Seq2[T, Plan], done f
 			j := &job{number, free}
 			if r, err := s.One(context.WithValue(ctx, jobKey{}, j), p); !errors.Is(err, errElsewhere) {
 				s.mu.Lock()
-				ended = cmp.Or(ended, done(of, r, err))
+				doneErr := done(of, r, err)
+				ended = cmp.Or(ended, doneErr)
 				s.mu.Unlock()
 			}
 			free <- j.number

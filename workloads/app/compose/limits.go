@@ -1,7 +1,6 @@
 package compose
 
 import (
-	"cmp"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -88,6 +87,8 @@ func (g *sizeGuard) addProjectDir(dir string) {
 func (g *sizeGuard) checkFile(path string, info fs.FileInfo) {
 	flags.NoteOpened(path)
 	if path != os.DevNull && (!info.Mode().IsRegular() || info.Size() > maxFileBytes) {
-		g.err = cmp.Or(g.err, fmt.Errorf("read %s: want a regular file of at most %d bytes", path, maxFileBytes))
+		if g.err == nil {
+			g.err = fmt.Errorf("read %s: want a regular file of at most %d bytes", path, maxFileBytes)
+		}
 	}
 }

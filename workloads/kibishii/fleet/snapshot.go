@@ -39,7 +39,12 @@ func (c *Caller) GeneratePasses(
 	op, err := c.Do(ctx, command)
 	for ; count > 1 && err == nil && op.Status == Success; count-- {
 		completed(op)
-		err = bounded(func(ctx context.Context) error { return cmp.Or(passes.add(ctx, op), lock.hold(ctx)) })
+		err = bounded(func(ctx context.Context) error {
+			if err := passes.add(ctx, op); err != nil {
+				return err
+			}
+			return lock.hold(ctx)
+		})
 		if err != nil {
 			break
 		}

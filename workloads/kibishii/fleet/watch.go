@@ -1,7 +1,6 @@
 package fleet
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -82,7 +81,10 @@ func (s store) openWatch(ctx context.Context, ranges []*pb.WatchCreateRequest) (
 		stream, err := s.createStream(ctx, ranges)
 		if err != nil {
 			cancel()
-			return cmp.Or(attempt.Err(), rpctypes.Error(err))
+			if err := attempt.Err(); err != nil {
+				return err
+			}
+			return rpctypes.Error(err)
 		}
 		w = &watch{make(chan []*clientv3.Event), cancel}
 		go s.receive(ctx, stream, w, endpoint)

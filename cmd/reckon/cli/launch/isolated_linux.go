@@ -61,7 +61,9 @@ func Run(dir *results.Dir, follow bool, interrupts <-chan os.Signal) error {
 		defer close(shown)
 		showProgress(out, early)
 	}()
-	err := cmp.Or(runIsolated(cmd, dir, interrupts), giveNodeFolders(dir))
+	runErr := runIsolated(cmd, dir, interrupts)
+	ownerErr := giveNodeFolders(dir)
+	err := cmp.Or(runErr, ownerErr)
 	stop()
 	in.Close()
 	<-shown

@@ -7,7 +7,6 @@
 package launch
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -47,11 +46,17 @@ func ReadyForJobs(p *plan.Plan, lab bool, jobs int) error {
 	if _, err := (plan.Secrets{}).Reveal(p.Flags); err != nil { // the command was copied from a result
 		return fmt.Errorf("%w; put it in place of its mask", err)
 	}
-	if err := cmp.Or(inheritImport(p), CheckLinks(p)); err != nil {
+	if err := inheritImport(p); err != nil {
+		return err
+	}
+	if err := CheckLinks(p); err != nil {
 		return err
 	}
 	if !lab {
-		if err := cmp.Or(CheckPlacement(p, jobs), Allowed(p)); err != nil {
+		if err := CheckPlacement(p, jobs); err != nil {
+			return err
+		}
+		if err := Allowed(p); err != nil {
 			return err
 		}
 	}
@@ -95,7 +100,10 @@ func prepare(p *plan.Plan) error {
 	if err == nil && p.Prepared != nil && p.Prepared.Front != nil && p.Prepared.Front.Root != "" {
 		err = host.TryRoot(p.Prepared.Front.Root)
 	}
-	return cmp.Or(err, checkUprobeTargets(p))
+	if err != nil {
+		return err
+	}
+	return checkUprobeTargets(p)
 }
 
 // checkUprobeTargets returns an error if a fault waits for a function that the store's program does not have.

@@ -1,7 +1,6 @@
 package launch
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -54,7 +53,10 @@ func (l *Thresholds) Check(p *plan.Plan) error {
 	}
 	err = measure.CheckThresholds(all, p.Setting)
 	if err == nil && !l.isStored && !p.Origin.Cell {
-		err = cmp.Or(measure.CheckUnambiguous(all, p.Options.SLO != nil), measure.CheckClosedLoop(all, p))
+		err = measure.CheckUnambiguous(all, p.Options.SLO != nil)
+		if err == nil {
+			err = measure.CheckClosedLoop(all, p)
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("--%w", err)

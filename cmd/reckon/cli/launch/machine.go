@@ -1,7 +1,6 @@
 package launch
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -21,7 +20,10 @@ const asRootVariable = "RECKON_AS_ROOT"
 // Allowed returns an error if this machine lacks something that the plan requires. If the user is not root and
 // [asRootVariable] is set, it re-executes the command as root instead.
 func Allowed(p *plan.Plan) error {
-	if err := cmp.Or(CheckPlacement(p, 1), CheckCongestionControl(p)); err != nil {
+	if err := CheckPlacement(p, 1); err != nil {
+		return err
+	}
+	if err := CheckCongestionControl(p); err != nil {
 		return err
 	}
 	wanted := p.Requires()

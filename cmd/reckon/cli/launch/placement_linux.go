@@ -1,7 +1,6 @@
 package launch
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -39,7 +38,10 @@ func LeaveNodeCPUs(p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
-	return cmp.Or(os.Setenv(resources.PlacementVariable, all.String()), a.Reckon.PinProcess())
+	if err := os.Setenv(resources.PlacementVariable, all.String()); err != nil {
+		return err
+	}
+	return a.Reckon.PinProcess()
 }
 
 // giveNodeFolders gives each folder of --node-dirs to the owner of its directory, in case the data is kept.

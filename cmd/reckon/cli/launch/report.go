@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
@@ -31,5 +32,16 @@ func WriteReport(dir *results.Dir) error {
 		return err
 	}
 	s, err := dir.ReadSummary()
-	return cmp.Or(err, WriteJUnit(dir, s))
+	if err != nil {
+		return err
+	}
+	return WriteJUnit(dir, s)
+}
+
+// FinishRun reports the thresholds of a judged run, and gives its directory to the user, whatever the verdict is. It
+// returns the error that has the exit status.
+func FinishRun(dir *results.Dir, s results.Summary) error {
+	thresholdErr := ReportThresholds(dir, s)
+	ownerErr := cli.HarnessError(dir.GiveBack())
+	return cmp.Or(cli.StatusOf(s.Verdict), thresholdErr, ownerErr)
 }

@@ -1,7 +1,6 @@
 package launch
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -68,7 +67,10 @@ func claimLocked(location string, command []string) error {
 	path := filepath.Join(location, commandFile)
 	switch there, err := os.ReadFile(path); {
 	case errors.Is(err, os.ErrNotExist):
-		return cli.HarnessError(cmp.Or(results.WriteFile(path, []byte(text)), results.WritePrivate(location, nil, secrets)))
+		if err := results.WriteFile(path, []byte(text)); err != nil {
+			return cli.HarnessError(err)
+		}
+		return cli.HarnessError(results.WritePrivate(location, nil, secrets))
 	case err != nil:
 		return cli.HarnessError(err)
 	case !results.IsSameCommand(string(there), text) && !results.IsSameCommand(string(there), unmasked):
@@ -78,13 +80,19 @@ func claimLocked(location string, command []string) error {
 	if err := CheckSameSecrets(location, secrets); err != nil {
 		return err
 	}
-	if err := cmp.Or(JudgeUnjudged(location, "*"), JudgeUnjudged(location, "*/*")); err != nil {
+	if err := JudgeUnjudged(location, "*"); err != nil {
+		return err
+	}
+	if err := JudgeUnjudged(location, "*/*"); err != nil {
 		return err
 	}
 	if err := checkViolationsStay(location); err != nil {
 		return err
 	}
-	return cmp.Or(SetAsideStale(location, "*"), SetAsideStale(location, "*/*"))
+	if err := SetAsideStale(location, "*"); err != nil {
+		return err
+	}
+	return SetAsideStale(location, "*/*")
 }
 
 // checkViolationsStay returns an error if a newer reckon alone would set aside an invalid run. Another run might not

@@ -1,7 +1,6 @@
 package shell
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -115,8 +114,11 @@ func (s *Shell) addOverlays(from, to string, shape link.Shape, oneWay bool, by f
 func (s *Shell) pairs(from, to string) (pairs [][2]string, err error) {
 	for a := range strings.SplitSeq(from, ",") {
 		for b := range strings.SplitSeq(to, ",") {
-			if h := cmp.Or(s.checkHost(a), s.checkHost(b)); h != nil {
-				return nil, h
+			if err := s.checkHost(a); err != nil {
+				return nil, err
+			}
+			if err := s.checkHost(b); err != nil {
+				return nil, err
 			}
 			if p := [2]string{a, b}; a != b && !slices.ContainsFunc(pairs, func(q [2]string) bool { return samePair(p, q) }) {
 				pairs = append(pairs, p)

@@ -15,7 +15,6 @@ package campaign
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -153,7 +152,10 @@ func (d *Dir) writeStart() error {
 
 // makeDirs makes the directories that runs need, unless they exist.
 func (d *Dir) makeDirs() error {
-	return cmp.Or(os.MkdirAll(d.Path(index.CellsDir), 0o777), os.MkdirAll(d.Path(index.LogsDir), 0o777))
+	if err := os.MkdirAll(d.Path(index.CellsDir), 0o777); err != nil {
+		return err
+	}
+	return os.MkdirAll(d.Path(index.LogsDir), 0o777)
 }
 
 // writeIndex settles the index and writes it.

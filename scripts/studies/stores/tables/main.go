@@ -7,7 +7,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -115,8 +114,11 @@ func recordTrials(record string, matrices []string) ([][]string, error) {
 			return nil, err
 		}
 		rows, err := csv.NewReader(bytes.NewReader(b)).ReadAll()
-		if err != nil || len(rows) == 0 {
-			return nil, fmt.Errorf("read %s: %w", file, cmp.Or(err, errors.New("it is empty")))
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", file, err)
+		}
+		if len(rows) == 0 {
+			return nil, fmt.Errorf("read %s: it is empty", file)
 		}
 		from := make([]int, len(recordColumns))
 		for i, name := range recordColumns {
