@@ -13,10 +13,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
+// A changeLogChecker checks the store's change log and its hashes.
+type changeLogChecker struct {
+	*runRecord
+	*defectList
+}
+
 // checkChangeLog checks that the store's change log was collected once from the plan's first member, completely and in
 // the store's order. With global revisions, the log starts at the first change and skips no revision. Several changes
 // may share a revision, as those of a transaction do.
-func (r *validator) checkChangeLog() {
+func (r *changeLogChecker) checkChangeLog() {
 	collected := r.eventsOf(history.Collected)
 	mayBeUnfinished := r.partial || r.badWatch
 	if mayBeUnfinished && len(collected) == 0 { // the checks treat the changes as an unfinished copy
@@ -38,13 +44,13 @@ func (r *validator) checkChangeLog() {
 }
 
 // expectsChangeLog reports whether the store keeps a change log, and the run got far enough to collect it.
-func (r *validator) expectsChangeLog() bool {
+func (r *changeLogChecker) expectsChangeLog() bool {
 	couldCollect := r.settled || r.partial || r.plan.Observed
 	return r.plan.Setting.Historian && couldCollect
 }
 
 // checkNoChangeLog checks that a run that collects no change log has only the changes that it streamed during the load.
-func (r *validator) checkNoChangeLog(collected []history.Event) {
+func (r *changeLogChecker) checkNoChangeLog(collected []history.Event) {
 	isStreamed := r.plan.CollectsDuringLoad() || r.plan.Observed || r.plan.Salvages()
 	hasStrayChanges := len(r.history.Changes) > 0 && !isStreamed
 	if len(collected) > 0 || hasStrayChanges {
@@ -53,7 +59,7 @@ func (r *validator) checkNoChangeLog(collected []history.Event) {
 }
 
 // collectingMember returns the node that the change log must come from.
-func (r *validator) collectingMember(collected []history.Event) string {
+func (r *changeLogChecker) collectingMember(collected []history.Event) string {
 	firstMayBeDown := r.plan.Observed || r.partial
 	isFromOneNode := len(collected) == 1 && r.isMember(collected[0].Subject)
 	if firstMayBeDown && isFromOneNode {
@@ -64,7 +70,7 @@ func (r *validator) collectingMember(collected []history.Event) string {
 
 // checkChanges checks that each change is from the node and does not contradict itself. It returns their highest
 // revision, or 0.
-func (r *validator) checkChanges(member string) (newest int64) {
+func (r *changeLogChecker) checkChanges(member string) (newest int64) {
 	for i := range r.history.Changes {
 		c := &r.history.Changes[i]
 		newest = max(newest, c.Revision)
@@ -90,7 +96,7 @@ func (r *validator) checkChanges(member string) (newest int64) {
 func hasStrayLease(c history.Change) bool { return c.Lease != 0 && !etcdapi.IsKey(c.Key) }
 
 // checkCollectedTotals compares the count and the revision that each collection reported with the recorded changes.
-func (r *validator) checkCollectedTotals(collected []history.Event, newest int64) {
+func (r *changeLogChecker) checkCollectedTotals(collected []history.Event, newest int64) {
 	const mismatch = "%s's account has %d changes up to revision %d; on record are %d, up to %d"
 	for _, e := range collected {
 		at := int64(e.Data["revision"])
@@ -109,7 +115,7 @@ func (r *validator) checkCollectedTotals(collected []history.Event, newest int64
 }
 
 // initialRevision returns the store's revision before the run's first write.
-func (r *validator) initialRevision() int64 {
+func (r *changeLogChecker) initialRevision() int64 {
 	if d := r.plan.Dataset(); d != nil {
 		return d.Revision
 	}
@@ -117,13 +123,13 @@ func (r *validator) initialRevision() int64 {
 }
 
 // logDefect records a change that contradicts itself or the changes before it.
-func (r *validator) logDefect(c *history.Change, format string, args ...any) {
+func (r *changeLogChecker) logDefect(c *history.Change, format string, args ...any) {
 	finding := fmt.Sprintf("%s's history is inconsistent at revision %d", c.Member, c.Revision)
 	r.storeDefect(Account, finding, format, args...)
 }
 
 // checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
-func (r *validator) checkRevisionOrder() {
+func (r *changeLogChecker) checkRevisionOrder() {
 	last, rebuilds := r.initialRevision(), r.eventsOf(history.Salvaged)
 	seen := map[string]bool{} // the keys that changed at the last revision
 	for i := range r.history.Changes {
@@ -162,7 +168,7 @@ func revisionAfterBump(rebuilds []history.Event, revision int64) int64 {
 
 // checkMaxRevision checks that no response has a revision beyond the end of the change log. A shared store advances
 // without the run, so there only changes to the run's keys count.
-func (r *validator) checkMaxRevision(end int64) {
+func (r *changeLogChecker) checkMaxRevision(end int64) {
 	if r.storeLostTail(end) { // the consistency checks report that
 		return
 	}
@@ -195,7 +201,7 @@ func (r *validator) checkMaxRevision(end int64) {
 
 // storeLostTail reports whether a client saw a change beyond the end of the change log, although the final reads
 // confirm that end.
-func (r *validator) storeLostTail(end int64) bool {
+func (r *changeLogChecker) storeLostTail(end int64) bool {
 	var final, newest int64
 	for _, o := range r.history.Each() {
 		if o.Stage == history.Final {
@@ -209,13 +215,13 @@ func (r *validator) storeLostTail(end int64) bool {
 }
 
 // beforeSalvage reports whether the cluster was rebuilt from older data at or after the given time.
-func (r *validator) beforeSalvage(at time.Duration) bool {
+func (r *changeLogChecker) beforeSalvage(at time.Duration) bool {
 	return len(eventsFrom(r.index.salvaged, at)) > 0
 }
 
 // checkVersions checks that a key's version rises by one with each change and restarts at one after a deletion. It
 // covers every key in the change log, including those that no client of the run uses.
-func (r *validator) checkVersions() {
+func (r *changeLogChecker) checkVersions() {
 	version, created := map[string]int64{}, map[string]int64{}
 	// Recordings of earlier releases lack creation revisions.
 	hasCreated := slices.ContainsFunc(r.history.Changes, func(c history.Change) bool { return c.Created != 0 })
@@ -246,7 +252,7 @@ func (r *validator) checkVersions() {
 
 // checkHashes checks that each member reported one 32-bit hash at the end. All hashes must be at one revision, which is
 // not before the end of the change log. checkMaintenance covers hashes taken during the load.
-func (r *validator) checkHashes() {
+func (r *changeLogChecker) checkHashes() {
 	if r.partial { // any member may have failed to report one
 		return
 	}
@@ -298,7 +304,7 @@ func withoutSecondRound(hashes []history.Event, members int) []history.Event {
 }
 
 // newestLoadRevision returns the highest revision of an answer to the load, since the cluster was last rebuilt.
-func (r *validator) newestLoadRevision() (newest int64) {
+func (r *changeLogChecker) newestLoadRevision() (newest int64) {
 	for _, o := range r.history.In(history.Load) {
 		if !r.beforeSalvage(o.Return) {
 			newest = max(newest, o.Store)

@@ -14,7 +14,7 @@ var (
 
 // AppNode returns the node that the application was last seen to use before the current fault took effect.
 func (m *model) AppNode() (string, error) {
-	for _, e := range slices.Backward(eventsUntil(m.r.history.Events, m.r.faults[m.current].injected[0].At)) {
+	for _, e := range slices.Backward(eventsUntil(m.checker.history.Events, m.checker.faults[m.current].injected[0].At)) {
 		if e.Kind == apprecord.Kind && e.Step == apprecord.UsedNode {
 			return e.Subject, nil
 		}
@@ -25,8 +25,8 @@ func (m *model) AppNode() (string, error) {
 // InstanceHosts returns the hosts on which instances of the service were started, or those that the
 // current fault found to hold the lock.
 func (m *model) InstanceHosts(service string) (hosts []string) {
-	for _, e := range m.r.history.Events {
-		isBefore := e.At <= m.r.faults[m.current].injected[0].At
+	for _, e := range m.checker.history.Events {
+		isBefore := e.At <= m.checker.faults[m.current].injected[0].At
 		if e.Kind == apprecord.Kind && e.Step == apprecord.HeldLock && service == apprecord.LockHolder && isBefore {
 			hosts = apprecord.LockHolders(e)
 		}

@@ -9,7 +9,7 @@ import (
 
 // checkClocks checks that no value was read before its write was called. Otherwise the clocks that timed the operations
 // disagree, and their order is unreliable.
-func (r *validator) checkClocks() {
+func (r *timeChecker) checkClocks() {
 	for read, write := range check.Early(r.history) {
 		if read.Txn == nil && read.Revision != 0 && write.Revision != 0 && read.Revision != write.Revision {
 			continue // the store has damaged another write's value, which now looks like this one
@@ -25,7 +25,7 @@ func (r *validator) checkClocks() {
 
 // checkEarlyNotices checks that no watch stream received a revision before the write with that revision was called. The
 // store may have invented the revision, which the consistency checks must find.
-func (r *validator) checkEarlyNotices() {
+func (r *timeChecker) checkEarlyNotices() {
 	called := map[int64]time.Duration{}
 	for _, o := range r.history.Each() {
 		if o.Kind == history.Write && o.Revision != 0 {

@@ -44,7 +44,7 @@ type network struct {
 	majority   int // 0 where it is not known
 }
 
-func (r *validator) newDelays(effects []effect) (d delays) {
+func (r *answerChecker) newDelays(effects []effect) (d delays) {
 	n := &network{links: r.plan.Links, mayBeEarly: map[link.Path]bool{}, members: r.plan.Setting.Nodes}
 	n.majority = len(n.members)/2 + 1
 	for _, f := range r.faults {

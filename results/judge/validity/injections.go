@@ -11,6 +11,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
+// An injectionChecker checks that faults were injected as planned, and had their effects.
+type injectionChecker struct {
+	*runRecord
+	*defectList
+	faults  faultRecords
+	returns []time.Duration // of the load's operations, sorted; nil until endedBy needs them
+}
+
 // retryTimeouts is the number of election timeouts for which an injection is retried, and for which one try may wait
 // for a leader.
 const retryTimeouts = 20
@@ -18,7 +26,7 @@ const retryTimeouts = 20
 // checkInjections checks that each planned fault was injected once and healed once, on time, and recorded with its name
 // and planned times. Faults in one queue wait for each other, and a late one delays the rest. The check therefore walks
 // the queues as the nemesis does.
-func (r *validator) checkInjections() {
+func (r *injectionChecker) checkInjections() {
 	queues := map[string][]plan.Injection{}
 	for _, s := range r.plan.Injections {
 		queues[s.Queue] = append(queues[s.Queue], s)
@@ -34,7 +42,7 @@ func (r *validator) checkInjections() {
 }
 
 // checkFaultEvents checks a fault's Injected and Healed events, except for when they happened.
-func (r *validator) checkFaultEvents(s plan.Injection) {
+func (r *injectionChecker) checkFaultEvents(s plan.Injection) {
 	f := r.faults[s.Index]
 	if f.wasSkipped() { // checkFaultQueue checks that it could be
 		return
@@ -77,14 +85,14 @@ func (r *validator) checkFaultEvents(s plan.Injection) {
 
 // maxTries returns how often an injection can have been tried: every quarter of an election timeout, until the fault
 // would have been healed.
-func (r *validator) maxTries(s plan.Injection) int {
+func (r *injectionChecker) maxTries(s plan.Injection) int {
 	election := r.plan.Options.FailureTimeout
 	return 2 + int(min(retryTimeouts*election, s.To-s.From)/(election/4))
 }
 
 // checkFaultQueue compares the injection and heal times of one queue of faults with the plan. It sets when each heal
 // was due.
-func (r *validator) checkFaultQueue(queue []plan.Injection) {
+func (r *injectionChecker) checkFaultQueue(queue []plan.Injection) {
 	var shift time.Duration    // how much triggers and late injections have delayed the queue
 	var waited time.Duration   // how much triggers alone have
 	var cutDelay time.Duration // of the latest injection, if it continued an intermittent fault
@@ -128,7 +136,7 @@ func (r *validator) checkFaultQueue(queue []plan.Injection) {
 
 // checkSkipped checks that a skipped injection is the last cut of an intermittent fault, and that the nemesis could
 // begin it only as the load ended.
-func (r *validator) checkSkipped(s plan.Injection, isLast bool, earliest time.Duration) {
+func (r *injectionChecker) checkSkipped(s plan.Injection, isLast bool, earliest time.Duration) {
 	switch {
 	case !s.Continues || !isLast:
 		r.harnessDefect(Injections,
@@ -140,7 +148,7 @@ func (r *validator) checkSkipped(s plan.Injection, isLast bool, earliest time.Du
 }
 
 // checkOnTime checks that the fault was injected or healed, as verb says, within the allowed span.
-func (r *validator) checkOnTime(s plan.Injection, verb string, at time.Duration, allowed history.Span) {
+func (r *injectionChecker) checkOnTime(s plan.Injection, verb string, at time.Duration, allowed history.Span) {
 	if at < allowed.From || at > allowed.To {
 		r.harnessDefect(Injections, "fault %d (%s) was %s at %s, due at %s and at the latest at %s",
 			s.Index+1, s.Fault, verb, r.loadTime(at), r.loadTime(allowed.From), r.loadTime(allowed.To))
@@ -148,7 +156,7 @@ func (r *validator) checkOnTime(s plan.Injection, verb string, at time.Duration,
 }
 
 // maxHealTime returns how long healing the fault may take.
-func (r *validator) maxHealTime(s plan.Injection) time.Duration {
+func (r *injectionChecker) maxHealTime(s plan.Injection) time.Duration {
 	if s.Patient {
 		return plan.WorkBound + r.maxLateness()
 	}
@@ -157,7 +165,7 @@ func (r *validator) maxHealTime(s plan.Injection) time.Duration {
 
 // waitForOtherFaults returns how long faults of other queues may have delayed the heal. An administrative step needs a
 // cluster that has recovered from them.
-func (r *validator) waitForOtherFaults(s plan.Injection) (wait time.Duration) {
+func (r *injectionChecker) waitForOtherFaults(s plan.Injection) (wait time.Duration) {
 	f := r.faults[s.Index]
 	if !f.administered {
 		return 0
@@ -172,7 +180,7 @@ func (r *validator) waitForOtherFaults(s plan.Injection) (wait time.Duration) {
 
 // drainTimeFor returns the start of the drain phase for a heal that is due at the end of the load, and 0 for an earlier
 // one.
-func (r *validator) drainTimeFor(due time.Duration) time.Duration {
+func (r *injectionChecker) drainTimeFor(due time.Duration) time.Duration {
 	if due >= r.loadEnd {
 		return r.phaseStart["drain"]
 	}
@@ -182,7 +190,7 @@ func (r *validator) drainTimeFor(due time.Duration) time.Duration {
 // injectionDeadline returns the latest time for an injection that the nemesis starts at begun. The injection is retried
 // while the fault would be active, and one try may wait for a leader. A worker fault waits for the right moment of a
 // pass, at most until the load ends.
-func (r *validator) injectionDeadline(s plan.Injection, begun time.Duration) time.Duration {
+func (r *injectionChecker) injectionDeadline(s plan.Injection, begun time.Duration) time.Duration {
 	for _, e := range r.faults[s.Index].verified {
 		if r.isClient(e.Subject) {
 			return r.loadEnd + r.maxLateness()
@@ -201,7 +209,7 @@ func (r *validator) injectionDeadline(s plan.Injection, begun time.Duration) tim
 
 // checkEffects checks that the effects of each injection fall between its start and its end, and that the heal undid
 // them.
-func (r *validator) checkEffects() {
+func (r *injectionChecker) checkEffects() {
 	for _, s := range r.plan.Injections {
 		if f := r.faults[s.Index]; f.ranOnce() {
 			r.checkUndone(s, f)
@@ -227,7 +235,7 @@ func (f *faultRecord) dropFailedTries() {
 }
 
 // checkUndone checks that the heal undid what the injection did.
-func (r *validator) checkUndone(s plan.Injection, f *faultRecord) {
+func (r *injectionChecker) checkUndone(s plan.Injection, f *faultRecord) {
 	// A release does not say how the process was stopped.
 	did := slices.DeleteFunc(effectsOf(f.held, f.degraded), func(e string) bool {
 		return strings.HasSuffix(e, " "+reckon.Terminated.String()) ||
@@ -240,7 +248,7 @@ func (r *validator) checkUndone(s plan.Injection, f *faultRecord) {
 
 // checkEffectTimes checks that the fault acted shortly before its Injected event, and was undone shortly before its
 // Healed event.
-func (r *validator) checkEffectTimes(s plan.Injection, f *faultRecord) {
+func (r *injectionChecker) checkEffectTimes(s plan.Injection, f *faultRecord) {
 	injected, healed := f.injected[0].At, f.healed[0].At
 	last := time.Duration(0)
 	for _, e := range slices.Concat(f.held, f.degraded) {

@@ -9,9 +9,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
+// A leaderChecker checks what members said about leading and serving.
+type leaderChecker struct {
+	*runRecord
+	*defectList
+	faults faultRecords
+}
+
 // checkObservations checks that every effect of a fault, and its end, was observed independently of what caused it. No
 // observation may precede the effect or follow the start of the final reads.
-func (r *validator) checkObservations() {
+func (r *leaderChecker) checkObservations() {
 	deadline := r.done
 	if r.settled {
 		deadline = r.probingEnd()
@@ -52,7 +59,7 @@ func effectTimes(ofNodes, ofLinks []history.Event) map[string]time.Duration {
 
 // checkObservedEnd compares the observations of a fault's injection or heal with the expected ones. earliest has the
 // expected subjects, each with the earliest time for its observation.
-func (r *validator) checkObservedEnd(
+func (r *leaderChecker) checkObservedEnd(
 	s plan.Injection, end history.End, earliest map[string]time.Duration, deadline time.Duration,
 ) {
 	observed := map[string]bool{}
@@ -82,7 +89,7 @@ func (r *validator) checkObservedEnd(
 // checkLeaders checks that every member answered, and one led, before the first write. A member's Up and Down events
 // must alternate, a term has one leader, and a dead member neither answers nor leads. The cluster must settle under the
 // last leader seen, after it has led for two election timeouts.
-func (r *validator) checkLeaders() {
+func (r *leaderChecker) checkLeaders() {
 	deadline := r.phaseStart["preload"]
 	if r.plan.Simulated { // members are polled, and the load may begin between two polls
 		deadline += r.detectionDelay()
@@ -117,7 +124,7 @@ func (r *validator) checkLeaders() {
 
 // checkStatusChange checks that an Up or Down event changes its node's status. previous is the node's last such event.
 // It is zero at first, when the node counts as down.
-func (r *validator) checkStatusChange(e, previous history.Event) {
+func (r *leaderChecker) checkStatusChange(e, previous history.Event) {
 	wasUp := previous.Kind == history.Up
 	isUp := e.Kind == history.Up
 	if isUp != wasUp {
@@ -132,7 +139,7 @@ func (r *validator) checkStatusChange(e, previous history.Event) {
 }
 
 // checkReadyForLoad checks that every node had started, and that the planned leader or any other led.
-func (r *validator) checkReadyForLoad(started map[string]bool, hadLeader bool) {
+func (r *leaderChecker) checkReadyForLoad(started map[string]bool, hadLeader bool) {
 	for _, m := range r.plan.Setting.Nodes {
 		if !started[m] {
 			r.harnessDefect(Leaders, "%s was not seen to answer before the load", m)
@@ -150,7 +157,7 @@ func (r *validator) checkReadyForLoad(started map[string]bool, hadLeader bool) {
 const simulatedPolls = 20
 
 // checkKilledLeaders checks that a killed leader is no longer recorded as leading.
-func (r *validator) checkKilledLeaders() {
+func (r *leaderChecker) checkKilledLeaders() {
 	delay := recordingSkew
 	if r.plan.Simulated { // a death is noticed only by the next poll
 		delay = max(delay, r.plan.Options.FailureTimeout/simulatedPolls)
@@ -170,7 +177,7 @@ func (r *validator) checkKilledLeaders() {
 }
 
 // checkLeaderChange compares a change of leader with the one before it.
-func (r *validator) checkLeaderChange(e, last history.Event, leaderOfTerm map[uint64]string) {
+func (r *leaderChecker) checkLeaderChange(e, last history.Event, leaderOfTerm map[uint64]string) {
 	term := e.Term()
 	if len(eventsFrom(eventsUntil(r.index.salvaged, e.At), last.At+1)) > 0 {
 		clear(leaderOfTerm) // a rebuilt cluster may reuse terms
@@ -202,7 +209,7 @@ func (r *validator) checkLeaderChange(e, last history.Event, leaderOfTerm map[ui
 const recordingSkew = 500 * time.Millisecond
 
 // checkDeadStaySilent checks that a node that is held dead neither answers nor leads.
-func (r *validator) checkDeadStaySilent() {
+func (r *leaderChecker) checkDeadStaySilent() {
 	for n, f := range inOrder(r.faults) {
 		for _, held := range f.held {
 			i := slices.IndexFunc(f.released, func(x history.Event) bool {
@@ -226,7 +233,7 @@ func (r *validator) checkDeadStaySilent() {
 
 // checkSettledLeader compares the Settled and Unsettled events with the leaders and the plan. That every node served is
 // for checkFinalProbes to say: on a busy machine, a node that answers clients may still miss several status polls.
-func (r *validator) checkSettledLeader() {
+func (r *leaderChecker) checkSettledLeader() {
 	var end time.Duration
 	for _, e := range byTime(r.eventsOf(history.Phase)) {
 		if e.At > r.phaseStart["settle"] {

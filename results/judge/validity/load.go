@@ -14,6 +14,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
+// A loadChecker checks that clients sent the planned operations.
+type loadChecker struct {
+	*runRecord
+	*defectList
+}
+
 // A task is the part of an operation that the plan determines.
 type task struct {
 	due        time.Duration // since the epoch
@@ -78,7 +84,7 @@ type sentOp struct {
 }
 
 // sentTask returns the task of an operation that was sent.
-func (r *validator) sentTask(x sentOp) task {
+func (r *loadChecker) sentTask(x sentOp) task {
 	o := r.history.At(x.op)
 	if r.plan.Setting.InFlight > 0 { // the plan fixes only the order of a closed-loop load
 		return taskOf(&o, r.loadStart)
@@ -88,7 +94,7 @@ func (r *validator) sentTask(x sentOp) task {
 
 // checkClients checks that each client's recorded load operations are exactly its planned ones, with their due times.
 // For closed-loop clients, which wait for each response, the plan fixes only the order.
-func (r *validator) checkClients() {
+func (r *loadChecker) checkClients() {
 	byClient, closedLoop := map[string][]sentOp{}, r.plan.Setting.InFlight > 0
 	for i, o := range r.history.Each() {
 		mayHaveSent := r.isClient
@@ -143,7 +149,7 @@ func firstTasks(tasks iter.Seq[task], n int) iter.Seq[task] {
 }
 
 // checkClientOps compares a client's recorded operations with its planned tasks. Both must be sorted.
-func (r *validator) checkClientOps(client string, got []sentOp, planned iter.Seq[task]) {
+func (r *loadChecker) checkClientOps(client string, got []sentOp, planned iter.Seq[task]) {
 	n := 0
 	for want := range planned {
 		if n >= len(got) {
@@ -171,7 +177,7 @@ func (r *validator) checkClientOps(client string, got []sentOp, planned iter.Seq
 }
 
 // plannedTasks yields the client's tasks in order: the streams of all workloads, merged.
-func (r *validator) plannedTasks(client int) iter.Seq[task] {
+func (r *loadChecker) plannedTasks(client int) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		var streams []func() (reckon.Op, bool)
 		for _, w := range r.plan.Workloads {
@@ -231,7 +237,7 @@ func sortSameDue(tasks iter.Seq[task]) iter.Seq[task] {
 }
 
 // nextTask returns the next task of a stream, or false if none is due before the load ends.
-func (r *validator) nextTask(next func() (reckon.Op, bool)) (task, bool) {
+func (r *loadChecker) nextTask(next func() (reckon.Op, bool)) (task, bool) {
 	op, ok := next()
 	if !ok || op.Due >= r.plan.Options.Duration {
 		return task{}, false
@@ -241,7 +247,7 @@ func (r *validator) nextTask(next func() (reckon.Op, bool)) (task, bool) {
 
 // distinctDueTimes rounds due times to distinct whole microseconds since the start of the load. A client program gets
 // such times, because they identify its operations.
-func (r *validator) distinctDueTimes(tasks iter.Seq[task]) iter.Seq[task] {
+func (r *loadChecker) distinctDueTimes(tasks iter.Seq[task]) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		last := -time.Microsecond
 		for t := range tasks {
@@ -259,7 +265,7 @@ const maxHistogramMicros = 60e6
 
 // checkDriverReports compares each load driver's report with the record: the number of operations sent, and the largest
 // dispatch lag, to the precision of the driver's histogram.
-func (r *validator) checkDriverReports(byClient map[string][]sentOp) {
+func (r *loadChecker) checkDriverReports(byClient map[string][]sentOp) {
 	reports := r.eventsOf(history.Driver)
 	r.checkExactlyOnce(Clients, "the report of the load driver", subjects(reports), r.plan.Setting.Clients)
 	lag := map[string]time.Duration{}
@@ -283,21 +289,9 @@ func (r *validator) checkDriverReports(byClient map[string][]sentOp) {
 	}
 }
 
-// checkAscending checks that the named quantiles of the event are present and do not decrease.
-func (r *validator) checkAscending(n Name, e history.Event, names ...string) {
-	last := 0.
-	for _, name := range names {
-		v, ok := e.Data[name]
-		if !ok || v < last {
-			r.harnessDefect(n, "event %q of %q has %s %v, which cannot be below %v", e.Kind, e.Subject, name, v, last)
-		}
-		last = v
-	}
-}
-
 // checkPreload checks that each client wrote its share of the keys and that every key was acknowledged in the end. A
 // key may be written again, with the next attempt's value, only after an unacknowledged write.
-func (r *validator) checkPreload() {
+func (r *loadChecker) checkPreload() {
 	type attempt struct{ client, key, value string }
 	outcome := map[attempt]history.Outcome{}
 	for _, o := range r.history.Each() {
@@ -346,7 +340,7 @@ const finalTries = 3
 
 // checkFinalReads checks that, once the cluster had settled, every key was read through every member from that member's
 // host. A read is retried until it succeeds or has been tried finalTries times.
-func (r *validator) checkFinalReads() {
+func (r *loadChecker) checkFinalReads() {
 	recorded, planned := r.recordedFinalReads(), r.plannedFinalReads()
 	for _, read := range slices.SortedFunc(maps.Keys(planned), compareFinalReads) {
 		r.checkFinalTries(read, recorded[read])
@@ -368,7 +362,7 @@ func compareFinalReads(a, b finalRead) int {
 
 // recordedFinalReads returns the attempts at each final read. It records a defect for each that is no read through the
 // node on its own host.
-func (r *validator) recordedFinalReads() map[finalRead][]history.Op {
+func (r *loadChecker) recordedFinalReads() map[finalRead][]history.Op {
 	reads := map[finalRead][]history.Op{}
 	for _, o := range r.history.Each() {
 		if o.Stage != history.Final {
@@ -386,7 +380,7 @@ func (r *validator) recordedFinalReads() map[finalRead][]history.Op {
 }
 
 // plannedFinalReads returns the final reads that the run must have made.
-func (r *validator) plannedFinalReads() map[finalRead]bool {
+func (r *loadChecker) plannedFinalReads() map[finalRead]bool {
 	if !r.settled && !r.partial {
 		return nil
 	}
@@ -402,7 +396,7 @@ func (r *validator) plannedFinalReads() map[finalRead]bool {
 }
 
 // checkFinalTries checks that a planned read was tried until it was answered, or finalTries times.
-func (r *validator) checkFinalTries(read finalRead, tries []history.Op) {
+func (r *loadChecker) checkFinalTries(read finalRead, tries []history.Op) {
 	slices.SortFunc(tries, func(x, y history.Op) int { return cmp.Compare(x.Call, y.Call) })
 	n := len(tries)
 	firstAnswer := slices.IndexFunc(tries, func(o history.Op) bool { return o.Outcome == history.OK })

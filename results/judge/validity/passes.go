@@ -9,6 +9,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
+// A passChecker checks the workers' passes.
+type passChecker struct {
+	*runRecord
+	*defectList
+}
+
 // Bounds on passes. wallClockSlack is how far wall-clock times may differ from the run's clock. extraPassTime is how
 // long a pass may take beyond its timeout.
 const (
@@ -22,7 +28,7 @@ const (
 //
 // Commands and results travel through the store, which can lose or repeat them. So only what the caller records by
 // itself can show a damaged record.
-func (r *validator) checkPasses() {
+func (r *passChecker) checkPasses() {
 	if len(r.plan.Launchers()) == 0 {
 		if len(r.history.Passes)+len(r.eventsOf(history.Worked)) > 0 {
 			r.recordDefect(Passes, "%d passes are on record, of a run without workers", len(r.history.Passes))
@@ -51,7 +57,7 @@ func (r *validator) checkPasses() {
 
 // checkPassNumber checks that a generate has the next number and a verify has the number of the last generate. It
 // returns the pass's number.
-func (r *validator) checkPassNumber(pass *history.Pass, number int32) int32 {
+func (r *passChecker) checkPassNumber(pass *history.Pass, number int32) int32 {
 	if pass.Command == "generate" {
 		number++
 	}
@@ -64,7 +70,7 @@ func (r *validator) checkPassNumber(pass *history.Pass, number int32) int32 {
 
 // checkPassTimes checks that a pass returns after it was called and before the next one is called. Load passes are
 // called during the load, and the others after the cluster has settled.
-func (r *validator) checkPassTimes(pass, previous *history.Pass) {
+func (r *passChecker) checkPassTimes(pass, previous *history.Pass) {
 	took := pass.Return - pass.Call
 	longest := r.timeouts.Pass + extraPassTime + r.maxLateness()
 	badStandstill := pass.Stood < 0 || pass.Stood > took+wallClockSlack
@@ -102,7 +108,7 @@ func (r *validator) checkPassTimes(pass, previous *history.Pass) {
 }
 
 // checkPassLists compares the pass's lists of workers with each worker's result, and the results with the plan.
-func (r *validator) checkPassLists(pass *history.Pass) {
+func (r *passChecker) checkPassLists(pass *history.Pass) {
 	parts := map[string]*history.PassNode{}
 	for i := range pass.Nodes {
 		n := &pass.Nodes[i]
@@ -130,7 +136,7 @@ func (r *validator) checkPassLists(pass *history.Pass) {
 }
 
 // checkWorkerListing checks that the pass lists the worker as its result says.
-func (r *validator) checkWorkerListing(pass *history.Pass, n *history.PassNode) {
+func (r *passChecker) checkWorkerListing(pass *history.Pass, n *history.PassNode) {
 	listedStarted := slices.Contains(pass.Starting, n.Node)
 	listedCompleted := slices.Contains(pass.Completed, n.Node)
 	listedSuccessful := slices.Contains(pass.Successful, n.Node)
@@ -155,7 +161,7 @@ func (r *validator) checkWorkerListing(pass *history.Pass, n *history.PassNode) 
 }
 
 // checkWorkerPart compares one worker's result with the pass and the planned tree.
-func (r *validator) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
+func (r *passChecker) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
 	switch n.State {
 	case "success", "failed", "lost", "not completed":
 	default:
@@ -186,7 +192,7 @@ func (r *validator) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
 }
 
 // checkTreeSize checks that a worker's tree has the planned size. It may be smaller if the worker did not succeed.
-func (r *validator) checkTreeSize(pass *history.Pass, n *history.PassNode) {
+func (r *passChecker) checkTreeSize(pass *history.Pass, n *history.PassNode) {
 	for _, w := range r.plan.Workloads {
 		files, dirs, bytes, ok := worker.TreeOf(w.Value, n.Node, pass.Number)
 		if !ok {
@@ -208,7 +214,7 @@ func (r *validator) checkTreeSize(pass *history.Pass, n *history.PassNode) {
 }
 
 // checkWorkerReports compares the passes with what workers reported by themselves.
-func (r *validator) checkWorkerReports(byID map[string]*history.Pass) {
+func (r *passChecker) checkWorkerReports(byID map[string]*history.Pass) {
 	reports := r.countWorkerReports(byID)
 	for id, pass := range inOrder(byID) {
 		for _, n := range pass.Nodes {
@@ -243,7 +249,7 @@ func (w workerReports) ranOnce(part workerPart) bool {
 }
 
 // countWorkerReports sums up the workers' reports, and records a defect for each that does not fit its pass.
-func (r *validator) countWorkerReports(byID map[string]*history.Pass) workerReports {
+func (r *passChecker) countWorkerReports(byID map[string]*history.Pass) workerReports {
 	reports := workerReports{
 		began: map[workerPart]int{}, finished: map[workerPart]int{},
 		killed: map[workerPart]bool{}, exited: map[string]bool{},
@@ -266,7 +272,7 @@ func (r *validator) countWorkerReports(byID map[string]*history.Pass) workerRepo
 }
 
 // countWorkerStep counts a report that a worker began or ended its part. pass is nil if it is not on record.
-func (r *validator) countWorkerStep(reports workerReports, e history.Event, pass *history.Pass) {
+func (r *passChecker) countWorkerStep(reports workerReports, e history.Event, pass *history.Pass) {
 	if pass == nil {
 		r.harnessDefect(Passes, "worker %s reports a part in pass %q, which is not on record", e.Subject, e.Pass)
 		return

@@ -16,9 +16,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
+// A phaseChecker checks the phases, and the numbers and names in events.
+type phaseChecker struct {
+	*runRecord
+	*defectList
+}
+
 // phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, workers may not
 // finish, and the data may not be read. The consistency checks decide whether the store is to blame.
-func (r *validator) phaseNames() []string {
+func (r *phaseChecker) phaseNames() []string {
 	all := history.Phases()
 	final := slices.Index(all, "final")
 	names := slices.Clone(all[:final])
@@ -34,7 +40,7 @@ func (r *validator) phaseNames() []string {
 }
 
 // checkPhases checks that every phase was entered once, in order, and that the load lasted as planned.
-func (r *validator) checkPhases() {
+func (r *phaseChecker) checkPhases() {
 	var got []string
 	for _, e := range byTime(r.eventsOf(history.Phase)) {
 		got = append(got, e.Subject)
@@ -127,7 +133,7 @@ func isOptionalCount(e history.Event, name string) bool {
 }
 
 // checkNumbers checks that counts are whole numbers and that no number is infinite or NaN.
-func (r *validator) checkNumbers() {
+func (r *phaseChecker) checkNumbers() {
 	const maxExact = 1 << 53 // a float64 holds every integer up to this one
 	for _, e := range r.history.Events {
 		for _, name := range countFields[e.Kind] {
@@ -151,7 +157,7 @@ func (r *validator) checkNumbers() {
 }
 
 // checkPercentages checks that the percentages in a noise sample are between 0 and 100, allowing for rounding.
-func (r *validator) checkPercentages(e history.Event) {
+func (r *phaseChecker) checkPercentages(e history.Event) {
 	if e.Kind != history.Noise {
 		return
 	}
@@ -163,7 +169,7 @@ func (r *validator) checkPercentages(e history.Event) {
 }
 
 // checkPlaces checks that events are of known kinds and name hosts, faults, paths and passes of the plan.
-func (r *validator) checkPlaces() {
+func (r *phaseChecker) checkPlaces() {
 	injections := len(r.plan.Injections)
 	for _, e := range r.history.Events {
 		if what := strayField(e); what != "" {
@@ -224,7 +230,7 @@ func isNodeFault(s history.State) bool {
 
 // isFaultTarget reports whether node faults can act on the name: a member, a server in its place, or the host of an
 // application or a worker.
-func (r *validator) isFaultTarget(name string) bool {
+func (r *phaseChecker) isFaultTarget(name string) bool {
 	if s := r.plan.Setting; (s.HasApp || s.HasTrees) && r.isClient(name) {
 		return true
 	}
@@ -233,13 +239,13 @@ func (r *validator) isFaultTarget(name string) bool {
 }
 
 // hasValidSubject reports whether the event is of a known kind and has a subject that is valid for that kind.
-func (r *validator) hasValidSubject(e history.Event) bool {
+func (r *phaseChecker) hasValidSubject(e history.Event) bool {
 	isValid, isKnown := subjectRules[e.Kind]
 	return isKnown && isValid(r, e)
 }
 
 // subjectRules has, for each known kind of event, the rule that its subject must meet.
-var subjectRules = map[history.EventKind]func(*validator, history.Event) bool{
+var subjectRules = map[history.EventKind]func(*phaseChecker, history.Event) bool{
 	history.Up:                  namesNode,
 	history.Down:                namesNode,
 	history.Metrics:             namesNode,
@@ -295,37 +301,37 @@ var subjectRules = map[history.EventKind]func(*validator, history.Event) bool{
 	link.BacklogKind:  namesNothing,
 }
 
-func namesAnything(_ *validator, e history.Event) bool { return e.Subject != "" }
+func namesAnything(_ *phaseChecker, e history.Event) bool { return e.Subject != "" }
 
-func namesNothing(_ *validator, e history.Event) bool { return e.Subject == "" }
+func namesNothing(_ *phaseChecker, e history.Event) bool { return e.Subject == "" }
 
-func namesNode(r *validator, e history.Event) bool { return r.isMember(e.Subject) }
+func namesNode(r *phaseChecker, e history.Event) bool { return r.isMember(e.Subject) }
 
-func namesNodeOrNothing(r *validator, e history.Event) bool {
+func namesNodeOrNothing(r *phaseChecker, e history.Event) bool {
 	return e.Subject == "" || r.isMember(e.Subject)
 }
 
-func namesClient(r *validator, e history.Event) bool { return r.isClient(e.Subject) }
+func namesClient(r *phaseChecker, e history.Event) bool { return r.isClient(e.Subject) }
 
-func namesHost(r *validator, e history.Event) bool {
+func namesHost(r *phaseChecker, e history.Event) bool {
 	return slices.ContainsFunc(r.plan.Hosts, func(h plan.Host) bool { return h.Name == e.Subject })
 }
 
 // namesHeldTarget also requires a state that the cluster supports. A simulated one supports any.
-func namesHeldTarget(r *validator, e history.Event) bool {
+func namesHeldTarget(r *phaseChecker, e history.Event) bool {
 	isRealState := e.State == history.Dead || e.State == history.Paused || isNodeFault(e.State)
 	isSimulatedState := r.plan.Simulated && e.State != ""
 	isSupported := isRealState || isSimulatedState
 	return isSupported && r.isFaultTarget(e.Subject)
 }
 
-func namesSettledLeader(r *validator, e history.Event) bool {
+func namesSettledLeader(r *phaseChecker, e history.Event) bool {
 	hasNoLeader := e.Subject == "" && r.plan.Setting.Leaderless
 	return hasNoLeader || r.isMember(e.Subject)
 }
 
 // namesVerifiedTarget also requires that the event says which end of the injection was verified.
-func namesVerifiedTarget(r *validator, e history.Event) bool {
+func namesVerifiedTarget(r *phaseChecker, e history.Event) bool {
 	isKnownEnd := e.End == history.EndInjected || e.End == history.EndHealed
 	if !isKnownEnd {
 		return false
@@ -334,14 +340,14 @@ func namesVerifiedTarget(r *validator, e history.Event) bool {
 	return isNetwork || r.isFaultTarget(e.Subject) || r.isClient(e.Subject)
 }
 
-func namesHashedNode(r *validator, e history.Event) bool {
+func namesHashedNode(r *phaseChecker, e history.Event) bool {
 	return r.plan.Options.HashEvery > 0 && r.isMember(e.Subject)
 }
 
-func namesCompactedNode(r *validator, e history.Event) bool {
+func namesCompactedNode(r *phaseChecker, e history.Event) bool {
 	return r.plan.Options.CompactEvery > 0 && r.isMember(e.Subject)
 }
 
-func namesPartOfApp(r *validator, e history.Event) bool {
+func namesPartOfApp(r *phaseChecker, e history.Event) bool {
 	return r.plan.Setting.HasApp && e.Subject != ""
 }

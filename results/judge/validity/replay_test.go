@@ -53,7 +53,7 @@ func TestModelShowsWhatOtherFaultsHold(t *testing.T) {
 		{1, "n2", 11.75, reckon.Running}, {1, "n2", 12, reckon.Dead}, {1, "n2", 14, reckon.Running},
 		{1, "n1", 16, reckon.Running},
 	} {
-		m := &model{r: modelRun(), current: tc.fault, view: clusterView{statesAt: sec(tc.at)}}
+		m := &model{checker: &modelRun().injectionChecker, current: tc.fault, view: clusterView{statesAt: sec(tc.at)}}
 		if got := m.Instance(tc.node).State(); got != tc.want {
 			t.Errorf("%+v: got %v, want %v", tc, got, tc.want)
 		}
@@ -67,7 +67,7 @@ func TestModelRecordsCuts(t *testing.T) {
 		paths            int
 		active, linkDown bool
 	}{{reckon.Drop, 2, false, false}, {reckon.LinkDown, 8, true, true}} {
-		m := &model{r: modelRun(), modelEffects: modelEffects{overlay: link.Matrix{}}}
+		m := &model{checker: &modelRun().injectionChecker, modelEffects: modelEffects{overlay: link.Matrix{}}}
 		if _, err := m.Cut(t.Context(), toN3, tc.mode); err != nil {
 			t.Fatal(err)
 		}
@@ -79,7 +79,7 @@ func TestModelRecordsCuts(t *testing.T) {
 }
 
 func TestModelRemembersAChangedMembership(t *testing.T) {
-	m := &model{r: modelRun()}
+	m := &model{checker: &modelRun().injectionChecker}
 	if _, err := m.Administer(t.Context(), m.Instance("n1"), admin.Replace); err != nil || !m.membershipChanged {
 		t.Errorf("got a changed membership %t and error %v, want true and none", m.membershipChanged, err)
 	}
@@ -92,7 +92,7 @@ func TestApplicationIsFoundAsOfTheInjection(t *testing.T) {
 		x.add(at, apprecord.New(apprecord.HeldLock, "lock", "c1,"+node))
 	}
 	x.add(12, apprecord.New(apprecord.Ready, "lock", ""))
-	m := &model{r: x.validator()}
+	m := &model{checker: &x.validator().injectionChecker}
 	if node, err := m.AppNode(); node != "n2" || err != nil {
 		t.Errorf("node: got %q and error %v, want n2", node, err)
 	}
@@ -107,7 +107,7 @@ func TestApplicationIsFoundAsOfTheInjection(t *testing.T) {
 func TestRecordedNumbersAreThoseOfThePlan(t *testing.T) {
 	slow := link.Matrix{n1ToN2: {Delay: sec(0.02), Jitter: sec(0.005)}}
 	lossy := link.Matrix{n1ToN2: {Loss: 0.1, Rate: 1_234_567}}
-	m := &model{r: modelRun(), modelEffects: modelEffects{overlay: link.Matrix{}}}
+	m := &model{checker: &modelRun().injectionChecker, modelEffects: modelEffects{overlay: link.Matrix{}}}
 	for _, overlay := range []link.Matrix{slow, lossy} {
 		if _, err := m.Degrade(t.Context(), overlay); err != nil {
 			t.Fatal(err)
@@ -252,7 +252,7 @@ func TestInstancesAreFoundWhereTheyStarted(t *testing.T) {
 	x.add(6, apprecord.New(apprecord.Started, "web on c1", ""))
 	x.add(6, apprecord.New(apprecord.Started, "db on c2", ""))
 	x.add(6, apprecord.New(apprecord.Ready, "web on c3", ""))
-	if got, want := (&model{r: x.validator()}).InstanceHosts("web"), []string{"c1"}; !slices.Equal(got, want) {
+	if got, want := (&model{checker: &x.validator().injectionChecker}).InstanceHosts("web"), []string{"c1"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -307,7 +307,7 @@ func TestReplayFindsTheViewOfAnInjection(t *testing.T) {
 }
 
 func TestInterfaceGoesDownAtTheCommonHost(t *testing.T) {
-	overlay := (&model{r: modelRun()}).linkDownOverlay([]link.Path{{From: "n3", To: "n1"}, {From: "n3", To: "n2"}})
+	overlay := (&model{checker: &modelRun().injectionChecker}).linkDownOverlay([]link.Path{{From: "n3", To: "n1"}, {From: "n3", To: "n2"}})
 	if !overlay[link.Path{From: "c1", To: "n3"}].Cut || overlay[n1ToN2].Cut {
 		t.Errorf("got %v, want all paths of n3 and no others", overlay)
 	}

@@ -13,7 +13,7 @@ const startTimeMetric = "process_start_time_seconds"
 // checkRestarts checks that a killed member's own metrics show a new process afterwards. It reports a defect only if
 // two samples on each side have the same start time, because a sample may be recorded some time from when it was taken.
 // It ignores a whole number of seconds, which is the boot time on kernels that do not report process start times.
-func (r *validator) checkRestarts() {
+func (r *injectionChecker) checkRestarts() {
 	samples := map[string][]history.Event{}
 	for _, e := range byTime(r.eventsOf(history.Metrics)) {
 		if _, ok := e.Data[startTimeMetric]; ok {

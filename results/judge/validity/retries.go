@@ -8,7 +8,7 @@ import (
 )
 
 // checkRetries checks that each retry repeats a keep-alive that had no answer when the retry was due.
-func (r *validator) checkRetries() {
+func (r *loadChecker) checkRetries() {
 	type attempt struct {
 		lease int64
 		due   time.Duration

@@ -11,21 +11,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// probingEnd returns when the serving probes ended: at the start of the phase that follows "settle".
-func (r *validator) probingEnd() time.Duration {
-	until := r.done
-	for _, e := range r.eventsOf(history.Phase) {
-		if e.At > r.phaseStart["settle"] {
-			until = min(until, e.At)
-		}
-	}
-	return until
-}
-
 // checkServing checks the serving probes. A member that is recorded as serving again must have answered at that time,
 // at the recorded delay after the heal. If the cluster settled because every member served, each must have answered
 // probes.
-func (r *validator) checkServing() {
+func (r *leaderChecker) checkServing() {
 	answered := map[time.Duration][]string{} // by the time of a Served event: the members that answered at that time
 	for _, e := range r.eventsOf(history.Served) {
 		answered[e.At] = nil
@@ -57,7 +46,7 @@ func (r *validator) checkServing() {
 
 // checkServingKey checks that exactly the probes use the reserved key. A probe reads it through a member, or writes it
 // while the cluster settles.
-func (r *validator) checkServingKey(o *history.Op) {
+func (r *leaderChecker) checkServingKey(o *history.Op) {
 	if o.Stage != history.Probing {
 		if o.Key == history.ServingKey {
 			r.recordDefect(Serving, "%s is of the reserved key, and no probe", o)
@@ -80,7 +69,7 @@ func (r *validator) checkServingKey(o *history.Op) {
 }
 
 // checkFinalProbes checks that every member of a settled cluster answered a read, and a write unless probes only read.
-func (r *validator) checkFinalProbes(answered map[string]map[history.Kind]bool) {
+func (r *leaderChecker) checkFinalProbes(answered map[string]map[history.Kind]bool) {
 	for _, e := range r.eventsOf(history.Settled) {
 		if e.Members() != len(r.plan.Setting.Nodes) {
 			r.harnessDefect(Serving,
@@ -98,7 +87,7 @@ func (r *validator) checkFinalProbes(answered map[string]map[history.Kind]bool) 
 }
 
 // inChangeLog reports whether the change log has the write. It returns true if there is no log to rely on.
-func (r *validator) inChangeLog(o *history.Op) bool {
+func (r *leaderChecker) inChangeLog(o *history.Op) bool {
 	if len(r.history.Changes) == 0 || SplicedLog(r.plan, r.history) {
 		return true
 	}
@@ -108,7 +97,7 @@ func (r *validator) inChangeLog(o *history.Op) bool {
 }
 
 // checkRecoveries checks that every member that a fault held and released is recorded once as serving again.
-func (r *validator) checkRecoveries(answered map[time.Duration][]string, probed bool) {
+func (r *leaderChecker) checkRecoveries(answered map[time.Duration][]string, probed bool) {
 	type heal struct {
 		injection int
 		member    string
@@ -145,7 +134,7 @@ func (r *validator) checkRecoveries(answered map[time.Duration][]string, probed 
 const healTimeSlack = 10 * time.Millisecond
 
 // checkRecovery compares a member's Served event with the responses through that member and with the fault's heal.
-func (r *validator) checkRecovery(e history.Event, answered map[time.Duration][]string) {
+func (r *leaderChecker) checkRecovery(e history.Event, answered map[time.Duration][]string) {
 	n, _ := e.InjectionNumber()
 	if !slices.Contains(answered[e.At], e.Subject) {
 		r.harnessDefect(Serving, "%s is recorded as serving again at %s, when no client was answered through it",

@@ -22,12 +22,12 @@ const (
 )
 
 // sharedRates returns the paths that passed a shared queue.
-func (r *validator) sharedRates() link.Matrix {
+func (r *linkChecker) sharedRates() link.Matrix {
 	return replay.New(r.history.Events, r.plan.Links, r.plan.Setting.Leaderless).SharedRates()
 }
 
 // checkSharedRates checks that no shared queue sent more during the load than its rates allow.
-func (r *validator) checkSharedRates() {
+func (r *linkChecker) checkSharedRates() {
 	hasSharedRate := func(e history.Event) bool {
 		return slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.FromRegion != "" })
 	}
@@ -47,7 +47,7 @@ func (r *validator) checkSharedRates() {
 
 // eventsWithHandovers returns the events with each replaced overlay removed when its successor is applied, as the links
 // do it. Its own event is earlier, which would leave a moment without a rate between all rows of a trace.
-func (r *validator) eventsWithHandovers() []history.Event {
+func (r *linkChecker) eventsWithHandovers() []history.Event {
 	events := slices.Clone(r.history.Events)
 	restored := map[int]*history.Event{}
 	for i, e := range events {
@@ -71,7 +71,7 @@ type byteCount struct {
 	probeBytes  float64   // what bypasses a queue at each of those
 }
 
-func (r *validator) newByteCount(samples link.Traffic) byteCount {
+func (r *linkChecker) newByteCount(samples link.Traffic) byteCount {
 	c := byteCount{samples: samples}
 	var added []history.Layer
 	for _, e := range r.history.Events {

@@ -10,26 +10,29 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
+// A timeChecker checks the times of operations, and the order of their processes.
+type timeChecker struct {
+	*runRecord
+	*defectList
+}
+
 // maxOpDuration returns how long an operation may take: its timeout plus the lateness of a busy machine.
-func (r *validator) maxOpDuration() time.Duration { return r.plan.Options.OpTimeout + r.maxLateness() }
+func (r *timeChecker) maxOpDuration() time.Duration {
+	return r.plan.Options.OpTimeout + r.maxLateness()
+}
 
 // allowedClockSkew returns how far a client program, which uses the wall clock, may seem to run ahead of the schedule.
 // reckon's own clients share the schedule's clock.
-func (r *validator) allowedClockSkew() time.Duration {
+func (r *timeChecker) allowedClockSkew() time.Duration {
 	if r.plan.Options.ClientCmd != "" {
 		return time.Second
 	}
 	return 0
 }
 
-// reportsRevisions reports whether the store has global revisions and the clients are reckon's own, which record them.
-func (r *validator) reportsRevisions() bool {
-	return r.plan.Setting.Revisions == reckon.GlobalRevisions && r.plan.Options.ClientCmd == ""
-}
-
 // checkTimes checks that each operation is called no earlier than it is due, returns within its timeout and stays
 // within its phase. It also checks that the operation's fields are consistent. It reports one defect per operation.
-func (r *validator) checkTimes() {
+func (r *timeChecker) checkTimes() {
 	stages, hasStoreRevisions := r.stageSpans(), r.hasStoreRevisions()
 	for _, o := range r.history.Each() {
 		if why := extendedFieldError(o); why != "" {
@@ -41,7 +44,7 @@ func (r *validator) checkTimes() {
 }
 
 // stageSpans returns the span within which the operations of each stage must lie.
-func (r *validator) stageSpans() map[history.Stage]history.Span {
+func (r *timeChecker) stageSpans() map[history.Stage]history.Span {
 	startOrDone := func(phase string) time.Duration {
 		if at, ok := r.phaseStart[phase]; ok {
 			return at
@@ -58,7 +61,7 @@ func (r *validator) stageSpans() map[history.Stage]history.Span {
 }
 
 // hasStoreRevisions reports whether responses have the store's revision. Recordings of earlier releases lack it.
-func (r *validator) hasStoreRevisions() bool {
+func (r *timeChecker) hasStoreRevisions() bool {
 	for _, o := range r.history.Each() {
 		if o.Store != 0 {
 			return true
@@ -68,7 +71,7 @@ func (r *validator) hasStoreRevisions() bool {
 }
 
 // checkOpTimes checks when the operation was due, was called and returned. It reports whether it found no defect.
-func (r *validator) checkOpTimes(o *history.Op, stage history.Span) bool {
+func (r *timeChecker) checkOpTimes(o *history.Op, stage history.Span) bool {
 	timeout := r.plan.Options.OpTimeout
 	if o.Stage != history.Load {
 		timeout = r.timeouts.FinalRead // the longest of reckon's own
@@ -91,7 +94,7 @@ func (r *validator) checkOpTimes(o *history.Op, stage history.Span) bool {
 }
 
 // checkOpOutcome checks that the operation's kind, outcome and error agree. It reports whether it found no defect.
-func (r *validator) checkOpOutcome(o *history.Op) bool {
+func (r *timeChecker) checkOpOutcome(o *history.Op) bool {
 	mayBeUnobserved := o.Kind == history.Read && o.Outcome == history.OK && r.plan.Options.ClientCmd != ""
 	switch {
 	case (o.Outcome == history.OK) != (o.Error == ""):
@@ -109,7 +112,7 @@ func (r *validator) checkOpOutcome(o *history.Op) bool {
 }
 
 // checkOpMembers checks the members that received and answered the operation. It reports whether it found no defect.
-func (r *validator) checkOpMembers(o *history.Op) bool {
+func (r *timeChecker) checkOpMembers(o *history.Op) bool {
 	switch {
 	case o.Member != "" && !r.mayUseMember(o, o.Member):
 		r.recordDefect(Places, "%s was answered by %s, which is no member that %s uses", o, o.Member, o.Client)
@@ -125,7 +128,7 @@ func (r *validator) checkOpMembers(o *history.Op) bool {
 
 // checkOpResult checks that the operation has a value, a revision and a version exactly where it should.
 // hasStoreRevisions says whether the recording has the store's revision and the key's creation revision.
-func (r *validator) checkOpResult(o *history.Op, hasStoreRevisions bool) {
+func (r *timeChecker) checkOpResult(o *history.Op, hasStoreRevisions bool) {
 	if o.Outcome != history.OK {
 		if r.hasAnswerFields(o) {
 			r.recordDefect(Times, "%s was not answered, and has an answer", o)
@@ -149,7 +152,7 @@ func (r *validator) checkOpResult(o *history.Op, hasStoreRevisions bool) {
 }
 
 // hasAnswerFields reports whether the operation has a field that only the store's answer sets.
-func (r *validator) hasAnswerFields(o *history.Op) bool {
+func (r *timeChecker) hasAnswerFields(o *history.Op) bool {
 	hasReadValue := o.Kind == history.Read && o.Value != ""
 	hasKeyFields := o.Revision != 0 || o.Version != 0
 	hasStoreFields := o.Store != 0 || o.Created != 0
@@ -157,7 +160,7 @@ func (r *validator) hasAnswerFields(o *history.Op) bool {
 }
 
 // needsRevision reports whether the answer to the operation must have the revision of a value.
-func (r *validator) needsRevision(o *history.Op) bool {
+func (r *timeChecker) needsRevision(o *history.Op) bool {
 	hasValue := o.Kind == history.Write || o.Value != ""
 	return hasValue && isSingleKeyOp(o) && r.reportsRevisions()
 }
@@ -308,21 +311,9 @@ func hasStrayActionField(a history.Action) bool {
 	return hasPutFields || hasGetFields
 }
 
-// mayUseMember reports whether the operation's client may send it through the member. A final read uses the member on
-// its own host, a probe uses any member, and other operations use the client's members.
-func (r *validator) mayUseMember(o *history.Op, member string) bool {
-	switch o.Stage {
-	case history.Final:
-		return member == o.Client && r.isMember(member)
-	case history.Probing:
-		return r.isMember(member)
-	}
-	return slices.Contains(r.plan.Setting.Used(o.Client), member)
-}
-
 // checkProcesses checks that each process id belongs to its client, that the operations of a process do not overlap,
 // and that the process ends at its first unknown outcome.
-func (r *validator) checkProcesses() {
+func (r *timeChecker) checkProcesses() {
 	// The first pass finds the suspect processes, so that only their operations need to be copied and sorted.
 	turns, suspects := history.Turns{}, map[history.Process][]history.Op{}
 	for _, o := range r.history.Each() {
@@ -351,7 +342,7 @@ func (r *validator) checkProcesses() {
 
 // hasValidProcessID reports whether the operation's process id is one that its client may use. Clients do not share
 // ids. In a simulated run, clients get ids in the order in which they need them.
-func (r *validator) hasValidProcessID(o *history.Op) bool {
+func (r *timeChecker) hasValidProcessID(o *history.Op) bool {
 	if o.Process < 0 || (o.Process >= history.ProbeProcess) != (o.Stage == history.Probing) {
 		return false
 	}
@@ -364,7 +355,7 @@ func (r *validator) hasValidProcessID(o *history.Op) bool {
 
 // checkSequential checks that each operation of the process follows one that has returned with a known outcome. It
 // sorts ops.
-func (r *validator) checkSequential(p history.Process, ops []history.Op) {
+func (r *timeChecker) checkSequential(p history.Process, ops []history.Op) {
 	slices.SortFunc(ops, func(a, b history.Op) int {
 		return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.Return, b.Return))
 	})
@@ -379,7 +370,7 @@ func (r *validator) checkSequential(p history.Process, ops []history.Op) {
 }
 
 // checkLapses checks that no client gave up a session before it had requested it.
-func (r *validator) checkLapses() {
+func (r *timeChecker) checkLapses() {
 	firstGrant := map[int64]time.Duration{}
 	for _, o := range r.history.Each() {
 		if at, known := firstGrant[o.Lease]; o.Verb == history.Grant && (!known || o.Call < at) {

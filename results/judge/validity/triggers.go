@@ -11,7 +11,7 @@ import (
 
 // checkTrigger returns the earliest time at which the fault could be injected: its due time, or the time when its
 // trigger fired. It checks that the trigger fired in time and that the record agrees with the condition.
-func (r *validator) checkTrigger(s plan.Injection, due time.Duration) time.Duration {
+func (r *injectionChecker) checkTrigger(s plan.Injection, due time.Duration) time.Duration {
 	events, want := r.faults[s.Index].triggered, 1
 	if s.Once.None() {
 		want = 0
@@ -38,7 +38,7 @@ func (r *validator) checkTrigger(s plan.Injection, due time.Duration) time.Durat
 
 // triggerMismatch returns why the record contradicts that the condition held at the given time. It returns "" if the
 // record agrees or does not say.
-func (r *validator) triggerMismatch(c reckon.Trigger, due, at time.Duration) string {
+func (r *injectionChecker) triggerMismatch(c reckon.Trigger, due, at time.Duration) string {
 	switch c.Kind {
 	case reckon.TriggerLeaderChange:
 		if r.newestTerm(at) <= r.newestTerm(due) {
@@ -57,16 +57,8 @@ func (r *validator) triggerMismatch(c reckon.Trigger, due, at time.Duration) str
 	return ""
 }
 
-// newestTerm returns the newest term that had a leader by the given time.
-func (r *validator) newestTerm(at time.Duration) uint64 {
-	if n := len(eventsUntil(r.index.leads, at)); n > 0 {
-		return r.index.terms[n-1]
-	}
-	return 0
-}
-
 // endedBy returns the number of load operations that returned at or before the given time.
-func (r *validator) endedBy(at time.Duration) int64 {
+func (r *injectionChecker) endedBy(at time.Duration) int64 {
 	if r.returns == nil {
 		r.returns = []time.Duration{}
 		for _, o := range r.history.Each() {

@@ -9,10 +9,17 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
+// A maintenanceChecker checks compactions and defragmentations.
+type maintenanceChecker struct {
+	*runRecord
+	*defectList
+	faults faultRecords
+}
+
 // checkMaintenance checks the maintenance during the load. Compactions go to revisions of the change log that never
 // decrease. Members are defragmented in turn and report their hashes. Each of these keeps its planned interval, and
 // happens only if planned.
-func (r *validator) checkMaintenance() {
+func (r *maintenanceChecker) checkMaintenance() {
 	r.checkIntervals(r.eventsOf(history.Compacted), r.plan.Options.CompactEvery)
 	r.checkIntervals(r.hashedDuringLoad(), r.plan.Options.HashEvery)
 	r.checkDefragmentations()
@@ -34,7 +41,7 @@ func (r *validator) checkMaintenance() {
 }
 
 // checkRefusedCompactions checks that the store did not refuse two compactions in a row while no fault was active.
-func (r *validator) checkRefusedCompactions() {
+func (r *maintenanceChecker) checkRefusedCompactions() {
 	all := r.eventsOf(history.Compacted)
 	for i := 1; i < len(all); i++ {
 		first, second := all[i-1], all[i]
@@ -47,7 +54,7 @@ func (r *validator) checkRefusedCompactions() {
 }
 
 // checkDefragmentations checks that members were defragmented one after another, and that only a fault made one fail.
-func (r *validator) checkDefragmentations() {
+func (r *maintenanceChecker) checkDefragmentations() {
 	var begun []history.Event
 	last := time.Duration(0)
 	for i, e := range r.eventsOf(history.Defragmented) {
@@ -74,7 +81,7 @@ func (r *validator) checkDefragmentations() {
 }
 
 // faultActiveBetween reports whether a fault was active between from and to, or ended just before.
-func (r *validator) faultActiveBetween(from, to time.Duration) bool {
+func (r *maintenanceChecker) faultActiveBetween(from, to time.Duration) bool {
 	for _, f := range r.faults {
 		if len(f.injected) == 0 || f.actedAt() > to {
 			continue
@@ -88,7 +95,7 @@ func (r *validator) faultActiveBetween(from, to time.Duration) bool {
 
 // checkIntervals checks that the steps happened during the load, each at least the planned interval after the previous
 // one.
-func (r *validator) checkIntervals(steps []history.Event, every time.Duration) {
+func (r *maintenanceChecker) checkIntervals(steps []history.Event, every time.Duration) {
 	last := r.loadStart
 	for _, e := range steps {
 		switch {
@@ -104,7 +111,7 @@ func (r *validator) checkIntervals(steps []history.Event, every time.Duration) {
 
 // hashedDuringLoad returns the first hash of each round of hashes before the collect phase. The hashes of one round
 // have the same revision. A node that was cut off may answer after later rounds.
-func (r *validator) hashedDuringLoad() (first []history.Event) {
+func (r *maintenanceChecker) hashedDuringLoad() (first []history.Event) {
 	collect, collected := r.history.PhaseStart("collect")
 	seen := map[float64]bool{}
 	for _, e := range r.eventsOf(history.Hash) {

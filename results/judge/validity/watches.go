@@ -8,9 +8,15 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
+// A watchChecker checks the watch streams.
+type watchChecker struct {
+	*runRecord
+	*defectList
+}
+
 // checkWatches checks that exactly the planned watch streams were opened, on time and on the planned keys. Each must
 // use its client's members, one at a time, and be closed at the end.
-func (r *validator) checkWatches() {
+func (r *watchChecker) checkWatches() {
 	byStream := map[string][]*history.Notice{}
 	for i := range r.history.Notices {
 		n := &r.history.Notices[i]
@@ -33,7 +39,7 @@ func (r *validator) checkWatches() {
 }
 
 // checkWatchStream compares one stream with its plan.
-func (r *validator) checkWatchStream(client string, planned reckon.Watch, notices []*history.Notice) {
+func (r *watchChecker) checkWatchStream(client string, planned reckon.Watch, notices []*history.Notice) {
 	if notices[0].Kind != history.WatchOpened {
 		r.recordDefect(Watches, "%v is the first of its stream", notices[0])
 		return
@@ -74,7 +80,7 @@ func (s *watchState) advance(n *history.Notice) {
 func (s *watchState) isClosed() bool { return s.last != nil && s.last.Kind == history.WatchClosed }
 
 // noticeErrors returns what is wrong with the record of the stream's next notice, and with what the store sent in it.
-func (r *validator) noticeErrors(s *watchState, n *history.Notice) (why, answerError string) {
+func (r *watchChecker) noticeErrors(s *watchState, n *history.Notice) (why, answerError string) {
 	precedesLast := s.last != nil && n.At < s.last.At
 	isOutsideRun := n.At < r.loadStart+s.planned.Open || n.At > r.done
 	needsConfirmation := n.Kind == history.WatchEvents || n.Kind == history.WatchProgress
@@ -109,7 +115,7 @@ func closingError(n *history.Notice) string {
 
 // mayCompact reports whether anything may discard old revisions: the run, a rebuild of the cluster, an application,
 // other users of a shared store, or a server in front of it.
-func (r *validator) mayCompact() bool {
+func (r *watchChecker) mayCompact() bool {
 	return r.plan.CollectsDuringLoad() || r.plan.Salvages() || r.plan.Setting.Shared || r.plan.Front() != nil
 }
 

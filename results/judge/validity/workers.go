@@ -10,7 +10,7 @@ import (
 )
 
 // checkWorkerExits checks that no worker's process ended by itself.
-func (r *validator) checkWorkerExits() {
+func (r *passChecker) checkWorkerExits() {
 	for _, e := range r.eventsOf(history.Worked) {
 		if e.Step == history.WorkerExited {
 			r.harnessDefect(Passes, "worker %s ended by itself: %s", e.Subject, e.Detail)
@@ -20,7 +20,7 @@ func (r *validator) checkWorkerExits() {
 
 // checkWriteErrors checks that a worker failed to write its tree only after a fault on its host. Any earlier fault
 // counts, because a file system may stay damaged after the heal. It names the first error of each worker.
-func (r *validator) checkWriteErrors(faults check.HostFaults) {
+func (r *passChecker) checkWriteErrors(faults check.HostFaults) {
 	named := map[string]bool{}
 	for _, pass := range r.history.Passes {
 		for _, n := range pass.Nodes {
@@ -37,7 +37,7 @@ func (r *validator) checkWriteErrors(faults check.HostFaults) {
 }
 
 // checkPlantedDamage checks that no verify passed a tree that a fault had damaged.
-func (r *validator) checkPlantedDamage(faults check.HostFaults) {
+func (r *passChecker) checkPlantedDamage(faults check.HostFaults) {
 	for _, e := range r.eventsOf(history.Verified) {
 		i, ok := e.InjectionNumber()
 		if !ok || i >= len(r.plan.Injections) || e.End != history.EndInjected ||
@@ -59,7 +59,7 @@ func (r *validator) checkPlantedDamage(faults check.HostFaults) {
 
 // verifyThatMissed returns the verify in which the worker called its tree intact after the damage. It returns nil if a
 // verify found damage first, or if a generate may have overwritten it.
-func (r *validator) verifyThatMissed(damage history.Event) *history.Pass {
+func (r *passChecker) verifyThatMissed(damage history.Event) *history.Pass {
 	for i := range r.history.Passes {
 		pass := &r.history.Passes[i]
 		if pass.Return <= damage.At {
