@@ -184,9 +184,9 @@ func (c Codec) Calibrate(ratio float64) (stream.DrawRate, error) {
 func (c Codec) storedSizes() *sampleSizes {
 	switch {
 	case c.Name == "gzip":
-		return &gzipSizes[c.Level-1]
+		return measuredSizes()["gzip-"+strconv.Itoa(c.Level)]
 	case c.Name == "lz4" && c.Level > 1:
-		return &lz4Sizes
+		return measuredSizes()["lz4"]
 	}
 	return nil
 }

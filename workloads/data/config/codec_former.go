@@ -1,6 +1,10 @@
 package config
 
-import "github.com/reckon-bench/reckon/workloads/data/stream"
+import (
+	"strconv"
+
+	"github.com/reckon-bench/reckon/workloads/data/stream"
+)
 
 // FormerRedundancy returns what Calibrate returned in earlier releases that had another encoder for the codec.
 // ok is false if there was none, or if it could not reach the ratio.
@@ -25,15 +29,15 @@ func (s *sampleSizes) ratio(r stream.DrawRate) (float64, error) {
 func (c Codec) formerSizes() *sampleSizes {
 	switch level := c.Level; {
 	case c.Name == "gzip":
-		return &formerGzip[level-1]
+		return measuredSizes()["former-gzip-"+strconv.Itoa(level)]
 	case c.Name != "zstd":
 		return nil
 	case level < 3:
-		return &formerFastest
+		return measuredSizes()["former-zstd-fastest"]
 	case level < 6:
-		return &formerDefault
+		return measuredSizes()["former-zstd-default"]
 	case level < 10:
-		return &formerBetter
+		return measuredSizes()["former-zstd-better"]
 	}
-	return &formerBest
+	return measuredSizes()["former-zstd-best"]
 }

@@ -37,7 +37,7 @@ func checkPinned(t *testing.T, file string, compute func(c Codec, input float64)
 }
 
 // If an update of a compressor fails this test, the same flags would give other trees. Do not change the expected
-// values. Keep the old version, or store its measurements as codec_gzip_sizes.go does and calibrate with those.
+// values. Keep the old version, or store its measurements in sizes.json and calibrate with those.
 func TestEncodersAreUnchanged(t *testing.T) {
 	const size = 1 << 20
 	checkPinned(t, "sizes.txt", func(c Codec, redundancy float64) (uint64, error) {

@@ -19,7 +19,7 @@ func TestCalibratedBytesReachTheRatio(t *testing.T) {
 	}{
 		{Codec{"zstd", 3}, 2, 0.05}, {Codec{"zstd", 3}, 10, 0.05}, {entropy, 1.25, 0.05},
 		{Codec{"gzip", 6}, 1.5, 0.05}, {Codec{"gzip", 9}, 4, 0.05},
-		{Codec{"gzip", 1}, 4, 0.1}, // today's encoder is stronger at this level than that of gzipSizes
+		{Codec{"gzip", 1}, 4, 0.1}, // today's encoder is stronger at this level than that of sizes.json
 	}) {
 		redundancy, err := c.codec.Calibrate(c.ratio)
 		if err != nil {
