@@ -37,19 +37,15 @@ const AdvicePrefix = "hint: "
 func Group(ready history.Event) string { return cmp.Or(ready.Detail, Service(ready.Subject)) }
 
 // Instance returns the name of the service's instance on the host.
-func Instance(service, host string) string { return service + " on " + host }
+func Instance(service, host string) string {
+	return history.Instance{Program: service, Host: host}.String()
+}
 
 // Service returns the service of an instance.
-func Service(instance string) string {
-	service, _, _ := strings.Cut(instance, " on ")
-	return service
-}
+func Service(instance string) string { return history.ParseInstance(instance).Program }
 
 // Host returns the host of an instance.
-func Host(instance string) string {
-	_, host, _ := strings.Cut(instance, " on ")
-	return host
-}
+func Host(instance string) string { return history.ParseInstance(instance).Host }
 
 // New returns an event of the instance.
 func New(step history.Step, instance, detail string) history.Event {

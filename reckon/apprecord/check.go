@@ -22,7 +22,7 @@ func Check(h *history.History) check.Result {
 	finish := time.Duration(-1) // the phase that follows when the cluster has settled
 	for _, e := range h.Events {
 		switch {
-		case e.Kind == history.Phase && strings.HasPrefix(e.Subject, "finish "):
+		case e.BeginsFinishPhase():
 			finish = e.At
 		case e.Kind != Kind:
 		case e.Step == Ready:

@@ -50,7 +50,7 @@ func (x *leaseRecord) wasRevoked() bool {
 func (l *leaseChecker) collect() {
 	l.loadEnd = time.Duration(afterAll)
 	for _, e := range l.in.Events() {
-		if e.Kind == history.Phase && e.Subject == "drain" {
+		if e.Begins("drain") {
 			l.loadEnd = e.At
 		}
 	}

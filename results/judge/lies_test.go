@@ -153,7 +153,7 @@ func adapt(h *history.History) {
 	}
 	for i := range h.Events {
 		switch e := &h.Events[i]; {
-		case e.Kind == history.Phase && e.Subject == "done":
+		case e.Begins("done"):
 			e.Data["ops"], e.Data["changes"], e.Data["passes"] = float64(len(h.Ops)), float64(len(h.Changes)), float64(len(h.Passes))
 			if _, ok := e.Data["notices"]; ok {
 				e.Data["notices"] = float64(len(h.Notices))

@@ -65,7 +65,7 @@ func TestPassDuringLongDrain(t *testing.T) {
 	s := subjectsWithWorkers(t)[0]
 	for offset, wantLate := range map[time.Duration]bool{-time.Second: false, time.Second: true} {
 		h := s.history(t)
-		i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Phase && e.Subject == "settle" })
+		i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Begins("settle") })
 		for k := i; k < len(h.Events); k++ {
 			h.Events[k].At += 5 * time.Second
 		}

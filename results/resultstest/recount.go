@@ -107,9 +107,9 @@ func (c *recount) instants() {
 		last = max(last, e.At)
 		i, _ := e.InjectionNumber()
 		switch {
-		case e.Kind == history.Phase && e.Subject == "load":
+		case e.Begins("load"):
 			c.start = e.At
-		case e.Kind == history.Phase && e.Subject == "drain":
+		case e.Begins("drain"):
 			drained = e.At
 		case e.Kind == history.Injected:
 			c.injections[i] = &recountedInjection{acted: e.At - e.Injection().Took, effect: e.At, healed: never, planned: c.info.Planned[i].From}

@@ -57,7 +57,7 @@ func (c *recount) findings() {
 	}
 	done, reported := false, map[string]bool{}
 	for _, e := range c.h.Events {
-		done = done || e.Kind == history.Phase && e.Subject == "done"
+		done = done || e.Begins("done")
 		reported[e.Subject] = reported[e.Subject] || e.Kind == history.Driver
 	}
 	partial := slices.ContainsFunc(c.load, func(o *history.Op) bool { return !reported[o.Client] })

@@ -62,7 +62,7 @@ func (w *worker) inspect(f *file, n int64, block io.ReaderAt) string {
 	case err != nil:
 		return describeReadError(n, err)
 	case !bytes.Equal(w.hash.Sum(nil), sum[:]):
-		return describeCorrupt(n, "sha1")
+		return describeWrongHash(n)
 	case head != header(want, n):
 		if !w.options.Snapshot && head == header(held, n) && bytes.HasSuffix(text, w.generator.line) {
 			f.recordOtherPass(held.Pass)
@@ -104,10 +104,6 @@ func (w *worker) wrongHeader(n int64, head [headerSize]byte) string {
 		return fmt.Sprintf("number %d, want %d", number, n)
 	}
 	return fmt.Sprintf("pass %d, want %d", headerPass(head), w.spec.Pass)
-}
-
-func describeCorrupt(n int64, what string) string {
-	return fmt.Sprintf("corrupt: block %d: %s", n, what)
 }
 
 // describeReadError returns the damage of a block that could not be read.

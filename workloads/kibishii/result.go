@@ -195,3 +195,12 @@ func (r *Result) complete(err error) {
 
 // completedLayout is how the original writes a time, which is Java's Date.toString.
 const completedLayout = "Mon Jan 02 15:04:05 MST 2006"
+
+func describeCorrupt(n int64, what string) string {
+	return fmt.Sprintf("corrupt: block %d: %s", n, what)
+}
+
+func describeWrongHash(block int64) string { return describeCorrupt(block, "sha1") }
+
+// FailsFirstHash reports whether the file's first block does not match its own hash, as with another block size.
+func (d Damage) FailsFirstHash() bool { return strings.Contains(d.What, describeWrongHash(0)) }

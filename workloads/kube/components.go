@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 // The components of a control plane, by the names of their programs.
@@ -21,7 +22,9 @@ const (
 var Components = []string{APIServer, controller, scheduler, kwok}
 
 // Named returns the name that a component has in the record: "kube-scheduler on n1".
-func Named(component, member string) string { return component + " on " + member }
+func Named(component, member string) string {
+	return history.Instance{Program: component, Host: member}.String()
+}
 
 // A Flag is a command-line flag for a component.
 type Flag struct{ Component, Name, Value string }

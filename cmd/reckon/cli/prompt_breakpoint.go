@@ -64,7 +64,7 @@ func ParseBreakpoint(s string) (p Breakpoint, err error) {
 func (p Breakpoint) Find(h *history.History, checks []check.Result) (time.Duration, error) {
 	switch p.Event {
 	case "":
-		i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Phase && e.Subject == "load" })
+		i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Begins("load") })
 		if i < 0 {
 			return 0, fmt.Errorf("the run had no load, so it cannot stop %v after its beginning", p.At)
 		}

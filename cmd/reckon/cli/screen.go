@@ -23,7 +23,7 @@ type Screen struct {
 	out      io.Writer
 	width    func() int               // of the terminal
 	bar      *progressbar.ProgressBar // nil if out is not a terminal
-	phase    string
+	phase    history.PhaseName
 	lastLine time.Time
 
 	// Since the last line, or the last second of a bar.

@@ -16,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -104,7 +105,7 @@ func TestObserveSafeguardsHoldInEveryPhase(t *testing.T) {
 					t.Errorf("got exit status %d, want 4 and %q:\n%s", got, g.says, out)
 				}
 				if _, h := r.recorded(run); phase.name != "load" { // a load that ends early is still checked
-					if _, began := h.PhaseStart(phase.next); began {
+					if _, began := h.PhaseStart(history.PhaseName(phase.next)); began {
 						t.Errorf("the run went on to the phase %s:\n%s", phase.next, out)
 					}
 				}

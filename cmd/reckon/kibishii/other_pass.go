@@ -3,7 +3,6 @@ package kibishii
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
@@ -26,9 +25,8 @@ func otherPassHint(hasSnapshot bool, results ...kibishii.Result) string {
 	if others < files {
 		which = fmt.Sprintf("%d of %d files", others, files)
 	}
-	failsHash := func(d kibishii.Damage) bool { return strings.Contains(d.What, "block 0: sha1") }
 	switch {
-	case held == nil && slices.ContainsFunc(damage, failsHash):
+	case held == nil && slices.ContainsFunc(damage, kibishii.Damage.FailsFirstHash):
 		return "no file is intact; check that --block-size and --pass are those of the generate"
 	case held == nil:
 		return ""

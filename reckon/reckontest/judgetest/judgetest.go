@@ -42,7 +42,7 @@ func Record(tb testing.TB, n int) *results.Dir {
 	r.event(0, history.NewBuild(time.Unix(1_800_000_000, 0)))
 	r.event(10*time.Millisecond, history.NewPhase("probe"))
 	r.probes(20 * time.Millisecond)
-	for i, phase := range []string{"start", "ready", "preload"} {
+	for i, phase := range []history.PhaseName{"start", "ready", "preload"} {
 		r.event(time.Duration(30+100*i)*time.Millisecond, history.NewPhase(phase))
 	}
 	r.event(100*time.Millisecond, history.NewUp("n1"))

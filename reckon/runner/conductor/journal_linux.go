@@ -55,7 +55,7 @@ func (j *Journal) Event(e history.Event) {
 func (j *Journal) QuietEvent(e history.Event) { j.noteError(j.Recorder.Event(e.When(j.Clock.Now()))) }
 
 // Phase records that the run enters the phase.
-func (j *Journal) Phase(name string) {
+func (j *Journal) Phase(name history.PhaseName) {
 	j.progress.setPhase(name)
 	j.Event(history.NewPhase(name))
 }

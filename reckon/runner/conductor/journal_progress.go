@@ -18,7 +18,7 @@ import (
 
 // Progress is the state of a run at one moment, for display.
 type Progress struct {
-	Phase     string
+	Phase     history.PhaseName
 	Elapsed   time.Duration  // in the load phase: since the load started; in others: since the phase started
 	Total     time.Duration  // of the load; 0 in other phases
 	OK        int            // acknowledged, in all
@@ -51,7 +51,7 @@ type progress struct {
 }
 
 // setPhase sets the current phase. Its start time comes from the phase's event.
-func (p *progress) setPhase(phase string) {
+func (p *progress) setPhase(phase history.PhaseName) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.now.Phase = phase

@@ -61,7 +61,7 @@ func (j *Journal) ReportAfterInterrupt(ctx context.Context) (stop func()) {
 func (p *progress) stoppingLine() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	what := "the step " + p.now.Phase
+	what := "the step " + string(p.now.Phase)
 	if p.now.Phase == "drain" && len(p.activeFaults) > 0 {
 		what = "the end of " + strings.Join(slices.Sorted(maps.Values(p.activeFaults)), "; ")
 	}

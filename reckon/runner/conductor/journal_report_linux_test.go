@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/runner/load"
 )
@@ -33,7 +34,7 @@ func TestAnInterruptedRunSaysWhatItWaitsFor(t *testing.T) {
 		j.progress.activeFaults = map[int]string{1: "defrag: n2"}
 		ctx, interrupt := context.WithCancel(t.Context())
 		defer j.ReportAfterInterrupt(ctx)()
-		wantNotes := func(phase, want string) {
+		wantNotes := func(phase history.PhaseName, want string) {
 			t.Helper()
 			j.progress.setPhase(phase)
 			time.Sleep(reportEvery + time.Millisecond)

@@ -98,7 +98,7 @@ func (w *World) Settled(bound time.Duration) bool {
 }
 
 // Phase records that the run enters the phase.
-func (w *World) Phase(name string) { w.Event(history.NewPhase(name)) }
+func (w *World) Phase(name history.PhaseName) { w.Event(history.NewPhase(name)) }
 
 // Agreed reports whether all members are at one revision, with one hash. The revision alone does not show that they have
 // applied the same: a lease without keys comes and goes without one.

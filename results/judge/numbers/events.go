@@ -12,7 +12,7 @@ func runPhases(r *record) []results.PhaseAt {
 	out := []results.PhaseAt{}
 	for _, e := range r.H.Events {
 		if e.Kind == history.Phase {
-			out = append(out, results.PhaseAt{Name: e.Subject, At: r.Since(e.At)})
+			out = append(out, results.PhaseAt{Name: e.PhaseName(), At: r.Since(e.At)})
 		}
 	}
 	return out

@@ -3,7 +3,6 @@ package numbers
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -107,16 +106,17 @@ func byTime(events []history.Event) []history.Event {
 // addComponentEvent records that a component stopped or started, or that a node's readiness changed.
 func addComponentEvent(r *record, k *results.Kubernetes, e history.Event) {
 	at := r.Since(e.At)
-	component, node, _ := strings.Cut(e.Subject, " on ")
+	instance := history.ParseInstance(e.Subject)
 	switch e.Step {
 	case history.Finished:
 		if e.Felled() {
 			return
 		}
-		k.Restarts = append(k.Restarts, results.Restart{Component: component, Node: node, At: at, How: e.Detail})
+		restart := results.Restart{Component: instance.Program, Node: instance.Host, At: at, How: e.Detail}
+		k.Restarts = append(k.Restarts, restart)
 	case history.Started:
 		for i := range k.Restarts {
-			if x := &k.Restarts[i]; x.Component == component && x.Node == node && x.Back == nil {
+			if x := &k.Restarts[i]; x.Component == instance.Program && x.Node == instance.Host && x.Back == nil {
 				x.Back = &at
 			}
 		}
@@ -137,7 +137,8 @@ func leaseOverlap(r *record, previous, taken history.Event) time.Duration {
 	if previous.Detail == "" {
 		return 0
 	}
-	holder, ended := previous.Subject+" on "+previous.Detail, r.LoadEnd
+	holder := history.Instance{Program: previous.Subject, Host: previous.Detail}.String()
+	ended := r.LoadEnd
 	for _, e := range r.H.Events {
 		holderExited := e.Kind == history.Felt && e.Step == history.Finished && e.Subject == holder
 		if holderExited && e.At > previous.At {

@@ -174,7 +174,7 @@ func recorded(t *testing.T, run string, duration time.Duration) map[string]Servi
 	w, down := Window{Fault: Never}, map[string]time.Duration{}
 	if _, err := history.EachLine(open("events.jsonl"), func(e *history.Event) error {
 		switch {
-		case e.Kind == history.Phase && e.Subject == "load":
+		case e.Begins("load"):
 			w.Begin, w.End = e.At, e.At+duration
 		case e.Kind == history.Held || e.Kind == history.Injected:
 			w.Fault = min(w.Fault, e.At)

@@ -102,7 +102,7 @@ func (r *defectList) checkAscending(n Name, e history.Event, names ...string) {
 }
 
 // checkInPhase checks that the event happened between the starts of the two phases.
-func (r *defectList) checkInPhase(n Name, e history.Event, from, to string) {
+func (r *defectList) checkInPhase(n Name, e history.Event, from, to history.PhaseName) {
 	if e.At < r.run.phaseStart[from] || e.At > r.run.phaseStart[to] {
 		r.harnessDefect(n, "event %q of %q is of %s, outside phase %s", e.Kind, e.Subject, r.run.loadTime(e.At), from)
 	}

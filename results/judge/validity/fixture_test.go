@@ -45,7 +45,7 @@ func newRun(events ...history.Event) *testRun {
 	for _, name := range slices.Concat(x.Setting.Nodes, x.Setting.Clients) {
 		x.Plan.Hosts = append(x.Plan.Hosts, plan.Host{Name: name})
 	}
-	for name, at := range map[string]float64{
+	for name, at := range map[history.PhaseName]float64{
 		"probe": 1, "start": 3, "ready": 4, "preload": 5, "load": 10, "drain": 30, "settle": 32, "final": 40,
 		"collect": 42,
 	} {

@@ -24,13 +24,13 @@ type phaseChecker struct {
 
 // phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, workers may not
 // finish, and the data may not be read. The consistency checks decide whether the store is to blame.
-func (r *phaseChecker) phaseNames() []string {
+func (r *phaseChecker) phaseNames() []history.PhaseName {
 	all := history.Phases()
 	final := slices.Index(all, "final")
 	names := slices.Clone(all[:final])
 	for _, w := range r.plan.Launchers() {
-		if _, finished := r.phaseStart["finish "+w.Name]; r.settled || (r.partial && finished) {
-			names = append(names, "finish "+w.Name)
+		if _, finished := r.phaseStart[history.FinishPhase(w.Name)]; r.settled || (r.partial && finished) {
+			names = append(names, history.FinishPhase(w.Name))
 		}
 	}
 	if r.settled || r.partial {
@@ -41,13 +41,12 @@ func (r *phaseChecker) phaseNames() []string {
 
 // checkPhases checks that every phase was entered once, in order, and that the load lasted as planned.
 func (r *phaseChecker) checkPhases() {
-	var got []string
+	var got []history.PhaseName
 	for _, e := range byTime(r.eventsOf(history.Phase)) {
-		got = append(got, e.Subject)
+		got = append(got, e.PhaseName())
 	}
 	if want := r.phaseNames(); !slices.Equal(got, want) {
-		r.recordDefect(Phases, "the run went through %s; its plan has %s",
-			strings.Join(got, ", "), strings.Join(want, ", "))
+		r.recordDefect(Phases, "the run went through %s; its plan has %s", joinPhases(got), joinPhases(want))
 	}
 	if overrun := r.phaseStart["drain"] - r.loadEnd; overrun < 0 || overrun > r.maxLateness() {
 		r.recordDefect(Phases, "the load ended at %s, planned are %v",
@@ -115,7 +114,7 @@ var countFields = map[history.EventKind][]string{
 func isOptionalCount(e history.Event, name string) bool {
 	switch e.Kind {
 	case history.Phase:
-		return e.Subject != "done" || name == "notices" // which records of earlier releases lack
+		return !e.Begins("done") || name == "notices" // which records of earlier releases lack
 	case history.Leads:
 		return e.Subject == ""
 	case history.Settled: // the record may predate serving probes
@@ -138,7 +137,7 @@ func (r *phaseChecker) checkNumbers() {
 	for _, e := range r.history.Events {
 		for _, name := range countFields[e.Kind] {
 			v, present := e.Data[name]
-			countsNotices := name == "notices" && e.Subject == "done" && len(r.history.Notices) > 0
+			countsNotices := name == "notices" && e.Begins("done") && len(r.history.Notices) > 0
 			switch {
 			case !present && isOptionalCount(e, name) && !countsNotices:
 			case !present:
@@ -183,7 +182,7 @@ func (r *phaseChecker) checkPlaces() {
 		case history.Collected:
 			r.checkInPhase(Places, e, "collect", "done")
 		case history.Hash:
-			from := "collect"
+			from := history.PhaseCollect
 			if r.plan.Options.HashEvery > 0 {
 				from = "load"
 			}
@@ -350,4 +349,12 @@ func namesCompactedNode(r *phaseChecker, e history.Event) bool {
 
 func namesPartOfApp(r *phaseChecker, e history.Event) bool {
 	return r.plan.Setting.HasApp && e.Subject != ""
+}
+
+func joinPhases(phases []history.PhaseName) string {
+	var names []string
+	for _, phase := range phases {
+		names = append(names, string(phase))
+	}
+	return strings.Join(names, ", ")
 }

@@ -29,14 +29,14 @@ type runRecord struct {
 	badWatch   bool     // the watch of the store's history failed, so that history is incomplete
 	waived     []string // members that did not serve, or had been down since before the run
 
-	phaseStart map[string]time.Duration // start of each phase
-	loadStart  time.Duration            // start of the load
+	phaseStart map[history.PhaseName]time.Duration // start of each phase
+	loadStart  time.Duration                       // start of the load
 	loadEnd    time.Duration
 	done       time.Duration
 }
 
 func newRunRecord(p *plan.Plan, h *history.History) *runRecord {
-	r := &runRecord{plan: p, history: h, phaseStart: map[string]time.Duration{}}
+	r := &runRecord{plan: p, history: h, phaseStart: map[history.PhaseName]time.Duration{}}
 	r.index, r.timeline = newEventIndex(h.Events), replay.New(h.Events, nil, p.Setting.Leaderless)
 	r.complete = true
 	r.timeouts = p.Timeouts()
@@ -63,7 +63,7 @@ func newRunRecord(p *plan.Plan, h *history.History) *runRecord {
 		case apprecord.Kind:
 			r.endedEarly = r.endedEarly || e.Step == apprecord.LoadEnded
 		case history.Phase:
-			r.phaseStart[e.Subject] = e.At
+			r.phaseStart[e.PhaseName()] = e.At
 		}
 	}
 	if _, ended := r.phaseStart["done"]; !ended {

@@ -45,7 +45,7 @@ func (r *timeChecker) checkTimes() {
 
 // stageSpans returns the span within which the operations of each stage must lie.
 func (r *timeChecker) stageSpans() map[history.Stage]history.Span {
-	startOrDone := func(phase string) time.Duration {
+	startOrDone := func(phase history.PhaseName) time.Duration {
 		if at, ok := r.phaseStart[phase]; ok {
 			return at
 		}

@@ -1,10 +1,9 @@
 package figure
 
 import (
-	"strings"
-
 	"gonum.org/v1/plot/vg"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
@@ -20,8 +19,8 @@ func (v *view) appPanel() *canvas.Panel {
 	for _, s := range v.s.App.Services {
 		leads = leads || s.Leadership != nil
 		for _, in := range s.Instances {
-			name := strings.Replace(strings.TrimPrefix(in.Name, "app on "), " on ", " ", 1)
-			names, lanes = append(names, name), append(lanes, appLane(in, v.s.App.Exits))
+			names = append(names, instanceLabel(history.ParseInstance(in.Name)))
+			lanes = append(lanes, appLane(in, v.s.App.Exits))
 		}
 	}
 	legend := []canvas.Entry{{Text: "probe fails", Mark: canvas.MarkBlock, Color: canvas.Silver}}
@@ -50,4 +49,15 @@ func appLane(in results.AppInstance, exits []results.AppExit) spanLane {
 		}
 	}
 	return l
+}
+
+// instanceLabel returns the instance's host, after its service unless that has the default name.
+func instanceLabel(in history.Instance) string {
+	switch {
+	case in.Host == "":
+		return in.Program
+	case in.Program == "app":
+		return in.Host
+	}
+	return in.Program + " " + in.Host
 }

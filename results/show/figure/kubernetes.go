@@ -58,7 +58,8 @@ func (v *view) componentLanes() (lanes []spanLane) {
 		return &lanes[i]
 	}
 	for _, e := range v.H.Events {
-		if e.Kind != history.Felt || !strings.Contains(e.Subject, " on ") || strings.HasPrefix(e.Subject, "kwok") {
+		instance := history.ParseInstance(e.Subject)
+		if e.Kind != history.Felt || instance.Host == "" || strings.HasPrefix(instance.Program, "kwok") {
 			continue
 		}
 		l, now := lane(e.Subject), v.Since(e.At)
@@ -79,7 +80,7 @@ func (v *view) componentLanes() (lanes []spanLane) {
 		if e.Kind != history.Felt {
 			continue
 		}
-		component, _, _ := strings.Cut(e.Subject, " on ")
+		component := history.ParseInstance(e.Subject).Program
 		if e.Step == history.Finished && holder[component] == e.Subject {
 			lane(e.Subject).endLease(v.Since(e.At))
 		}
@@ -89,7 +90,7 @@ func (v *view) componentLanes() (lanes []spanLane) {
 		if previous := holder[e.Subject]; previous != "" {
 			lane(previous).endLease(v.Since(e.At - e.Vacant()))
 		}
-		holder[e.Subject] = e.Subject + " on " + e.Detail
+		holder[e.Subject] = history.Instance{Program: e.Subject, Host: e.Detail}.String()
 		l := lane(holder[e.Subject])
 		l.over = append(l.over, labelledSpan{from: v.Since(e.At), to: v.end})
 	}

@@ -3,12 +3,13 @@ package scorecard
 import (
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
 
 func TestSetupShowsAnEarlyEnd(t *testing.T) {
 	for _, tc := range []struct {
-		phase string
+		phase history.PhaseName
 		end   float64
 		want  string
 	}{

@@ -290,7 +290,7 @@ func TestSimulatedRunsAreASeriesOfTheirOwn(t *testing.T) {
 	r := Run{Args: []string{"etcd", "simple", "uniform", "leader"}, Version: "etcd 3.7.3"}
 	simulated := r
 	simulated.Version = results.Simulated
-	if r.Configuration() == simulated.Configuration() {
+	if r.Configuration().String() == simulated.Configuration().String() {
 		t.Errorf("both are %q", r.Configuration())
 	}
 }

@@ -15,7 +15,7 @@ import (
 // A Series is one measure of one configuration over time. Hits on the leader and on followers are two series, because
 // the median of both hides a longer failover.
 type Series struct {
-	Configuration string
+	Configuration Configuration
 	Hit           string  // as in Run
 	Points        []Point // in order of time
 	Changes       []Change
@@ -53,10 +53,10 @@ func SeriesOf(all []*Run, m measure.Measure) []*Series {
 		if math.IsNaN(r.Value(m.Name)) || r.Uncounted || slices.Contains(r.Redefined, m.Name) || !isDrawn {
 			continue
 		}
-		k := key{r.Configuration(), r.Hit}
+		k := key{r.Configuration().String(), r.Hit}
 		s := by[k]
 		if s == nil {
-			s = &Series{Configuration: k.configuration, Hit: k.hit}
+			s = &Series{Configuration: r.Configuration(), Hit: k.hit}
 			by[k] = s
 			series = append(series, s)
 		}
@@ -73,7 +73,8 @@ func SeriesOf(all []*Run, m measure.Measure) []*Series {
 		return time.Time{}
 	}
 	slices.SortStableFunc(series, func(a, b *Series) int {
-		return cmp.Or(last(b).Compare(last(a)), cmp.Compare(a.Configuration, b.Configuration),
+		return cmp.Or(last(b).Compare(last(a)),
+			cmp.Compare(a.Configuration.String(), b.Configuration.String()),
 			cmp.Compare(b.Hit, a.Hit)) // the leader first
 	})
 	return series
@@ -105,7 +106,7 @@ func (s *Series) finish(m measure.Measure) {
 		values = append(values, s.Points[i].Median.Rank())
 		medians = append(medians, s.Points[i].Median)
 	}
-	found := changes(values, seed.Stream(1, "changes of "+s.Configuration))
+	found := changes(values, seed.Stream(1, "changes of "+s.Configuration.String()))
 	for i, at := range found {
 		from, to := 0, len(values)
 		if i > 0 {

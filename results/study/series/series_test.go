@@ -210,7 +210,7 @@ func TestARunWithACompleteRecordIsNotRepeated(t *testing.T) {
 			starts++
 			var events []byte
 			for phase := range strings.FieldsSeq(phases) {
-				event, _ := json.Marshal(history.NewPhase(phase))
+				event, _ := json.Marshal(history.NewPhase(history.PhaseName(phase)))
 				events = append(append(events, event...), '\n')
 			}
 			err := errors.Join(os.Mkdir(dir, 0o777), os.WriteFile(filepath.Join(dir, results.PlanName), nil, 0o666),

@@ -50,7 +50,7 @@ func (s *sheet) loadSide(x *archive.Index, path string) (d side, err error) {
 	}
 	for _, r := range x.Runs {
 		if r.Path == path {
-			d.Name = r.Configuration() + ", " + r.Status()
+			d.Name = r.Configuration().String() + ", " + r.Status()
 			d.Link, d.started = s.Links.To(path, results.ReportFile), r.Started
 		}
 		if r.Matrix == path {

@@ -81,7 +81,7 @@ func shortNames(x *archive.Index, h histories) map[string]string {
 			if len(nights) > 1 { // a name is unique only in its file
 				name = night.Name + ": " + name
 			}
-			names[run.Configuration()] = name
+			names[run.Configuration().String()] = name
 		}
 	}
 	return names

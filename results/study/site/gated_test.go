@@ -160,9 +160,9 @@ func TestOnlyALargeChangePointComesBeforeTheOrderOfTheGate(t *testing.T) {
 
 func TestTitlesSayWhatWasHit(t *testing.T) {
 	series := []*archive.Series{
-		{Configuration: "etcd kill-n rate=5", Hit: conditions.LeaderHit},
-		{Configuration: "etcd kill-n rate=5", Hit: conditions.FollowerHit},
-		{Configuration: "etcd none rate=5"},
+		{Configuration: archive.Configuration{Args: "etcd kill-n", Flags: []string{"rate=5"}}, Hit: conditions.LeaderHit},
+		{Configuration: archive.Configuration{Args: "etcd kill-n", Flags: []string{"rate=5"}}, Hit: conditions.FollowerHit},
+		{Configuration: archive.Configuration{Args: "etcd none", Flags: []string{"rate=5"}}},
 	}
 	for want, shortNames := range map[string]map[string]string{
 		"[etcd kill-n: hits on the leader etcd kill-n: hits on a follower etcd none] rate=5": nil,

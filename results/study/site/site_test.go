@@ -271,7 +271,7 @@ func TestTrendLineEndsAtNever(t *testing.T) {
 	s := sheet{Measure: m}
 	joined := regexp.MustCompile(`d="M[^"]*L[^"]*" style="[^"]*var\(--sky\)`) // a line with two points or more
 	for want, values := range map[bool][]float64{true: {1000, 2000, 1000}, false: {1000, math.Inf(1), 1000}} {
-		one := &archive.Series{Configuration: "etcd"}
+		one := &archive.Series{Configuration: archive.Configuration{Args: "etcd"}}
 		for i, v := range values {
 			one.Points = append(one.Points, archive.Point{Runs: []*archive.Run{{}}, Started: time.Date(2026, 1, 1+i, 0, 0, 0, 0, time.UTC), Median: exact(v), Verdict: results.StatusValid})
 		}

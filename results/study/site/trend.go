@@ -40,7 +40,7 @@ type change struct {
 // panel draws a series: a dot for each point that links to its run, a line at the median between
 // changes, and a vertical one where something changed.
 func (s *sheet) panel(one *archive.Series) panel {
-	p := panel{Title: one.Configuration, Configuration: one.Configuration}
+	p := panel{Title: one.Configuration.String(), Configuration: one.Configuration.String()}
 	n, most, never := len(one.Points), 0.0, false
 	p.Latest, _ = s.tests.at(one.Points[n-1])
 	for _, pt := range one.Points {
@@ -97,7 +97,7 @@ func (s *sheet) panel(one *archive.Series) panel {
 	}
 	chart.Add(canvas.Grid(), line, changes, levels, dots)
 	figure := canvas.Chart{
-		Title:  s.Measure.Title() + " of " + one.Configuration + hitTexts[one.Hit],
+		Title:  s.Measure.Title() + " of " + one.Configuration.String() + hitTexts[one.Hit],
 		Panels: []canvas.ChartPanel{{Plot: chart, Y: unit, Height: 115}},
 	}
 	if slices.ContainsFunc(one.Points, s.hadNone) {

@@ -13,13 +13,16 @@ import (
 // name, if there is one.
 func titlesOf(series []*archive.Series, shortNames map[string]string) (titles []string, usualFlags string) {
 	hasShortName := false
+	var configurations []archive.Configuration
 	for _, one := range series {
-		titles = append(titles, cmp.Or(shortNames[one.Configuration], one.Configuration))
-		hasShortName = hasShortName || shortNames[one.Configuration] != ""
+		name := one.Configuration.String()
+		titles = append(titles, cmp.Or(shortNames[name], name))
+		configurations = append(configurations, one.Configuration)
+		hasShortName = hasShortName || shortNames[name] != ""
 	}
 	var common []string
 	if !hasShortName {
-		common, titles = usual(titles)
+		common, titles = splitUsualFlags(configurations)
 	}
 	for i, one := range series {
 		titles[i] += hitTexts[one.Hit]
@@ -31,12 +34,12 @@ var hitTexts = map[string]string{
 	conditions.LeaderHit: ": hits on the leader", conditions.FollowerHit: ": hits on a follower",
 }
 
-// usual returns the flags that more than half of the configurations have, and the configurations without
+// splitUsualFlags returns the flags that more than half of the configurations have, and the configurations without
 // them. A title keeps such a flag if its value differs, and has "by default" if it is not given.
-func usual(configurations []string) (common []string, short []string) {
+func splitUsualFlags(configurations []archive.Configuration) (common []string, short []string) {
 	count := map[string]int{}
 	for _, c := range configurations {
-		for _, f := range flagsOf(c) {
+		for _, f := range c.Flags {
 			count[f]++
 		}
 	}
@@ -47,24 +50,19 @@ func usual(configurations []string) (common []string, short []string) {
 	}
 	slices.Sort(common)
 	for _, c := range configurations {
-		all := strings.Fields(c)
-		var title []string
-		for _, f := range all {
+		title := []string{c.Args}
+		for _, f := range c.Flags {
 			if !slices.Contains(common, f) {
 				title = append(title, f)
 			}
 		}
 		for _, f := range common {
 			name, _, _ := strings.Cut(f, "=")
-			if !slices.ContainsFunc(all, func(g string) bool { return strings.HasPrefix(g, name+"=") }) {
+			if !slices.ContainsFunc(c.Flags, func(g string) bool { return strings.HasPrefix(g, name+"=") }) {
 				title = append(title, name+" by default")
 			}
 		}
 		short = append(short, strings.Join(title, " "))
 	}
 	return common, short
-}
-
-func flagsOf(configuration string) []string {
-	return slices.DeleteFunc(strings.Fields(configuration), func(w string) bool { return !strings.Contains(w, "=") })
 }

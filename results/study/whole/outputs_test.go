@@ -263,7 +263,7 @@ func runOf(t *testing.T, text string) int {
 
 func readList(t *testing.T, c *corpus) (all []sighting) {
 	for _, r := range archived(t, c) {
-		i := runOf(t, r.Configuration())
+		i := runOf(t, r.Configuration().String())
 		all = append(all, sighting{run: i, measure: find(t, "outage"), text: r.Shown().Outage},
 			sighting{run: i, measure: find(t, "p99"), text: r.Shown().P99})
 	}
@@ -275,7 +275,7 @@ func readTrends(t *testing.T, c *corpus) (all []sighting) {
 	for _, m := range measure.All() {
 		for _, series := range archive.SeriesOf(runs, m) {
 			text := series.Points[1].Median.Text(m.Unit)
-			all = append(all, sighting{run: runOf(t, series.Configuration), measure: m, text: text})
+			all = append(all, sighting{run: runOf(t, series.Configuration.String()), measure: m, text: text})
 		}
 	}
 	return all

@@ -57,7 +57,7 @@ func recorded(dir string, l load) (o offered, err error) {
 		if t, ok := e.Epoch(); ok {
 			epoch = t
 		}
-		if e.Kind == history.Phase && e.Subject == "load" {
+		if e.Begins("load") {
 			start = e.At + l.Warmup
 			o.Start = epoch.Add(start)
 		}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -71,7 +72,7 @@ func timeOutsideLoad(b *testing.B, program string, nodes int) [3]float64 {
 	if err != nil {
 		b.Fatal(err)
 	}
-	at := map[string]float64{}
+	at := map[history.PhaseName]float64{}
 	for _, p := range s.Phases {
 		at[p.Name] = p.At
 	}
