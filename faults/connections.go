@@ -101,9 +101,9 @@ func (f *connectionFault) Validate(s reckon.Setting) error {
 		return err
 	}
 	switch {
-	case f.given() && s.Target != "":
+	case f.isAnyFlagSet() && s.Target != "":
 		return fmt.Errorf("target %s: cannot be combined with --fault-between, --fault-from or --fault-to", s.Target)
-	case f.given():
+	case f.isAnyFlagSet():
 		return f.checkLinks(s)
 	case targetsClientHosts(s):
 		return nil
@@ -133,7 +133,7 @@ func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 	}
 	tgt := drawTarget(s, roleLeader, rng)
 	planned := f.preposition + describeRole(tgt.role)
-	if f.given() {
+	if f.isAnyFlagSet() {
 		planned = f.describePlanned(s)
 	}
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
@@ -154,7 +154,7 @@ func (f *connectionFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 // resolve returns the connections that the fault affects now, and a description of them.
 func (f *connectionFault) resolve(ctx context.Context, r *resolver) (admin.ConnectionFault, string, error) {
 	fault := admin.ConnectionFault{Action: f.action}
-	if f.given() {
+	if f.isAnyFlagSet() {
 		paths, where, err := f.resolveEnds(ctx, r)
 		fault.Paths = paths
 		return fault, where, err

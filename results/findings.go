@@ -84,8 +84,8 @@ type Findings struct {
 	WorkersFailed bool `json:"workers_failed,omitempty"`
 }
 
-// Away returns the longest outage that clients had, or nil if they had none.
-func (f Findings) Away() *Downtime {
+// LongestOutage returns the longest outage that clients had, or nil if they had none.
+func (f Findings) LongestOutage() *Downtime {
 	for i := range f.Outages {
 		if f.Outages[i].isOfClients() {
 			return &f.Outages[i]
@@ -116,7 +116,9 @@ func (f Findings) NoOutage() string {
 }
 
 // HadNoOutage reports whether operations were sent, and their clients certainly had no outage.
-func (f Findings) HadNoOutage() bool { return f.Away() == nil && f.Gap != nil && !f.MayHideOutage() }
+func (f Findings) HadNoOutage() bool {
+	return f.LongestOutage() == nil && f.Gap != nil && !f.MayHideOutage()
+}
 
 // MayHideOutage reports whether clients had a possible outage, or an unclear gap.
 func (f Findings) MayHideOutage() bool {
@@ -130,10 +132,10 @@ const (
 	UnclearOutageText = "not clear"
 )
 
-// Listed formats the outage that Away selects for a list of runs: "1.80 s", "≥ 6.00 s" or
+// Listed formats the outage that LongestOutage selects for a list of runs: "1.80 s", "≥ 6.00 s" or
 // "none (gap 130 ms)". It returns "" if no operation was sent, and for a summary without findings.
 func (f Findings) Listed() string {
-	switch d := f.Away(); {
+	switch d := f.LongestOutage(); {
 	case f.EndsInOutage():
 		return "≥ " + human.Length(d.Length)
 	case d != nil:

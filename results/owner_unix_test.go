@@ -18,5 +18,5 @@ func TestGiveBackGivesRootsFilesToTheOwner(t *testing.T) {
 	must(t, err)
 	must(t, d.Close())
 	must(t, PointLatest(d.Path()))
-	must(t, d.GiveBack())
+	must(t, d.ReturnToOwner())
 }

@@ -13,7 +13,7 @@ import (
 // Each names the last release that wrote the old form, and leaves later forms alone.
 var planUpgrades = []func(*PlanFile){
 	// 50e335c had only the former names of flags.
-	func(f *PlanFile) { f.Flags, f.Given = plan.Today(f.Flags, f.Given) },
+	func(f *PlanFile) { f.Flags, f.Given = plan.WithCurrentNames(f.Flags, f.Given) },
 	func(f *PlanFile) { // 2df476fc did not name its simulator. It added the flag with version 2.
 		if f.Backend == Simulated {
 			versions := map[string]string{plan.SimVersionKey: "1"}

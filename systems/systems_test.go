@@ -110,12 +110,12 @@ func TestNobodyAnswers(t *testing.T) {
 			c.Write(client, "k", "v")
 			c.KillAll()
 			c.Eventually("the client knows that all are dead", func() error {
-				if op := c.Brief(client, history.Write); op.Outcome != history.Failed || op.Via != "" || !strings.HasPrefix(op.Error, "never sent: ") {
+				if op := c.DoWithShortTimeout(client, history.Write); op.Outcome != history.Failed || op.Via != "" || !strings.HasPrefix(op.Error, "never sent: ") {
 					return fmt.Errorf("%v", op)
 				}
 				return nil
 			})
-			if op := c.Brief(client, history.Read); op.Outcome != history.Failed {
+			if op := c.DoWithShortTimeout(client, history.Read); op.Outcome != history.Failed {
 				t.Errorf("%v", op)
 			}
 		})
@@ -136,10 +136,10 @@ func TestPaused(t *testing.T) {
 				t.Fatal(err)
 			}
 			c.Eventually("all its threads have stopped", func() error { return stopped(p.Pid) })
-			if op := c.Brief(client, history.Write); op.Outcome != history.Unknown || op.Via != "n1" {
+			if op := c.DoWithShortTimeout(client, history.Write); op.Outcome != history.Unknown || op.Via != "n1" {
 				t.Errorf("a write to a paused member: %v", op)
 			}
-			if op := c.Brief(client, history.Read); op.Outcome != history.Failed || op.Via != "n1" {
+			if op := c.DoWithShortTimeout(client, history.Read); op.Outcome != history.Failed || op.Via != "n1" {
 				t.Errorf("a read of a paused member: %v", op)
 			}
 			if s, err := c.Status(c.Members[0]); err == nil {

@@ -29,8 +29,8 @@ type Compactor interface {
 	HashState(ctx context.Context, m reckon.Member, revision int64, dial reckon.Dial) (StateHash, error)
 }
 
-// Forgets reports whether the system's members discard old changes during a run.
-func Forgets(s reckon.System) bool {
+// DiscardsHistory reports whether the system's members discard old changes during a run.
+func DiscardsHistory(s reckon.System) bool {
 	f, ok := s.(Compactor)
 	return ok && f.Forgets()
 }

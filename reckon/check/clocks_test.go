@@ -66,12 +66,12 @@ func TestClockThatIsSlightlyOff(t *testing.T) {
 	})
 	ahead(h, 100*time.Millisecond)
 	found := DurableInOrder(h)
-	if r := Excused(h, found, DurableInOrder); found.Verdict != Invalid || r.Verdict != Unknown {
+	if r := AllowForClockSkew(h, found, DurableInOrder); found.Verdict != Invalid || r.Verdict != Unknown {
 		t.Errorf("as recorded %v\nexcused %v", found, r)
 	}
 	early, late := &h.Ops[0], &h.Ops[len(h.Ops)-1]
 	early.Revision, early.Store, late.Revision, late.Store = late.Revision, late.Store, early.Revision, early.Store
-	if r := Excused(h, DurableInOrder(h), DurableInOrder); r.Verdict != Invalid {
+	if r := AllowForClockSkew(h, DurableInOrder(h), DurableInOrder); r.Verdict != Invalid {
 		t.Errorf("no clock explains that the last write has the first revision: %v", r)
 	}
 }

@@ -183,10 +183,10 @@ func clockBoundsOf(h *history.History) (c *clockBounds, revisions bool) {
 // offsetsTried is the number of offsets tried within a clock's bounds if the history has no revisions.
 const offsetsTried = 5
 
-// Excused returns r, a check's result on h, unless clock skew explains its violation. If correcting the clock of a
+// AllowForClockSkew returns r, a check's result on h, unless clock skew explains its violation. If correcting the clock of a
 // single client removes the violation, the result is Unknown. judge runs the check again. A history that has one
 // clock has no skew.
-func Excused(h *history.History, r Result, judge func(*history.History) Result) Result {
+func AllowForClockSkew(h *history.History, r Result, judge func(*history.History) Result) Result {
 	if r.Verdict != Invalid || h.OneClock {
 		return r
 	}

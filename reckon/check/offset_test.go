@@ -80,7 +80,7 @@ func TestExcusedTriesOffsetsWithinTheBounds(t *testing.T) {
 	for shift, want := range map[time.Duration]string{
 		-20: "c1 was 20 ms behind", 40: "c1 was 40 ms ahead of", 60: "c1 was 60 ms ahead of", 30: "", 80: "",
 	} {
-		r := Excused(h, Result{Verdict: Invalid}, func(h *history.History) Result {
+		r := AllowForClockSkew(h, Result{Verdict: Invalid}, func(h *history.History) Result {
 			o, call := h.Ops[0], (100-shift)*milli
 			if o.Due == call && o.Call == call && o.Return == call+milli {
 				return Result{Verdict: Valid}
@@ -104,7 +104,7 @@ func TestExcusedTrustsClocksThatAgreeWithRevisions(t *testing.T) {
 		"c2/0 read k -> a [200,210] ok @2 v1; c1/0 write k=b [120,130] ok @3":      Unknown,
 	} {
 		valid := func(*history.History) Result { return Result{Verdict: Valid} }
-		r := Excused(withStoreRevisions(historyOf(t, "c1/0 write k=a [100,110] ok @2; "+text)),
+		r := AllowForClockSkew(withStoreRevisions(historyOf(t, "c1/0 write k=a [100,110] ok @2; "+text)),
 			Result{Verdict: Invalid}, valid)
 		expectResult(t, text, &r, want, "")
 	}

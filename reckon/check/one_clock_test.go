@@ -24,7 +24,7 @@ func TestOneClockExcusesNoStaleRead(t *testing.T) {
 				t.Errorf("%s: got %q, want %q", name, r.Brief, brief)
 			}
 		}
-		r := Excused(h, Linearizable(t.Context(), h, Bounds{}),
+		r := AllowForClockSkew(h, Linearizable(t.Context(), h, Bounds{}),
 			func(*history.History) Result { return Result{Verdict: Valid} })
 		if r.Verdict != want || (oneClock && !strings.HasPrefix(r.Brief, "n2 returned an old value of key k, 10 ms")) {
 			t.Errorf("one clock: %t, linearizable: got %v (%s), want %s", oneClock, r, r.Brief, want)

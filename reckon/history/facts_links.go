@@ -69,8 +69,8 @@ func NewDriver(client string, offered int, lag Late) Event {
 	return e
 }
 
-// Offered returns how many operations the driver of a Driver event sent.
-func (e Event) Offered() int { return int(e.Data["offered"]) }
+// OpsSent returns how many operations the driver of a Driver event sent.
+func (e Event) OpsSent() int { return int(e.Data["offered"]) }
 
 // A Measurement is what the probes of one path measured, and the range that was expected.
 type Measurement struct {

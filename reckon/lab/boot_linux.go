@@ -94,7 +94,7 @@ func (m Machine) bootAgain(ctx context.Context, b *booted) error {
 		return fmt.Errorf("save the booted machine: %w", err)
 	}
 	<-g.ended
-	b.console, b.cpu = contents(g.console), g.used()
+	b.console, b.cpu = contents(g.console), g.cpuTime()
 	return nil
 }
 

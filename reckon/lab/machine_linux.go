@@ -32,7 +32,7 @@ type Machine struct {
 	Env  []string // in addition to PATH, HOME and TMPDIR
 
 	Stdout, Stderr io.Writer // get what the job writes, while it runs
-	Answers        io.Writer // gets what commands print that are run in the stopped machine ([Guest.Ask])
+	Answers        io.Writer // gets what commands print that are run in the stopped machine ([Guest.RunCommand])
 
 	// States is a directory that keeps the states of booted machines, so that only the first run of a
 	// program boots; "": none is kept.
@@ -238,7 +238,7 @@ func (g *Guest) Wait() (o Outcome, err error) {
 		g.pass()
 	}
 	o.Boot = g.booted.cpu
-	o.CPU = o.Boot + g.used()
+	o.CPU = o.Boot + g.cpuTime()
 	o.Console = append(g.booted.console, contents(g.console)...)
 	end, ended := g.region.End()
 	if !ended {
@@ -248,8 +248,8 @@ func (g *Guest) Wait() (o Outcome, err error) {
 	return o, nil
 }
 
-// used returns the CPU time that QEMU took, which has ended.
-func (g *Guest) used() time.Duration {
+// cpuTime returns the CPU time that QEMU took, which has ended.
+func (g *Guest) cpuTime() time.Duration {
 	return g.cmd.ProcessState.UserTime() + g.cmd.ProcessState.SystemTime()
 }
 

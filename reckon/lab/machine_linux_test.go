@@ -126,7 +126,7 @@ func interrupt(t *testing.T, g *Guest, stop time.Time) {
 		}
 		var answer bytes.Buffer
 		g.machine.Answers = &answer
-		status, err := g.Ask("echo here; exit 3")
+		status, err := g.RunCommand("echo here; exit 3")
 		if err != nil || status != 3 || answer.String() != "here\n" {
 			t.Errorf("it answered %q, status %d: %v", &answer, status, err)
 		}

@@ -7,7 +7,7 @@ import (
 )
 
 // Stopped waits until the guest stops at the time that it was given, and saves its state: whatever
-// [Guest.Ask] does is undone when the guest goes on. It returns false if the guest ended first.
+// [Guest.RunCommand] does is undone when the guest goes on. It returns false if the guest ended first.
 func (g *Guest) Stopped() (bool, error) {
 	if !g.await() {
 		return false, nil
@@ -32,10 +32,10 @@ func (g *Guest) await() bool {
 	}
 }
 
-// Ask runs a line by sh -c in the stopped guest, where everything that belongs to the job is frozen, and
+// RunCommand runs a line by sh -c in the stopped guest, where everything that belongs to the job is frozen, and
 // returns its exit status. What it writes goes to [Machine.Answers] and [Machine.Stderr]. What it changes is lost
 // when the guest goes on.
-func (g *Guest) Ask(line string) (status int, err error) {
+func (g *Guest) RunCommand(line string) (status int, err error) {
 	g.asking = true
 	defer func() { g.asking = false }()
 	return g.command(line)
@@ -55,10 +55,10 @@ func (g *Guest) command(line string) (status int, err error) {
 	return g.region.Answered(), nil
 }
 
-// Touch runs a line as [Guest.Ask] does, and once more when the guest goes on, so that what it changes
+// Touch runs a line as [Guest.RunCommand] does, and once more when the guest goes on, so that what it changes
 // stays. The run is then no longer what its seed alone gives.
 func (g *Guest) Touch(line string) (status int, err error) {
-	status, err = g.Ask(line)
+	status, err = g.RunCommand(line)
 	if err == nil {
 		g.touches = append(g.touches, line)
 	}

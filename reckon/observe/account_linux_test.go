@@ -37,9 +37,9 @@ func (r *memoryRecord) kinds() (all []history.EventKind) {
 }
 
 // recordedStay returns a stay with one member, which records into r.
-func recordedStay(r *memoryRecord) *Stay {
+func recordedStay(r *memoryRecord) *Session {
 	j := conductor.NewJournal(r, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {})
-	s := &Stay{journal: j, members: []Member{{Name: "n1"}}}
+	s := &Session{journal: j, members: []Member{{Name: "n1"}}}
 	s.marks.journal, s.marks.silent = j, func() []string { return nil }
 	return s
 }

@@ -21,7 +21,7 @@ type direct struct {
 
 // lookBehind finds the members behind endpoints at which several answer, or may: a load balancer that keeps to one
 // member looks like that member until it fails.
-func (s *Stay) lookBehind(ctx context.Context, list []listed) {
+func (s *Session) lookBehind(ctx context.Context, list []listed) {
 	for i, m := range s.members {
 		own := slices.ContainsFunc(list, func(l listed) bool { return l.at(s.Endpoints[i].Address) })
 		s.members[i].Indirect = m.Down == nil && !own && len(s.others) > 0
@@ -35,7 +35,7 @@ func (s *Stay) lookBehind(ctx context.Context, list []listed) {
 		}
 		for _, text := range l.urls {
 			u, err := url.Parse(text)
-			if err != nil || shared(list, u.Host) || (u.Scheme == "https") != (s.encryption() != nil) {
+			if err != nil || isSharedAddress(list, u.Host) || (u.Scheme == "https") != (s.encryption() != nil) {
 				continue // a password that people send with TLS goes nowhere without
 			}
 			n := len(s.behind)
@@ -65,13 +65,13 @@ func (s *Stay) lookBehind(ctx context.Context, list []listed) {
 }
 
 // isFront reports whether several members have answered at the endpoint with that name, or a proxy in their place.
-func (s *Stay) isFront(name string) bool {
+func (s *Session) isFront(name string) bool {
 	_, turned := s.fronts.Load(name)
 	return turned || slices.ContainsFunc(s.members, func(m Member) bool { return m.Front && m.Name == name })
 }
 
 // turnsFront takes in which member answered at the endpoint, and reports whether that shows it to be a load balancer.
-func (s *Stay) turnsFront(name string, id uint64) bool {
+func (s *Session) turnsFront(name string, id uint64) bool {
 	turns := slices.ContainsFunc(s.members, func(m Member) bool { return m.Name == name && m.Indirect && m.ID != id })
 	if turns {
 		s.fronts.Store(name, true)
@@ -83,8 +83,8 @@ func (s *Stay) turnsFront(name string, id uint64) bool {
 // uses 1 and 2.
 const behindNet = 3
 
-// shared reports whether several members name the address, as where a service of Kubernetes is in front of them.
-func shared(list []listed, address string) bool {
+// isSharedAddress reports whether several members name the address, as where a service of Kubernetes is in front of them.
+func isSharedAddress(list []listed, address string) bool {
 	n := 0
 	for _, l := range list {
 		if l.at(address) {
@@ -95,7 +95,7 @@ func shared(list []listed, address string) bool {
 }
 
 // encryption returns how people want TLS; nil where they named none.
-func (s *Stay) encryption() *tls.Config {
+func (s *Session) encryption() *tls.Config {
 	for _, e := range s.Endpoints {
 		if e.TLS != nil {
 			return e.TLS
@@ -105,7 +105,7 @@ func (s *Stay) encryption() *tls.Config {
 }
 
 // lead asks a member behind others who leads.
-func (s *Stay) lead(ctx context.Context, d direct) {
+func (s *Session) lead(ctx context.Context, d direct) {
 	ctx, cancel := context.WithTimeout(ctx, s.statusPatience())
 	defer cancel()
 	if v, err := s.guest.Vitals(ctx, d.member, s.dial(http2)); err == nil && v.ID == d.id {

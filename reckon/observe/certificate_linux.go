@@ -10,7 +10,7 @@ import (
 
 // certificateEnd returns when reckon's own certificate expires, as its file has it now: it may be renewed while the load
 // lasts. It is zero where there is none.
-func (s *Stay) certificateEnd() (end time.Time) {
+func (s *Session) certificateEnd() (end time.Time) {
 	secure := s.encryption()
 	if secure == nil || secure.GetClientCertificate == nil {
 		return end
@@ -27,7 +27,7 @@ func (s *Stay) certificateEnd() (end time.Time) {
 }
 
 // valid refuses a certificate that has expired: members would only say that something is bad about it.
-func (s *Stay) valid() error {
+func (s *Session) valid() error {
 	if end := s.certificateEnd(); !end.IsZero() && !time.Now().Before(end) {
 		return fmt.Errorf("--cert: the client's certificate expired at %s: members refuse it", clockTime(end))
 	}
@@ -37,7 +37,7 @@ func (s *Stay) valid() error {
 func clockTime(t time.Time) string { return t.Local().Format("15:04:05 on 2 January 2006") }
 
 // certificateNotes says that the certificate expires before the run is over.
-func (s *Stay) certificateNotes() []string {
+func (s *Session) certificateNotes() []string {
 	end := s.certificateEnd()
 	over := time.Now().Add(s.Plan.Bounds.Ready + s.Plan.Options.Duration + s.Plan.Bounds.Settle)
 	if end.IsZero() || !end.Before(over) {
@@ -48,7 +48,7 @@ func (s *Stay) certificateNotes() []string {
 
 // expire cuts the load short when the certificate expires: from then on members refuse connections, and would be blamed
 // for it. Time is the wall clock's, as for whoever checks a certificate.
-func (s *Stay) expire(ctx context.Context) {
+func (s *Session) expire(ctx context.Context) {
 	for end := s.certificateEnd(); !end.IsZero(); end = s.certificateEnd() {
 		left := time.Until(end)
 		if left <= 0 {

@@ -17,7 +17,7 @@ func (roomy) DefaultQuota() int64 { return 100 }
 // A store with an alarm, or with more than four fifths of its quota used, is none to write to. Where the member does not
 // tell its quota, the default counts, unless the store has outgrown that.
 func TestUnfit(t *testing.T) {
-	s := &Stay{guest: roomy{}, members: []Member{{Name: "n1", Vitals: external.Vitals{ID: 5}}}, names: map[uint64]string{5: "etcd-1", 7: "etcd-2"}}
+	s := &Session{guest: roomy{}, members: []Member{{Name: "n1", Vitals: external.Vitals{ID: 5}}}, names: map[uint64]string{5: "etcd-1", 7: "etcd-2"}}
 	for _, c := range []struct {
 		v    external.Vitals
 		want string // "" for a store that is fit
@@ -32,12 +32,12 @@ func TestUnfit(t *testing.T) {
 		{external.Vitals{Size: 81, Quota: 1000}, ""},
 		{external.Vitals{Size: 101}, ""},
 	} {
-		if why := s.unfit(c.v); (why == "") != (c.want == "") || !strings.Contains(why, c.want) {
+		if why := s.reasonNotToWrite(c.v); (why == "") != (c.want == "") || !strings.Contains(why, c.want) {
 			t.Errorf("%+v: %q, want %q", c.v, why, c.want)
 		}
 	}
 	s.Quota = 1000
-	if why := s.unfit(external.Vitals{Size: 81}); why != "" {
+	if why := s.reasonNotToWrite(external.Vitals{Size: 81}); why != "" {
 		t.Errorf("with a quota that people gave: %q", why)
 	}
 }

@@ -30,8 +30,8 @@ func (l *leaders) forgetTerms() {
 	l.term = 0
 }
 
-// seen records the monitor's events, but not that an observed member leads or ceases to after another has taken over.
-func (l *leaders) seen(events []history.Event) {
+// recordEvents records the monitor's events, but not that an observed member leads or ceases to after another has taken over.
+func (l *leaders) recordEvents(events []history.Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, e := range events {

@@ -12,12 +12,12 @@ import (
 func TestLateNewsOfLeadersIsDropped(t *testing.T) {
 	var got []string
 	l := leaders{record: func(e history.Event) { got = append(got, fmt.Sprintf("%s:%d", e.Subject, e.Term())) }}
-	l.seen([]history.Event{history.NewLeads("n1", 2)})
+	l.recordEvents([]history.Event{history.NewLeads("n1", 2)})
 	l.told("behind", 2) // n1 itself, by the name that it has in its cluster
 	l.told("other", 3)
 	l.told("other", 3)
-	l.seen([]history.Event{history.NewUp("n1"), history.NewLeads("n1", 2), history.NewLeaderless()})
-	l.seen([]history.Event{history.NewLeads("n1", 4), history.NewLeaderless()})
+	l.recordEvents([]history.Event{history.NewUp("n1"), history.NewLeads("n1", 2), history.NewLeaderless()})
+	l.recordEvents([]history.Event{history.NewLeads("n1", 4), history.NewLeaderless()})
 	if want := "n1:2 other:3 n1:0 n1:4 :0"; strings.Join(got, " ") != want {
 		t.Errorf("recorded %q, want %s", got, want)
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/external"
 )
 
-// meet asks every member how it is. Members may be down, as long as others serve: people want to see them come back.
-func (s *Stay) meet(ctx context.Context) error {
+// queryMembers asks every member how it is. Members may be down, as long as others serve: people want to see them come back.
+func (s *Session) queryMembers(ctx context.Context) error {
 	if err := s.knock(ctx); err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (s *Stay) meet(ctx context.Context) error {
 }
 
 // knock asks all members at once, so that several that are down take no longer than one.
-func (s *Stay) knock(ctx context.Context) error {
+func (s *Session) knock(ctx context.Context) error {
 	s.members = make([]Member, len(s.Plan.Members))
 	errs := make([]error, len(s.members))
 	var all sync.WaitGroup
@@ -61,7 +61,7 @@ func (s *Stay) knock(ctx context.Context) error {
 		all.Go(func() {
 			v, err := s.vitals(ctx, m)
 			s.members[i] = Member{Name: m.Name, Endpoint: s.Endpoints[i].URL, Vitals: v}
-			if unreached(err) {
+			if isUnreachable(err) {
 				s.members[i].Down = err
 			} else if err != nil {
 				errs[i] = fmt.Errorf("%s: %w", s.Endpoints[i].URL, err)
@@ -108,7 +108,7 @@ func same(a, b string) bool {
 }
 
 // roster returns the members that the cluster has, none where it does not say.
-func (s *Stay) roster(ctx context.Context, through reckon.Member) (list []listed, err error) {
+func (s *Session) roster(ctx context.Context, through reckon.Member) (list []listed, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.Patience)
 	defer cancel()
 	urls, err := s.guest.Addresses(ctx, through, s.dial(http2))
@@ -124,7 +124,7 @@ func (s *Stay) roster(ctx context.Context, through reckon.Member) (list []listed
 
 // front reports whether not one member but several answer at the endpoint. One that the list gives to a single
 // member is that member's own.
-func (s *Stay) front(ctx context.Context, i int, list []listed) bool {
+func (s *Session) front(ctx context.Context, i int, list []listed) bool {
 	own := 0
 	for _, l := range list {
 		if l.at(s.Endpoints[i].Address) {
@@ -142,7 +142,7 @@ func (s *Stay) front(ctx context.Context, i int, list []listed) bool {
 }
 
 // welcome refuses members that are no place for a guest.
-func (s *Stay) welcome() error {
+func (s *Session) welcome() error {
 	for i, m := range s.members {
 		if m.Down != nil {
 			continue
@@ -155,7 +155,7 @@ func (s *Stay) welcome() error {
 		if m.Learner && !m.Front {
 			return fmt.Errorf("--endpoints: %s is a learner, which serves no clients yet: leave it out", m.Endpoint)
 		}
-		if why := s.unfit(m.Vitals); why != "" {
+		if why := s.reasonNotToWrite(m.Vitals); why != "" {
 			return fmt.Errorf("%s: %s; reckon sends no load to a cluster in this state", m.Endpoint, why)
 		}
 	}
@@ -164,7 +164,7 @@ func (s *Stay) welcome() error {
 
 // identify finds out which members those are that do not answer. An endpoint that none of the cluster's members has
 // is a mistake, and no member that is down, unless members are reached by other addresses than their own anyway.
-func (s *Stay) identify(list []listed) error {
+func (s *Session) identify(list []listed) error {
 	unheard := slices.DeleteFunc(slices.Clone(list), func(l listed) bool {
 		return slices.ContainsFunc(s.members, func(m Member) bool { return m.Down == nil && m.ID == l.id })
 	})

@@ -9,12 +9,12 @@ import (
 )
 
 // Notes returns what people should know before the load: what is not seen of the cluster, and why.
-func (s *Stay) Notes() []string {
+func (s *Session) Notes() []string {
 	return slices.Concat(s.sightNotes(), s.quotaNotes(), s.certificateNotes())
 }
 
 // which returns the names of the members of which that is true, as a list for people.
-func (s *Stay) which(is func(Member) bool) string {
+func (s *Session) which(is func(Member) bool) string {
 	var names []string
 	for _, m := range s.members {
 		if is(m) {
@@ -25,7 +25,7 @@ func (s *Stay) which(is func(Member) bool) string {
 }
 
 // sightNotes says which members are not observed, and who is asked about the leader.
-func (s *Stay) sightNotes() []string {
+func (s *Session) sightNotes() []string {
 	var direct []string
 	for _, d := range s.behind {
 		direct = append(direct, d.member.Name)
@@ -46,7 +46,7 @@ func (s *Stay) sightNotes() []string {
 }
 
 // quotaNotes says where the guard does not know the quota, and what it does then.
-func (s *Stay) quotaNotes() (all []string) {
+func (s *Session) quotaNotes() (all []string) {
 	var usual int64
 	assumed := s.which(func(m Member) bool {
 		quota, guess := s.quota(m.Vitals)

@@ -24,7 +24,7 @@ const (
 )
 
 // maxSize returns the size up to which a guest may fill the member.
-func (s *Stay) maxSize(v external.Vitals) int64 {
+func (s *Session) maxSize(v external.Vitals) int64 {
 	if quota, _ := s.quota(v); quota > 0 {
 		return int64(fullFrom * float64(quota))
 	}
@@ -32,7 +32,7 @@ func (s *Stay) maxSize(v external.Vitals) int64 {
 }
 
 // checkPreloadFits returns an error if the preload is certain to fill a member beyond maxSize.
-func (s *Stay) checkPreloadFits() error {
+func (s *Session) checkPreloadFits() error {
 	var fullest Member
 	room := int64(unlimited)
 	for _, m := range s.members {
@@ -56,7 +56,7 @@ func (s *Stay) checkPreloadFits() error {
 }
 
 // preloadExceeds reports whether the preload needs more than that many bytes.
-func (s *Stay) preloadExceeds(room int64) bool {
+func (s *Session) preloadExceeds(room int64) bool {
 	for client := range s.Plan.Setting.Clients {
 		for _, w := range s.Plan.Preloaders() {
 			for op := range w.Value.Preload(s.Plan.Setting, client, 0) {
@@ -71,15 +71,15 @@ func (s *Stay) preloadExceeds(room int64) bool {
 
 // checkFitness stops all writes if the member's status shows an alarm or too little room. The status was requested at
 // the time sent.
-func (s *Stay) checkFitness(member string, v external.Vitals, sent time.Duration) {
-	if why := s.unfit(v); why != "" {
+func (s *Session) checkFitness(member string, v external.Vitals, sent time.Duration) {
+	if why := s.reasonNotToWrite(v); why != "" {
 		s.stopWrites("%s: %s", member, why)
 	}
 	s.budget.notePoll(member, s.maxSize(v)-v.Size, sent)
 }
 
 // stopWrites refuses all further writes, and cuts the run short.
-func (s *Stay) stopWrites(format string, args ...any) {
+func (s *Session) stopWrites(format string, args ...any) {
 	s.cut(format, args...)
 	s.readOnly.Store(true)
 }
@@ -88,7 +88,7 @@ var errReadOnly = errors.New("reckon has stopped writing, to protect the cluster
 
 // admitWrite is the run's ability.AdmitWrite. It ends the run at a write that might fill a member beyond maxSize. The
 // preload waits for the next polls instead. The load cannot, because the wait would count as the store's latency.
-func (s *Stay) admitWrite(ctx context.Context, bytes int) (done func(history.Outcome), err error) {
+func (s *Session) admitWrite(ctx context.Context, bytes int) (done func(history.Outcome), err error) {
 	for !s.readOnly.Load() {
 		preloading := s.preloading.Load()
 		r, fullest, mayFit := s.budget.reserve(bytes)
@@ -103,7 +103,7 @@ func (s *Stay) admitWrite(ctx context.Context, bytes int) (done func(history.Out
 				}
 			}, nil
 		case preloading && mayFit:
-			if err := clock.Rest(ctx, statusEvery/4); err != nil {
+			if err := clock.Sleep(ctx, statusEvery/4); err != nil {
 				return nil, err
 			}
 		default:

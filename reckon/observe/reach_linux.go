@@ -17,7 +17,7 @@ import (
 )
 
 // vitals asks the member how it is, with a connection first, whose error is plainer than gRPC's.
-func (s *Stay) vitals(ctx context.Context, m reckon.Member) (external.Vitals, error) {
+func (s *Session) vitals(ctx context.Context, m reckon.Member) (external.Vitals, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.Patience)
 	defer cancel()
 	conn, err := s.dial(http2)(ctx, "tcp", m.Addr.String()+":0")
@@ -27,7 +27,7 @@ func (s *Stay) vitals(ctx context.Context, m reckon.Member) (external.Vitals, er
 	conn.Close()
 	v, err := s.guest.Vitals(ctx, m, s.dial(http2))
 	if err != nil {
-		if err := s.secured(ctx, m); err != nil {
+		if err := s.checkForTLS(ctx, m); err != nil {
 			return v, err
 		}
 		if err := s.alert(ctx, m); err != nil {
@@ -45,7 +45,7 @@ func (s *Stay) vitals(ctx context.Context, m reckon.Member) (external.Vitals, er
 
 // alert returns why the server ended a connection with TLS after its handshake, as it does where it does not
 // like the client's certificate; nil where it did not. Whoever writes at once may only see a broken pipe.
-func (s *Stay) alert(ctx context.Context, m reckon.Member) error {
+func (s *Session) alert(ctx context.Context, m reckon.Member) error {
 	conn, err := s.dial(http2)(ctx, "tcp", m.Addr.String()+":0")
 	if err != nil {
 		return nil // the first error says more, as that time was up
@@ -61,9 +61,9 @@ func (s *Stay) alert(ctx context.Context, m reckon.Member) error {
 // alertWithin is how long an alert may take to come.
 const alertWithin = time.Second
 
-// secured returns an error where a server that was asked in plaintext wants TLS. Its certificate does not matter
+// checkForTLS returns an error where a server that was asked in plaintext wants TLS. Its certificate does not matter
 // here: nothing is sent.
-func (s *Stay) secured(ctx context.Context, m reckon.Member) error {
+func (s *Session) checkForTLS(ctx context.Context, m reckon.Member) error {
 	e, err := s.endpoint(m.Addr.String() + ":0")
 	if err != nil || e.TLS != nil {
 		return nil
@@ -82,16 +82,16 @@ func (s *Stay) secured(ctx context.Context, m reckon.Member) error {
 	return nil
 }
 
-func (s *Stay) reason(ctx context.Context, err error) error {
+func (s *Session) reason(ctx context.Context, err error) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return fmt.Errorf("no answer within %v: %w", s.Patience, context.DeadlineExceeded)
 	}
 	return err
 }
 
-// unreached reports whether the error says that nobody answers there, as where a member is down, and not that
+// isUnreachable reports whether the error says that nobody answers there, as where a member is down, and not that
 // somebody refuses to.
-func unreached(err error) bool {
+func isUnreachable(err error) bool {
 	var timeout interface{ Timeout() bool }
 	var name *net.DNSError
 	if errors.As(err, &timeout) && timeout.Timeout() || errors.As(err, &name) {

@@ -10,12 +10,12 @@ import (
 
 // Visit makes sure that every member answers, that nothing is wrong with the cluster, and that the run's
 // keys may be written. Its error is one line for whoever gave the endpoints; nothing is left behind.
-func Visit(ctx context.Context, c Config) (*Stay, error) {
+func Visit(ctx context.Context, c Config) (*Session, error) {
 	g, ok := c.Plan.System.(external.System)
 	if !ok {
 		return nil, fmt.Errorf("reckon observe does not support system %s", c.Plan.Args.System)
 	}
-	s := &Stay{Config: c, guest: g}
+	s := &Session{Config: c, guest: g}
 	s.marks.begun, s.lost = make(chan struct{}), make(chan error, 1)
 	if err := g.Enter(c.Access, s.gone); err != nil {
 		return nil, err
@@ -23,7 +23,7 @@ func Visit(ctx context.Context, c Config) (*Stay, error) {
 	if err := s.valid(); err != nil {
 		return nil, err
 	}
-	if err := s.meet(ctx); err != nil {
+	if err := s.queryMembers(ctx); err != nil {
 		return nil, err
 	}
 	if err := s.checkPreloadFits(); err != nil {
@@ -40,22 +40,22 @@ func Visit(ctx context.Context, c Config) (*Stay, error) {
 }
 
 // Members returns what the cluster said of its members.
-func (s *Stay) Members() []Member { return s.members }
+func (s *Session) Members() []Member { return s.members }
 
 // Leave removes the run's keys. An error means that they are still there, and end by themselves.
-func (s *Stay) Leave() error {
+func (s *Session) Leave() error {
 	ctx, cancel := context.WithTimeout(context.Background(), leaveWithin)
 	defer cancel()
 	return s.guest.Leave(ctx)
 }
 
 // Swept returns what Leave removed of runs that were killed, for people.
-func (s *Stay) Swept() []string { return s.guest.Swept() }
+func (s *Session) Swept() []string { return s.guest.Swept() }
 
 const leaveWithin = 30 * time.Second
 
 // gone takes in that keys ended although the run goes on.
-func (s *Stay) gone(why error) {
+func (s *Session) gone(why error) {
 	select {
 	case s.lost <- why:
 	default: // one reason is enough

@@ -19,7 +19,7 @@ func (p *Plan) checkClientPolicy() error {
 	}
 	const subject = "only reckon's etcd client has this setting"
 	switch {
-	case p.Can().PolicyDialer == nil:
+	case p.Abilities().PolicyDialer == nil:
 		return fmt.Errorf("%s: %s, and system %s has another; leave the flag out, or use etcd",
 			flag, subject, p.Args.System)
 	case p.Options.ClientCmd != "":

@@ -103,7 +103,7 @@ func (p *Parts) Use(found *reckon.Prepared) {
 		return
 	}
 	p.Prepared = found
-	if system := p.Can().Preparer; system != nil {
+	if system := p.Abilities().Preparer; system != nil {
 		system.Use(*found)
 	}
 	if system := reckon.AbilitiesOf(p.Next).Preparer; system != nil && found.Next != nil {

@@ -89,7 +89,7 @@ func Test(t testing.TB, commandLine string, more ...string) results.Summary {
 	if !p.isSingleRun() {
 		return p.testCommand(t)
 	}
-	s, dir := concluded(t, 0, args)
+	s, dir := runUntilConclusive(t, 0, args)
 	for _, c := range s.Checks {
 		t.Logf("%-13s %-8s %s", c.Name, c.Verdict, c.Detail)
 	}
@@ -129,19 +129,19 @@ func Holds(t testing.TB, check string, runs int, commandLine string, more ...str
 		err = errors.New("want the arguments and flags of one run, as Holds chooses the seeds; Test takes this line")
 	}
 	if err == nil {
-		check, err = named(p.Plan, check)
+		check, err = checkName(p.Plan, check)
 	}
 	if err != nil {
 		t.Fatalf("reckon %s: %v", strings.Join(args, " "), err)
 	}
 	holds(t, check, runs, func(n int) (results.Summary, *results.Dir) {
-		s, dir := concluded(t, runs-n, append(slices.Clone(args), fmt.Sprintf("--seed=%d", n)))
+		s, dir := runUntilConclusive(t, runs-n, append(slices.Clone(args), fmt.Sprintf("--seed=%d", n)))
 		return measure.AsCheck(check, s, p.Options.FailureTimeout), dir
 	})
 }
 
-// named returns the name of the check in a run of the plan, and an error if it has none.
-func named(p *plan.Plan, name string) (string, error) {
+// checkName returns the name of the check in a run of the plan, and an error if it has none.
+func checkName(p *plan.Plan, name string) (string, error) {
 	if measure.IsThreshold(name) {
 		t, err := measure.ParseThreshold(name)
 		if err != nil {
@@ -189,7 +189,7 @@ func holds(t testing.TB, check string, runs int, run func(n int) (results.Summar
 			t.Fatalf("run %d: %s\nreport: %s", n, s.Reason, dir.Path(results.ReportFile))
 		case sound && !meetsThresholds(t, s, dir):
 			return
-		case sound && passed(s, check):
+		case sound && isCheckValid(s, check):
 			decided++
 		default:
 			t.Logf("run %d did not decide %s: %s: %s", n, check, s.Verdict, s.Reason)
@@ -201,8 +201,8 @@ func holds(t testing.TB, check string, runs int, run func(n int) (results.Summar
 	}
 }
 
-// passed reports whether the run has the check, for each workload that has it, as valid.
-func passed(s results.Summary, name string) (any bool) {
+// isCheckValid reports whether the run has the check, for each workload that has it, as valid.
+func isCheckValid(s results.Summary, name string) (any bool) {
 	for _, r := range s.Checks {
 		if summary.Promise(r) != name {
 			continue
@@ -214,9 +214,9 @@ func passed(s results.Summary, name string) (any bool) {
 	return any
 }
 
-// concluded carries out a run, again while it is inconclusive, and returns its summary and its directory. later is how
+// runUntilConclusive carries out a run, again while it is inconclusive, and returns its summary and its directory. later is how
 // many runs the test has still to make after this one.
-func concluded(t testing.TB, later int, args []string) (results.Summary, *results.Dir) {
+func runUntilConclusive(t testing.TB, later int, args []string) (results.Summary, *results.Dir) {
 	t.Helper()
 	return conclusive(t, later, func() (results.Summary, *results.Dir) { return once(t, args) })
 }
@@ -331,7 +331,7 @@ func recordSimulation(p *plan.Plan, location string) (*results.Dir, error) {
 		return nil, err
 	}
 	s.Stream(dir)
-	_ = s.Carry() // what it found is in the record
+	_ = s.RunPlan() // what it found is in the record
 	return dir, errors.Join(dir.WritePlan(results.NewSimulatedFile(p, dir.Path())), s.Record(dir), dir.Close())
 }
 

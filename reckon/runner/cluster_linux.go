@@ -15,7 +15,7 @@ func (r *run) assembleCluster() {
 	}
 	logs := &detectedLogs{Create: r.journal.Log}
 	r.cluster = cluster.New(cluster.Config{
-		System: r.plan.System, Can: r.plan.Can(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
+		System: r.plan.System, Can: r.plan.Abilities(), Members: r.plan.Members, Monitor: r.monitor, Clock: r.journal.Clock,
 		ElectionTimeout: r.plan.Options.FailureTimeout, SlowestElection: r.plan.Setting.SlowestElection,
 		Bound: r.plan.Bounds.Settle, Transfer: r.plan.Timeouts().Transfer, HasUserData: r.plan.HasUserData(),
 		Event: r.recordClusterEvent, Fatal: r.aborter.FatalAs, Log: logs.Open,

@@ -29,8 +29,8 @@ const (
 type detectedCluster interface {
 	// Answers receives the statuses that the detector polls, which count as the run's own observations.
 	Answers(member string, st reckon.Status, err error)
-	// Whose returns the member that owns the process, or "" if none does.
-	Whose(pid int) string
+	// MemberOfProcess returns the member that owns the process, or "" if none does.
+	MemberOfProcess(pid int) string
 }
 
 // A triggerDetector waits for conditions. It is safe for concurrent use.
@@ -136,7 +136,7 @@ func (d *triggerDetector) leader() reckon.TriggerMember {
 
 // watchUprobe waits for a member's program to enter the function.
 func (d *triggerDetector) watchUprobe(ctx context.Context, tasks *sync.WaitGroup, function string, found func(string)) error {
-	path, err := proc.OwnFunction(d.System.Command(d.Members[0], d.Members).Path)
+	path, err := proc.ExecutablePath(d.System.Command(d.Members[0], d.Members).Path)
 	if err != nil {
 		return err
 	}
@@ -155,7 +155,7 @@ func (d *triggerDetector) watchUprobe(ctx context.Context, tasks *sync.WaitGroup
 			if err != nil {
 				return
 			}
-			if member := d.Cluster.Whose(pid); member != "" {
+			if member := d.Cluster.MemberOfProcess(pid); member != "" {
 				found(fmt.Sprintf("%s entered %s", member, function))
 			}
 		}

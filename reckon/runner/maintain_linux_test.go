@@ -59,7 +59,7 @@ func newMaintainedRun(t *testing.T, o plan.Options, serve func(context.Context, 
 		p.Members = append(p.Members, reckon.Member{Name: node})
 		r.monitor.Add(node)
 		r.monitor.Ran(node)
-		r.monitor.Saw(0, node, reckon.Status{Leader: node == "n1", Term: 1, Revision: 5}, nil)
+		r.monitor.RecordStatus(0, node, reckon.Status{Leader: node == "n1", Term: 1, Revision: 5}, nil)
 	}
 	r.collector.newest.Store(5)
 	return maintainedRun{r, t, recorder}
@@ -97,7 +97,7 @@ func (r maintainedRun) start() {
 func TestCompactionFollowsTheLeader(t *testing.T) {
 	for name, lose := range map[string]func(maintainedRun){
 		"killed": func(r maintainedRun) { r.monitor.Killed(1, "n1") },
-		"paused": func(r maintainedRun) { r.monitor.Saw(1, "n1", reckon.Status{}, context.DeadlineExceeded) },
+		"paused": func(r maintainedRun) { r.monitor.RecordStatus(1, "n1", reckon.Status{}, context.DeadlineExceeded) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newMaintainedRun(t, plan.Options{CompactEvery: time.Millisecond, HashEvery: time.Millisecond},
@@ -105,7 +105,7 @@ func TestCompactionFollowsTheLeader(t *testing.T) {
 			lose(r)
 			r.start()
 			r.awaitEvents(10, history.Hash, "n2") // hashes need no leader, and compactions have been due meanwhile
-			r.monitor.Saw(2, "n3", reckon.Status{Leader: true, Term: 2, Revision: 5}, nil)
+			r.monitor.RecordStatus(2, "n3", reckon.Status{Leader: true, Term: 2, Revision: 5}, nil)
 			r.awaitEvents(3, history.Compacted, "n3")
 			others := slices.Concat(
 				r.events(history.Compacted, "n1"), r.events(history.Compacted, "n2"), r.events(history.Hash, "n1"))

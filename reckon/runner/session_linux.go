@@ -113,7 +113,7 @@ func (s *Session) Ready(ctx context.Context) error {
 }
 
 // Capture captures the host's packets into the file, up to limit bytes, until stop is called.
-func (s *Session) Capture(name string, f *os.File, limit int64) (stop func() (capture.Account, error), err error) {
+func (s *Session) Capture(name string, f *os.File, limit int64) (stop func() (capture.Counts, error), err error) {
 	if s.run.plan.HasUserData() {
 		refusal := errors.New("a capture would record the snapshot's data; " +
 			"use --database-size in place of --from-snapshot")

@@ -62,8 +62,8 @@ func withTask(ctx context.Context, c *loop.Coroutine) context.Context {
 // task returns that coroutine.
 func task(ctx context.Context) *loop.Coroutine { return ctx.Value(taskKey{}).(*loop.Coroutine) }
 
-// called notes a call, and returns what is to be called at its end.
-func (s *Cluster) called(format string, args ...any) (over func()) {
+// noteCall notes a call, and returns what is to be called at its end.
+func (s *Cluster) noteCall(format string, args ...any) (over func()) {
 	c := &Call{From: s.Loop.Now(), Do: fmt.Sprintf(format, args...)}
 	s.calls = append(s.calls, c)
 	return func() { c.To = s.Loop.Now() }
@@ -82,7 +82,7 @@ func NewCluster(w *world.World, settling time.Duration) *Cluster {
 }
 
 // ByHand returns the cluster for people at a prompt.
-func (s *Cluster) ByHand() reckon.Cluster { return s.As(clusterstate.ByHand, s.Look()) }
+func (s *Cluster) ByHand() reckon.Cluster { return s.As(clusterstate.ByHand, s.Snapshot()) }
 
 // hold lists the injections that hold a node dead or paused.
 type hold struct {
@@ -109,9 +109,9 @@ func (h *hold) settle(boot time.Duration) {
 	}
 }
 
-// seen returns what can be observed of the node's state, by the node itself and not by its holds;
+// observedState returns what can be observed of the node's state, by the node itself and not by its holds;
 // false where that contradicts the holds.
-func (h *hold) seen() (string, bool) {
+func (h *hold) observedState() (string, bool) {
 	running, frozen := h.node.State() == node.Running, h.node.Frozen()
 	switch h.State() {
 	case reckon.Dead:
@@ -130,8 +130,8 @@ func (s *Cluster) states() map[string]reckon.State {
 	return all
 }
 
-// Look returns the present state, which the injections of one instant share.
-func (s *Cluster) Look() *clusterstate.Snapshot {
+// Snapshot returns the present state, which the injections of one instant share.
+func (s *Cluster) Snapshot() *clusterstate.Snapshot {
 	leader := ""
 	if l := s.seenLeader(); l != nil {
 		leader = l.Name
@@ -194,7 +194,7 @@ func (v *view) Degrade(ctx context.Context, overlay link.Matrix) (func(context.C
 		if !overlay[p].Cut {
 			spec = "shape " + spec
 		}
-		over = append(over, v.s.called("%s %s", p, spec))
+		over = append(over, v.s.noteCall("%s %s", p, spec))
 	}
 	what := strings.ReplaceAll(overlay.String(), "\n", "; ")
 	return v.s.ledger.Enter(v.injection, what, func(ctx context.Context) error {
@@ -321,7 +321,7 @@ func (n nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 	case reckon.PowerOff:
 		n.node.PowerCut(disk.Lose)
 	}
-	over := n.v.s.called("%s %s", n.Name(), holdHooks[s])
+	over := n.v.s.noteCall("%s %s", n.Name(), holdHooks[s])
 	held := clusterstate.Entered(n.v.injection, n.Name(), s)
 	s = s.Held()
 	n.Add(s, n.v.injection)
@@ -339,7 +339,7 @@ func (n nodeView) Hold(ctx context.Context, s reckon.State) (func(context.Contex
 }
 
 func (n nodeView) verify(end history.End) {
-	seen, ok := n.seen()
+	seen, ok := n.observedState()
 	if !ok {
 		n.v.s.Event(history.NewUnseen(n.v.injection, end, n.Name(), fmt.Errorf("it is held %v, and that cannot be seen", n.hold.State())))
 		return

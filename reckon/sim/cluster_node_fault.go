@@ -31,8 +31,8 @@ type damage struct {
 	diskFault reckon.DiskFault
 }
 
-// inflict does to the node what h says.
-func (s *Cluster) inflict(n *node.Node, h reckon.NodeFault) (activeFault, error) {
+// applyHold does to the node what h says.
+func (s *Cluster) applyHold(n *node.Node, h reckon.NodeFault) (activeFault, error) {
 	clock := func(hook string, mend func()) (activeFault, error) {
 		seen := fmt.Sprintf("its clock is off by %v", n.Clock.Now()-s.Loop.Now())
 		return activeFault{mend, seen, []string{fmt.Sprintf("%s clock %s %v", n.Name, hook, h.By)}}, nil
@@ -67,14 +67,14 @@ func (n nodeView) Inject(_ context.Context, h reckon.NodeFault) (func(context.Co
 	if h.Disk.AtRest() && slices.Contains(n.v.s.damaged, same) {
 		return nil, fmt.Errorf("%v of %s: %w", h, n.Name(), reckon.ErrDiskDamaged)
 	}
-	done, err := n.v.s.inflict(n.node, h)
+	done, err := n.v.s.applyHold(n.node, h)
 	if err != nil {
 		return nil, fmt.Errorf("%v of %s: %w", h, n.Name(), err)
 	}
 	n.v.s.damaged = append(n.v.s.damaged, same)
 	var over []func()
 	for _, call := range done.calls {
-		over = append(over, n.v.s.called("%s", call))
+		over = append(over, n.v.s.noteCall("%s", call))
 	}
 	v, state := n.v, history.State(h.String())
 	v.s.Event(history.NewHeld(v.injection, n.Name(), state))

@@ -38,7 +38,7 @@ func carry(t *testing.T, p *plan.Plan) (*sim.Simulation, error) {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Close)
-	return s, s.Carry()
+	return s, s.RunPlan()
 }
 
 // Every fault that is made for nodes and links works on simulated stores unchanged, is seen to

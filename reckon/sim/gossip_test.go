@@ -127,7 +127,7 @@ func TestGossipDefects(t *testing.T) {
 				if c.fault != nil {
 					c.fault(s)
 				}
-				_ = s.Carry() // what it found is among the verdicts
+				_ = s.RunPlan() // what it found is among the verdicts
 				var found []string
 				for _, r := range s.Verdicts(context.Background()) {
 					if r.Verdict != check.Valid && !r.NotGuaranteed {

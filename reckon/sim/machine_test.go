@@ -20,7 +20,7 @@ func TestMachine(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer s.Close()
-		if err := s.Carry(); err != nil {
+		if err := s.RunPlan(); err != nil {
 			t.Fatal(err)
 		}
 		sum, n := time.Duration(0), 0
@@ -51,7 +51,7 @@ func TestPausedLeaderMayTakeProposals(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := s.Carry(); err != nil {
+			if err := s.RunPlan(); err != nil {
 				t.Fatal(err)
 			}
 			if slices.ContainsFunc(s.History.Ops, func(o history.Op) bool { return o.Outcome == history.Unknown }) {

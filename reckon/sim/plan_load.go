@@ -20,7 +20,7 @@ func (s *Simulation) offerPlan() {
 	failover := plan.KeepAliveFailoverOf(s.plan.Setting)
 	for i, name := range s.plan.Setting.Clients {
 		s.offered[name] = 0
-		s.Offer(load.Merge(s.plan.Streams(s.plan.Setting, i)), s.end, world.Content, func(op history.Op) {
+		s.ScheduleOps(load.Merge(s.plan.Streams(s.plan.Setting, i)), s.end, world.Content, func(op history.Op) {
 			s.offered[name]++
 			answered := false
 			s.Begin(i, -1, op, func(done history.Op) {
@@ -74,7 +74,9 @@ func (s *Simulation) preload() error {
 		p := load.Preload{
 			Parts: s.plan.Parts, Setting: s.plan.Setting, Client: i, Clock: s,
 			Stall: s.plan.PreloadStall(), Limit: s.plan.PreloadLimit(),
-			Send: func(op history.Op) { s.Insist(i, -1, op, 1, func(done history.Op) { ended = append(ended, done) }) },
+			Send: func(op history.Op) {
+				s.BeginWithRetries(i, -1, op, 1, func(done history.Op) { ended = append(ended, done) })
+			},
 			Next: func() (op history.Op, err error) {
 				if !s.Until(s.Loop.Now()+2*s.timeouts.Preload, func() bool { return len(ended) > 0 }) {
 					return op, errEnded // an invariant was violated
@@ -102,7 +104,7 @@ func (s *Simulation) readAll() error {
 			if len(ops) > 0 {
 				op := ops[0]
 				ops, op.Client = ops[1:], n.Name
-				s.Insist(len(s.Clients)-1, n.ID, op, plan.FinalAttempts, readNext)
+				s.BeginWithRetries(len(s.Clients)-1, n.ID, op, plan.FinalAttempts, readNext)
 			}
 		}
 		for range plan.AtOnce {
@@ -117,7 +119,7 @@ func (s *Simulation) readAll() error {
 func (s *Simulation) collect() error {
 	s.recordAccount()
 	if s.settled {
-		world.Forgets(s.World, s.plan.Bounds.Settle)
+		world.RequireTombstonesDropped(s.World, s.plan.Bounds.Settle)
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ import (
 func (s *Simulation) Scenario() (scenario.Scenario, error) {
 	out := scenario.Scenario{
 		About: fmt.Sprintf("What reckon simulate %s did.", s.plan.Args), Seed: s.Seed,
-		Finds:   s.failed(),
+		Finds:   s.violatedName(),
 		Cluster: scenario.Cluster{Members: len(s.Nodes), Clients: len(s.plan.Setting.Clients), ElectionTimeout: s.ElectionTimeout, Boot: s.Boot},
 		Links:   s.linkSpecs(),
 	}
@@ -78,8 +78,8 @@ func (s *Simulation) Scenario() (scenario.Scenario, error) {
 	return out, out.Validate()
 }
 
-// failed returns the invariant or the check that the run violates, "" where there is none.
-func (s *Simulation) failed() string {
+// violatedName returns the invariant or the check that the run violates, "" where there is none.
+func (s *Simulation) violatedName() string {
 	if f, ok := errors.AsType[*world.Failure](s.Loop.Failure()); ok {
 		return f.Name
 	}

@@ -42,7 +42,7 @@ func TestWhoIsReadInAClusterThatDoesNotSettle(t *testing.T) {
 				})
 			}
 		}
-		if err := s.Carry(); (err != nil) != c.violation {
+		if err := s.RunPlan(); (err != nil) != c.violation {
 			t.Fatalf("%+v: got the error %v", c, err)
 		}
 		var read []string

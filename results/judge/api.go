@@ -70,5 +70,5 @@ func mayCompactUnrecorded(p *plan.Plan, events []history.Event) bool {
 		return e.Kind == history.Typed || (e.Kind == history.Salvaged && e.Resumed() > e.Salvaged())
 	})
 	byOthers := p.Setting.HasApp || p.Front() != nil || p.Dataset() != nil
-	return byFault || byHandOrBump || byOthers || admin.Forgets(p.System)
+	return byFault || byHandOrBump || byOthers || admin.DiscardsHistory(p.System)
 }

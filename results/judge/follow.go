@@ -46,8 +46,8 @@ func Follow(ctx context.Context, dir *results.Dir, found func(check.Result)) {
 	<-readDone
 }
 
-// followed reports whether a run of the plan can be judged while it is recorded.
-func followed(p *plan.Plan) bool {
+// canJudgeLive reports whether a run of the plan can be judged while it is recorded.
+func canJudgeLive(p *plan.Plan) bool {
 	ordered := p.Setting.Revisions == reckon.GlobalRevisions && !p.Setting.Eventual
 	return ordered && p.OneClock() && !p.Salvages()
 }
@@ -68,7 +68,7 @@ func follow(ctx context.Context, path string, w io.Writer) error {
 		return err
 	}
 	p, _, err := dir.Plan()
-	if err != nil || !followed(p) {
+	if err != nil || !canJudgeLive(p) {
 		return err
 	}
 	soFar, err := results.OpenRecording(dir)

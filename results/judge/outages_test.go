@@ -25,7 +25,7 @@ func TestFindingsOfRecordings(t *testing.T) {
 		for _, w := range resultstest.Recount(h, info, s) {
 			t.Error(w)
 		}
-		if s.Findings.Away() == nil {
+		if s.Findings.LongestOutage() == nil {
 			return
 		}
 		outages++

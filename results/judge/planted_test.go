@@ -143,10 +143,10 @@ var planted = []plant{
 		o.Client = "c99"
 		h.Ops = append(h.Ops, o)
 	}},
-	{"two puts at one revision", validity.Account, func(h *history.History) {
+	{"two puts at one revision", validity.ChangeLog, func(h *history.History) {
 		h.Changes[9].Revision = h.Changes[8].Revision
 	}},
-	{"changes out of order", validity.Account, func(h *history.History) {
+	{"changes out of order", validity.ChangeLog, func(h *history.History) {
 		h.Changes[8], h.Changes[9] = h.Changes[9], h.Changes[8]
 	}},
 	{"passes of no files", validity.Passes, func(h *history.History) {
@@ -207,7 +207,7 @@ var planted = []plant{
 	{"no hash of one member", validity.Hashes, func(h *history.History) {
 		edit(h, history.Hash, func(n int, _ *history.Event) bool { return n != 1 })
 	}},
-	{"compacted before the first pause was over", validity.Upkeep, func(h *history.History) {
+	{"compacted before the first pause was over", validity.Maintenance, func(h *history.History) {
 		h.Events = append(h.Events, history.Event{Kind: history.Compacted, Subject: "n1", At: h.Events[0].At, Data: map[string]float64{"revision": 7}})
 	}},
 	{"a stream that was never opened", validity.Watches, func(h *history.History) {

@@ -163,7 +163,7 @@ func judgeFourWays(t *testing.T, dir *results.Dir) map[string]check.Verdict {
 		t.Fatal(err)
 	}
 	live := check.Unknown
-	if followed(s.p) {
+	if canJudgeLive(s.p) {
 		l := check.NewLive(skimmed.Recording, time.Second) // a short window, as the records are short
 		if slices.ContainsFunc(s.honest.Ops, func(o history.Op) bool { return l.Take(&o) != nil }) {
 			live = check.Invalid

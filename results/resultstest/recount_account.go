@@ -12,8 +12,8 @@ func (c *recount) isLocalRead(o *history.Op) bool {
 	return o.Serializable || (c.info.LocalReads && o.Kind == history.Read)
 }
 
-// allowed recounts late writes and stale serializable reads, by comparing pairs of operations.
-func (c *recount) allowed(f results.Findings) {
+// countAllowedAnomalies recounts late writes and stale serializable reads, by comparing pairs of operations.
+func (c *recount) countAllowedAnomalies(f results.Findings) {
 	if slices.ContainsFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
 		return
 	}
@@ -71,7 +71,7 @@ func (c *recount) allowed(f results.Findings) {
 	c.same("late writes", said, late)
 	if f.Serializable != nil {
 		c.same("stale serializable reads", f.Serializable.N, stale)
-		c.about("the oldest write that a serializable read missed", f.Serializable.Oldest, millis(oldest))
+		c.checkRoundedSum("the oldest write that a serializable read missed", f.Serializable.Oldest, millis(oldest))
 	} else if f.Stale == nil || f.Stale.N == 0 {
 		c.same("stale serializable reads", 0, stale)
 	}

@@ -21,7 +21,7 @@ func (c *recount) findHeldUp() map[*history.Op]bool {
 			if kind == "writes" || !c.info.LocalReads {
 				outages = append(outages, c.certain(c.servedTo(host))...)
 			}
-			downAtEnd[key] = slices.ContainsFunc(outages, c.unended)
+			downAtEnd[key] = slices.ContainsFunc(outages, c.lastsToTheEnd)
 		}
 		return downAtEnd[key]
 	}
@@ -38,7 +38,7 @@ func (c *recount) findHeldUp() map[*history.Op]bool {
 
 // answers recounts the unanswered operations, and the quantiles in which they count as infinitely slow.
 func (c *recount) answers() {
-	a, rated := c.s.Answers, c.rated()
+	a, rated := c.s.Answers, c.opsForRates()
 	c.worstNode(rated)
 	for name, got := range map[string]*results.AnswerStats{
 		"all": a.All, "before": a.Before, "during": a.During, "after": a.After, "reads": a.Reads, "writes": a.Writes,
@@ -48,7 +48,7 @@ func (c *recount) answers() {
 		for _, o := range rated {
 			switch {
 			case !inPart(o):
-			case replied(o) && !c.heldUp[o]:
+			case wasAnswered(o) && !c.heldUp[o]:
 				ms = append(ms, millis(o.Return-o.Due))
 			default:
 				ms = append(ms, math.Inf(1))
@@ -79,7 +79,7 @@ func (c *recount) answers() {
 func (c *recount) worstNode(rated []*history.Op) {
 	var nodes []string
 	for _, o := range rated {
-		if !replied(o) || c.heldUp[o] {
+		if !wasAnswered(o) || c.heldUp[o] {
 			nodes = append(nodes, o.Via)
 		}
 	}

@@ -63,22 +63,22 @@ func (c *recount) findPassedOn() map[*history.Op]bool {
 	}
 	for i := range c.h.Ops {
 		k := &c.h.Ops[i]
-		if k.Verb != history.KeepAlive || !replied(k) {
+		if k.Verb != history.KeepAlive || !wasAnswered(k) {
 			continue
 		}
 		before, after := time.Duration(-1), never
 		for _, o := range others[k.Via] {
-			if replied(o) && o.Return <= k.Return {
+			if wasAnswered(o) && o.Return <= k.Return {
 				before = max(before, o.Return)
-			} else if replied(o) {
+			} else if wasAnswered(o) {
 				after = min(after, o.Return)
 			}
 		}
 		failed, lost, hadBegun, goesOn := 0, false, false, false
 		for _, o := range others[k.Via] {
-			if before <= o.Due && o.Due < after && (!replied(o) || o.Return-o.Due >= time.Second/2) {
+			if before <= o.Due && o.Due < after && (!wasAnswered(o) || o.Return-o.Due >= time.Second/2) {
 				failed++
-				lost = lost || !replied(o)
+				lost = lost || !wasAnswered(o)
 				hadBegun = hadBegun || o.Due < k.Return
 				goesOn = goesOn || o.Return > k.Return
 			}

@@ -55,7 +55,7 @@ func sloSteps(marks []sloMark, from, to time.Duration) (steps []sloStep) {
 
 // sloMarks returns the sorted marks of the operations before the fault, and those of the others.
 func (c *recount) sloMarks() (before, since []sloMark) {
-	for _, o := range c.rated() {
+	for _, o := range c.opsForRates() {
 		if c.phase(o) == 0 {
 			before = append(before, sloMark{o.Due, c.isWithinSLO(o)})
 		} else {

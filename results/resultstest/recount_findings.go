@@ -24,10 +24,10 @@ func (c *recount) findings() {
 	}
 	c.stoppedMembers(f)
 	c.lateMember()
-	c.allowed(f)
+	c.countAllowedAnomalies(f)
 	for _, d := range f.Outages {
-		c.unasked(d)
-		c.unsent(d)
+		c.checkTimeWithoutOps(d)
+		c.checkTimeWithoutWrites(d)
 		c.oneCause(d)
 	}
 	if f.Stale != nil {
@@ -38,10 +38,10 @@ func (c *recount) findings() {
 				c.wrong = append(c.wrong, "no stale read went through "+f.Stale.Member)
 			}
 		}
-		c.forgotten(f)
+		c.countForgottenKeys(f)
 	}
 	if f.Lost != nil && f.Lost.Allowed != results.QuorumLost {
-		c.same("lost writes", f.Lost.N, c.lost())
+		c.same("lost writes", f.Lost.N, c.countLostWrites())
 	}
 	if f.Lost != nil {
 		c.same("lost revocations", f.Lost.Revocations, c.lostRevocations())
@@ -50,7 +50,7 @@ func (c *recount) findings() {
 		c.acknowledgedBy(*f.Lost)
 	}
 	if f.Lost != nil && !f.Lost.Partly {
-		c.same("the writes that were followed", f.Lost.Of, c.written())
+		c.same("the writes that were followed", f.Lost.Of, c.countKeyWrites())
 	}
 	if f.Changes != nil {
 		c.same("leader changes", *f.Changes, c.s.Leaders.Changes)
@@ -78,7 +78,7 @@ func (c *recount) lockWait() {
 			waits[len(waits)-1] -= o.Paused
 		}
 	}
-	c.about("the longest wait for a lock", c.s.Outages.LockWait, millis(slices.Max(waits)))
+	c.checkRoundedSum("the longest wait for a lock", c.s.Outages.LockWait, millis(slices.Max(waits)))
 }
 
 // withWaits recounts the outages of a record in which nobody is said to have waited for a lock.
@@ -102,8 +102,8 @@ func (c *recount) withWaits(said []results.Downtime) {
 	}
 }
 
-// forgotten recounts the reads for which members found nothing of keys that they had held.
-func (c *recount) forgotten(f results.Findings) {
+// countForgottenKeys recounts the reads for which members found nothing of keys that they had held.
+func (c *recount) countForgottenKeys(f results.Findings) {
 	if f.Stale.N == 0 || !c.info.LocalReads {
 		return
 	}
@@ -136,17 +136,17 @@ func (c *recount) afterLoad(said *results.LoadEnd) {
 	}
 	answers := []time.Duration{c.start, never}
 	for _, o := range c.load {
-		if replied(o) && !c.isLocalRead(o) {
+		if wasAnswered(o) && !c.isLocalRead(o) {
 			answers = append(answers, o.Return)
 		}
 	}
 	slices.Sort(answers)
 	next, _ := slices.BinarySearch(answers, c.end)
 	if said.Silent > 0 {
-		c.about("the silence at the end", said.Silent, millis(c.end-answers[next-1]))
+		c.checkRoundedSum("the silence at the end", said.Silent, millis(c.end-answers[next-1]))
 	}
 	if said.Answered > 0 {
-		c.about("the first answer after the load", 1e3*said.Answered, 1e3*c.seconds(answers[next]))
+		c.checkRoundedSum("the first answer after the load", 1e3*said.Answered, 1e3*c.seconds(answers[next]))
 	}
 	for _, m := range said.Back {
 		first := time.Duration(never)
@@ -154,20 +154,20 @@ func (c *recount) afterLoad(said *results.LoadEnd) {
 			o := &c.h.Ops[i]
 			kind := m.Kind == "" || (m.Kind == "reads") == (servedAs(o) == history.Read)
 			showsNode := o.Via == m.Member && o.Verb != history.KeepAlive && (o.Stage == history.Load || !c.info.Fronted)
-			if counts(o) && replied(o) && kind && showsNode && o.Return >= c.end {
+			if counts(o) && wasAnswered(o) && kind && showsNode && o.Return >= c.end {
 				first = min(first, o.Return)
 			}
 		}
 		if first == never {
 			first = c.start // which is 0 s
 		}
-		c.about("the first answer of "+m.Member+" after the load", 1e3*m.At, 1e3*c.seconds(first))
+		c.checkRoundedSum("the first answer of "+m.Member+" after the load", 1e3*m.At, 1e3*c.seconds(first))
 	}
 	settled := 0.0
 	if i := slices.IndexFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Settled }); i >= 0 && c.h.Events[i].At > c.end {
 		settled = c.seconds(c.h.Events[i].At)
 	}
-	c.about("when the cluster settled", 1e3*said.Settled, 1e3*settled)
+	c.checkRoundedSum("when the cluster settled", 1e3*said.Settled, 1e3*settled)
 }
 
 // oneCause wants an outage of all operations to have the same cause in the findings as among the numbers.
@@ -179,8 +179,8 @@ func (c *recount) oneCause(d results.Downtime) {
 	}
 }
 
-// unasked wants so long a time in a member's outage, in which nothing was sent through it.
-func (c *recount) unasked(d results.Downtime) {
+// checkTimeWithoutOps wants so long a time in a member's outage, in which nothing was sent through it.
+func (c *recount) checkTimeWithoutOps(d results.Downtime) {
 	if d.Unasked == 0 {
 		return
 	}
@@ -188,7 +188,7 @@ func (c *recount) unasked(d results.Downtime) {
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
 		kind := o.Kind == history.Write || !c.s.Outages.LocalReads
-		asks := o.Via == d.Of || o.Via == "" && !replied(o) && o.Stage == history.Load
+		asks := o.Via == d.Of || o.Via == "" && !wasAnswered(o) && o.Stage == history.Load
 		if at := c.seconds(turn(o)); counts(o) && !c.missesNode(o) && kind && asks && d.From < at && at < d.To() {
 			times = append(times, at)
 		}
@@ -202,8 +202,8 @@ func (c *recount) unasked(d results.Downtime) {
 	c.wrong = append(c.wrong, fmt.Sprintf("%s was asked more often than every %v ms from %v s on", d.Of, d.Unasked, d.From))
 }
 
-// unsent wants so long a time in the outage, from its beginning or from a write, in which no write went to its member.
-func (c *recount) unsent(d results.Downtime) {
+// checkTimeWithoutWrites wants so long a time in the outage, from its beginning or from a write, in which no write went to its member.
+func (c *recount) checkTimeWithoutWrites(d results.Downtime) {
 	if d.Unsent == 0 {
 		return
 	}
@@ -222,8 +222,8 @@ func (c *recount) unsent(d results.Downtime) {
 	c.same(fmt.Sprintf("no write went to %s for %v ms from %v s on", d.Of, d.Unsent, d.From), true, found)
 }
 
-// written counts the acknowledged writes of keys: a transaction is one if the store gave it a revision.
-func (c *recount) written() (n int) {
+// countKeyWrites counts the acknowledged writes of keys: a transaction is one if the store gave it a revision.
+func (c *recount) countKeyWrites() (n int) {
 	for i := range c.h.Ops {
 		o := &c.h.Ops[i]
 		acked := o.Kind == history.Write && o.Outcome == history.OK && o.Stage != history.Probing
@@ -243,7 +243,7 @@ func (c *recount) away(f results.Findings) {
 		reads := func(o *history.Op) bool { return servedAs(o) == history.Read }
 		writes := func(o *history.Op) bool { return !reads(o) }
 		for kind, of := range map[string]func(*history.Op) bool{"": c.served, " reads": reads, " writes": writes} {
-			all, _ := c.felt(func(o *history.Op) bool { return mine(o) && of(o) })
+			all, _ := c.findGaps(func(o *history.Op) bool { return mine(o) && of(o) })
 			for _, a := range all {
 				if a.outage && a.length() > worst.length() {
 					who, worst = name+kind, a
@@ -252,7 +252,7 @@ func (c *recount) away(f results.Findings) {
 		}
 	}
 	named := 0.0
-	if d := f.Away(); d != nil {
+	if d := f.LongestOutage(); d != nil {
 		named = d.Length
 	}
 	switch {
@@ -262,7 +262,7 @@ func (c *recount) away(f results.Findings) {
 		c.wrong = append(c.wrong, fmt.Sprintf("the longest outage is %v ms, recounted %v", named, worst.length()))
 	}
 	from, to := c.longestGap(c.served)
-	_, floor := c.felt(c.served)
+	_, floor := c.findGaps(c.served)
 	if f.Gap != nil && f.Gap.Unclear == "" && to == c.end && 3*(to-from) >= floor {
 		c.wrong = append(c.wrong, fmt.Sprintf("nobody was served in the last %v of the load, and that is said to be no outage", to-from))
 	}
@@ -304,7 +304,7 @@ func (c *recount) stoppedMembers(f results.Findings) {
 func (c *recount) failing(d results.Downtime) float64 {
 	first, from := d.To(), d.From-1e-6
 	for i := range c.h.Ops { // d.From is rounded, and an operation may be due less than that before the answer
-		if o := &c.h.Ops[i]; replied(o) && o.Via == d.Of && c.seconds(o.Return) <= d.From+1e-6 {
+		if o := &c.h.Ops[i]; wasAnswered(o) && o.Via == d.Of && c.seconds(o.Return) <= d.From+1e-6 {
 			from = max(from, c.seconds(o.Return))
 		}
 	}
@@ -367,14 +367,14 @@ func (c *recount) evidence(d results.Downtime) {
 				return o.Stage == history.Probing && o.Via == m && then && o.Outcome != history.OK
 			}))
 		}
-		c.about("the prober's first answer", 1e3*p.From, 1e3*first)
+		c.checkRoundedSum("the prober's first answer", 1e3*p.From, 1e3*first)
 	}
 	if at := d.Unwritten; at != nil {
 		due, acknowledged := false, false
 		for _, o := range c.load {
 			if end := c.seconds(o.Return); servedAs(o) == history.Write {
 				due = due || math.Abs(c.seconds(o.Due)-at[0]) < 1e-5
-				acknowledged = acknowledged || replied(o) && at[0] < end && end < at[1]-1e-5
+				acknowledged = acknowledged || wasAnswered(o) && at[0] < end && end < at[1]-1e-5
 			}
 		}
 		c.same(fmt.Sprintf("writes are due and not acknowledged from %v s on", at[0]), true, due && !acknowledged)

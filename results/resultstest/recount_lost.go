@@ -10,13 +10,13 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-// lost counts acknowledged writes that the store lost: by its own account or, where it keeps none, by the final
+// countLostWrites counts acknowledged writes that the store lost: by its own account or, where it keeps none, by the final
 // reads.
-func (c *recount) lost() int {
+func (c *recount) countLostWrites() int {
 	if len(c.h.Changes) == 0 {
-		return c.acked(c.outlived)
+		return c.countAckedWrites(c.lacksFinalValue)
 	}
-	return c.unaccounted()
+	return c.countUnloggedWrites()
 }
 
 // lostRevocations counts the revocations that were acknowledged before a cluster was made again from an older revision.
@@ -37,9 +37,9 @@ func (c *recount) lostRevocations() int {
 // does not have.
 func (c *recount) acknowledgedBy(l results.LostWrites) {
 	for _, key := range l.Keys {
-		c.same("a lost write of "+key+" is where and when it is said to be", true, c.acked(func(o *history.Op) bool {
+		c.same("a lost write of "+key+" is where and when it is said to be", true, c.countAckedWrites(func(o *history.Op) bool {
 			then := l.At[0]-1e-6 <= c.seconds(o.Return) && c.seconds(o.Return) <= l.At[1]+1e-6
-			return o.Key == key && then && slices.Contains(l.By, o.Member) && (len(c.h.Changes) > 0 || c.outlived(o))
+			return o.Key == key && then && slices.Contains(l.By, o.Member) && (len(c.h.Changes) > 0 || c.lacksFinalValue(o))
 		}) > 0)
 	}
 }
@@ -91,8 +91,8 @@ func (c *recount) staleReads() (n, early int, by map[string]bool) {
 	return n, early, by
 }
 
-// acked counts the acknowledged writes of all stages but probes that fit.
-func (c *recount) acked(fits func(*history.Op) bool) (n int) {
+// countAckedWrites counts the acknowledged writes of all stages but probes that fit.
+func (c *recount) countAckedWrites(fits func(*history.Op) bool) (n int) {
 	for i := range c.h.Ops {
 		if o := &c.h.Ops[i]; acknowledgedWrite(o) && o.Stage != history.Probing && fits(o) {
 			n++
@@ -112,9 +112,9 @@ func (c *recount) lastAnswers(key string) map[string]string {
 	return by
 }
 
-// outlived reports whether a member has nothing in the end that no deletion explains, or what had been written before
+// lacksFinalValue reports whether a member has nothing in the end that no deletion explains, or what had been written before
 // the write was called.
-func (c *recount) outlived(w *history.Op) bool {
+func (c *recount) lacksFinalValue(w *history.Op) bool {
 	for _, value := range c.lastAnswers(w.Key) {
 		deletes := func(o history.Op) bool {
 			return o.Key == w.Key && o.Delete && (o.Outcome == history.Unknown || o.Outcome == history.OK && o.Return >= w.Call)

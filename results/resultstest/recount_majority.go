@@ -13,7 +13,7 @@ func (c *recount) noLeader(from, to time.Duration) (ms float64) {
 	for _, e := range c.h.Events {
 		switch {
 		case e.Kind != history.Leads || c.info.Leaderless && !c.info.LocalReads:
-		case e.Subject == "" || !c.info.Leaderless && c.deposed(e):
+		case e.Subject == "" || !c.info.Leaderless && c.isDeposed(e):
 			since = min(since, e.At)
 		default:
 			ms, since = ms+millis(max(0, min(e.At, to)-max(since, from))), to
@@ -149,8 +149,8 @@ func hasMajority(some, members, clients []string, past []history.Event) bool {
 	})
 }
 
-// unfelt returns for how many milliseconds between the outages of all clients there was no leader or no majority.
-func (c *recount) unfelt() (ms float64) {
+// leaderlessMillis returns for how many milliseconds between the outages of all clients there was no leader or no majority.
+func (c *recount) leaderlessMillis() (ms float64) {
 	from := c.start
 	for _, a := range append(c.certain(c.served), away{from: c.end}) {
 		ms, from = ms+together(c.unable(from, a.from)), a.to

@@ -19,7 +19,7 @@ func (c *recount) circumstances(f results.Findings) {
 		for _, at := range f.Unfelt {
 			none += 1e3 * (at[1] - at[0])
 		}
-		c.about("the time without a leader or a majority outside the outages", none, c.unfelt())
+		c.checkRoundedSum("the time without a leader or a majority outside the outages", none, c.leaderlessMillis())
 	}
 	for _, g := range f.Short {
 		c.short(g)
@@ -30,15 +30,15 @@ func (c *recount) circumstances(f results.Findings) {
 		from, to := c.start+time.Duration(1e9*d.From), c.start+time.Duration(1e9*d.To())
 		if d.Scope == results.OfMember {
 			what := fmt.Sprintf("the time in which %s could not serve from %v s on", d.Of, d.From)
-			c.about(what, d.Unable, together(c.lacking(from, to, d.Of)))
+			c.checkRoundedSum(what, d.Unable, together(c.lacking(from, to, d.Of)))
 			c.wholly(f, d)
 			continue
 		}
 		if len(d.Others) > 0 && !c.s.Outages.LocalReads {
-			c.about(fmt.Sprintf("the time without a majority from %v s on", d.From), d.NoMajority, c.noMajority(from, to))
+			c.checkRoundedSum(fmt.Sprintf("the time without a majority from %v s on", d.From), d.NoMajority, c.noMajority(from, to))
 		}
 		if d.NoLeader > 0 {
-			c.about(fmt.Sprintf("the time without a leader from %v s on", d.From), d.NoLeader, c.noLeader(from, to))
+			c.checkRoundedSum(fmt.Sprintf("the time without a leader from %v s on", d.From), d.NoLeader, c.noLeader(from, to))
 		}
 		its := func(o *history.Op) bool { return c.isOf(o, d) }
 		before := from - time.Duration(1e6*d.Unseen)
@@ -49,7 +49,7 @@ func (c *recount) circumstances(f results.Findings) {
 			answered := 0.0
 			for _, a := range c.certain(its) {
 				if math.Abs(c.seconds(a.from)-d.From) < 1e-5 {
-					answered, _ = c.shared(a.from, a.to, its)
+					answered, _ = c.countAnswered(a.from, a.to, its)
 				}
 			}
 			c.is(fmt.Sprintf("the share that was answered from %v s on", d.From), d.Answered, answered)
@@ -90,7 +90,7 @@ func (c *recount) stillServed(f results.Findings) {
 	c.same("the outages of the "+f.Served+" that were still served", 0, len(c.certain(its)))
 	d := f.Outages[slices.IndexFunc(f.Outages, func(d results.Downtime) bool { return d.Scope == results.OfAll })]
 	c.same(f.Served+" were answered in the outage", true, slices.ContainsFunc(c.load, func(o *history.Op) bool {
-		return its(o) && replied(o) && d.From <= c.seconds(o.Due) && c.seconds(o.Return) < d.To()
+		return its(o) && wasAnswered(o) && d.From <= c.seconds(o.Due) && c.seconds(o.Return) < d.To()
 	}))
 }
 
@@ -132,31 +132,31 @@ func (c *recount) sentTo(d results.Downtime, from, to time.Duration) {
 // short wants a gap that is no outage at that time, and counts its operations.
 func (c *recount) short(g results.SlowGap) {
 	its := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Kind: g.Kind}) }
-	all, _ := c.felt(its)
+	all, _ := c.findGaps(its)
 	i := slices.IndexFunc(all, func(a away) bool { return !a.outage && math.Abs(c.seconds(a.from)-g.At[0]) < 1e-5 })
 	if c.same(fmt.Sprintf("the gap from %v s on is no outage", g.At[0]), true, i >= 0); i < 0 {
 		return
 	}
-	answered, lost := c.shared(all[i].from, all[i].to, its)
+	answered, lost := c.countAnswered(all[i].from, all[i].to, its)
 	c.is("the end of that gap", g.At[1], c.seconds(all[i].to))
 	c.is("the share that was answered in that gap", g.Answered, answered)
 	c.is("the share that was lost in that gap", g.Lost, lost)
 }
 
-// shared returns how many of the operations were answered in the time, and how many that were due in it never were, as
+// countAnswered returns how many of the operations were answered in the time, and how many that were due in it never were, as
 // shares of those that were due.
-func (c *recount) shared(from, to time.Duration, its func(*history.Op) bool) (answered, lost float64) {
+func (c *recount) countAnswered(from, to time.Duration, its func(*history.Op) bool) (answered, lost float64) {
 	due := 0.0
 	for _, o := range c.load {
 		if !its(o) || !counts(o) || c.misrouted[o] {
 			continue
 		}
 		if o = asFelt(o); from <= turn(o) && turn(o) < to {
-			if due++; !replied(o) {
+			if due++; !wasAnswered(o) {
 				lost++
 			}
 		}
-		if replied(o) && from < o.Return && o.Return < to {
+		if wasAnswered(o) && from < o.Return && o.Return < to {
 			answered++
 		}
 	}
@@ -173,7 +173,7 @@ func (c *recount) total(f results.Findings, d results.Downtime) {
 	}
 	all := c.certain(func(o *history.Op) bool { return c.isOf(o, d) })
 	c.same(fmt.Sprintf("the number of outages of %s %s %s", d.Scope, d.Of, d.Kind), n, len(all))
-	c.about(fmt.Sprintf("all outages of %s %s %s", d.Scope, d.Of, d.Kind), ms, together(all))
+	c.checkRoundedSum(fmt.Sprintf("all outages of %s %s %s", d.Scope, d.Of, d.Kind), ms, together(all))
 }
 
 func (c *recount) isOf(o *history.Op, d results.Downtime) bool {
@@ -202,8 +202,8 @@ func (c *recount) pauses(from, to time.Duration, member bool, wanted func(*histo
 	return total
 }
 
-// about is for sums of rounded milliseconds.
-func (c *recount) about(what string, got, want float64) {
+// checkRoundedSum is for sums of rounded milliseconds.
+func (c *recount) checkRoundedSum(what string, got, want float64) {
 	if got < want-0.1 || got > want+0.1 {
 		c.is(what, got, want)
 	}
@@ -211,6 +211,6 @@ func (c *recount) about(what string, got, want float64) {
 
 // certain returns the outages of the operations.
 func (c *recount) certain(wanted func(*history.Op) bool) []away {
-	all, _ := c.felt(wanted)
+	all, _ := c.findGaps(wanted)
 	return slices.DeleteFunc(all, func(a away) bool { return !a.outage })
 }

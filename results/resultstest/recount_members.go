@@ -7,14 +7,14 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// unanswered is felt for operations through a member.
-func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration) {
+// findMemberGaps is felt for operations through a member.
+func (c *recount) findMemberGaps(ops []*history.Op) (all []away, floor time.Duration) {
 	m := &questioned{ops: ops, sick: c.sick(ops[0].Via)}
 	m.explained = func(a away) time.Duration { return c.explainedSilence(a, ops[0].Via) }
 	mine := map[*history.Op]bool{}
 	for _, o := range ops {
 		mine[o] = true
-		if replied(o) {
+		if wasAnswered(o) {
 			m.answers = append(m.answers, o.Return)
 		}
 	}
@@ -24,10 +24,10 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 			continue
 		}
 		sent := o.Kind == history.Read || o.Outcome == history.Unknown
-		if o.Via == "" && sent && !replied(o) && counts(o) {
+		if o.Via == "" && sent && !wasAnswered(o) && counts(o) {
 			m.nameless = append(m.nameless, turn(o))
 		}
-		if o.Via == ops[0].Via && !mine[o] && counts(o) && replied(o) {
+		if o.Via == ops[0].Via && !mine[o] && counts(o) && wasAnswered(o) {
 			m.others = append(m.others, o.Return)
 		}
 	}
@@ -56,7 +56,7 @@ func (c *recount) unanswered(ops []*history.Op) (all []away, floor time.Duration
 	if n := m.due(first, c.calm()); n >= 20 {
 		m.ten = 10 * (c.calm() - first) / time.Duration(n)
 	}
-	return m.between(c.connected(first, asked), c.end, floor), floor
+	return m.between(c.countingStart(first, asked), c.end, floor), floor
 }
 
 // sick returns when the member did not answer when asked for its status.
@@ -121,7 +121,7 @@ func (m *questioned) between(from, to, floor time.Duration) (all []away) {
 
 // inVain reports whether the operation shows that its member failed.
 func inVain(o *history.Op) bool {
-	return !replied(o) || o.Return-turn(o) >= 500*time.Millisecond && o.Lock == ""
+	return !wasAnswered(o) || o.Return-turn(o) >= 500*time.Millisecond && o.Lock == ""
 }
 
 // silentIn reports whether the time without a status counts for that between two answers.
@@ -181,7 +181,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 		a.later = late
 	}
 	sick = slices.ContainsFunc(m.sick, func(s away) bool { return silentIn(s, *a) })
-	isLost := func(o *history.Op) bool { return !replied(o) }
+	isLost := func(o *history.Op) bool { return !wasAnswered(o) }
 	if floor > 0 && a.length() >= floor &&
 		(sick || slices.ContainsFunc(due, isLost) || a.length() >= m.explained(*a)) {
 		a.outage = failed >= 5 || failed >= 3 && a.length() >= m.ten || sick

@@ -28,7 +28,7 @@ func (c *recount) hitMinority(a away, wanted func(*history.Op) bool) bool {
 	failed := map[string]bool{}   // by client
 	triedAny := map[string]bool{} // by client
 	for _, o := range ops {
-		if during(o) && wanted(o) && (!replied(o) || o.Return-turn(o) >= patience) {
+		if during(o) && wanted(o) && (!wasAnswered(o) || o.Return-turn(o) >= patience) {
 			failed[o.Client] = true
 		}
 		if during(o) && !namesMember(o) {
@@ -63,7 +63,7 @@ func (c *recount) hitMinority(a away, wanted func(*history.Op) bool) bool {
 }
 
 func (c *recount) mayHaveBeenDown(member string, kind history.Kind, in away) bool {
-	all, _ := c.asClientsSaw().felt(func(o *history.Op) bool { return o.Via == member && servedAs(o) == kind })
+	all, _ := c.asClientsSaw().findGaps(func(o *history.Op) bool { return o.Via == member && servedAs(o) == kind })
 	return slices.ContainsFunc(all, func(a away) bool {
 		return (a.outage || a.possibly) && a.from < in.to && in.from < a.to
 	})

@@ -28,9 +28,9 @@ func acknowledgedWrite(o *history.Op) bool {
 	return o.Kind == history.Write && o.Outcome == history.OK
 }
 
-// unaccounted counts acknowledged writes of which the store's own account has nothing: by their value or, where they
+// countUnloggedWrites counts acknowledged writes of which the store's own account has nothing: by their value or, where they
 // have none or several, by their revision.
-func (c *recount) unaccounted() (n int) {
+func (c *recount) countUnloggedWrites() (n int) {
 	there, at := map[string]bool{}, map[int64]bool{0: true} // what changed nothing is at revision 0
 	for _, x := range c.h.Changes {
 		there[x.Key+" "+x.Value], at[x.Revision] = true, true

@@ -29,8 +29,8 @@ type step struct {
 	by int
 }
 
-// felt finds all such times of the wanted operations, and how long one must be to be an outage.
-func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Duration) {
+// findGaps finds all such times of the wanted operations, and how long one must be to be an outage.
+func (c *recount) findGaps(wanted func(*history.Op) bool) (all []away, floor time.Duration) {
 	var load, member []*history.Op
 	var anywhere history.Op // the operation, as if sent through no member
 	for i := range c.h.Ops {
@@ -49,11 +49,11 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 		}
 	}
 	if len(member) > 0 {
-		return c.unanswered(member)
+		return c.findMemberGaps(member)
 	}
 	clients := c.clientsOf(wanted)
 	cuts := c.servedAnswers(clients)
-	all, floor = c.underserved(load, cuts)
+	all, floor = c.findPartGaps(load, cuts)
 	someWereServed := func(a away) bool { return c.hitMinority(a, wanted) || c.sparedSome(a, clients) }
 	for i, a := range all {
 		all[i].outage = a.outage && !someWereServed(a)
@@ -68,14 +68,14 @@ func (c *recount) felt(wanted func(*history.Op) bool) (all []away, floor time.Du
 	}), floor
 }
 
-// replied reports whether the store carried the operation out, or said that its lease is gone.
-func replied(o *history.Op) bool {
+// wasAnswered reports whether the store carried the operation out, or said that its lease is gone.
+func wasAnswered(o *history.Op) bool {
 	return o.Outcome == history.OK || o.Lock == "" && strings.Contains(o.Error, "lease not found")
 }
 
 // counts reports whether the operation says anything of service.
 func counts(o *history.Op) bool {
-	hadTime := replied(o) || o.Waited <= 4*(o.Return-turn(o))
+	hadTime := wasAnswered(o) || o.Waited <= 4*(o.Return-turn(o))
 	return (o.Stage == history.Load || o.Stage == history.Probing) && !o.Serializable && hadTime
 }
 
@@ -94,16 +94,16 @@ func asFelt(o *history.Op) *history.Op {
 // turn returns when it was the store's turn.
 func turn(o *history.Op) time.Duration { return o.Due + o.Waited }
 
-// underserved is felt for a part of the load. It goes by the sum of all steps so far, not by a count that begins again.
+// findPartGaps is felt for a part of the load. It goes by the sum of all steps so far, not by a count that begins again.
 // No time lasts beyond the answers at the instants in cuts.
-func (c *recount) underserved(ops []*history.Op, cuts map[time.Duration]bool) (all []away, floor time.Duration) {
+func (c *recount) findPartGaps(ops []*history.Op, cuts map[time.Duration]bool) (all []away, floor time.Duration) {
 	var steps []step
 	first := c.end
 	for _, o := range ops {
 		if turn(o) < c.end {
 			steps = append(steps, step{turn(o), 1})
 		}
-		if replied(o) && o.Return <= c.end {
+		if wasAnswered(o) && o.Return <= c.end {
 			if steps = append(steps, step{o.Return, -2}); o.Return > c.start {
 				first = min(first, o.Return)
 			}
@@ -116,7 +116,7 @@ func (c *recount) underserved(ops []*history.Op, cuts map[time.Duration]bool) (a
 		steps = steps[1:]
 	}
 	if len(steps) > 0 {
-		for from := c.connected(first, steps[0].at); len(steps) > 0 && steps[0].at < from; {
+		for from := c.countingStart(first, steps[0].at); len(steps) > 0 && steps[0].at < from; {
 			steps = steps[1:]
 		}
 	}
@@ -130,15 +130,15 @@ func (c *recount) underserved(ops []*history.Op, cuts map[time.Duration]bool) (a
 	}
 	for i := range all {
 		if all[i].length() >= floor {
-			c.convict(&all[i], ops)
+			c.isOutage(&all[i], ops)
 		}
 	}
 	return all, floor
 }
 
-// connected returns from when on times count whose first operation is due at the instant: clients may take a second to
+// countingStart returns from when on times count whose first operation is due at the instant: clients may take a second to
 // connect.
-func (c *recount) connected(first, due time.Duration) time.Duration {
+func (c *recount) countingStart(first, due time.Duration) time.Duration {
 	if from := min(first, c.fault()); from < c.end && from-due <= time.Second {
 		return from
 	}
@@ -157,19 +157,19 @@ func (c *recount) fault() time.Duration {
 // calm returns until when it is seen what is usual.
 func (c *recount) calm() time.Duration { return min(c.fault(), c.start+(c.end-c.start)/3) }
 
-// convict says whether a time that is long enough was an outage: enough operations were due, and they were lost or met
+// isOutage says whether a time that is long enough was an outage: enough operations were due, and they were lost or met
 // silence.
-func (c *recount) convict(a *away, ops []*history.Op) {
+func (c *recount) isOutage(a *away, ops []*history.Op) {
 	due, lost := 0, 0
 	answers := []time.Duration{a.from, a.to}
 	for _, o := range ops {
 		if turn(o) >= a.from && turn(o) < a.to {
 			due++
-			if !replied(o) {
+			if !wasAnswered(o) {
 				lost++
 			}
 		}
-		if replied(o) && o.Return > a.from && o.Return < a.to {
+		if wasAnswered(o) && o.Return > a.from && o.Return < a.to {
 			answers = append(answers, o.Return)
 		}
 	}
@@ -256,7 +256,7 @@ func (c *recount) servedTo(part string) func(*history.Op) bool {
 	if !c.info.LocalReads {
 		return mine
 	}
-	if all, _ := c.felt(written); len(all) > 0 {
+	if all, _ := c.findGaps(written); len(all) > 0 {
 		return written
 	}
 	return mine
@@ -274,7 +274,7 @@ func longest(all []away) (a away) {
 
 // longestGap returns the longest such time of the operations, outage or not.
 func (c *recount) longestGap(wanted func(*history.Op) bool) (from, to time.Duration) {
-	all, _ := c.felt(wanted)
+	all, _ := c.findGaps(wanted)
 	if len(all) == 0 { // nothing was asked for
 		return c.start, c.start
 	}
@@ -313,7 +313,7 @@ func (c *recount) outages() {
 }
 
 func (c *recount) gap(what string, g *results.Gap, wanted func(*history.Op) bool) {
-	all, floor := c.felt(wanted)
+	all, floor := c.findGaps(wanted)
 	if g == nil || len(all) == 0 {
 		c.same(what+" was asked for", g != nil && g.Usual != nil, len(all) > 0)
 		return
@@ -351,7 +351,7 @@ func (c *recount) late() {
 	if d == nil || !c.faulty {
 		return
 	}
-	all, floor := c.felt(c.served)
+	all, floor := c.findGaps(c.served)
 	from := c.injectedAt
 	for _, a := range all {
 		if a.outage {
@@ -376,7 +376,7 @@ func (c *recount) late() {
 
 // part returns the longest gap between two instants: what began before since counts from then on.
 func (c *recount) between(since, to time.Duration) (ms float64) {
-	all, _ := c.felt(c.served)
+	all, _ := c.findGaps(c.served)
 	for _, a := range all {
 		if a.to > since && a.from < to {
 			from := a.from

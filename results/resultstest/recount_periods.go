@@ -19,7 +19,7 @@ func (c *recount) periods() {
 	if len(c.injections) < 2 {
 		return
 	}
-	gaps, rated := c.gapsBetweenEntries(), c.rated()
+	gaps, rated := c.gapsBetweenEntries(), c.opsForRates()
 	for _, slice := range append([]results.Slice{{}}, c.s.Slices...) {
 		if slice.Label != "" && slice.Label != results.ByClient {
 			continue

@@ -63,12 +63,12 @@ func answerPattern(ops []*history.Op, from, to time.Duration) string {
 	slices.SortStableFunc(ops, func(a, b *history.Op) int { return cmp.Compare(turn(a), turn(b)) })
 	lostAt := map[time.Duration]bool{}
 	for _, o := range ops {
-		lostAt[turn(o)] = lostAt[turn(o)] || !replied(o)
+		lostAt[turn(o)] = lostAt[turn(o)] || !wasAnswered(o)
 	}
 	var pattern strings.Builder
 	for _, o := range ops {
 		switch {
-		case !replied(o):
+		case !wasAnswered(o):
 			pattern.WriteString("-")
 		case lostAt[turn(o)]:
 			pattern.WriteString(" + ")

@@ -11,7 +11,7 @@ import (
 // from when the injection acted or was healed; where there was none, the longest gap, and its length. It is for runs
 // with one injection.
 func (c *recount) recovered(k *recountedInjection) (a away, took time.Duration, outage bool) {
-	all, floor := c.felt(c.served)
+	all, floor := c.findGaps(c.served)
 	since := func(a away) time.Duration {
 		at, _ := c.cause(k, a, floor)
 		if a.outage && c.inPause(k, a) {
@@ -70,7 +70,7 @@ func (c *recount) cause(k *recountedInjection, a away, floor time.Duration) (at 
 
 // cutShort reports whether the load ended in a wait that may have become an outage of the injection.
 func (c *recount) cutShort(k *recountedInjection, a away) bool {
-	_, floor := c.felt(c.served)
+	_, floor := c.findGaps(c.served)
 	at, _ := c.cause(k, a, floor)
 	return a.open && 3*a.length() >= floor && a.from-at <= floor
 }
@@ -115,7 +115,7 @@ func (c *recount) recoveries() {
 // afterHeal returns how long after the heal service came back. An outage that began more than the length of the
 // shortest one later counts by itself.
 func (c *recount) afterHeal(a away, k *recountedInjection) time.Duration {
-	if _, floor := c.felt(c.served); a.from-k.healed > floor {
+	if _, floor := c.findGaps(c.served); a.from-k.healed > floor {
 		return a.length()
 	}
 	return a.to - k.healed

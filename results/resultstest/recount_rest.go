@@ -41,7 +41,7 @@ func (c *recount) usual() (ms []float64) {
 
 // outagesBeforeFault returns the outages that began before the first fault.
 func (c *recount) outagesBeforeFault() (all []away) {
-	found, floor := c.felt(c.served)
+	found, floor := c.findGaps(c.served)
 	for _, a := range found {
 		if a.outage && (!c.faulty || a.from < c.injectedAt-floor/2) {
 			all = append(all, a)
@@ -62,7 +62,7 @@ func (c *recount) leaderChanges(from, to time.Duration) (n int) {
 		if e.Kind == history.Salvaged { // no term is that of before
 			last.term = math.MaxUint64
 		}
-		if e.Kind != history.Leads || c.info.Leaderless || c.deposed(e) {
+		if e.Kind != history.Leads || c.info.Leaderless || c.isDeposed(e) {
 			continue
 		}
 		now := reign{e.Subject, e.Term()}
@@ -129,8 +129,8 @@ func (c *recount) rates() {
 	}
 }
 
-// deposed reports whether a later term of the same cluster had a leader before the claim to lead.
-func (c *recount) deposed(claim history.Event) bool {
+// isDeposed reports whether a later term of the same cluster had a leader before the claim to lead.
+func (c *recount) isDeposed(claim history.Event) bool {
 	for _, e := range slices.Backward(c.h.Events) {
 		switch {
 		case e.At > claim.At:

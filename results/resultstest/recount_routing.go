@@ -66,7 +66,7 @@ func (c *recount) failingTimes() map[memberKind][]away {
 	for _, o := range c.load {
 		key := memberKind{o.Via, servedAs(o)}
 		if _, known := failing[key]; !known && soleMember(o) != "" {
-			all, _ := c.felt(func(x *history.Op) bool { return x.Via == key.member && servedAs(x) == key.kind })
+			all, _ := c.findGaps(func(x *history.Op) bool { return x.Via == key.member && servedAs(x) == key.kind })
 			failing[key] = slices.DeleteFunc(all, func(a away) bool { return !a.outage && !a.possibly })
 		}
 	}
@@ -103,7 +103,7 @@ func (r clientRoutes) waitedAt(i int) string {
 		return member
 	}
 	overtaken := slices.ContainsFunc(r.ops[i+1:], func(x *history.Op) bool {
-		return isRead(x) && soleMember(x) == o.Via && replied(x) && o.Return-x.Return >= time.Second/2
+		return isRead(x) && soleMember(x) == o.Via && wasAnswered(x) && o.Return-x.Return >= time.Second/2
 	})
 	since := never
 	for _, m := range r.everyMember {
@@ -142,7 +142,7 @@ func (r clientRoutes) isMisrouted(o *history.Op) bool {
 func (r clientRoutes) answersNeighbours(ops []*history.Op, i int, member string, reach int) bool {
 	fastest := never
 	for _, o := range ops {
-		if r.via[o] == member && replied(o) {
+		if r.via[o] == member && wasAnswered(o) {
 			fastest = min(fastest, o.Return-turn(o))
 		}
 	}
@@ -155,7 +155,7 @@ func (r clientRoutes) answersNeighbours(ops []*history.Op, i int, member string,
 				break
 			}
 			if o := ops[j]; r.via[o] == member {
-				if replied(o) && o.Return-turn(o) < fastest+time.Second/2 {
+				if wasAnswered(o) && o.Return-turn(o) < fastest+time.Second/2 {
 					answered++
 				}
 				break

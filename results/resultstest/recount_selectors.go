@@ -100,7 +100,7 @@ func (c *recount) stretchesOf(part, kind string) []away {
 	if kind != "" {
 		wanted = func(o *history.Op) bool { return servedAs(o).String() == kind && (part == "" || c.belongs(o, part)) }
 	}
-	all, floor := c.felt(wanted)
+	all, floor := c.findGaps(wanted)
 	for i := range all {
 		all[i].floor = floor
 	}

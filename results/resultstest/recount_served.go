@@ -40,7 +40,7 @@ func (c *recount) clientsOf(wanted func(*history.Op) bool) (all []*groupClient) 
 		}
 		if felt := asFelt(o); wanted(o) {
 			g.ops, g.asked = append(g.ops, felt), g.asked || !c.misrouted[o]
-			if !c.misrouted[o] && (!replied(o) || felt.Return-turn(felt) >= time.Second/2) {
+			if !c.misrouted[o] && (!wasAnswered(o) || felt.Return-turn(felt) >= time.Second/2) {
 				g.failed = append(g.failed, felt)
 			}
 		}
@@ -82,7 +82,7 @@ func (c *recount) outagesOf(p partOfKind) []away {
 		if !p.isKind {
 			wanted = c.servedTo(p.name)
 		}
-		all, _ := c.felt(wanted)
+		all, _ := c.findGaps(wanted)
 		c.ownOutages[p] = slices.DeleteFunc(all, func(a away) bool { return !a.outage })
 	}
 	return c.ownOutages[p]
@@ -92,7 +92,7 @@ func (c *recount) outagesOf(p partOfKind) []away {
 func (c *recount) failuresIn(g *groupClient, a away) (n int) {
 	for _, o := range g.failed {
 		if a.from <= turn(o) && turn(o) < a.to &&
-			(!replied(o) || o.Return-turn(o) >= c.explainedSilence(a, c.info.NodesIn(c.h)...)) {
+			(!wasAnswered(o) || o.Return-turn(o) >= c.explainedSilence(a, c.info.NodesIn(c.h)...)) {
 			n++
 		}
 	}
@@ -115,7 +115,7 @@ func (c *recount) servedAnswers(clients []*groupClient) map[time.Duration]bool {
 	answers := map[time.Duration]bool{}
 	for _, g := range clients {
 		for i, o := range g.ops {
-			if !replied(o) || !halfAreDown(turn(o)) || g.isDown(turn(o), o.Return+time.Second/2) {
+			if !wasAnswered(o) || !halfAreDown(turn(o)) || g.isDown(turn(o), o.Return+time.Second/2) {
 				continue
 			}
 			for i > 0 && turn(g.ops[i-1]) == turn(o) {

@@ -9,18 +9,18 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-func (c *recount) wasAnswered(o *history.Op) bool { return replied(o) && !c.heldUp[o] }
+func (c *recount) wasAnswered(o *history.Op) bool { return wasAnswered(o) && !c.heldUp[o] }
 
 func (c *recount) isWithinSLO(o *history.Op) bool {
 	return c.wasAnswered(o) && o.Return-turn(o) <= c.limit
 }
 
-// rated returns the load without the operations that ended with it, before their time and its own were up.
-func (c *recount) rated() []*history.Op {
+// opsForRates returns the load without the operations that ended with it, before their time and its own were up.
+func (c *recount) opsForRates() []*history.Op {
 	const near = 100 * time.Millisecond
 	return slices.DeleteFunc(slices.Clone(c.load), func(o *history.Op) bool {
 		with := c.end-near < o.Return && o.Return < c.end+near
-		return c.end+near < c.start+c.info.Duration && with && !replied(o) && o.Return-o.Due < c.limit
+		return c.end+near < c.start+c.info.Duration && with && !wasAnswered(o) && o.Return-o.Due < c.limit
 	})
 }
 
@@ -30,7 +30,7 @@ func (c *recount) shares() {
 	if len(c.load) == 0 {
 		return
 	}
-	rated := c.rated()
+	rated := c.opsForRates()
 	by := func(what string, g results.ByPhase[*results.Share], mine func(*history.Op) bool) {
 		for name, of := range map[string]struct {
 			s     *results.Share

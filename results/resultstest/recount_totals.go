@@ -20,23 +20,23 @@ func (c *recount) totals(f results.Findings) map[string][]away {
 			said = f.Members[i]
 		}
 		sure, maybe, lasted := c.memberDown(m.Name)
-		c.about("the time in which "+m.Name+" was down", said.Length, sure)
-		c.about("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
+		c.checkRoundedSum("the time in which "+m.Name+" was down", said.Length, sure)
+		c.checkRoundedSum("how much longer "+m.Name+" may have been down", said.Possibly, maybe)
 		brief := together(slices.DeleteFunc(slices.Clone(down[m.Name]), func(a away) bool { return a.length() > time.Second }))
 		c.same("the brief waits of "+m.Name+" lie in its short outages", true, said.Brief <= brief+0.1)
 		if idle := c.pauses(c.start, c.end, true, c.servedTo(m.Name)); said.Unasked > millis(idle)+0.1 {
 			c.wrong = append(c.wrong, fmt.Sprintf("%s was not asked for %v at most, not %v ms", m.Name, idle, said.Unasked))
 		}
 		if c.s.Outages.LocalReads {
-			c.about("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name], sure-together(down[m.Name])))
+			c.checkRoundedSum("the time in which "+m.Name+" answered no reads", said.Reads, c.noReads(m.Name, down[m.Name], sure-together(down[m.Name])))
 		}
 		if c.s.Links.Backend == results.Simulated && c.s.Outages.LockWait >= 500 {
-			lasted = slices.ContainsFunc(c.unable(c.start, c.end, m.Name), c.unended)
+			lasted = slices.ContainsFunc(c.unable(c.start, c.end, m.Name), c.lastsToTheEnd)
 		}
 		c.same(m.Name+" is down at the end", said.Lasted, lasted)
 		if said.Lacked != "" {
 			its := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Of: m.Name, Kind: said.Lacked}) }
-			c.same(m.Name+" lacks "+said.Lacked+" at the end", true, slices.ContainsFunc(c.certain(its), c.unended))
+			c.same(m.Name+" lacks "+said.Lacked+" at the end", true, slices.ContainsFunc(c.certain(its), c.lastsToTheEnd))
 		}
 	}
 	return down
@@ -47,7 +47,7 @@ func (c *recount) totals(f results.Findings) map[string][]away {
 func (c *recount) noReads(member string, down []away, unable float64) (ms float64) {
 	ms = unable
 	read := func(o *history.Op) bool { return o.Via == member && o.Kind == history.Read }
-	failing, _ := c.felt(read)
+	failing, _ := c.findGaps(read)
 	if len(failing) == 0 {
 		return 0
 	}
@@ -76,12 +76,12 @@ func (c *recount) noReads(member string, down []away, unable float64) (ms float6
 	return ms
 }
 
-func (c *recount) unended(a away) bool { return a.to >= c.end }
+func (c *recount) lastsToTheEnd(a away) bool { return a.to >= c.end }
 
 // memberDown returns for how many milliseconds the member was down, and for how many more it may have been, and reports
 // whether it was at the end.
 func (c *recount) memberDown(member string) (sure, maybe float64, lasted bool) {
-	own, _ := c.felt(c.servedTo(member))
+	own, _ := c.findGaps(c.servedTo(member))
 	all := append(slices.DeleteFunc(own, func(a away) bool { return !a.outage && !a.possibly }), c.unable(c.start, c.end, member)...)
 	edges := []time.Duration{c.start, c.end}
 	for _, a := range all {
@@ -111,7 +111,7 @@ func (c *recount) wholly(f results.Findings, d results.Downtime) {
 		c.oneKind(f, d)
 		return
 	}
-	own, _ := c.felt(c.servedTo(d.Of))
+	own, _ := c.findGaps(c.servedTo(d.Of))
 	for _, a := range own {
 		if !a.outage && !a.possibly || c.seconds(a.from) > d.To()-1e-5 || c.seconds(a.to) < d.From+1e-5 {
 			continue
@@ -126,9 +126,9 @@ func (c *recount) wholly(f results.Findings, d results.Downtime) {
 			}
 		}
 		what := fmt.Sprintf("the outage of %s from %v s on", d.Of, d.From)
-		c.about("the beginning of "+what, 1e3*d.From, 1e3*c.seconds(from))
-		c.about("the length of "+what, d.Length, millis(to-from))
-		c.about("the unseen time around "+what, d.Unseen, millis(a.sooner+a.length()+a.later-(to-from)))
+		c.checkRoundedSum("the beginning of "+what, 1e3*d.From, 1e3*c.seconds(from))
+		c.checkRoundedSum("the length of "+what, d.Length, millis(to-from))
+		c.checkRoundedSum("the unseen time around "+what, d.Unseen, millis(a.sooner+a.length()+a.later-(to-from)))
 		return
 	}
 	c.wrong = append(c.wrong, fmt.Sprintf("%s had no outage from %v s on", d.Of, d.From))
@@ -159,5 +159,5 @@ func (c *recount) oneKind(f results.Findings, d results.Downtime) {
 	for _, a := range all {
 		counted, until = counted+max(0, a.to-max(a.from, until)), max(until, a.to)
 	}
-	c.about(fmt.Sprintf("all the time in which the %s through %s are down", d.Kind, d.Of), said, millis(counted))
+	c.checkRoundedSum(fmt.Sprintf("all the time in which the %s through %s are down", d.Kind, d.Of), said, millis(counted))
 }

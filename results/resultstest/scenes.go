@@ -183,7 +183,7 @@ func (s Scene) Regions() (*history.History, summary.Info) {
 	plan[link.Path{From: "n1", To: "n3"}] = link.Shape{Delay: 84 * time.Millisecond, Loss: 0.05}
 	info.Links, info.Args[1] = plan, "wan"
 	h.Events = without(h.Events, history.Probe, history.Probed, history.Path)
-	h.Events = append(h.Events, probed(rand.New(rand.NewPCG(s.Seed, 2)), plan)...)
+	h.Events = append(h.Events, healthyProbes(rand.New(rand.NewPCG(s.Seed, 2)), plan)...)
 	h.Events = sortByTime(h.Events)
 	for _, e := range h.Events {
 		switch {
@@ -205,7 +205,7 @@ func (s Scene) Crowd() (*history.History, summary.Info) {
 	}
 	info.Links = star(hosts...)
 	h.Events = without(h.Events, history.Probe, history.Probed, history.Path)
-	h.Events = sortByTime(append(h.Events, probed(rand.New(rand.NewPCG(s.Seed, 2)), info.Links)...))
+	h.Events = sortByTime(append(h.Events, healthyProbes(rand.New(rand.NewPCG(s.Seed, 2)), info.Links)...))
 	for _, e := range h.Events {
 		if e.Kind == history.Probed {
 			e.Data["probed"] = 300

@@ -117,7 +117,7 @@ func (s Scene) events(rng *rand.Rand, injectedAt, healed time.Duration) []histor
 		{At: end + 2360e6, Kind: history.Driver, Subject: "c1", Data: map[string]float64{"offered": float64(s.Ops)}},
 		history.NewPhase("done").When(end + 2400e6),
 	}
-	es = append(es, probed(rng, star("c1", "n1", "n2", "n3"))...)
+	es = append(es, healthyProbes(rng, star("c1", "n1", "n2", "n3"))...)
 	for t := LoadAt; t < end; t += 250 * time.Millisecond {
 		es = append(es, history.Event{At: t, Kind: history.Noise, Data: map[string]float64{
 			"steal_pct": math.Abs(1.5 * rng.NormFloat64()), "busy_pct": 35 + 5*rng.NormFloat64(),
@@ -146,8 +146,8 @@ func star(hosts ...string) link.Matrix {
 	return m
 }
 
-// probed returns what honest links measure, and what they carried.
-func probed(rng *rand.Rand, plan link.Matrix) (es []history.Event) {
+// healthyProbes returns what honest links measure, and what they carried.
+func healthyProbes(rng *rand.Rand, plan link.Matrix) (es []history.Event) {
 	for _, p := range plan.Paths() {
 		ms := human.Millis(plan[p].Delay)
 		p50 := ms + 0.02*rng.ExpFloat64()

@@ -191,7 +191,7 @@ func (l *leases) revokeAll(ctx context.Context, c *clientv3.Client) error {
 		l.ofLoad.Delete(id)
 		_, err := c.Revoke(ctx, clientv3.LeaseID(id))
 		// Retry, because the cluster may be down or busy.
-		for err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) && clock.Rest(ctx, time.Second) == nil {
+		for err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) && clock.Sleep(ctx, time.Second) == nil {
 			_, err = c.Revoke(ctx, clientv3.LeaseID(id))
 		}
 		switch {

@@ -63,7 +63,7 @@ func requireLeader(retry bool) grpc.UnaryClientInterceptor {
 		for {
 			err := invoke(ctx, method, req, reply, cc, options...)
 			noLeader := errors.Is(rpctypes.Error(err), rpctypes.ErrNoLeader)
-			if !retry || !noLeader || clock.Rest(ctx, noLeaderPause) != nil {
+			if !retry || !noLeader || clock.Sleep(ctx, noLeaderPause) != nil {
 				return err
 			}
 		}

@@ -7,27 +7,27 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
-// Deciding says which rules decide the verdict. The others only warn. It is the value of --app-rules.
-type Deciding string
+// DecidingRules says which rules decide the verdict. The others only warn. It is the value of --app-rules.
+type DecidingRules string
 
 // The sets of rules.
 const (
-	NoRules    Deciding = "false"
-	BasicRules Deciding = "basic" // see apprecord.CheckBasicRules
-	AutoRules  Deciding = "auto"  // see rules.CheckAuto
-	AllRules   Deciding = "true"
+	NoRules    DecidingRules = "false"
+	BasicRules DecidingRules = "basic" // see apprecord.CheckBasicRules
+	AutoRules  DecidingRules = "auto"  // see rules.CheckAuto
+	AllRules   DecidingRules = "true"
 )
 
-func (d *Deciding) String() string { return string(*d) }
+func (d *DecidingRules) String() string { return string(*d) }
 
 // Type returns that of a switch, because the flag needs no value.
-func (*Deciding) Type() string { return "bool" }
+func (*DecidingRules) Type() string { return "bool" }
 
 // Set parses a boolean, BasicRules or AutoRules.
-func (d *Deciding) Set(text string) error {
+func (d *DecidingRules) Set(text string) error {
 	switch all, err := flags.Truth(text); {
 	case text == string(BasicRules), text == string(AutoRules):
-		*d = Deciding(text)
+		*d = DecidingRules(text)
 	case err != nil:
 		return errors.New("want auto, true, basic or false")
 	case all:
@@ -41,6 +41,6 @@ func (d *Deciding) Set(text string) error {
 // Rules says how an application is judged from etcd's side.
 type Rules struct {
 	Source   apprecord.Source // without a Store, nothing is observed
-	Deciding Deciding
+	Deciding DecidingRules
 	Tracking apprecord.Config // Traced and Recovery are set when the observer starts
 }

@@ -17,7 +17,7 @@ import (
 
 // appRules is the part of the workload app that judges it from etcd's side.
 type appRules struct {
-	deciding Deciding
+	deciding DecidingRules
 	ignored  []string
 	request  string
 	drill    drillFlag

@@ -57,7 +57,7 @@ func live(t *testing.T, health string) *life {
 			return func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("refused") }
 		},
 		Event: func(e history.Event) {
-			if e.Felled() {
+			if e.EndedByFault() {
 				e.Step = "felled"
 			}
 			l.said = append(l.said, fmt.Sprint(time.Since(l.begun), " ", e.Step))
@@ -91,7 +91,7 @@ func TestComponentWaitsEverLongerUnlessItIsHurried(t *testing.T) {
 		l.at(5).crash()
 		l.at(10).crash()
 		l.at(30).crash()
-		l.at(35).Hurry()
+		l.at(35).SkipBackoff()
 		l.at(700).crash() // forgiven
 		l.at(800).want(t, "0s started", "5s finished", "6s started", "10s finished", "20s started", "30s finished",
 			"35s started", "11m40s finished", "11m41s started")
@@ -113,7 +113,7 @@ func TestComponentStaysDownWhileAnyFaultHoldsIt(t *testing.T) {
 		must(l.at(4).Hold(reckon.Dead))
 		must(l.at(5).Hold(reckon.PowerOff))
 		must(l.at(20).Release(reckon.Dead))
-		l.at(25).Hurry()
+		l.at(25).SkipBackoff()
 		must(l.at(30).Release(reckon.Dead))
 		must(l.at(40).Hold(reckon.Dead))
 		must(l.Release(reckon.Dead))

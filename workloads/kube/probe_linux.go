@@ -61,7 +61,7 @@ func (c *component) probe(p worker.Process) {
 		if failed < threshold {
 			continue
 		}
-		if c.Condemn(p, fmt.Sprintf("by its kubelet, after %d probes failed", failed), probeGrace) {
+		if c.TerminateFor(p, fmt.Sprintf("by its kubelet, after %d probes failed", failed), probeGrace) {
 			return
 		}
 	}

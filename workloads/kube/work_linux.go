@@ -164,7 +164,7 @@ func (p *Plane) Finish(ctx context.Context) error {
 	bounded, cancel := context.WithTimeout(ctx, recoveryTimeout)
 	defer cancel()
 	for _, c := range slices.Concat(p.apis, p.others) {
-		c.Hurry()
+		c.SkipBackoff()
 	}
 	if err := p.awaitServers(bounded); err != nil {
 		return err

@@ -47,11 +47,11 @@ func TestOneAnswer(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, err := dir.ReadSummary()
-	if err != nil || s.Findings.Away() == nil || s.Verdict != results.StatusValid {
+	if err != nil || s.Findings.LongestOutage() == nil || s.Verdict != results.StatusValid {
 		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
 	}
 	const found, warning = "225 writes lost, 113 reads stale", "the run was disturbed"
-	outage, shown := human.Length(s.Findings.Away().Length), placesOf(t, root, dir, s)
+	outage, shown := human.Length(s.Findings.LongestOutage().Length), placesOf(t, root, dir, s)
 	headline := scorecard.Of(s).Headline
 	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, warning}, []string{found, outage, warning}
 	for place, want := range map[string][]string{

@@ -43,9 +43,9 @@ func runDebug(p *plan.Plan, l localFlags) error {
 	case launch.Refused(err):
 		err = errors.Join(err, dir.RemoveScratch(), os.RemoveAll(dir.Path()))
 	case status != launch.Failed && !l.keepData:
-		err = errors.Join(err, dir.RemoveScratch(), dir.GiveBack())
+		err = errors.Join(err, dir.RemoveScratch(), dir.ReturnToOwner())
 	default:
-		err = errors.Join(err, dir.GiveBack())
+		err = errors.Join(err, dir.ReturnToOwner())
 	}
 	switch {
 	case launch.Refused(err):

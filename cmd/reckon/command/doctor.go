@@ -16,7 +16,7 @@ func newDoctor() *cobra.Command {
 		Use: "doctor", Short: "Check what this machine supports, and how to fix what is missing", GroupID: groupStart,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			found, err := launch.Examine()
+			found, err := launch.ProbeCapabilities()
 			if err != nil {
 				return err
 			}

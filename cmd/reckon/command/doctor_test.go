@@ -74,7 +74,7 @@ func TestPlanNamesTheFabricThatAutoTakes(t *testing.T) {
 func TestOnlyWhatIsAskedForIsTried(t *testing.T) {
 	t.Parallel()
 	clitest.NeedHosts(t)
-	found, err := launch.Examine(reckon.KernelLinks)
+	found, err := launch.ProbeCapabilities(reckon.KernelLinks)
 	if err != nil {
 		t.Fatal(err)
 	}

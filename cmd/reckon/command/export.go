@@ -171,7 +171,7 @@ func exportTo(path string, write func(io.Writer) error) error {
 // exportError marks err as a harness error, unless it says that the format cannot express the record. Another format
 // may work in that case.
 func exportError(err error) error {
-	if errors.As(err, new(export.Unfit)) {
+	if errors.As(err, new(export.InexpressibleError)) {
 		return err
 	}
 	return cli.HarnessError(err)

@@ -29,7 +29,7 @@ func TestOverviewOfPartialOutagesShowsPartOutage(t *testing.T) {
 			name  string
 			value float64
 		}{
-			{"longest outage", c.Findings().Away().Length},
+			{"longest outage", c.Findings().LongestOutage().Length},
 			{"outage of all clients", c.Outcome.Metrics.Value(measure.Unavailability)},
 		} {
 			rows := figureRows(t, dir, "overview")

@@ -77,7 +77,7 @@ func simulated(t *testing.T, topology, fault string, flags plan.Flags) (*history
 		t.Fatal(err)
 	}
 	defer run.Close()
-	if err := run.Carry(); err != nil {
+	if err := run.RunPlan(); err != nil {
 		t.Fatal(err)
 	}
 	file := results.PlanFile{Backend: results.Simulated}

@@ -63,7 +63,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 		cli.Line(out, "note: ", n)
 	}
 	if p.Options.Links == "auto" { // not part of the plan, which is the same on every machine
-		found, err := launch.Examine(reckon.KernelLinks, launch.PathRates, launch.HostRates, reckon.DirectLinks)
+		found, err := launch.ProbeCapabilities(reckon.KernelLinks, launch.PathRates, launch.HostRates, reckon.DirectLinks)
 		if err != nil {
 			return err
 		}

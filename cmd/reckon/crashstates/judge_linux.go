@@ -130,7 +130,7 @@ func loadSubject(dir *results.Dir) (s *Subject, from, to time.Time, err error) {
 		return nil, from, to, usageError{fmt.Errorf("%s is not a single-node run with a recorded disk; "+
 			"reckon crash-states etcd uniform makes such a run", dir)}
 	}
-	if p.Forgets() {
+	if p.DiscardsHistory() {
 		return nil, from, to, usageError{fmt.Errorf("the store of %s discarded old revisions, "+
 			"so it cannot tell which writes it has; leave compaction out", dir)}
 	}

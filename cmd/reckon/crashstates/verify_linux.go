@@ -184,7 +184,7 @@ func (w *worker) try(ctx context.Context, x Image, path string) (r result, err e
 		return r, errors.Join(err, v.Close())
 	}
 	if err := w.ready(ctx, system, m, p); err != nil {
-		r.Failed = fmt.Sprintf("%v, after: %s", err, last.Complaint())
+		r.Failed = fmt.Sprintf("%v, after: %s", err, last.ExitReason())
 	} else {
 		err = w.compare(ctx, system, m, &r)
 		if err != nil {

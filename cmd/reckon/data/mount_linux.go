@@ -154,7 +154,7 @@ is interrupted or unmounted, it says what is missing or extra.
 // serveUntilUnmounted serves the folders until it is interrupted or unmounted, and then prints the results of
 // the restores.
 func serveUntilUnmounted(cmd *cobra.Command, dir string, folders []mount.Folder, restores []namedRestore) error {
-	mount.Dedicate()
+	mount.DoubleMaxProcs()
 	server, err := mount.Mount(dir, folders)
 	if err != nil {
 		return err

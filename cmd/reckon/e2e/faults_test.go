@@ -174,7 +174,7 @@ var (
 	}}
 	// down: clients had an outage.
 	down = effect{"costs an outage", func(s results.Summary) string {
-		if s.Findings.Away() == nil {
+		if s.Findings.LongestOutage() == nil {
 			return fmt.Sprintf("the longest gap was %+v", s.Findings.Gap)
 		}
 		return ""

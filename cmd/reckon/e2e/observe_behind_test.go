@@ -45,7 +45,7 @@ func (s *staging) before(endpoint, program string, args ...string) {
 			conn.Close()
 			return
 		}
-		if clock.Rest(ctx, 10*time.Millisecond) != nil {
+		if clock.Sleep(ctx, 10*time.Millisecond) != nil {
 			t.Fatal(err)
 		}
 	}
@@ -163,7 +163,7 @@ func TestObserveDiscovers(t *testing.T) {
 	}
 	names := c.start(append([]string{"--network", c.network, "--ip", c.subnet + "53"}, server...)...)
 	for ctx := c.soon(); !strings.Contains(docker(t, "logs", names), "started"); {
-		if err := clock.Rest(ctx, 100*time.Millisecond); err != nil {
+		if err := clock.Sleep(ctx, 100*time.Millisecond); err != nil {
 			t.Fatal(err)
 		}
 	}

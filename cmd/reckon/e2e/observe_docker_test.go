@@ -169,7 +169,7 @@ func (c *containers) whole() {
 			if err == nil && st.Leader != 0 {
 				break
 			}
-			if clock.Rest(ctx, 100*time.Millisecond) != nil {
+			if clock.Sleep(ctx, 100*time.Millisecond) != nil {
 				c.t.Fatalf("%s knows no leader: %v", e, err)
 			}
 		}

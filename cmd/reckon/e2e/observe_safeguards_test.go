@@ -147,7 +147,7 @@ const fillerKey = "/filler"
 func (n *singleNode) fill() {
 	n.t.Helper()
 	value := strings.Repeat("x", 256<<10)
-	for ctx := n.soon(); n.status().DbSize <= smallQuota*8/10; _ = clock.Rest(ctx, 10*time.Millisecond) {
+	for ctx := n.soon(); n.status().DbSize <= smallQuota*8/10; _ = clock.Sleep(ctx, 10*time.Millisecond) {
 		if _, err := n.owner.Put(ctx, fillerKey, value); err != nil {
 			n.t.Fatal(err)
 		}

@@ -182,7 +182,7 @@ func (s *staging) leases() []*pb.LeaseStatus {
 // leader returns the place of the member that leads.
 func (s *staging) leader() int {
 	s.t.Helper()
-	for ctx := s.soon(); ctx.Err() == nil; _ = clock.Rest(ctx, 100*time.Millisecond) { // there may be an election
+	for ctx := s.soon(); ctx.Err() == nil; _ = clock.Sleep(ctx, 100*time.Millisecond) { // there may be an election
 		for i, e := range s.owner.Endpoints() {
 			if st, err := s.owner.Status(s.within(10*time.Second), e); err == nil && st.Leader == st.Header.MemberId {
 				return i

@@ -141,7 +141,7 @@ func (c *huntLog) close() {
 
 // recordTraits records the traits that a run showed, and returns those that no earlier run had.
 func (c *huntLog) recordTraits(o outcome, shown []string) (fresh []string) {
-	if fresh = c.picker.Saw(o.NovelTry, shown); len(fresh) > 0 {
+	if fresh = c.picker.AddTraits(o.NovelTry, shown); len(fresh) > 0 {
 		c.lastNovelRun = o.number
 	}
 	return fresh

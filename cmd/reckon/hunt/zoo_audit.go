@@ -165,7 +165,7 @@ func (a *audit) print() error {
 		if f.Verdict() == zoo.Found {
 			verdict = "FOUND"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Bug.Issue, f.Bug.Title, verdict, truncate(f.Says()))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", f.Bug.Issue, f.Bug.Title, verdict, truncate(f.Explanation()))
 	}
 	w.Flush()
 	fmt.Println()

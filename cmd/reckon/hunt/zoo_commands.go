@@ -88,7 +88,7 @@ func (k bugRunner) try(b zoo.Bug, s server, n int) (t trial, err error) {
 	if err := launch.SetAsideStale(k.Location, t.name); err != nil {
 		return t, err
 	}
-	r, exists := k.Made(p)
+	r, exists := k.CompletedRun(p)
 	if exists {
 		if err := s.checkSameServer(r.Dir); err != nil {
 			return t, fmt.Errorf("--result-location %s: %s %w: want another directory", k.Location, t.name, err)

@@ -71,7 +71,7 @@ func (i *inspector) prompt(hosts []plan.Host) *cli.Prompt {
 		if !slices.Contains(p.Hosts, first) {
 			return false, nil
 		}
-		return true, i.commandError(i.guest.Ask(i.shellScript(first, rest)))
+		return true, i.commandError(i.guest.RunCommand(i.shellScript(first, rest)))
 	}
 	return p
 }
@@ -111,7 +111,7 @@ func (i *inspector) end(err error) error {
 // guestCommand returns a prompt command that runs the named query in the guest.
 func (i *inspector) guestCommand(name string) func(context.Context, []string) error {
 	return func(_ context.Context, args []string) error {
-		return i.commandError(i.guest.Ask(i.shellScript(name, strings.Join(args, " "))))
+		return i.commandError(i.guest.RunCommand(i.shellScript(name, strings.Join(args, " "))))
 	}
 }
 

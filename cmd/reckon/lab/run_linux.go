@@ -129,7 +129,7 @@ func (c labRun) conclude(dir *results.Dir, began time.Time, out lab.Outcome, tou
 	if h, err = writeHost(dir, began, out); err != nil {
 		return s, h, err
 	}
-	return s, h, dir.GiveBack()
+	return s, h, dir.ReturnToOwner()
 }
 
 // runMachine runs the machine to its end.

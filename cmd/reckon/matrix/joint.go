@@ -171,7 +171,7 @@ func judgeJoint(runs []*run) (*Joint, error) {
 	if w.End-w.Begin < time.Second {
 		return nil, fmt.Errorf("merge: %w", errApart)
 	}
-	faults, names := marked(runs)
+	faults, names := marksOfRuns(runs)
 	if w.Fault = w.End; len(faults) == 0 { // people broke something without a mark: no time is known to have been usual
 		w.Fault = w.Begin
 	}
@@ -233,8 +233,8 @@ func (r *run) epoch() (at time.Time) {
 	return at
 }
 
-// marked returns what people marked in any of the runs, in the order of time, and what they called it.
-func marked(runs []*run) (faults []outage.Fault, names []string) {
+// marksOfRuns returns what people marked in any of the runs, in the order of time, and what they called it.
+func marksOfRuns(runs []*run) (faults []outage.Fault, names []string) {
 	type mark struct {
 		outage.Fault
 		name string

@@ -13,7 +13,7 @@ import (
 )
 
 // announce prints what is observed, and what its members are called in the record.
-func (c *observeCall) announce(p *plan.Plan, dir *results.Dir, session *observe.Stay) {
+func (c *observeCall) announce(p *plan.Plan, dir *results.Dir, session *observe.Session) {
 	out := history.PrintableWriter(os.Stderr)
 	fmt.Fprintf(out, "seed %d  %s  %s\n", p.Options.Seed, p.Args, dir)
 	for _, m := range session.Members() {

@@ -108,7 +108,7 @@ func sendMark(run string, r markRequest) error {
 const replyOK = "ok\n"
 
 // listenForMarks accepts marks for the run until unlisten is called.
-func listenForMarks(s *observe.Stay, dir *results.Dir) (unlisten func(), err error) {
+func listenForMarks(s *observe.Session, dir *results.Dir) (unlisten func(), err error) {
 	path, keep, err := socketPath(dir.Path())
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func listenForMarks(s *observe.Stay, dir *results.Dir) (unlisten func(), err err
 }
 
 // handleMark serves one markRequest, and replies with replyOK or an error message.
-func handleMark(ctx context.Context, s *observe.Stay, conn net.Conn) {
+func handleMark(ctx context.Context, s *observe.Session, conn net.Conn) {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(ctx, markTimeout)
 	defer cancel()

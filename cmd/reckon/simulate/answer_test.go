@@ -101,7 +101,7 @@ func TestFollowerNeedsNoMajorityOfItsOwn(t *testing.T) {
 // All clients send a third of their operations to a follower that is cut off; for a moment one sends more.
 func TestNoClientIsDownByChance(t *testing.T) {
 	h, info, s := simulatedAnyLeader(t, "etcd wan uniform detach-follower", 3, "duration=18s")
-	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || s.Findings.Away() != nil {
+	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || s.Findings.LongestOutage() != nil {
 		t.Fatalf("%q: %s", wrong, s.Answer)
 	}
 	if s.Answers.WorstNode.Node = s.Leaders.List[0].Node; len(resultstest.Recount(h, info, s)) == 0 {

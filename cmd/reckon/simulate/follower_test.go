@@ -30,7 +30,7 @@ func pausedNode(t *testing.T, p *plan.Plan) (string, *history.History) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	_ = s.Carry() // what it found is in the record
+	_ = s.RunPlan() // what it found is in the record
 	i := slices.IndexFunc(s.History.Events, func(e history.Event) bool { return e.State == history.Paused })
 	if i < 0 {
 		t.Fatal("no node was paused")

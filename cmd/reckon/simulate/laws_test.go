@@ -115,7 +115,7 @@ func TestNumbersOfAMinorityShowNoGeneralOutage(t *testing.T) {
 				t.Errorf("got outages of all %s at %v s, want none", kind, g.Outages)
 			}
 		}
-		d := s.Findings.Away()
+		d := s.Findings.LongestOutage()
 		if balance == "pinned" && (d == nil || d.Scope != results.OfClient || d.Length < 85_000) {
 			t.Errorf("got the longest outage %+v, want that of the follower's client", d)
 		}
@@ -144,7 +144,7 @@ func TestNumbersOfDowntimeAreOrdered(t *testing.T) {
 			_, s := simulateLine(t, seed, "%s rate=%v", line, rate)
 			downtime := measureValue(t, s, measure.Downtime)
 			failover, _ := measure.FailoverGap(s)
-			for _, d := range []*results.Downtime{s.Findings.Away(), failover} {
+			for _, d := range []*results.Downtime{s.Findings.LongestOutage(), failover} {
 				if d != nil && !(downtime >= d.Length-0.01) {
 					t.Errorf("rate %v: got a downtime of %v ms, want at least %v", rate, downtime, d.Length)
 				}

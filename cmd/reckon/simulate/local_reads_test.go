@@ -62,7 +62,7 @@ func withSerializableReads(t *testing.T, line string) (*history.History, summary
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := s.Carry(); err != nil {
+	if err := s.RunPlan(); err != nil {
 		t.Fatal(err)
 	}
 	h := s.History.Unpacked()

@@ -44,7 +44,7 @@ func TestOutagesWithSelectorsAgreeWithARecount(t *testing.T) {
 				for _, wrong := range resultstest.RecountOutages(h, info, s) {
 					t.Errorf("%s %v: %s", args, flags, wrong)
 				}
-				if d := s.Findings.Away(); d != nil && d.Scope != results.OfAll {
+				if d := s.Findings.LongestOutage(); d != nil && d.Scope != results.OfAll {
 					partial.Add(1)
 				}
 			})

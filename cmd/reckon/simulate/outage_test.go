@@ -51,7 +51,7 @@ func simulated(t *testing.T, args string, seed int, flags ...string) (*history.H
 		t.Fatal(err)
 	}
 	defer s.Close()
-	_ = s.Carry() // what it found is in the record
+	_ = s.RunPlan() // what it found is in the record
 	file := results.PlanFile{Backend: results.Simulated}
 	info := summary.InfoOfPlan(p, file, nil)
 	info.FailedChecks = validity.Violated(p, &s.History)

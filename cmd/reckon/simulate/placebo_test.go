@@ -62,7 +62,7 @@ func simulateCell(t *testing.T, c *matrix.Cell) (leader string, latencies []time
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := s.Carry(); err != nil {
+	if err := s.RunPlan(); err != nil {
 		t.Fatal(err)
 	}
 	start, _ := s.History.PhaseStart("load")

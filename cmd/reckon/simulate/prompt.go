@@ -129,7 +129,7 @@ func (d *debugger) back(_ context.Context, args []string) error {
 
 func (d *debugger) flight(context.Context, []string) error {
 	w := cli.Table(d.out)
-	for _, t := range d.cluster.Network.Flying() {
+	for _, t := range d.cluster.Network.PendingPackets() {
 		lost := ""
 		if t.Lost {
 			lost = "lost: the path was cut"
@@ -169,21 +169,21 @@ func (d *debugger) listHooks(context.Context, []string) error {
 
 // atHost takes lines that begin with a host or a path.
 func (d *debugger) atHost(_ context.Context, first, rest string) (bool, error) {
-	if !d.subjected(first) {
+	if !d.isHookSubject(first) {
 		return false, nil
 	}
 	return true, d.eval(first + " " + rest)
 }
 
-// subjected reports whether the word can be the subject of a fault hook.
-func (d *debugger) subjected(word string) bool {
+// isHookSubject reports whether the word can be the subject of a fault hook.
+func (d *debugger) isHookSubject(word string) bool {
 	return d.cluster.Network.Number(word) >= 0 || strings.ContainsAny(word, ">,") || word == "leader"
 }
 
 // complete completes the names of fault hooks, and leaves other lines to the function.
 func (d *debugger) complete(others func([]string, string) []string) func([]string, string) []string {
 	return func(before []string, last string) (all []string) {
-		if !d.subjected(before[0]) {
+		if !d.isHookSubject(before[0]) {
 			return others(before, last)
 		}
 		for _, f := range world.Hooks() {

@@ -30,11 +30,11 @@ func (r *replay) String() string {
 	if !r.given {
 		return ""
 	}
-	return replayed(r.seed, r.digest, r.version)
+	return replaySeed(r.seed, r.digest, r.version)
 }
 
-// replayed returns the seed as a failure prints it; without a digest where its run had no events.
-func replayed(seed, digest uint64, version string) string {
+// replaySeed returns the seed as a failure prints it; without a digest where its run had no events.
+func replaySeed(seed, digest uint64, version string) string {
 	if digest == 0 {
 		return strconv.FormatUint(seed, 10)
 	}

@@ -92,7 +92,7 @@ func Run(cmd *cobra.Command, p *plan.Plan, o Options) error {
 			return err
 		}
 		defer s.Close()
-		_ = s.Carry() // what it finds is found again below
+		_ = s.RunPlan() // what it finds is found again below
 		if err := o.replay.same(s.Loop.Digest()); err != nil {
 			return err
 		}
@@ -115,7 +115,7 @@ func shrinkPlan(cmd *cobra.Command, p *plan.Plan, o Options) error {
 		return err
 	}
 	defer s.Close()
-	_ = s.Carry() // what it finds is found again
+	_ = s.RunPlan() // what it finds is found again
 	small, err := s.Scenario()
 	if err != nil {
 		return fmt.Errorf("--shrink: %w", err)
@@ -140,7 +140,7 @@ func simulateOne(p *plan.Plan, o Options) error {
 	if !o.Record {
 		summary, err = launch.Judge.Conclude(dir, o.Limits.Func(p.Options.FailureTimeout))
 	}
-	if err := errors.Join(err, dir.GiveBack()); err != nil {
+	if err := errors.Join(err, dir.ReturnToOwner()); err != nil {
 		return cli.HarnessError(err)
 	}
 	fmt.Println(went)
@@ -172,7 +172,7 @@ func recordOne(p *plan.Plan, o Options) (dir *results.Dir, went string, err erro
 	defer stop()
 	s.Stream(untilInterrupted{dir, ctx})
 	began := time.Now()
-	_ = s.Carry() // what it found is in the record
+	_ = s.RunPlan() // what it found is in the record
 	took := time.Since(began)
 	err = errors.Join(s.Record(dir), dir.Close())
 	if ctx.Err() != nil {
@@ -236,7 +236,7 @@ func Seed(ctx context.Context, p *plan.Plan, seed uint64, m sim.Machine) (result
 		return results.Summary{}, 0, 0, err
 	}
 	defer s.Close()
-	_ = s.Carry() // what it found is in the record
+	_ = s.RunPlan() // what it found is in the record
 	sum := judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, s.Verdicts(ctx))
 	return sum, s.Loop.Now(), s.Loop.Digest(), nil
 }

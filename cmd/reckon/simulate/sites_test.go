@@ -53,7 +53,7 @@ func simulateSites(t *testing.T, line string, isBroken bool) (*history.History, 
 			t.Fatal(err)
 		}
 	}
-	if err := s.Carry(); err != nil {
+	if err := s.RunPlan(); err != nil {
 		t.Fatal(err)
 	}
 	if isBroken { // the simulator also compares the shapes of a fault, but only the bytes give a real fabric away

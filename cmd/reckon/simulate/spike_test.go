@@ -96,7 +96,7 @@ func TestSpikeThatWasNotSentAsPlannedIsInconclusive(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer run.Close()
-		if err := run.Carry(); err != nil {
+		if err := run.RunPlan(); err != nil {
 			t.Fatal(err)
 		}
 		s := judge.Of(p, results.PlanFile{Backend: results.Simulated}, &run.History, run.Verdicts(t.Context()))

@@ -40,7 +40,7 @@ func (p planned) begin() (*sim.Cluster, func() error, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return s.Cluster, s.Carry, nil
+	return s.Cluster, s.RunPlan, nil
 }
 
 func (p planned) checks(c *sim.Cluster) []check.Result {

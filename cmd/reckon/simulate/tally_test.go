@@ -80,7 +80,7 @@ func TestManySeedsShowTheOutageOfOneClient(t *testing.T) {
 	var out bytes.Buffer
 	c.print(&out, p)
 	_, _, s := simulated(t, "etcd wan uniform partial-partition", 1, "duration=18s", "balance=pinned")
-	longest := s.Findings.Away().Length
+	longest := s.Findings.LongestOutage().Length
 	if want := "outage p50 " + human.Length(longest); longest < 5500 || !strings.Contains(singleSpaced(&out), want) {
 		t.Errorf("no %q in\n%s", want, &out)
 	}

@@ -233,7 +233,7 @@ func (y *trialTally) print(out io.Writer, t *trials, runs uint64) {
 
 // command returns what to type to run the seed again, up to where it failed.
 func (t *trials) command(seed, digest uint64) string {
-	c := fmt.Sprintf("reckon simulate trials --replay %s --break-at invalid", replayed(seed, digest, results.Release))
+	c := fmt.Sprintf("reckon simulate trials --replay %s --break-at invalid", replaySeed(seed, digest, results.Release))
 	if t.Duration != defaultDuration {
 		c += fmt.Sprintf(" --duration %v", t.Duration)
 	}

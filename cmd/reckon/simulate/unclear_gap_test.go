@@ -11,7 +11,7 @@ func TestHeadlineDeniesNoOutageThatAClientMayHaveHad(t *testing.T) {
 	for seed := range 6 {
 		_, _, s := simulated(t, "etcd simple uniform partial-partition", seed+1,
 			"balance=pinned", "number-clients=3", "rate=5", "fault-for=4s", "duration=30s")
-		if s.Findings.Away() != nil || !strings.Contains(rowsOf(s), "with unclear gaps") {
+		if s.Findings.LongestOutage() != nil || !strings.Contains(rowsOf(s), "with unclear gaps") {
 			continue
 		}
 		unclear++

@@ -28,7 +28,7 @@ func TestWarmup(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := s.Carry(); err != nil {
+	if err := s.RunPlan(); err != nil {
 		t.Fatal(err)
 	}
 	h := &s.History

@@ -22,7 +22,7 @@ func TestOlderWatchRunsAreJudgedByTheirStreams(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := s.Carry(); err != nil {
+	if err := s.RunPlan(); err != nil {
 		t.Fatal(err)
 	}
 	for version, want := range map[int]bool{1: true, reckon.LoadVersion: false} {

@@ -42,7 +42,7 @@ func (all losses) sorted() []*Loss {
 	return list[:min(len(list), maxLosses)]
 }
 
-func (t *Tracker) isBack(n tenure) bool { return n.isHeld(t.Lasting(), t.Since()) }
+func (t *Tracker) isBack(n tenure) bool { return n.isHeld(t.MinHoldingTime(), t.Since()) }
 
 // mayBeBack reports whether the tenure is back, or began in time and has yet to pass the test.
 func (t *Tracker) mayBeBack(n tenure) bool {

@@ -41,13 +41,13 @@ func (t *Tracker) isHeldBefore(n tenure) bool {
 		return n.isHeld(minLasting, 0)
 	}
 	isApplications := t.Config.Traced || t.loadAt == 0 || n.since <= t.loadAt
-	return isApplications && n.isHeld(t.Lasting(), 0) && !t.isReplacement(n)
+	return isApplications && n.isHeld(t.MinHoldingTime(), 0) && !t.isReplacement(n)
 }
 
 // isReplacement reports whether the tenure had yet to last when the application gave up one like it.
 func (t *Tracker) isReplacement(n tenure) bool {
 	return slices.ContainsFunc(t.startup.givenUp, func(g tenure) bool {
-		return g.kind == n.kind && g.until < n.since+t.Lasting() && t.isLike(class{g.kind, g.keys.Key}, n.keys.Key)
+		return g.kind == n.kind && g.until < n.since+t.MinHoldingTime() && t.isLike(class{g.kind, g.keys.Key}, n.keys.Key)
 	})
 }
 

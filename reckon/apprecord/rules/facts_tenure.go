@@ -44,8 +44,8 @@ func (n tenure) isHeld(lasting, aliveSince time.Duration) bool {
 	return !n.orphaned && n.until-n.since >= lasting && n.aliveAt >= max(n.since, aliveSince)
 }
 
-// Lasting returns how long a holding must last.
-func (t *Tracker) Lasting() time.Duration {
+// MinHoldingTime returns how long a holding must last.
+func (t *Tracker) MinHoldingTime() time.Duration {
 	if t.Config.Mode == apprecord.SingleRun {
 		return minLasting
 	}

@@ -112,7 +112,7 @@ func (j *Judge) IsDecided() bool {
 	case !j.CanJudge() || j.Now <= j.Deadline():
 		return j.IsRecovered()
 	case hasOutcome(j.Findings(), waiting):
-		return j.Now > max(j.Deadline()+j.Lasting(), j.Since()+j.Period)+maxPause
+		return j.Now > max(j.Deadline()+j.MinHoldingTime(), j.Since()+j.Period)+maxPause
 	}
 	return true
 }

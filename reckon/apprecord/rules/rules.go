@@ -90,7 +90,7 @@ func (j *Judge) judgeLosses(rule apprecord.Rule, lost []*Loss, what, noun string
 	for _, l := range lost {
 		state := "still no " + noun
 		if l.Since == 0 {
-			state = fmt.Sprintf("the %s is there, but has not lasted for %.0f s", noun, j.Lasting().Seconds())
+			state = fmt.Sprintf("the %s is there, but has not lasted for %.0f s", noun, j.MinHoldingTime().Seconds())
 		} else if l.Expected > 1 {
 			state = fmt.Sprintf("%d of %d still missing", l.Count, l.Expected)
 		}

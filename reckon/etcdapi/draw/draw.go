@@ -85,7 +85,7 @@ func (s *Source) Request(kind etcdapi.Kind, rng *rand.Rand) (etcdapi.Method, pro
 	case etcdapi.ReadTxn, etcdapi.LocalTxn:
 		return etcdapi.MethodTxn, s.readingTxn(kind == etcdapi.LocalTxn)
 	case etcdapi.Malformed:
-		return s.malformed()
+		return s.malformedRequest()
 	case etcdapi.Compact: // an accepted one would take the history from every check
 		return etcdapi.MethodCompact, &pb.CompactionRequest{Revision: pick[int64](s, -1, 1<<62), Physical: s.oneIn(2)}
 	}

@@ -12,8 +12,8 @@ import (
 // maxTestedTxnOps is the highest --max-txn-ops that requests reach.
 const maxTestedTxnOps = 1024
 
-// malformed returns a request that etcd must refuse whatever its data is, or one just within a limit.
-func (s *Source) malformed() (etcdapi.Method, proto.Message) {
+// malformedRequest returns a request that etcd must refuse whatever its data is, or one just within a limit.
+func (s *Source) malformedRequest() (etcdapi.Method, proto.Message) {
 	switch n := s.rng.IntN(12); {
 	case n == 0:
 		return etcdapi.MethodGrant, &pb.LeaseGrantRequest{ID: s.ungrantedID(), TTL: etcdapi.MaxTTL + 1}

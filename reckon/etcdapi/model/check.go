@@ -44,18 +44,18 @@ func Check(in Input) (r check.Result, avoided []string) {
 	c := &checker{in: in, times: newTimeline(in.Events), leases: leases{}, kinds: map[etcdapi.Kind]*tally{}}
 	setups, err := c.read(false, c.survey)
 	if err != nil {
-		return undecided("read the requests: %v", err), nil
+		return unknownResult("read the requests: %v", err), nil
 	}
 	for _, client := range in.Clients {
 		var ok bool
 		if c.setup, ok = setups[client]; !ok {
-			return undecided("the requests of %s are not on record", client), nil
+			return unknownResult("the requests of %s are not on record", client), nil
 		}
 	}
 	return c.judge(), c.setup.Avoided
 }
 
-func undecided(format string, args ...any) check.Result {
+func unknownResult(format string, args ...any) check.Result {
 	return check.Result{Name: CheckName, Detail: "not decided: " + fmt.Sprintf(format, args...)}
 }
 
@@ -105,12 +105,12 @@ func (c *checker) survey(x *etcdapi.Exchange) {
 func (c *checker) judge() check.Result {
 	var why string
 	if c.store, why = readStore(c.in, c.setup.Prefix); why != "" {
-		return undecided("%s", why)
+		return unknownResult("%s", why)
 	}
 	c.times.index(c.store.end)
 	c.indexGrants()
 	if _, err := c.read(true, c.checkExchange); err != nil {
-		return undecided("read the requests: %v", err)
+		return unknownResult("read the requests: %v", err)
 	}
 	if c.first == nil {
 		c.first = c.unexplainedChange()
@@ -119,7 +119,7 @@ func (c *checker) judge() check.Result {
 		return check.Result{Name: CheckName, Verdict: check.Invalid, Brief: v.brief, Finding: v.brief, Detail: v.detail}
 	}
 	if why := c.whyUntested(); why != "" {
-		return undecided("%s", why)
+		return unknownResult("%s", why)
 	}
 	return check.Result{Name: CheckName, Verdict: check.Valid, Detail: c.describeValid()}
 }

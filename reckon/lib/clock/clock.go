@@ -14,8 +14,8 @@ type Clock interface {
 	Now() time.Duration
 }
 
-// Rest waits for d, or until ctx ends, whose error it then returns.
-func Rest(ctx context.Context, d time.Duration) error {
+// Sleep waits for d, or until ctx ends, whose error it then returns.
+func Sleep(ctx context.Context, d time.Duration) error {
 	if d <= 0 {
 		return ctx.Err()
 	}

@@ -17,7 +17,9 @@ import (
 )
 
 // Count formats a whole number: "1,586".
-func Count[N ~int | ~int64 | ~uint64](n N) string { return grouped(strconv.FormatInt(int64(n), 10)) }
+func Count[N ~int | ~int64 | ~uint64](n N) string {
+	return groupThousands(strconv.FormatInt(int64(n), 10))
+}
 
 // Number formats a number without a unit: "1,586", "20.6", "0.5".
 func Number(x float64) string {
@@ -25,7 +27,7 @@ func Number(x float64) string {
 		return s
 	}
 	if math.Abs(x) >= 99.95 || x == math.Trunc(x) {
-		return grouped(strconv.FormatFloat(math.Round(x)+0, 'f', 0, 64)) // no negative zero
+		return groupThousands(strconv.FormatFloat(math.Round(x)+0, 'f', 0, 64)) // no negative zero
 	}
 	return strconv.FormatFloat(x, 'g', 3, 64)
 }
@@ -55,7 +57,7 @@ func Size(bytes float64) string {
 	for bytes >= 999.5 && len(units) > 1 {
 		bytes, units = bytes/1000, units[1:]
 	}
-	return grouped(strconv.FormatFloat(math.Round(bytes*10)/10, 'f', -1, 64)) + " " + units[0]
+	return groupThousands(strconv.FormatFloat(math.Round(bytes*10)/10, 'f', -1, 64)) + " " + units[0]
 }
 
 // Share formats a share from 0 to 1: "94.2 %", "98 %". Only all is 100 %, and only none is 0 %.
@@ -93,13 +95,13 @@ func In(unit string, x float64) string {
 	return Number(x) + unit
 }
 
-// Beside formats a number that is in a measure's unit, more exactly where it would look like
+// FormatApartFrom formats a number that is in a measure's unit, more exactly where it would look like
 // another number that it is held against.
-func Beside(unit string, x, other float64) string {
+func FormatApartFrom(unit string, x, other float64) string {
 	if s := In(unit, x); x == other || s != In(unit, other) {
 		return s
 	}
-	return strings.TrimSpace(grouped(strconv.FormatFloat(math.Round(x*1e3)/1e3, 'f', -1, 64)) + " " + unit)
+	return strings.TrimSpace(groupThousands(strconv.FormatFloat(math.Round(x*1e3)/1e3, 'f', -1, 64)) + " " + unit)
 }
 
 // Difference formats a difference of two numbers that are in a measure's unit, with its sign. It is
@@ -125,7 +127,7 @@ func Fixed(x float64, decimals int) string {
 	if strings.Trim(s, "-0.") == "" { // no negative zero
 		s = strings.TrimPrefix(s, "-")
 	}
-	return grouped(s)
+	return groupThousands(s)
 }
 
 // Unbounded stands for an infinite number.
@@ -151,11 +153,11 @@ func significant(x float64) string {
 	case size >= 9.995:
 		decimals = 1
 	}
-	return grouped(strconv.FormatFloat(x, 'f', decimals, 64))
+	return groupThousands(strconv.FormatFloat(x, 'f', decimals, 64))
 }
 
-// grouped sets the thousands of a formatted number apart: "-1586.5" becomes "-1,586.5".
-func grouped(s string) string {
+// groupThousands sets the thousands of a formatted number apart: "-1586.5" becomes "-1,586.5".
+func groupThousands(s string) string {
 	whole, rest, point := strings.Cut(s, ".")
 	for i := len(whole) - 3; i > 0 && whole[i-1] != '-'; i -= 3 {
 		whole = whole[:i] + "," + whole[i:]

@@ -19,7 +19,7 @@ func TestNumbersHaveOneStyle(t *testing.T) {
 		{ShareCell(0.98), "98.0 %"}, {ShareCell(1), "100.0 %"},
 		{Fixed(-0.04, 1), "0.0"}, {Fixed(-0.06, 1), "-0.1"}, {Fixed(-0.4, 0), "0"}, {Fixed(-1000, 0), "-1,000"},
 		{In("ms", 1186), "1.19 s"}, {In("%", 94.24), "94.2 %"}, {In("/s", 199.8), "200/s"}, {In("", 2), "2"}, {In("/s", none), "-"}, {In("ms", never), "unbounded"},
-		{Beside("ms", 1499.6, 1500), "1,499.6 ms"}, {Beside("ms", 1500, 1500), "1.50 s"}, {Beside("ms", 1200, 1500), "1.20 s"}, {Beside("", 1, 2), "1"},
+		{FormatApartFrom("ms", 1499.6, 1500), "1,499.6 ms"}, {FormatApartFrom("ms", 1500, 1500), "1.50 s"}, {FormatApartFrom("ms", 1200, 1500), "1.20 s"}, {FormatApartFrom("", 1, 2), "1"},
 		{Difference("ms", 250), "+250 ms"}, {Difference("%", -2.5), "-2.5 %"}, {Difference("", 0), "0"}, {Difference("ms", never), "+inf"}, {Difference("ms", -never), "-inf"}, {Difference("ms", none), "-"},
 	} {
 		if c.got != c.want {

@@ -165,7 +165,7 @@ func (t *Table) read(content string) error {
 func (t *Table) addRow(line int, cells []string) (err error) {
 	last := 0
 	for i, c := range cells {
-		if cells[i], err = cleaned(c); err != nil {
+		if cells[i], err = cleanCell(c); err != nil {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
 		if cells[i] != "" {
@@ -219,8 +219,8 @@ func (t *Table) leaveOutEmptyColumns() {
 	}
 }
 
-// cleaned returns the cell with single spaces between its words, and accents as keyboards type them.
-func cleaned(cell string) (string, error) {
+// cleanCell returns the cell with single spaces between its words, and accents as keyboards type them.
+func cleanCell(cell string) (string, error) {
 	cell = norm.NFC.String(singleSpaced(cell))
 	for _, r := range cell {
 		if unicode.IsControl(r) {

@@ -114,7 +114,7 @@ func (blocks rankedBlocks) null() func(sum int) float64 {
 	}
 	above := slices.Clone(below)
 	slices.Reverse(above)
-	below, above = cumulated(below), cumulated(above)
+	below, above = cumulativeShares(below), cumulativeShares(above)
 	return func(sum int) float64 { return min(1, 2*below[sum], 2*above[len(above)-1-sum]) }
 }
 

@@ -136,7 +136,7 @@ func quickP(u, ties float64, n, m int) float64 {
 	if n+m > exactUpTo {
 		return approximate(u, ties, n, m)
 	}
-	d := untied(n, m)
+	d := distributionWithoutTies(n, m)
 	if ties == 0 {
 		return d.twoSided(u)
 	}

@@ -41,9 +41,9 @@ func MannWhitney(a, b []float64) Test {
 	case n+m > exactUpTo && (min(n, m) > smallSample || max(n, m) > largeSample):
 		return Test{U: u, P: approximate(u, ties, n, m)}
 	case ties == 0:
-		return Test{U: u, P: untied(n, m).twoSided(u), Exact: true}
+		return Test{U: u, P: distributionWithoutTies(n, m).twoSided(u), Exact: true}
 	}
-	return Test{U: u, P: tied(x, y, u), Exact: true}
+	return Test{U: u, P: exactPWithTies(x, y, u), Exact: true}
 }
 
 // rankSorted is U of two sorted samples, and the sum of t³ - t over groups of t equal values.
@@ -98,9 +98,9 @@ func (d null) twoSided(u float64) float64 {
 
 var nulls sync.Map // of null by [2]int
 
-// untied makes the distribution by the recurrence of Mann and Whitney (1947): the largest
+// distributionWithoutTies makes the distribution by the recurrence of Mann and Whitney (1947): the largest
 // of n+m values is one of either sample.
-func untied(n, m int) null {
+func distributionWithoutTies(n, m int) null {
 	if n > m {
 		n, m = m, n
 	}
@@ -128,13 +128,13 @@ func untied(n, m int) null {
 			ways[j] = next
 		}
 	}
-	d := null(cumulated(ways[m]))
+	d := null(cumulativeShares(ways[m]))
 	nulls.Store(key, d)
 	return d
 }
 
-// cumulated makes counts into the share of at most each.
-func cumulated(counts []float64) []float64 {
+// cumulativeShares makes counts into the share of at most each.
+func cumulativeShares(counts []float64) []float64 {
 	all := 0.0
 	for _, c := range counts {
 		all += c
@@ -147,9 +147,9 @@ func cumulated(counts []float64) []float64 {
 	return counts
 }
 
-// tied returns the exact two-sided P of U given the values and their ties: the share of all ways to
+// exactPWithTies returns the exact two-sided P of U given the values and their ties: the share of all ways to
 // deal the values out that puts the rank sum of b at least as far from its mean.
-func tied(a, b []float64, u float64) float64 {
+func exactPWithTies(a, b []float64, u float64) float64 {
 	if len(b) > len(a) { // P is symmetric, and the work grows with the size of b
 		a, b = b, a
 	}

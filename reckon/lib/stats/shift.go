@@ -85,5 +85,5 @@ func (blocks Blocks) differ() bool {
 	if len(a)+len(b) > exactUpTo {
 		return approximate(u, 0, len(a), len(b)) <= Level
 	}
-	return untied(len(a), len(b)).twoSided(u) <= Level
+	return distributionWithoutTies(len(a), len(b)).twoSided(u) <= Level
 }

@@ -44,7 +44,7 @@ func TestMannWhitneyTable(t *testing.T) {
 		{3, 3, []float64{.050, .100, .200, .350, .500, .650}},
 		{4, 4, []float64{.014, .029, .057, .100, .171, .243, .343, .443, .557}},
 	} {
-		d := untied(c.n, c.m)
+		d := distributionWithoutTies(c.n, c.m)
 		for u, want := range c.want {
 			near(t, fmt.Sprintf("P(U <= %d) of %d and %d", u, c.n, c.m), d[u], want, 0.0005)
 		}
@@ -91,8 +91,8 @@ func TestMannWhitneyWaysAgree(t *testing.T) {
 	for range 50 {
 		a, b := draw(4+rng.IntN(30), rng.NormFloat64), draw(4+rng.IntN(30), func() float64 { return rng.NormFloat64() + 0.7 })
 		u, ties := rankSorted(sortedCopy(a), sortedCopy(b))
-		byRecurrence := untied(len(a), len(b)).twoSided(u)
-		near(t, "P by permutations", tied(a, b, u), byRecurrence, 1e-9)
+		byRecurrence := distributionWithoutTies(len(a), len(b)).twoSided(u)
+		near(t, "P by permutations", exactPWithTies(a, b, u), byRecurrence, 1e-9)
 		if len(a)+len(b) > 30 && byRecurrence > 0.001 {
 			near(t, "P by the normal distribution", approximate(u, ties, len(a), len(b)), byRecurrence, 0.02)
 		}

@@ -64,7 +64,7 @@ func TestProbesAgreeWithTheFabric(t *testing.T) {
 	defer hub.Close()
 	f, err := netem.Start(hub, 1)
 	must(err)
-	hosts, err := host.Star(hub, []host.Seat{
+	hosts, err := host.Star(hub, []host.StarHost{
 		{Name: "n1", Addr: netip.MustParseAddr("10.0.0.1")}, {Name: "n2", Addr: netip.MustParseAddr("10.0.0.2")},
 	})
 	must(err)

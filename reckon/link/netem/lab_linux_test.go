@@ -48,9 +48,9 @@ func newLab(t *testing.T) *lab {
 	l.fabric, err = netem.Start(l.hub, 1)
 	l.must(err)
 	t.Cleanup(func() { l.must(l.fabric.Close()) })
-	var seats []host.Seat
+	var seats []host.StarHost
 	for i := range byte(3) {
-		seats = append(seats, host.Seat{Name: "n" + string('1'+rune(i)), Addr: netip.AddrFrom4([4]byte{10, 0, 0, i + 1})})
+		seats = append(seats, host.StarHost{Name: "n" + string('1'+rune(i)), Addr: netip.AddrFrom4([4]byte{10, 0, 0, i + 1})})
 	}
 	l.hosts, err = host.Star(l.hub, seats)
 	l.must(err)

@@ -58,10 +58,10 @@ func newLab(t testing.TB, seed uint64, n int) *lab {
 	return l
 }
 
-func seats(n int) []host.Seat {
-	s := make([]host.Seat, n)
+func seats(n int) []host.StarHost {
+	s := make([]host.StarHost, n)
 	for i := range s {
-		s[i] = host.Seat{Name: fmt.Sprintf("n%d", i+1), Addr: netip.AddrFrom4([4]byte{10, 0, 0, byte(i + 1)})}
+		s[i] = host.StarHost{Name: fmt.Sprintf("n%d", i+1), Addr: netip.AddrFrom4([4]byte{10, 0, 0, byte(i + 1)})}
 	}
 	return s
 }

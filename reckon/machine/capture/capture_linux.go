@@ -32,8 +32,8 @@ type Config struct {
 	Drops bool
 }
 
-// An Account counts what was captured on one host.
-type Account struct {
+// An Counts counts what was captured on one host.
+type Counts struct {
 	Host      string `json:"host"`
 	Packets   uint64 `json:"packets"`         // in the file
 	Bytes     int64  `json:"bytes"`           // of the file
@@ -42,7 +42,7 @@ type Account struct {
 	Error     string `json:"error,omitempty"` // why the file ends early, if it does for another reason
 }
 
-func (a Account) String() string {
+func (a Counts) String() string {
 	s := fmt.Sprintf("%d packets, %s", a.Packets, Size(a.Bytes))
 	if a.Dropped > 0 {
 		s += fmt.Sprintf(", %d dropped by the kernel", a.Dropped)
@@ -200,7 +200,7 @@ func (k *Capture) Drops(drops []link.Drop) {
 const dropsLine = 256
 
 // Close ends the capture, writes what is still in the rings, and returns the counts of each host.
-func (k *Capture) Close() ([]Account, error) {
+func (k *Capture) Close() ([]Counts, error) {
 	k.mu.Lock()
 	in := k.in
 	k.in = nil
@@ -211,7 +211,7 @@ func (k *Capture) Close() ([]Account, error) {
 	in.Close()
 	defer k.out.Close()
 	_ = k.out.(*os.File).SetReadDeadline(time.Now().Add(closeTime)) // a pipe has deadlines
-	var accounts []Account
+	var accounts []Counts
 	if err := json.NewDecoder(k.replies).Decode(&accounts); err != nil {
 		return nil, errors.Join(fmt.Errorf("end the capture: %w", err), k.process.Kill())
 	}

@@ -47,7 +47,7 @@ func newLab(t *testing.T) *lab {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.fabric.Close() })
-	if l.hosts, err = host.Star(hub, []host.Seat{{Name: "n1", Addr: n1}, {Name: "n2", Addr: n2}}); err != nil {
+	if l.hosts, err = host.Star(hub, []host.StarHost{{Name: "n1", Addr: n1}, {Name: "n2", Addr: n2}}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { host.CloseAll(l.hosts) })

@@ -38,7 +38,7 @@ func (p *hostFile) write(k Packet, o *updates) {
 	if to, ok := p.cutTo(k); ok {
 		k.Comments = append(k.Comments, fmt.Sprintf("lost: %s is cut", link.Path{From: p.host, To: to}))
 	}
-	if d, ok := o.dropped(p.host, k); ok {
+	if d, ok := o.takeDrop(p.host, k); ok {
 		k.Comments = append(k.Comments, describe(d))
 	}
 	p.err = p.file.Packet(k)
@@ -84,9 +84,9 @@ func isIPv4(frame []byte) bool {
 }
 
 // close ends the file. Notes after its last packet go into its statistics.
-func (p *hostFile) close() Account {
+func (p *hostFile) close() Counts {
 	received, dropped := p.ring.counts()
-	a := Account{Host: p.host, Packets: p.file.packets, Dropped: dropped, Unwritten: p.file.unwritten}
+	a := Counts{Host: p.host, Packets: p.file.packets, Dropped: dropped, Unwritten: p.file.unwritten}
 	if p.err == nil {
 		p.err = p.file.Close(Stats{Start: p.started, End: p.ended, Received: received, Dropped: dropped, Comments: p.notes})
 	}

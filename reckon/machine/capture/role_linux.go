@@ -81,7 +81,7 @@ func newRecorder(stdin *os.File) (*recorder, error) {
 }
 
 // record writes packets until the updates end, and then those still in the rings.
-func (r *recorder) record() ([]Account, error) {
+func (r *recorder) record() ([]Counts, error) {
 	for !r.updates.over {
 		if err := r.round(); err != nil {
 			return nil, err
@@ -91,7 +91,7 @@ func (r *recorder) record() ([]Account, error) {
 	if err := r.finish(time.Now()); err != nil {
 		return nil, err
 	}
-	accounts := make([]Account, len(r.files))
+	accounts := make([]Counts, len(r.files))
 	for i, p := range r.files {
 		p.applyChanges(p.ended, r.updates.changes)
 		accounts[i] = p.close()

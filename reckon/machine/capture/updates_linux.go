@@ -47,9 +47,9 @@ func (o *updates) drop(drops []link.Drop) {
 	}
 }
 
-// dropped returns and removes the drop of the packet, if there is one. Identical packets are
+// takeDrop returns and removes the drop of the packet, if there is one. Identical packets are
 // matched in the order in which they were sent.
-func (o *updates) dropped(from string, k Packet) (link.Drop, bool) {
+func (o *updates) takeDrop(from string, k Packet) (link.Drop, bool) {
 	if k.Direction != Outbound || len(o.drops) == 0 || !isIPv4(k.Data) {
 		return link.Drop{}, false
 	}

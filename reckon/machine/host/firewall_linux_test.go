@@ -33,9 +33,9 @@ func newHosts(t *testing.T) (server, a, b *host.Host) {
 	fabric, err := userspace.Start(hub, 1, os.Stderr)
 	must(t, err)
 	t.Cleanup(func() { fabric.Close() })
-	var seats []host.Seat
+	var seats []host.StarHost
 	for i, name := range []string{"server", "a", "b"} {
-		seats = append(seats, host.Seat{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})})
+		seats = append(seats, host.StarHost{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})})
 	}
 	hosts, err := host.Star(hub, seats)
 	must(t, err)

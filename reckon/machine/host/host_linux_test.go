@@ -37,10 +37,10 @@ func newHost(t testing.TB, name string) *host.Host {
 	return h
 }
 
-func seats(n int) []host.Seat {
-	s := make([]host.Seat, n)
+func seats(n int) []host.StarHost {
+	s := make([]host.StarHost, n)
 	for i := range s {
-		s[i] = host.Seat{Name: fmt.Sprintf("n%d", i+1), Addr: addr(i + 1)}
+		s[i] = host.StarHost{Name: fmt.Sprintf("n%d", i+1), Addr: addr(i + 1)}
 	}
 	return s
 }

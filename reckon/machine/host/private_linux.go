@@ -48,7 +48,7 @@ func isolate(cmd *exec.Cmd) (ours, theirs *os.File, err error) {
 	attr.Cloneflags |= unix.CLONE_NEWPID | unix.CLONE_NEWNS | unix.CLONE_NEWNET | unix.CLONE_NEWIPC | unix.CLONE_NEWUTS
 	attr.Setpgid = true
 	attr.Pdeathsig = syscall.SIGKILL
-	if !privileged() {
+	if !isPrivileged() {
 		attr.Cloneflags |= unix.CLONE_NEWUSER
 		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Geteuid(), Size: 1}}
 		attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getegid(), Size: 1}}
@@ -96,7 +96,7 @@ type Isolation struct {
 
 // Run is RunIsolated with the options.
 func (o Isolation) Run(cmd *exec.Cmd) error {
-	subordinateIDs := o.OtherUsers && !privileged()
+	subordinateIDs := o.OtherUsers && !isPrivileged()
 	lifeline, theirs, err := isolate(cmd)
 	if err != nil {
 		return err
@@ -229,8 +229,8 @@ func watchLifeline() error {
 	return nil
 }
 
-// privileged reports whether this process may make namespaces without a user namespace around them.
-func privileged() bool {
+// isPrivileged reports whether this process may make namespaces without a user namespace around them.
+func isPrivileged() bool {
 	const need = 1<<unix.CAP_SYS_ADMIN | 1<<unix.CAP_NET_ADMIN | 1<<unix.CAP_NET_RAW
 	var data [2]unix.CapUserData
 	header := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
@@ -248,7 +248,7 @@ func explain(err error) error {
 			"this machine's limit on namespaces is used up or zero", err)
 	case !errors.Is(err, unix.EPERM) && !errors.Is(err, unix.EACCES):
 		return err
-	case os.Geteuid() == 0 && !privileged():
+	case os.Geteuid() == 0 && !isPrivileged():
 		return notPermitted("start the container with --privileged, or as "+human.ManualPage("start/install")+" describes",
 			"root needs CAP_SYS_ADMIN, CAP_NET_ADMIN and CAP_NET_RAW", err)
 	case errors.Is(err, unix.EACCES) && isContainerProfile(procFile("self/attr/current")):

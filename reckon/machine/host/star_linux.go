@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A Seat is the name and the IPv4 address of a host that Star creates.
-type Seat struct {
+// A StarHost is the name and the IPv4 address of a host that Star creates.
+type StarHost struct {
 	Name string
 	Addr netip.Addr
 }
@@ -51,7 +51,7 @@ const queueLength = 1000
 // Star makes a host for every seat, and joins each to the hub by a cable: a veth pair with eth0 in
 // the host and an interface with the host's name in the hub. It makes the hosts concurrently, and
 // all of them or none.
-func Star(hub *Host, seats []Seat) ([]*Host, error) {
+func Star(hub *Host, seats []StarHost) ([]*Host, error) {
 	hosts := make([]*Host, len(seats))
 	err := forEachParallel(len(seats), func(i int) (err error) {
 		if hosts[i], err = New(seats[i].Name); err != nil {

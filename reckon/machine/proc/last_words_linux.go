@@ -69,9 +69,9 @@ func complains(line string) bool {
 	return strings.Contains(line, `"level":"fatal"`)
 }
 
-// Complaint returns the line that gives the reason why the program ended, as far as one can be
+// ExitReason returns the line that gives the reason why the program ended, as far as one can be
 // recognised, or else the last line.
-func (l *LastWords) Complaint() string {
+func (l *LastWords) ExitReason() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	ls := strings.Split(strings.TrimSpace(string(l.last)), "\n")
@@ -83,9 +83,9 @@ func (l *LastWords) Complaint() string {
 	return said[:min(len(said), 300)]
 }
 
-// Lacks returns what the program lacked on this machine according to its output (disk space,
+// MissingResource returns what the program lacked on this machine according to its output (disk space,
 // memory, files), "" where the output names nothing of the kind.
-func (l *LastWords) Lacks() string {
+func (l *LastWords) MissingResource() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last := strings.ToLower(l.why + "\n" + string(l.last))

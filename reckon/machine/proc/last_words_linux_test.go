@@ -36,7 +36,7 @@ func TestNeglect(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	over, seen, err := log.Neglect(cmd.Process.Pid)
+	over, seen, err := log.StopReading(cmd.Process.Pid)
 	if err != nil || seen == "" {
 		t.Fatalf("%q: %v", seen, err)
 	}
@@ -65,7 +65,7 @@ func TestNeglect(t *testing.T) {
 func TestComplaintOfAStructuredLog(t *testing.T) {
 	l := NewLastWords(io.Discard)
 	fmt.Fprintln(l, `{"level":"fatal","ts":"now","msg":"discovery failed","error":"too many","stacktrace":"a\nb"}`)
-	if got := l.Complaint(); got != "discovery failed: too many" {
+	if got := l.ExitReason(); got != "discovery failed: too many" {
 		t.Error(got)
 	}
 }

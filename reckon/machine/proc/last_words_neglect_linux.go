@@ -17,9 +17,9 @@ const (
 	logPoll = 10 * time.Millisecond
 )
 
-// Neglect leaves the log of the process unread, so that the process stands still once the pipe is full:
+// StopReading leaves the log of the process unread, so that the process stands still once the pipe is full:
 // with 64 KiB on Linux (pipe(7)). That something waits there is asked of the kernel.
-func (l *LastWords) Neglect(pid int) (over func() (string, error), seen string, err error) {
+func (l *LastWords) StopReading(pid int) (over func() (string, error), seen string, err error) {
 	l.gate.Lock()
 	read := l.gate.Unlock
 	for end := time.Now().Add(writesWithin); ; time.Sleep(logPoll) {

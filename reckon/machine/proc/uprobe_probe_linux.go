@@ -134,7 +134,7 @@ func (p *Uprobe) Close() {
 
 // CanUprobe returns an error where this machine permits no probe.
 func CanUprobe() error {
-	path, err := OwnFunction("")
+	path, err := ExecutablePath("")
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ var calls int
 func entered() { calls++ }
 
 func TestFind(t *testing.T) {
-	own, err := OwnFunction("")
+	own, err := ExecutablePath("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ func TestProbe(t *testing.T) {
 	if _, err := os.Stat(pmu); err != nil || os.Geteuid() != 0 {
 		testenv.Skip(t, "root, or a kernel with uprobes: ", err)
 	}
-	own, err := OwnFunction("")
+	own, err := ExecutablePath("")
 	if err != nil {
 		t.Fatal(err)
 	}

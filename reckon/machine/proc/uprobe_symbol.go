@@ -91,8 +91,8 @@ func unknown(function string, symbols *gosym.Table) error {
 	return flags.Suggest("function", function, near[:min(len(near), 5)])
 }
 
-// OwnFunction returns the path of this program, for which an empty path stands in a reckon.Command.
-func OwnFunction(path string) (string, error) {
+// ExecutablePath returns the path of this program, for which an empty path stands in a reckon.Command.
+func ExecutablePath(path string) (string, error) {
 	if path != "" {
 		return path, nil
 	}

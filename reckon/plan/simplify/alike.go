@@ -2,10 +2,10 @@ package simplify
 
 import "strings"
 
-// Alike reports whether two pieces of evidence of one check are probably of the same failure: whether
+// IsSameFailure reports whether two pieces of evidence of one check are probably of the same failure: whether
 // they have half of the shorter one's words in common. A plan that is reduced may come to fail in another
 // way, and a machine that is busy may be one.
-func Alike(a, b string) bool {
+func IsSameFailure(a, b string) bool {
 	first, second := wordsOf(a), wordsOf(b)
 	common := 0
 	for w := range first {

@@ -14,7 +14,7 @@ func TestAlike(t *testing.T) {
 		a, b string
 		want bool
 	}{{crash, again, true}, {denied, other, true}, {crash, slow, false}, {slow, denied, false}} {
-		if Alike(c.a, c.b) != c.want || Alike(c.b, c.a) != c.want {
+		if IsSameFailure(c.a, c.b) != c.want || IsSameFailure(c.b, c.a) != c.want {
 			t.Errorf("%.40q and %.40q: want %t", c.a, c.b, c.want)
 		}
 	}

@@ -53,7 +53,7 @@ var implied = map[string]reckon.Trait{
 
 // ToRecord returns the names of the traits that a summary lists for the fault, sorted.
 func ToRecord(fault string) (names []string) {
-	w, _ := registered(fault)
+	w, _ := registeredFault(fault)
 	for t, name := range recordedNames {
 		if w.Traits&^implied[fault]&t != 0 {
 			names = append(names, name)

@@ -22,7 +22,7 @@ func TestImpliedTraitsAreThoseOfTheFaults(t *testing.T) {
 		recorded |= trait
 	}
 	for fault, want := range implied {
-		w, _ := registered(fault)
+		w, _ := registeredFault(fault)
 		if got := w.Traits & recorded; got != want || ToRecord(fault) != nil {
 			t.Errorf("%s: got the traits %b and the record %q, want %b and none", fault, got, ToRecord(fault), want)
 		}

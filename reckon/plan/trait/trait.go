@@ -35,7 +35,7 @@ var Groups = []Group{
 func GroupOf(fault string) Group { return Groups[groupIndex(fault)] }
 
 func groupIndex(fault string) int {
-	w, _ := registered(fault)
+	w, _ := registeredFault(fault)
 	if i := slices.IndexFunc(Groups, func(g Group) bool { return g.Name == string(w.Group) }); i >= 0 {
 		return i
 	}
@@ -45,9 +45,9 @@ func groupIndex(fault string) int {
 // KillCountFlag is the flag that says how many nodes to kill. It has the name of its fault.
 const KillCountFlag = "kill-n"
 
-// registered returns the fault with that name, which is no alias. Unlike a catalogue's Lookup, it is fast for other
+// registeredFault returns the fault with that name, which is no alias. Unlike a catalogue's Lookup, it is fast for other
 // names too, such as the subjects of all events.
-func registered(fault string) (reckon.Word[reckon.Fault], bool) {
+func registeredFault(fault string) (reckon.Word[reckon.Fault], bool) {
 	fault, _, _ = strings.Cut(fault, "@")
 	regs := reckon.Faults.All()
 	i, ok := sort.Find(len(regs), func(i int) int { return strings.Compare(fault, regs[i].Name) })
@@ -59,20 +59,20 @@ func registered(fault string) (reckon.Word[reckon.Fault], bool) {
 
 // IsBuiltIn reports whether the fault comes with reckon, and this program has it.
 func IsBuiltIn(fault string) bool {
-	w, _ := registered(fault)
+	w, _ := registeredFault(fault)
 	return w.BuiltIn
 }
 
 // Summary returns the fault's line in reckon list, or "" if it states none.
 func Summary(fault string) string {
-	w, _ := registered(fault)
+	w, _ := registeredFault(fault)
 	return w.Summary
 }
 
 // Has reports whether the fault has any of the traits. For an injection of a stored run, use results.Injection.Has,
 // because this program may lack the fault.
 func Has(fault string, t reckon.Trait) bool {
-	if w, ok := registered(fault); ok {
+	if w, ok := registeredFault(fault); ok {
 		return w.Traits&t != 0
 	}
 	return implied[fault]&t != 0
@@ -93,7 +93,7 @@ func TakesTarget(fault string, flags map[string][]string) bool {
 // TargetsOf returns the targets that the fault takes. A user's own fault may take any, if it validates them.
 func TargetsOf(fault string) reckon.Targets {
 	const anyTarget = reckon.AnyNodes | reckon.ClientTarget
-	w, ok := registered(fault)
+	w, ok := registeredFault(fault)
 	if !ok {
 		return anyTarget
 	}

@@ -18,7 +18,7 @@ func TestLeadNeedsALeader(t *testing.T) {
 	if err := a.Lead(ctx, "n1"); !errors.Is(err, reckon.ErrNoLeader) {
 		t.Errorf("while nobody leads: %v", err)
 	}
-	a.Monitor.Saw(1, "n1", reckon.Status{Leader: true, Term: 2}, nil)
+	a.Monitor.RecordStatus(1, "n1", reckon.Status{Leader: true, Term: 2}, nil)
 	if err := a.Lead(ctx, "n1"); err != nil {
 		t.Errorf("while n1 leads: %v", err)
 	}

@@ -12,7 +12,7 @@ func TestAVerificationEndsWithItsMembersProcess(t *testing.T) {
 	a.Bound = time.Minute
 	var ended error
 	task{a, unseen{}, a.member("n2")}.verifyHealAsync(func(ctx context.Context) (string, error) {
-		a.Monitor.Fell(1, "n2", errors.New("exit status 1"))
+		a.Monitor.RecordExit(1, "n2", errors.New("exit status 1"))
 		<-ctx.Done()
 		ended = ctx.Err()
 		return "", ended

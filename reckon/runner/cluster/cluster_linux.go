@@ -124,7 +124,7 @@ func Await(
 	condition func(clusterstate.View) error,
 ) error {
 	for {
-		changed, exitErr, unmet := m.Ask(condition)
+		changed, exitErr, unmet := m.Evaluate(condition)
 		switch {
 		case unmet == nil:
 			return nil
@@ -200,8 +200,8 @@ func (c *Cluster) Answers(member string, st reckon.Status, err error) {
 	c.find(member).recordStatus(st, err)
 }
 
-// Whose returns the member whose process has the pid, or "" if there is none.
-func (c *Cluster) Whose(pid int) string {
+// MemberOfProcess returns the member whose process has the pid, or "" if there is none.
+func (c *Cluster) MemberOfProcess(pid int) string {
 	for _, s := range c.Status() {
 		if s.PID == pid {
 			return s.Name

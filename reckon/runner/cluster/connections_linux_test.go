@@ -49,7 +49,7 @@ func newLab(t *testing.T) lab {
 	t.Cleanup(func() { fabric.Close() })
 	byName := map[string]*host.Host{}
 	for i, name := range []string{"a", "b", "c"} {
-		made, err := host.Star(hub, []host.Seat{{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})}})
+		made, err := host.Star(hub, []host.StarHost{{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})}})
 		l.must(err)
 		h := made[0]
 		t.Cleanup(func() { h.Close() })

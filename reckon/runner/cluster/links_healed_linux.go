@@ -79,7 +79,7 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 	}
 	var passed, maybeCut []*Train
 	for _, t := range trains {
-		_, delays := v.Prober.Account(t)
+		_, delays := v.Prober.Delays(t)
 		switch ok, err := v.isHealed(m, t, overlay[t.Path].Cut, round.enteredUncut(t), round.unchanged); {
 		case err != nil:
 			return "", nil, err
@@ -129,7 +129,7 @@ func (r healRound) hasEnoughProbes(t *Train) bool {
 // isHealed reports whether the train shows that its path is as planned again; false means that this
 // is not certain.
 func (v *Verifier) isHealed(m linkSnapshot, t *Train, wasCut, entered bool, unchanged map[*Train]bool) (bool, error) {
-	sent, delays := v.Prober.Account(t)
+	sent, delays := v.Prober.Delays(t)
 	if !wasCut {
 		_, err := v.matchesPlan(m, []*Train{t}, unchanged)
 		if errors.Is(err, errTooSoon) {

@@ -98,7 +98,7 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 // lostAllToCuts reports whether no probe of the trains arrived, and a later cut may be the reason.
 func (v *Verifier) lostAllToCuts(m linkSnapshot, trains []*Train) bool {
 	hasArrivals := func(t *Train) bool {
-		_, delays := v.Prober.Account(t)
+		_, delays := v.Prober.Delays(t)
 		return len(delays) > 0
 	}
 	wasCutLater := func(t *Train) bool { return !m.links[t.Path].Cut && v.cutSince(m, t.Path) }
@@ -205,7 +205,7 @@ func (v *Verifier) awaitAccepted(before map[link.Path]link.Counters, trains []*T
 
 // packetsSent returns how many of the train's packets left their host.
 func (v *Verifier) packetsSent(t *Train) uint64 {
-	sent, _ := v.Prober.Account(t)
+	sent, _ := v.Prober.Delays(t)
 	return uint64(sent - v.Prober.Refusals(t))
 }
 
@@ -224,7 +224,7 @@ func (v *Verifier) pollCounters(trains []*Train, ok func(*Train, link.Counters) 
 		if time.Now().After(end) {
 			return trains[i], now[trains[i].Path], nil
 		}
-		if err := clock.Rest(v.RunCtx, counterInterval); err != nil {
+		if err := clock.Sleep(v.RunCtx, counterInterval); err != nil {
 			return nil, link.Counters{}, err
 		}
 	}

@@ -19,7 +19,7 @@ func (v *Verifier) checkNoneArrived(trains []*Train, down map[string]bool, until
 	total := 0
 	var cut, refused, late []*Train
 	for _, t := range trains {
-		sent, _ := v.Prober.Account(t)
+		sent, _ := v.Prober.Delays(t)
 		through, after := v.Prober.Arrivals(t, until)
 		if through > 0 {
 			return "", fmt.Errorf("%d of %d probes came through %s, which is cut", through, sent, t.Path)
@@ -60,7 +60,7 @@ func (v *Verifier) matchesPlan(m linkSnapshot, trains []*Train, unchanged map[*T
 	lost := 0
 	for _, t := range trains {
 		s := m.links[t.Path]
-		sent, delays := v.Prober.Account(t)
+		sent, delays := v.Prober.Delays(t)
 		cut := len(delays) < sent && v.cutSince(m, t.Path)
 		switch mismatch := shapeMismatch(s, sent, delays, v.Slack); {
 		case mismatch != "" && unchanged[t] && (!cut || s.Cut):
@@ -114,7 +114,7 @@ func mismatchAllowingLoss(s link.Shape, sent int, delays []time.Duration, slack 
 func (v *Verifier) checkControlsPass(m linkSnapshot, trains []*Train, unchanged map[*Train]bool) (string, error) {
 	var through []*Train
 	for _, t := range trains {
-		sent, delays := v.Prober.Account(t)
+		sent, delays := v.Prober.Delays(t)
 		if len(delays) > 0 {
 			through = append(through, t)
 		} else if unchanged[t] && !v.cutSince(m, t.Path) {

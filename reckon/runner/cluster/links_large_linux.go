@@ -24,7 +24,7 @@ func (v *Verifier) checkOversizeDropped(m linkSnapshot, large []*Train, unchange
 		if !unchanged[t] {
 			continue
 		}
-		if sent, delays := v.Prober.Account(t); len(delays) > 0 {
+		if sent, delays := v.Prober.Delays(t); len(delays) > 0 {
 			return "", fmt.Errorf("%d of %d packets of %d bytes came through %s, whose MTU is %d",
 				len(delays), sent, t.Size, t.Path, m.links[t.Path].MTU)
 		}
@@ -52,7 +52,7 @@ func healedMTUOrders(m linkSnapshot, overlay link.Matrix, paths []link.Path) (or
 func (v *Verifier) checkLargePass(m linkSnapshot, large []*Train, unchanged map[*Train]bool) (string, error) {
 	var through []*Train
 	for _, t := range large {
-		sent, delays := v.Prober.Account(t)
+		sent, delays := v.Prober.Delays(t)
 		if len(delays) == 0 && unchanged[t] && !v.cutSince(m, t.Path) {
 			return "", fmt.Errorf("none of %d packets of %d bytes came through %s, which lets them pass again",
 				sent, t.Size, t.Path)

@@ -205,7 +205,7 @@ func (p *Prober) Send(ctx context.Context, orders []Order, gap time.Duration, ba
 		if (round+1)%batch != 0 {
 			continue
 		}
-		if err := clock.Rest(ctx, gap); err != nil {
+		if err := clock.Sleep(ctx, gap); err != nil {
 			p.Forget(trains)
 			return nil, err
 		}
@@ -267,7 +267,7 @@ func (p *Prober) Await(
 		if !waiting {
 			return nil
 		}
-		if err := clock.Rest(ctx, pollInterval); err != nil {
+		if err := clock.Sleep(ctx, pollInterval); err != nil {
 			return err
 		}
 	}
@@ -279,9 +279,9 @@ func (t *Train) Whole() bool { return len(t.delays) == len(t.sent) }
 // Reached reports whether any probe arrived. It is for the functions that Await calls.
 func (t *Train) Reached() bool { return len(t.delays) > 0 }
 
-// Account returns how many probes of the train were sent, and the delays of those that arrived,
+// Delays returns how many probes of the train were sent, and the delays of those that arrived,
 // sorted.
-func (p *Prober) Account(t *Train) (sent int, delays []time.Duration) {
+func (p *Prober) Delays(t *Train) (sent int, delays []time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(t.sent), slices.Sorted(slices.Values(t.delays))

@@ -80,7 +80,7 @@ func (p *Prober) survey(
 		return 0, err
 	}
 	for _, t := range trains[small:] {
-		if _, delays := p.Account(t); len(delays) > 0 {
+		if _, delays := p.Delays(t); len(delays) > 0 {
 			return 0, fmt.Errorf("%d packets of %d bytes came through %s, whose MTU is %d",
 				len(delays), t.Size, t.Path, plan[t.Path].MTU)
 		}
@@ -89,7 +89,7 @@ func (p *Prober) survey(
 		if n := p.Refusals(t); n > 0 {
 			return 0, fmt.Errorf("%s refused to send %d probes to %s", t.Path.From, n, t.Path.To)
 		}
-		sent, delays := p.Account(t)
+		sent, delays := p.Delays(t)
 		event(probeEvent(t.Path, plan[t.Path], sent, delays, slack))
 	}
 	return packets, nil

@@ -88,9 +88,9 @@ func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) li
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { fabric.Close() })
-	var seats []host.Seat
+	var seats []host.StarHost
 	for i, name := range []string{"n1", "n2", "n3"} {
-		seats = append(seats, host.Seat{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})})
+		seats = append(seats, host.StarHost{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})})
 	}
 	hosts, err := host.Star(hub, seats)
 	if err != nil {

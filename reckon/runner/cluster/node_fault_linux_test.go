@@ -94,7 +94,7 @@ func TestAnExitAfterAHealedDiskFaultIsFollowedByARestart(t *testing.T) {
 		}
 		return nil
 	})
-	if err != nil || b.Whose(first.PID()) != "" {
+	if err != nil || b.MemberOfProcess(first.PID()) != "" {
 		t.Errorf("got %v, and the status %+v", err, b.Status())
 	}
 }
@@ -143,7 +143,7 @@ func TestStatusShowsHolds(t *testing.T) {
 		if state != reckon.Running {
 			b.hold(t, i, state)
 		}
-		if s := b.Status()[0]; s.Paused != (i > 0) || s.Dead != (i > 1) || b.Whose(s.PID) != "n1" {
+		if s := b.Status()[0]; s.Paused != (i > 0) || s.Dead != (i > 1) || b.MemberOfProcess(s.PID) != "n1" {
 			t.Errorf("after %v: got %+v", state, s)
 		}
 	}

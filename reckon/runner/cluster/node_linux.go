@@ -209,7 +209,7 @@ func (n *node) recordStatus(st reckon.Status, err error) {
 		err := fmt.Errorf("%s takes no more writes: %s", n.Name(), st.Full)
 		c.Fatal(history.NewInconclusive(err.Error()), err)
 	}
-	c.record(c.Monitor.Saw(c.Clock.Now(), n.Name(), st, err))
+	c.record(c.Monitor.RecordStatus(c.Clock.Now(), n.Name(), st, err))
 }
 
 // close kills the process for good.

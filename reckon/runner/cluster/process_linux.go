@@ -80,7 +80,7 @@ func (n *node) watch(p *host.Process) {
 // faultExplainsExit reports whether a node or disk fault explains the exit of the process. The fault is either still in
 // effect, or is a disk fault that failed a request before it was healed.
 func (n *node) faultExplainsExit() bool {
-	return n.activeFaults.Load() > 0 || (n.hadFault.Load() && n.log.Lacks() != "")
+	return n.activeFaults.Load() > 0 || (n.hadFault.Load() && n.log.MissingResource() != "")
 }
 
 // A StartError says that a member exited before the cluster was ready, and that the machine was not the cause.
@@ -93,7 +93,7 @@ type StartError struct {
 func (n *node) recordExit(p *host.Process, groups resources.Cgroup) {
 	c := n.cluster
 	if n.faultExplainsExit() {
-		why := fmt.Errorf("%v, after: %s", p.State(), n.log.Complaint()) // reads the log, so before the clock
+		why := fmt.Errorf("%v, after: %s", p.State(), n.log.ExitReason()) // reads the log, so before the clock
 		if w, _ := p.State().Sys().(syscall.WaitStatus); w.Signal() == syscall.SIGKILL && groups.OutOfMemory() {
 			why = errors.New("out of memory, and killed by the kernel")
 		}
@@ -103,14 +103,14 @@ func (n *node) recordExit(p *host.Process, groups resources.Cgroup) {
 	err := fmt.Errorf("%s ended by itself (%v)%s", n.Name(), p.State(), n.log.Quote())
 	e := history.NewInconclusive(err.Error())
 	switch {
-	case endedExternally(p.State()) || n.log.Lacks() != "": // the machine is at fault, not the store
+	case endedExternally(p.State()) || n.log.MissingResource() != "": // the machine is at fault, not the store
 	case c.Monitor.Started():
-		e = history.NewEnded(n.Name(), fmt.Sprintf("%v, after: %s", p.State(), n.log.Complaint()))
+		e = history.NewEnded(n.Name(), fmt.Sprintf("%v, after: %s", p.State(), n.log.ExitReason()))
 	default:
-		err = StartError{error: err, Member: n.Name(), Reason: n.log.Complaint()}
+		err = StartError{error: err, Member: n.Name(), Reason: n.log.ExitReason()}
 	}
 	c.Fatal(e.When(c.Clock.Now()), err)
-	c.record(c.Monitor.Fell(c.Clock.Now(), n.Name(), err))
+	c.record(c.Monitor.RecordExit(c.Clock.Now(), n.Name(), err))
 }
 
 // endedExternally reports whether the process was ended by a signal that programs do not send to themselves, such as

@@ -45,7 +45,7 @@ func (c *Cluster) Sample(ctx context.Context) {
 			// Stagger the requests. Gathering metrics takes a member milliseconds, and all members doing so at once
 			// would stall a quorum.
 			wg.Go(func() {
-				if clock.Rest(ctx, metricsEvery*time.Duration(i)/time.Duration(len(nodes))) == nil {
+				if clock.Sleep(ctx, metricsEvery*time.Duration(i)/time.Duration(len(nodes))) == nil {
 					n.sampleMetrics(ctx, m)
 				}
 			})
@@ -86,7 +86,7 @@ func (v *View) WatchWrites(delay time.Duration) func(context.Context, time.Durat
 	c := v.cluster
 	var first atomic.Pointer[int64]
 	time.AfterFunc(delay+c.sampleInterval(), func() { // until then, a sample may be too old
-		_, _, _ = c.Monitor.Ask(func(s clusterstate.View) error {
+		_, _, _ = c.Monitor.Evaluate(func(s clusterstate.View) error {
 			first.Store(new(s.Revision()))
 			return nil
 		})

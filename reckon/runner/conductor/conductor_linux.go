@@ -1,6 +1,6 @@
 // Package conductor executes the steps of a run; start reading at Run.Execute. The caller supplies what differs between
 // a cluster that reckon starts (package runner) and an existing one (package observe). Simulated runs go through the
-// same phases in virtual time (World.Conduct of reckon/sim), and package validity compares the phases of every record
+// same phases in virtual time (World.RunPhases of reckon/sim), and package validity compares the phases of every record
 // with the plan. Linux only.
 //
 // A Journal writes the record of the run, and shows its progress.
@@ -98,7 +98,7 @@ func runInOrder(ctx context.Context, steps []func(context.Context) error) error 
 // recordOutcome records why the steps failed, if they did. It returns err unless an interrupt explains it.
 func (r *Run) recordOutcome(ctx context.Context, err error) error {
 	switch {
-	case err != nil && r.interrupted(ctx, err):
+	case err != nil && r.isFromSignal(ctx, err):
 		if r.Aborter.Err() == nil {
 			when := "before the load, "
 			if r.loaded {
@@ -349,9 +349,9 @@ func (r *Run) Final(ctx context.Context) error {
 	return cmp.Or(readErr, collectErr)
 }
 
-// interrupted reports whether a signal caused err. Before the load, that holds for every error after a signal. For
+// isFromSignal reports whether a signal caused err. Before the load, that holds for every error after a signal. For
 // example, workers count as missing once the run stops waiting for them.
-func (r *Run) interrupted(ctx context.Context, err error) bool {
+func (r *Run) isFromSignal(ctx context.Context, err error) bool {
 	if !r.loaded && r.Aborter.Err() == nil && context.Cause(ctx) == context.Canceled {
 		return true
 	}

@@ -79,7 +79,7 @@ func (c FinalReads) readWithRetries(
 		if attempt > 0 {
 			now := c.Journal.Clock.Now()
 			resume.CompareAndSwap(0, int64(now+c.Plan.Options.FailureTimeout))
-			_ = clock.Rest(ctx, time.Duration(resume.Load())-now) // if ctx ends, the attempt fails
+			_ = clock.Sleep(ctx, time.Duration(resume.Load())-now) // if ctx ends, the attempt fails
 		}
 		octx, cancel := context.WithTimeout(ctx, c.timeout)
 		op.Due = c.Journal.Clock.Now()

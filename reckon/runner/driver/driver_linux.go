@@ -134,7 +134,7 @@ func connect(ctx context.Context, j job, p plan.Parts, dial reckon.Dial) (reckon
 		pinned := j.Setting.NodeOf(j.name())
 		members = slices.DeleteFunc(members, func(m reckon.Member) bool { return m.Name != pinned })
 	}
-	dialer := p.Can().PolicyDialer
+	dialer := p.Abilities().PolicyDialer
 	if dialer == nil || p.Front() != nil {
 		client, err := p.DialLoad()(ctx, members, dial)
 		return client, members, err
@@ -292,7 +292,7 @@ func (d *driver) load(ctx context.Context, start time.Duration) {
 // sendLoad sends the load through reckon's own client or through the external program.
 func (d *driver) sendLoad(ctx context.Context, start time.Duration) Report {
 	if d.external != nil {
-		return newReport(d.external.Offer(ctx, start))
+		return newReport(d.external.Send(ctx, start))
 	}
 	client, done := d.loadClient()
 	defer done()
@@ -307,7 +307,7 @@ func (d *driver) sendLoad(ctx context.Context, start time.Duration) Report {
 	if n := d.job.Setting.Callers(d.job.Client); n > 0 {
 		return newReport(g.OfferClosed(ctx, ops, n, start, end))
 	}
-	return newReport(g.Offer(ctx, ops, start, end))
+	return newReport(g.Send(ctx, ops, start, end))
 }
 
 // startExternal starts the client program and gives it all operations of the load.

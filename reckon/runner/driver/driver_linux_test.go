@@ -111,7 +111,7 @@ func benchmarkOffer(b *testing.B, rate int) {
 		})
 		before := cpuTime(b)
 		start := mono.Now() + 10*time.Millisecond
-		offered, lag, err := g.Offer(b.Context(), evenly(time.Second/time.Duration(rate)), start, start+length)
+		offered, lag, err := g.Send(b.Context(), evenly(time.Second/time.Duration(rate)), start, start+length)
 		stop()
 		if err != nil || offered != rate*int(length/time.Second) {
 			b.Fatalf("offered %d: %v", offered, err)
@@ -198,7 +198,7 @@ var _ reckon.DurableClient = (*slowStarter)(nil)
 func (slowStarter) Ended() bool { return false }
 
 func (c slowStarter) Do(ctx context.Context, op reckon.Op) reckon.Op {
-	_ = clock.Rest(ctx, time.Until(c.ready))
+	_ = clock.Sleep(ctx, time.Until(c.ready))
 	return op
 }
 

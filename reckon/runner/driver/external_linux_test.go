@@ -118,7 +118,7 @@ func TestCutShort(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if offered, _, err := p.Offer(ctx, from); err != nil || offered != n || len(recorded) != n {
+	if offered, _, err := p.Send(ctx, from); err != nil || offered != n || len(recorded) != n {
 		t.Fatalf("%d operations were offered, and %d recorded: %v", offered, len(recorded), err)
 	}
 	for i, op := range recorded {

@@ -141,9 +141,9 @@ func (b *bench) settled(asked time.Duration) error {
 	for _, m := range b.Members {
 		st, _ := liars{}.Status(context.Background(), m, nil)
 		st.Leader = m.Name == "n1"
-		b.monitor.Saw(now, m.Name, st, nil)
+		b.monitor.RecordStatus(now, m.Name, st, nil)
 	}
-	_, _, why := b.monitor.Ask(func(v clusterstate.View) error { return v.Settled(now, asked) })
+	_, _, why := b.monitor.Evaluate(func(v clusterstate.View) error { return v.Settled(now, asked) })
 	return why
 }
 

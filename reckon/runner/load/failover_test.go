@@ -55,7 +55,7 @@ func TestUnansweredKeepAlivesGoToTheNextNode(t *testing.T) {
 			renew(1, "n1", 0), renew(2, "n5", 0), renew(3, "n3", 100*time.Millisecond),
 			{Kind: history.Write, Lease: 4, Via: "n3", Due: time.Second}, renew(5, "n4", 2200*time.Millisecond),
 		}
-		offered, _, err := g.Offer(t.Context(), slices.Values(ops), 0, 3*time.Second)
+		offered, _, err := g.Send(t.Context(), slices.Values(ops), 0, 3*time.Second)
 		slices.Sort(got)
 		want := []string{
 			"1 n1 0", "2 n1 500", "2 n5 0", "3 n3 100", "3 n4 600", "3 n5 1100", "4 n3 1000", "5 n4 2200", "5 n5 2700",

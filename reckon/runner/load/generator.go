@@ -51,10 +51,10 @@ func (n inFlightLimitError) Error() string {
 	return fmt.Sprintf("%d operations under way at once: the cap on one client", int(n))
 }
 
-// Offer sends ops as an open-loop load. An operation whose Due is d is sent at start+d, unless that is at or after end.
-// Offer returns when every operation sent has been recorded with its outcome. lag is how late operations were sent, in
+// Send sends ops as an open-loop load. An operation whose Due is d is sent at start+d, unless that is at or after end.
+// Send returns when every operation sent has been recorded with its outcome. lag is how late operations were sent, in
 // nanoseconds. Retries count for neither result.
-func (g *Generator) Offer(
+func (g *Generator) Send(
 	ctx context.Context, ops iter.Seq[reckon.Op], start, end time.Duration,
 ) (offered int, lag *hdrhistogram.Histogram, err error) {
 	lag = NewLag()
@@ -93,7 +93,7 @@ func (g *Generator) Offer(
 const failurePause = 100 * time.Millisecond
 
 // OfferClosed sends ops as a closed-loop load from start until end. Each caller sends its next operation when its
-// previous one has returned. An operation is due when it is sent, so lag is negligible. The results are as for Offer.
+// previous one has returned. An operation is due when it is sent, so lag is negligible. The results are as for Send.
 func (g *Generator) OfferClosed(
 	ctx context.Context, ops iter.Seq[reckon.Op], callers int, start, end time.Duration,
 ) (offered int, lag *hdrhistogram.Histogram, err error) {
@@ -130,7 +130,7 @@ func (l *closedLoop) runCaller(ctx context.Context) {
 			return
 		}
 		if l.do(ctx, t) != history.OK {
-			_ = clock.Rest(ctx, failurePause) // beginNext checks ctx
+			_ = clock.Sleep(ctx, failurePause) // beginNext checks ctx
 		}
 	}
 }

@@ -60,7 +60,7 @@ func generate(t *testing.T, c Config, do clientFunc, offer func(context.Context,
 func offerAll(t *testing.T, ops iter.Seq[reckon.Op], end time.Duration, inFlight int, do clientFunc) (recorded []reckon.Op, offered int, err error) {
 	t.Helper()
 	recorded = generate(t, Config{InFlight: inFlight, Index: 1, Clients: 2}, do, func(ctx context.Context, g *Generator) {
-		offered, _, err = g.Offer(ctx, ops, 0, end)
+		offered, _, err = g.Send(ctx, ops, 0, end)
 	})
 	return recorded, offered, err
 }
@@ -138,13 +138,13 @@ func TestAnIdleLoadEndsAtOnce(t *testing.T) {
 				return op
 			}),
 		})
-		if _, _, err := g.Offer(t.Context(), evenly(10, 100*time.Millisecond), 0, time.Minute); err != nil {
+		if _, _, err := g.Send(t.Context(), evenly(10, 100*time.Millisecond), 0, time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		if took := clock.Now(); took != 901*time.Millisecond {
 			t.Errorf("took %v, want 901ms: nine gaps and the last operation", took)
 		}
-		if _, _, err := g.Offer(t.Context(), evenly(0, 0), 0, time.Minute); err != nil || clock.Now() != 901*time.Millisecond {
+		if _, _, err := g.Send(t.Context(), evenly(0, 0), 0, time.Minute); err != nil || clock.Now() != 901*time.Millisecond {
 			t.Errorf("an empty load took until %v: %v", clock.Now(), err)
 		}
 	})
@@ -208,7 +208,7 @@ func BenchmarkGenerator(b *testing.B) {
 		Timeout: time.Second, InFlight: math.MaxInt, Clients: 1, Processes: &Processes{},
 	})
 	b.ReportAllocs()
-	if n, _, err := g.Offer(b.Context(), evenly(b.N, 0), 0, time.Hour); err != nil || n != b.N {
+	if n, _, err := g.Send(b.Context(), evenly(b.N, 0), 0, time.Hour); err != nil || n != b.N {
 		b.Fatalf("offered %d of %d: %v", n, b.N, err)
 	}
 }

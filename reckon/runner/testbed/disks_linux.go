@@ -88,7 +88,7 @@ func (t *Testbed) Inject(p cluster.Process, h reckon.NodeFault) (end func() (str
 	case reckon.FaultyDisk:
 		return t.Disks[p.Name()].Inject(h.Disk, p.Stop)
 	case reckon.LogUnread:
-		return p.Log().Neglect(p.PID())
+		return p.Log().StopReading(p.PID())
 	case reckon.Starved:
 		return t.starve(p, h.Only)
 	}

@@ -34,7 +34,7 @@ func (t *Testbed) CapturePackets(rec PacketRecorder) error {
 }
 
 // Capture captures the host's packets into the file, up to limit bytes, until stop is called.
-func (t *Testbed) Capture(hostName string, f *os.File, limit int64) (stop func() (capture.Account, error), err error) {
+func (t *Testbed) Capture(hostName string, f *os.File, limit int64) (stop func() (capture.Counts, error), err error) {
 	h := t.Hosts[hostName]
 	if h == nil {
 		return nil, errors.Join(fmt.Errorf("capture at %s: there is no such host", hostName), f.Close())
@@ -43,10 +43,10 @@ func (t *Testbed) Capture(hostName string, f *os.File, limit int64) (stop func()
 	if err != nil {
 		return nil, err
 	}
-	return func() (capture.Account, error) {
+	return func() (capture.Counts, error) {
 		accounts, err := t.endCapture(k)
 		if len(accounts) != 1 {
-			return capture.Account{}, err
+			return capture.Counts{}, err
 		}
 		return accounts[0], err
 	}, nil
@@ -81,7 +81,7 @@ func (t *Testbed) startCapture(sources []capture.Source, limit int64) (*capture.
 }
 
 // endCapture ends the capture, and returns how many packets it holds of each host.
-func (t *Testbed) endCapture(k *capture.Capture) ([]capture.Account, error) {
+func (t *Testbed) endCapture(k *capture.Capture) ([]capture.Counts, error) {
 	if drops := t.Fabric.dropReporter(); drops != nil {
 		t.Packets.PassDrops(drops) // the last one
 	}

@@ -80,9 +80,9 @@ func (t *Testbed) Build(ctx context.Context) (err error) {
 	if t.Fabric, err = startLinks(t.Plan, t.hub, log); err != nil {
 		return fmt.Errorf("start the links: %w", err)
 	}
-	var seats []host.Seat
+	var seats []host.StarHost
 	for _, h := range t.Plan.Hosts {
-		seats = append(seats, host.Seat{Name: h.Name, Addr: h.Addr})
+		seats = append(seats, host.StarHost{Name: h.Name, Addr: h.Addr})
 	}
 	hosts, err := host.Star(t.hub, seats)
 	if err != nil {

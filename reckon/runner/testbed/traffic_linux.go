@@ -24,7 +24,7 @@ func (t *Testbed) SampleTraffic(start, end time.Duration) {
 			defer sockets.close()
 		}
 		var last *link.TrafficReading
-		for due := start; clock.Rest(t.life, due-t.Clock.Now()) == nil; {
+		for due := start; clock.Sleep(t.life, due-t.Clock.Now()) == nil; {
 			// A request is not cancelled with the run, because the fabric must stay usable.
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(t.life), t.Plan.Bounds.Settle)
 			counters, err := t.Fabric.Counters(ctx)

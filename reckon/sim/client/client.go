@@ -102,14 +102,14 @@ func (c *Client) Do(op history.Op, done func(history.Op)) {
 		op.Via = ""
 	}
 	if op.Lock != "" {
-		c.locked(op, only, done)
+		c.doUnderLock(op, only, done)
 		return
 	}
 	c.do(op, only, done)
 }
 
-// Ask is Do through the member of that number alone.
-func (c *Client) Ask(member int, op history.Op, done func(history.Op)) { c.do(op, member, done) }
+// DoThrough is Do through the member of that number alone.
+func (c *Client) DoThrough(member int, op history.Op, done func(history.Op)) { c.do(op, member, done) }
 
 func (c *Client) do(op history.Op, only int, done func(history.Op)) *call {
 	c.ids++
@@ -193,7 +193,7 @@ func (c *Client) receive(p network.Packet) {
 	k := c.conns[i]
 	if _, broken := p.Payload.(network.Broken); broken {
 		if k.up {
-			c.lost(k, "connection timed out")
+			c.closeConnection(k, "connection timed out")
 		}
 		return
 	}
@@ -201,7 +201,7 @@ func (c *Client) receive(p network.Packet) {
 	switch m := p.Payload.(type) {
 	case *Response:
 		if x := c.calls[m.ID]; x != nil && x.conn == k {
-			c.answered(x, m)
+			c.handleResponse(x, m)
 		}
 	case *WatchResponse:
 		if x := c.streams[m.Stream]; x != nil && x.conn == k {
@@ -212,7 +212,7 @@ func (c *Client) receive(p network.Packet) {
 			c.establish(k)
 		}
 	case node.Closed:
-		c.lost(k, "connection closed")
+		c.closeConnection(k, "connection closed")
 	}
 }
 
@@ -233,7 +233,7 @@ func (c *Client) establish(k *conn) {
 	}
 }
 
-func (c *Client) answered(x *call, r *Response) {
+func (c *Client) handleResponse(x *call, r *Response) {
 	if r.Error != "" && x.op.Kind == history.Read && !r.Definite {
 		c.repeat(x)
 		return
@@ -262,8 +262,8 @@ func (c *Client) repeat(x *call) {
 	})
 }
 
-// lost closes the connection: reads go elsewhere, and of writes nobody knows what became.
-func (c *Client) lost(k *conn, why string) {
+// closeConnection closes the connection: reads go elsewhere, and of writes nobody knows what became.
+func (c *Client) closeConnection(k *conn, why string) {
 	k.up = false
 	k.silent = -1
 	c.net.Reset(c.host, k.member)
@@ -332,7 +332,7 @@ func (c *Client) expire(x *call) {
 	}
 	if k := x.conn; k != nil && k.up && k.silent >= 0 && c.keepalive.hasExpired(c.loop.Now()-k.silent) {
 		delete(c.calls, x.id)
-		c.lost(k, "connection timed out")
+		c.closeConnection(k, "connection timed out")
 		c.calls[x.id] = x
 	}
 	c.end(x, timedOut)

@@ -205,7 +205,7 @@ func TestASilentMemberIsLeftOut(t *testing.T) {
 func TestAskGoesThroughOneMember(t *testing.T) {
 	b := newBench(t)
 	for range 3 {
-		b.client.Ask(1, history.Op{Kind: history.Read, Key: "k"}, func(o history.Op) { b.ops = append(b.ops, o) })
+		b.client.DoThrough(1, history.Op{Kind: history.Read, Key: "k"}, func(o history.Op) { b.ops = append(b.ops, o) })
 	}
 	b.run(time.Second)
 	if len(b.ops) != 3 || slices.ContainsFunc(b.ops, func(o history.Op) bool { return o.Member != "n2" }) {

@@ -31,9 +31,9 @@ type holder struct {
 	gone    bool
 }
 
-// locked carries out the operation while it holds the lock, by etcd's recipe: a lease, a key of its
+// doUnderLock carries out the operation while it holds the lock, by etcd's recipe: a lease, a key of its
 // own under the lock's name, and the oldest key holds the lock.
-func (c *Client) locked(op history.Op, only int, done func(history.Op)) {
+func (c *Client) doUnderLock(op history.Op, only int, done func(history.Op)) {
 	called := c.loop.Now()
 	c.locks++
 	c.ids++

@@ -162,7 +162,7 @@ func (d *Disk) MediumList(dir string) []string { return list(d.medium, dir) }
 // Unsynced returns how many bytes of writes and how many changes of names are in the cache alone.
 func (d *Disk) Unsynced() (bytes, names int) {
 	for _, f := range d.files {
-		bytes += f.unsynced()
+		bytes += f.unsyncedBytes()
 	}
 	return bytes, len(d.names)
 }
@@ -204,10 +204,10 @@ func (d *Disk) Size(name string) (bytes, unsynced int) {
 	if f == nil {
 		return 0, 0
 	}
-	return f.cache.size, f.unsynced()
+	return f.cache.size, f.unsyncedBytes()
 }
 
-func (f *inode) unsynced() (bytes int) {
+func (f *inode) unsyncedBytes() (bytes int) {
 	for _, e := range f.dirty {
 		bytes += max(0, e.to-e.from)
 	}

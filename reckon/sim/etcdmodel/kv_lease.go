@@ -21,11 +21,11 @@ func (s *kv) grant(id, ttl int64) {
 		s.leases = map[int64]int64{}
 	}
 	s.leases[id] = ttl
-	s.granted += mixed(id, ttl)
+	s.granted += leaseHash(id, ttl)
 }
 
-// mixed is the share of a lease in the hash, which does not depend on the order of leases.
-func mixed(id, ttl int64) uint64 {
+// leaseHash is the share of a lease in the hash, which does not depend on the order of leases.
+func leaseHash(id, ttl int64) uint64 {
 	h := uint64(id)*0x9e3779b97f4a7c15 + uint64(ttl)
 	h ^= h >> 32
 	return h * 0xff51afd7ed558ccd
@@ -38,7 +38,7 @@ func (s *kv) Revoke(id int64) error {
 		return errLeaseNotFound
 	}
 	delete(s.leases, id)
-	s.granted -= mixed(id, ttl)
+	s.granted -= leaseHash(id, ttl)
 	var attached []history.KV
 	for _, key := range sortedSet(slices.Clone(s.tape.leased[id])) {
 		if kv := s.Get(key); kv.Version > 0 && kv.Lease == id {

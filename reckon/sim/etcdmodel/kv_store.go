@@ -60,7 +60,7 @@ func (s *kv) Hash() uint64 {
 
 // Put gives the key a value, and returns the revision. A lease that does not exist is an error.
 func (s *kv) Put(key, value []byte, lease int64) (int64, error) {
-	if err := s.leased(lease); err != nil {
+	if err := s.checkLease(lease); err != nil {
 		return 0, err
 	}
 	s.revision++
@@ -68,7 +68,7 @@ func (s *kv) Put(key, value []byte, lease int64) (int64, error) {
 	return s.revision, nil
 }
 
-func (s *kv) leased(lease int64) error {
+func (s *kv) checkLease(lease int64) error {
 	if _, ok := s.leases[lease]; lease != 0 && !ok {
 		return errLeaseNotFound
 	}
@@ -153,7 +153,7 @@ func (s *kv) Txn(t *history.Txn) (held bool, answers []history.Answer, changed b
 		a := &actions[i]
 		if a.Do == history.Put {
 			if err == nil {
-				err = s.leased(a.Lease)
+				err = s.checkLease(a.Lease)
 			}
 		} else if a.Do == history.Get {
 			_, wrong := s.Range(a)

@@ -11,9 +11,9 @@ type Watcher struct {
 	Next   int64 // the revision from which on changes have not been sent; one of the future waits for it
 }
 
-// Catch returns the changes that have not been sent, all of those that there are, and moves on past
+// TakeChanges returns the changes that have not been sent, all of those that there are, and moves on past
 // them. The error is errCompacted.
-func (w *Watcher) Catch(s *kv) ([]history.Change, error) {
+func (w *Watcher) TakeChanges(s *kv) ([]history.Change, error) {
 	if w.Next > s.revision {
 		return nil, nil
 	}

@@ -9,17 +9,17 @@ import (
 
 // This file reports the member's steps to the invariant checker, and to who counts them.
 
-// A Standing is what raft is on a member, whether or not that is stored yet.
-type Standing struct {
+// A RaftState is what raft is on a member, whether or not that is stored yet.
+type RaftState struct {
 	State     raft.StateType
 	Term      uint64
 	Installed int // snapshots of a leader, since the program was started
 }
 
-// Standing returns what raft is now.
-func (v *Server) Standing() Standing {
+// RaftState returns what raft is now.
+func (v *Server) RaftState() RaftState {
 	s := v.raw.BasicStatus()
-	return Standing{s.RaftState, s.GetTerm(), v.installed}
+	return RaftState{s.RaftState, s.GetTerm(), v.installed}
 }
 
 // medium is what the member's disk would have after a power cut, for the checker.
@@ -86,8 +86,8 @@ func (v *Server) observe(rd *raft.Ready) {
 	})
 }
 
-// appended reports the log from the first of the entries to its end, as it is stored.
-func (v *Server) appended(entries []*raftpb.Entry) {
+// reportAppended reports the log from the first of the entries to its end, as it is stored.
+func (v *Server) reportAppended(entries []*raftpb.Entry) {
 	c := v.system.Checker
 	if c == nil || len(entries) == 0 {
 		return

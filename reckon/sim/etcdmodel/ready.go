@@ -84,8 +84,8 @@ func (v *Server) sendFirst(all []*raftpb.Message, t raftpb.MessageType) (rest []
 	return rest
 }
 
-// saved goes on with the Ready when it is on the disk.
-func (v *Server) saved(err error) {
+// continueAfterSave goes on with the Ready when it is on the disk.
+func (v *Server) continueAfterSave(err error) {
 	rd, messages := v.inHand, v.unsent
 	v.inHand, v.unsent = raft.Ready{}, nil
 	if err != nil {
@@ -103,7 +103,7 @@ func (v *Server) saved(err error) {
 		v.env.Exit(fmt.Errorf("append entries: %w", err))
 		return
 	}
-	v.appended(rd.Entries)
+	v.reportAppended(rd.Entries)
 	v.send(messages)
 	v.raw.Advance(rd)
 	v.saving = false

@@ -111,7 +111,7 @@ func (t *table[T]) at(index uint64) *T {
 	return &(*t)[n][index%256]
 }
 
-func (c *Checker) violated(invariant, format string, args ...any) {
+func (c *Checker) recordViolation(invariant, format string, args ...any) {
 	c.fail(&Violation{invariant, fmt.Sprintf(format, args...)})
 }
 
@@ -140,13 +140,13 @@ func (c *Checker) Status(n int, s Status, logTerm func(uint64) uint64) {
 	a.status, a.fresh = s, false
 	if s.Leader && (fresh || !was.Leader || was.Term != s.Term) {
 		a.own = 0
-		c.elected(n, s, logTerm)
+		c.checkElection(n, s, logTerm)
 	}
 	if !fresh && s.Commit < was.Commit {
-		c.violated(CommitMonotonic, "%s goes back from commit index %d to %d", c.name(n), was.Commit, s.Commit)
+		c.recordViolation(CommitMonotonic, "%s goes back from commit index %d to %d", c.name(n), was.Commit, s.Commit)
 	}
 	if s.Commit > s.Last.Index {
-		c.violated(CommitMonotonic, "%s has commit index %d, but its log ends at %d", c.name(n), s.Commit, s.Last.Index)
+		c.recordViolation(CommitMonotonic, "%s has commit index %d, but its log ends at %d", c.name(n), s.Commit, s.Last.Index)
 	}
 	for i := uint64(len(c.committed)) + 1; i <= s.Commit; i++ {
 		known := commit{logTerm(i), s.Term}
@@ -155,14 +155,14 @@ func (c *Checker) Status(n int, s Status, logTerm func(uint64) uint64) {
 			continue
 		}
 		if has, majority := c.Holders(i, known.term); has < majority {
-			c.violated(CommitDurable, "%s takes index %d of term %d for committed, which %d disks have where %d are a majority", c.name(n), i, known.term, has, majority)
+			c.recordViolation(CommitDurable, "%s takes index %d of term %d for committed, which %d disks have where %d are a majority", c.name(n), i, known.term, has, majority)
 		}
 	}
 }
 
-func (c *Checker) elected(n int, s Status, logTerm func(uint64) uint64) {
+func (c *Checker) checkElection(n int, s Status, logTerm func(uint64) uint64) {
 	if other, ok := c.leaders[s.Term]; ok && other != n {
-		c.violated(ElectionSafety, "%s and %s both lead term %d", c.name(other), c.name(n), s.Term)
+		c.recordViolation(ElectionSafety, "%s and %s both lead term %d", c.name(other), c.name(n), s.Term)
 	}
 	c.leaders[s.Term] = n
 	// The last entry that was committed in an earlier term stands for all before it, by log
@@ -171,9 +171,9 @@ func (c *Checker) elected(n int, s Status, logTerm func(uint64) uint64) {
 		if known := c.committed[i-1]; known.by < s.Term {
 			switch got := logTerm(uint64(i)); {
 			case uint64(i) > s.Last.Index:
-				c.violated(LeaderCompleteness, "%s leads term %d with a log up to %d, but index %d was committed in term %d", c.name(n), s.Term, s.Last.Index, i, known.by)
+				c.recordViolation(LeaderCompleteness, "%s leads term %d with a log up to %d, but index %d was committed in term %d", c.name(n), s.Term, s.Last.Index, i, known.by)
 			case got != 0 && known.term != 0 && got != known.term:
-				c.violated(LeaderCompleteness, "%s leads term %d with an entry of term %d at index %d, but that of term %d was committed in term %d", c.name(n), s.Term, got, i, known.term, known.by)
+				c.recordViolation(LeaderCompleteness, "%s leads term %d with an entry of term %d at index %d, but that of term %d was committed in term %d", c.name(n), s.Term, got, i, known.term, known.by)
 			}
 			return
 		}
@@ -189,7 +189,7 @@ func (c *Checker) Appended(n int, prev uint64, entries []Entry, leads bool) {
 	}
 	a := c.node(n)
 	if leads && entries[0].Index <= a.own {
-		c.violated(LeaderAppendOnly, "%s leads term %d and rewrites index %d", c.name(n), a.status.Term, entries[0].Index)
+		c.recordViolation(LeaderAppendOnly, "%s leads term %d and rewrites index %d", c.name(n), a.status.Term, entries[0].Index)
 	}
 	for _, e := range entries {
 		c.remember(n, prev, e)
@@ -221,9 +221,9 @@ func (c *Checker) remember(n int, prev uint64, e Entry) {
 	}
 	switch {
 	case f.hash != e.Hash:
-		c.violated(LogMatching, "%s and %s have different entries at index %d of term %d", c.name(int(f.node)), c.name(n), e.Index, e.Term)
+		c.recordViolation(LogMatching, "%s and %s have different entries at index %d of term %d", c.name(int(f.node)), c.name(n), e.Index, e.Term)
 	case f.prev != 0 && prev != 0 && f.prev != prev:
-		c.violated(LogMatching, "%s and %s share the entry at index %d of term %d, but before it they have terms %d and %d", c.name(int(f.node)), c.name(n), e.Index, e.Term, f.prev, prev)
+		c.recordViolation(LogMatching, "%s and %s share the entry at index %d of term %d, but before it they have terms %d and %d", c.name(int(f.node)), c.name(n), e.Index, e.Term, f.prev, prev)
 	}
 }
 
@@ -231,7 +231,7 @@ func (c *Checker) remember(n int, prev uint64, e Entry) {
 func (c *Checker) Applied(n int, e Entry, state uint64) {
 	a := c.node(n)
 	if e.Index != a.at+1 {
-		c.violated(StateMachineSafety, "%s applies index %d after %d", c.name(n), e.Index, a.at)
+		c.recordViolation(StateMachineSafety, "%s applies index %d after %d", c.name(n), e.Index, a.at)
 	}
 	a.at, a.state = e.Index, state
 	other := c.applied.at(e.Index)
@@ -239,9 +239,9 @@ func (c *Checker) Applied(n int, e Entry, state uint64) {
 	case !other.known:
 		*other = applied{e.Term, e.Hash, state, int32(n), true}
 	case other.term != e.Term || other.hash != e.Hash:
-		c.violated(StateMachineSafety, "%s applied the entry of term %d at index %d, %s another, of term %d", c.name(int(other.node)), other.term, e.Index, c.name(n), e.Term)
+		c.recordViolation(StateMachineSafety, "%s applied the entry of term %d at index %d, %s another, of term %d", c.name(int(other.node)), other.term, e.Index, c.name(n), e.Term)
 	case other.state != state:
-		c.violated(StateMachineSafety, "%s and %s applied the same entry at index %d and have different states", c.name(int(other.node)), c.name(n), e.Index)
+		c.recordViolation(StateMachineSafety, "%s and %s applied the same entry at index %d and have different states", c.name(int(other.node)), c.name(n), e.Index)
 	}
 }
 
@@ -250,7 +250,7 @@ func (c *Checker) Restored(n int, index, state uint64) {
 	a := c.node(n)
 	a.at, a.state = index, state
 	if other := c.applied.at(index); other.known && other.state != state {
-		c.violated(StateMachineSafety, "%s restored a state at index %d that differs from the one of %s", c.name(n), index, c.name(int(other.node)))
+		c.recordViolation(StateMachineSafety, "%s restored a state at index %d that differs from the one of %s", c.name(n), index, c.name(int(other.node)))
 	}
 }
 
@@ -258,7 +258,7 @@ func (c *Checker) Restored(n int, index, state uint64) {
 func (c *Checker) Votes(n int, term, candidate uint64, m Medium) {
 	t, v := m.State()
 	if t < term || t == term && v != candidate {
-		c.violated(VoteDurable, "%s answers candidate %d in term %d, but its disk has term %d and vote %d", c.name(n), candidate, term, t, v)
+		c.recordViolation(VoteDurable, "%s answers candidate %d in term %d, but its disk has term %d and vote %d", c.name(n), candidate, term, t, v)
 	}
 }
 
@@ -280,12 +280,12 @@ func (c *Checker) Acknowledges(n int, term, index, logTerm uint64, m Medium) {
 	got := m.TermOf(index)
 	switch {
 	case t < term:
-		c.violated(EntryDurable, "%s acknowledges in term %d, but its disk has term %d", c.name(n), term, t)
+		c.recordViolation(EntryDurable, "%s acknowledges in term %d, but its disk has term %d", c.name(n), term, t)
 	case t > term && logTerm == 0: // replaced, see above
 	case !m.Covers(index):
-		c.violated(EntryDurable, "%s acknowledges index %d, which its disk does not have", c.name(n), index)
+		c.recordViolation(EntryDurable, "%s acknowledges index %d, which its disk does not have", c.name(n), index)
 	case got != 0 && logTerm != 0 && got != logTerm:
-		c.violated(EntryDurable, "%s acknowledges index %d of term %d, but its disk has that of term %d", c.name(n), index, logTerm, got)
+		c.recordViolation(EntryDurable, "%s acknowledges index %d of term %d, but its disk has that of term %d", c.name(n), index, logTerm, got)
 	}
 }
 

@@ -114,8 +114,8 @@ func (n *Network) Inject(p Packet) {
 // InjectNow is Inject without the delay.
 func (n *Network) InjectNow(p Packet) { n.arrive(n.paths[p.From][p.To], p, n.loop.Now()) }
 
-// Flying returns the packets that are to arrive, the next first, with when that is.
-func (n *Network) Flying() (all []Trip) {
+// PendingPackets returns the packets that are to arrive, the next first, with when that is.
+func (n *Network) PendingPackets() (all []Trip) {
 	for _, f := range n.all {
 		if f.up {
 			all = append(all, Trip{Packet: f.Packet, Sent: f.sent, Ended: f.due, Lost: f.cut})

@@ -21,11 +21,11 @@ type Clock struct {
 
 // Now returns what the clock shows.
 func (c *Clock) Now() time.Duration {
-	return c.origin + c.passed(c.since)
+	return c.origin + c.elapsedSince(c.since)
 }
 
-// passed returns how much of its time has passed since that virtual time.
-func (c *Clock) passed(since time.Duration) time.Duration {
+// elapsedSince returns how much of its time has passed since that virtual time.
+func (c *Clock) elapsedSince(since time.Duration) time.Duration {
 	d := c.loop.Now() - since
 	if c.rate == 1 {
 		return d
@@ -34,7 +34,7 @@ func (c *Clock) passed(since time.Duration) time.Duration {
 }
 
 // Steady returns how long the clock has run. Jumps do not move it.
-func (c *Clock) Steady() time.Duration { return c.steady + c.passed(c.turned) }
+func (c *Clock) Steady() time.Duration { return c.steady + c.elapsedSince(c.turned) }
 
 // Skew sets the clock off by d from the virtual time.
 func (c *Clock) Skew(d time.Duration) { c.set(c.loop.Now() + d) }

@@ -93,7 +93,7 @@ func SwapDisks(a, b *Node) {
 
 // Memory returns what the program holds; ok is false where none runs or it cannot report it.
 func (n *Node) Memory() (m Memory, ok bool) {
-	a, ok := n.program.(Accountant)
+	a, ok := n.program.(MemoryReporter)
 	if !ok {
 		return Memory{}, false
 	}

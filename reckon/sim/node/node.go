@@ -99,7 +99,7 @@ func (n *Node) boot() {
 	n.state = Running
 	env := &Env{node: n, alive: true}
 	n.env = env
-	defer env.caught()
+	defer env.exitOnPanic()
 	p, err := n.system.Start(env)
 	if err != nil {
 		env.Exit(err)
@@ -266,7 +266,7 @@ func (e *Env) begin() bool {
 
 func (e *Env) end() {
 	if r := recover(); r != nil {
-		e.panicked(r)
+		e.exitWithPanic(r)
 	}
 	e.node.countdown()
 }
@@ -279,11 +279,11 @@ type Panic struct {
 
 func (p *Panic) Error() string { return fmt.Sprintf("panic: %v", p.Value) }
 
-// caught is deferred where a panic is to end the program.
-func (e *Env) caught() {
+// exitOnPanic is deferred where a panic is to end the program.
+func (e *Env) exitOnPanic() {
 	if r := recover(); r != nil {
-		e.panicked(r)
+		e.exitWithPanic(r)
 	}
 }
 
-func (e *Env) panicked(with any) { e.Exit(&Panic{with, string(debug.Stack())}) }
+func (e *Env) exitWithPanic(with any) { e.Exit(&Panic{with, string(debug.Stack())}) }

@@ -30,8 +30,8 @@ type Memory struct {
 	Deletions int
 }
 
-// An Accountant is a Program that can report what it holds.
-type Accountant interface{ Memory() Memory }
+// An MemoryReporter is a Program that can report what it holds.
+type MemoryReporter interface{ Memory() Memory }
 
 // Status is what a member reports about itself.
 type Status struct {

@@ -58,7 +58,7 @@ func steps() []string {
 }
 
 // stepOf returns the step between two states of one program, "" where there is none.
-func stepOf(a, b etcdmodel.Standing) string {
+func stepOf(a, b etcdmodel.RaftState) string {
 	type change struct{ from, to raft.StateType }
 	switch (change{a.State, b.State}) {
 	case change{raft.StateFollower, raft.StatePreCandidate}:
@@ -103,7 +103,7 @@ type counter struct {
 type member struct {
 	*node.Node
 	server *etcdmodel.Server // the latest, which may have been killed
-	last   etcdmodel.Standing
+	last   etcdmodel.RaftState
 }
 
 // RunWithCoverage is like Run, and also returns what the run reached.
@@ -152,12 +152,12 @@ func (c *counter) after(e loop.Event) {
 	}
 	m := c.members[e.Subject]
 	if s, ok := m.Program().(*etcdmodel.Server); ok && s != m.server {
-		m.server, m.last = s, etcdmodel.Standing{Term: s.Standing().Term} // raft starts as a follower
+		m.server, m.last = s, etcdmodel.RaftState{Term: s.RaftState().Term} // raft starts as a follower
 	}
 	if m.server == nil {
 		return
 	}
-	now := m.server.Standing()
+	now := m.server.RaftState()
 	if step := stepOf(m.last, now); step != "" {
 		c.Coverage[CoverageItem{CoverageStep, step}]++
 	}

@@ -193,7 +193,7 @@ func overlaps(t *testing.T, events []history.Event, c Coverage) {
 func TestGapsAreNamed(t *testing.T) {
 	var tally CoverageTally
 	for seed := range uint64(8) {
-		kinds := slices.DeleteFunc(honest(), func(k Kind) bool { return k == Freeze })
+		kinds := slices.DeleteFunc(survivableKinds(), func(k Kind) bool { return k == Freeze })
 		s := Trial{Seed: seed, Kinds: kinds, Injections: 60, Duration: 2 * time.Second}.Draw()
 		s.Cluster.PreVote = false
 		_, reached, err := s.RunWithCoverage()

@@ -35,7 +35,7 @@ var defects = []struct {
 	{Trial{Defect: etcdmodel.CountEarlierTerms, Nodes: 3, Injections: 60, Kinds: churn}, 138, []string{
 		invariant.LeaderCompleteness,
 	}},
-	{Trial{Kinds: append(honest(), Twin, Twin, Twin)}, 14, []string{
+	{Trial{Kinds: append(survivableKinds(), Twin, Twin, Twin)}, 14, []string{
 		invariant.CommitDurable, invariant.ElectionSafety, invariant.LeaderCompleteness, invariant.StateMachineSafety,
 	}},
 }

@@ -35,15 +35,15 @@ const (
 	SwapDisks  Kind = "swap-disks"  // two hosts are started on each other's disks
 )
 
-// honest returns the kinds that a correct store survives.
-func honest() []Kind {
+// survivableKinds returns the kinds that a correct store survives.
+func survivableKinds() []Kind {
 	return []Kind{
 		Kill, PowerCut, Blackout, Freeze, Isolate, OneWay, Split, Lossy, Slow, SlowDisk, FullDisk, DeadDisk, FailedDisk, BadSector, Drift, Jump, Replay, False,
 	}
 }
 
 // Kinds returns all kinds.
-func Kinds() []Kind { return append(honest(), Twin, SwapDisks) }
+func Kinds() []Kind { return append(survivableKinds(), Twin, SwapDisks) }
 
 // writing is how long a kill or a power cut waits for the moment at which there is something to
 // lose.

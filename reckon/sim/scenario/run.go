@@ -47,10 +47,10 @@ func (s Scenario) Play(in *world.World) error {
 	w := &player{World: in, scenario: s, named: named}
 	steps := world.Steps{"start": w.boot, "ready": w.ready, "load": w.load}
 	if s.Brief {
-		return w.Conduct(steps)
+		return w.RunPhases(steps)
 	}
 	maps.Copy(steps, world.Steps{"drain": w.drain, "settle": w.settle, "final": w.finalReads, "collect": w.collect})
-	if err := w.Conduct(steps); err != nil {
+	if err := w.RunPhases(steps); err != nil {
 		return err
 	}
 	return w.judge()
@@ -65,7 +65,7 @@ func (w *player) boot() error {
 
 func (w *player) ready() error {
 	if !w.Ready(w.Loop.Now() + readyBound + 20*w.ElectionTimeout) {
-		return w.unsettled("the cluster was not ready to begin with")
+		return w.recordUnsettled("the cluster was not ready to begin with")
 	}
 	return nil
 }
@@ -89,13 +89,13 @@ func (w *player) drain() error {
 
 func (w *player) settle() error {
 	if !w.Settled(settleBound + 20*w.ElectionTimeout) {
-		return w.unsettled("no leader stayed, or not every member served, though all had healed")
+		return w.recordUnsettled("no leader stayed, or not every member served, though all had healed")
 	}
 	w.Agree(reckon.SystemInfoOf(w.named).Serving)
 	return nil
 }
 
-func (w *player) unsettled(why string) error {
+func (w *player) recordUnsettled(why string) error {
 	if w.Loop.Failure() == nil {
 		w.Fail(liveness, why)
 	}
@@ -227,7 +227,7 @@ func (w *player) offer() {
 		queued++
 		return queued - 1
 	}
-	w.Offer(w.scenario.ops(), math.MaxInt64, number, func(op history.Op) {
+	w.ScheduleOps(w.scenario.ops(), math.MaxInt64, number, func(op history.Op) {
 		w.Begin(slices.Index(w.Config.Clients, op.Client), -1, op, nil)
 	})
 }
@@ -239,7 +239,7 @@ const attempts = 10
 func (w *player) finalReads() error {
 	for m, n := range w.Nodes {
 		for _, key := range w.scenario.keys() {
-			w.Insist(0, m, history.Op{Stage: history.Final, Client: n.Name, Key: key}, attempts, nil)
+			w.BeginWithRetries(0, m, history.Op{Stage: history.Final, Client: n.Name, Key: key}, attempts, nil)
 		}
 	}
 	w.Until(w.Loop.Now()+attempts*(w.OpTimeout+time.Second), w.Idle)
@@ -270,7 +270,7 @@ func (w *player) holdsLittle() {
 // collect takes down the members' accounts of their past, and the hashes of their states.
 func (w *player) collect() error {
 	if w.named != nil { // others have no log of raft's, and each member its own revisions
-		world.Forgets(w.World, settleBound)
+		world.RequireTombstonesDropped(w.World, settleBound)
 		return w.Loop.Failure()
 	}
 	w.holdsLittle()

@@ -39,7 +39,7 @@ func (h *Shrinker) Reduce(s Scenario) (Scenario, int, error) {
 	}
 	h.name, s.Finds = failure.Name, failure.Name
 	s = h.end(s, w, failure)
-	for size := -1; size != weight(s) && !h.stopped(); {
+	for size := -1; size != weight(s) && !h.isStopped(); {
 		size = weight(s)
 		for _, pass := range passes {
 			s = pass(h, s)
@@ -54,7 +54,7 @@ func (h *Shrinker) Reduce(s Scenario) (Scenario, int, error) {
 
 // passes are what is tried, again and again until nothing becomes simpler.
 var passes = []func(*Shrinker, Scenario) Scenario{
-	(*Shrinker).fewerKeys, (*Shrinker).fewerInjections, (*Shrinker).fewerMembers, (*Shrinker).simplerLoad, (*Shrinker).simplerCluster, (*Shrinker).listed,
+	(*Shrinker).fewerKeys, (*Shrinker).fewerInjections, (*Shrinker).fewerMembers, (*Shrinker).simplerLoad, (*Shrinker).simplerCluster, (*Shrinker).listDrawnLoad,
 	(*Shrinker).fewerOperations, (*Shrinker).fewerInjections, (*Shrinker).simplerInjections, (*Shrinker).earlier, (*Shrinker).rounder, (*Shrinker).plainer, (*Shrinker).anyMember,
 }
 
@@ -68,7 +68,7 @@ func count(s Scenario) int {
 // weight is how much there is to read.
 func weight(s Scenario) int { return len(s.Encode()) }
 
-func (h *Shrinker) stopped() bool { return h.Stop != nil && h.Stop() }
+func (h *Shrinker) isStopped() bool { return h.Stop != nil && h.Stop() }
 
 // run plays the scenario. A scenario that cannot be played has not failed.
 func run(s Scenario) (*world.World, *world.Failure) {
@@ -125,7 +125,7 @@ func (h *Shrinker) fails(s *Scenario) bool {
 		return false
 	}
 	for _, seed := range seeds(s) {
-		if h.stopped() {
+		if h.isStopped() {
 			return false
 		}
 		h.tries++
@@ -192,8 +192,8 @@ const (
 	listTries = 400
 )
 
-// listed turns a drawn load into a list of operations, where few of them are enough.
-func (h *Shrinker) listed(s Scenario) Scenario {
+// listDrawnLoad turns a drawn load into a list of operations, where few of them are enough.
+func (h *Shrinker) listDrawnLoad(s Scenario) Scenario {
 	if s.Load == nil {
 		return s
 	}

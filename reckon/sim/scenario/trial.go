@@ -37,7 +37,7 @@ func (t Trial) Draw() Scenario {
 		t.Rate = 100
 	}
 	if t.Kinds == nil {
-		t.Kinds = honest()
+		t.Kinds = survivableKinds()
 	}
 	c := Cluster{
 		Members: t.Nodes, Clients: 2, ElectionTimeout: time.Duration(100+rng.IntN(400)) * time.Millisecond, PreVote: rng.IntN(2) == 0,

@@ -22,7 +22,7 @@ func TestAMendedDiskDoesNotStartWhatIsHeldDead(t *testing.T) {
 		w := etcd(t)
 		n := w.Nodes[0]
 		run := func() { _ = w.Run(loop.Stop{Time: w.Loop.Now() + 3*time.Second}) }
-		over := w.Excuse(n, n.Disk.FailRandomly(1))
+		over := w.AllowExit(n, n.Disk.FailRandomly(1))
 		c.before(n) // a start reads the disk
 		run()
 		if n.State() != node.Stopped {

@@ -69,7 +69,7 @@ func syncTimes(args []string) (act, error) {
 func failing(do func(*disk.Disk, float64) func()) func(float64) act {
 	return func(amount float64) act {
 		return each(func(w *World, n *node.Node) (func(), error) {
-			return w.Excuse(n, do(n.Disk, amount)), nil
+			return w.AllowExit(n, do(n.Disk, amount)), nil
 		})
 	}
 }
@@ -97,7 +97,7 @@ func inFile(do func(d *disk.Disk, name string, offset int) (func(), error)) func
 			if err != nil {
 				return nil, err
 			}
-			return w.Excuse(n, mend), nil
+			return w.AllowExit(n, mend), nil
 		}), nil
 	}
 }

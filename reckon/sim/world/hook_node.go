@@ -80,7 +80,7 @@ func swapDisks(other string) (act, error) {
 			node.SwapDisks(a, b)
 		}
 		swap()
-		back, then := w.Excuse(a, swap), w.Excuse(b, func() {})
+		back, then := w.AllowExit(a, swap), w.AllowExit(b, func() {})
 		a.Start(w.Boot)
 		b.Start(w.Boot)
 		return func() { back(); then() }, nil

@@ -49,7 +49,7 @@ func (w *World) Begin(c, member int, op history.Op, then func(history.Op)) {
 	if member < 0 {
 		w.Clients[c].Do(op, done)
 	} else {
-		w.Clients[c].Ask(member, op, done)
+		w.Clients[c].DoThrough(member, op, done)
 	}
 }
 

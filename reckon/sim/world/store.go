@@ -76,9 +76,9 @@ func StoreOptions(system string, given map[string][]string) map[string]string {
 	return options
 }
 
-// Forgets fails the run unless every member forgets, within the bound, the deletions that all of them
+// RequireTombstonesDropped fails the run unless every member forgets, within the bound, the deletions that all of them
 // have.
-func Forgets(w *World, bound time.Duration) {
+func RequireTombstonesDropped(w *World, bound time.Duration) {
 	for _, n := range w.Nodes {
 		kept := func() int {
 			m, _ := n.Memory()

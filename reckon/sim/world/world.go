@@ -117,12 +117,12 @@ func New(c Config) (*World, error) {
 	w.system = c.System(w.Checker)
 	for i, name := range nodes {
 		n := node.New(l, w.Network, i, disk.New(l, i, name, c.Timing), w.system)
-		n.OnEnd(func(err error) { w.ended(n, err) })
+		n.OnEnd(func(err error) { w.judgeExit(n, err) })
 		w.Nodes = append(w.Nodes, n)
 	}
 	w.Nodes, w.Spares = w.Nodes[:len(c.Nodes)], w.Nodes[len(c.Nodes):]
 	for i, name := range hosts[len(nodes):] {
-		w.Clients = append(w.Clients, client.New(l, w.Network, len(nodes)+i, w.used(name), c.OpTimeout))
+		w.Clients = append(w.Clients, client.New(l, w.Network, len(nodes)+i, w.membersUsedBy(name), c.OpTimeout))
 	}
 	return w, nil
 }
@@ -133,8 +133,8 @@ func (w *World) System() node.System { return w.system }
 // ReaderHost is the name of the host of that client.
 const ReaderHost = "reader"
 
-// used lists the members that the client uses, by number.
-func (w *World) used(client string) (all []int) {
+// membersUsedBy lists the members that the client uses, by number.
+func (w *World) membersUsedBy(client string) (all []int) {
 	for i, n := range w.Config.Nodes {
 		if only, pinned := w.Nearest[client]; !pinned || only == n {
 			all = append(all, i)
@@ -164,8 +164,8 @@ func (w *World) Fail(name, detail string) {
 	w.Loop.Fail(&Failure{Name: name, Detail: detail, Seed: w.Seed, Step: w.Loop.Steps(), At: w.Loop.Now()})
 }
 
-// ended judges a program that ended by its own decision, or by a panic.
-func (w *World) ended(n *node.Node, err error) {
+// judgeExit judges a program that ended by its own decision, or by a panic.
+func (w *World) judgeExit(n *node.Node, err error) {
 	p, panicked := err.(*node.Panic)
 	switch failed := disk.Injected(err); {
 	case panicked:
@@ -184,9 +184,9 @@ func (w *World) ended(n *node.Node, err error) {
 	}
 }
 
-// Excuse lets the node's program end by itself until the returned function is called, which mends what
+// AllowExit lets the node's program end by itself until the returned function is called, which mends what
 // the program suffers from, and starts it again where it did, but not where something else has killed it.
-func (w *World) Excuse(n *node.Node, mend func()) (over func()) {
+func (w *World) AllowExit(n *node.Node, mend func()) (over func()) {
 	w.excused[n]++
 	return func() {
 		mend()

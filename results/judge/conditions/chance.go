@@ -169,9 +169,9 @@ func (c Conditions) askedPinning() string {
 	return fmt.Sprint(c.PinnedNodes, c.Asked.Target)
 }
 
-// Circumstances returns what chance decided in each earlier and current run of a configuration: whether the leader was
+// ChanceConditions returns what chance decided in each earlier and current run of a configuration: whether the leader was
 // hit, and where nodes differ, which ones led and were hit. It leaves out what any of the records does not say.
-func Circumstances[R run](earlier, current []R) [2][]string {
+func ChanceConditions[R run](earlier, current []R) [2][]string {
 	names := [2][]string{make([]string, len(earlier)), make([]string, len(current))}
 	if len(current) == 0 {
 		return names

@@ -84,7 +84,7 @@ func TestClientsOfARoleAreComparedByTheRole(t *testing.T) {
 	}
 	own, renamed := run("follower", "n1", "n2", "n2"), run("follower", "n2", "n3", "n3")
 	other := run("follower", "n2", "n3", "n1")
-	got := Circumstances([]Conditions{own}, []Conditions{renamed, other})
+	got := ChanceConditions([]Conditions{own}, []Conditions{renamed, other})
 	if got[0][0] != got[1][0] || got[0][0] == got[1][1] {
 		t.Errorf("got the circumstances %q, want only the last to differ", got)
 	}

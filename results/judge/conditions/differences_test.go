@@ -243,7 +243,7 @@ func TestCircumstances(t *testing.T) {
 		{"0bbb9f19 n4", "wan", true}, {"0bbb9f19 n3", "wan", false},
 		{"wan no-hit", "wan took", true}, {"wan no-hit", "wan n3", false},
 	} {
-		if got := Circumstances(rowOf(tc.earlier), rowOf(tc.current)); (got[0][0] == got[1][0]) != tc.wantSame {
+		if got := ChanceConditions(rowOf(tc.earlier), rowOf(tc.current)); (got[0][0] == got[1][0]) != tc.wantSame {
 			t.Errorf("%+v: got %q", tc, got)
 		}
 	}

@@ -78,7 +78,7 @@ func (h History) ledger(limit time.Duration) (v Verdict, err error) {
 				has[a.Account] += a.Amount
 			}
 			o.Value = statement(has)
-		} else if o.Value, err = transferred(o.Value); err != nil {
+		} else if o.Value, err = formatTransfer(o.Value); err != nil {
 			return v, fmt.Errorf("line %d: %w", o.Line, err)
 		}
 	}
@@ -106,8 +106,8 @@ func statement(has map[string]int64) string {
 	return b.String()
 }
 
-// transferred writes a transfer as what it adds to accounts.
-func transferred(value string) (string, error) {
+// formatTransfer writes a transfer as what it adds to accounts.
+func formatTransfer(value string) (string, error) {
 	v, err := parseEDN(value)
 	fields, _ := v.(ednMap)
 	part := map[string]any{}

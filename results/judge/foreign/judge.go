@@ -113,7 +113,7 @@ func (h History) Judge(p Promise, limit time.Duration) (v Verdict, err error) {
 	keys := slices.Sorted(maps.Keys(by))
 	if slices.Contains(m.does, "write") { // what needs no search comes first: one key may take all the time
 		for _, key := range keys {
-			if v := by[key].unwritten(p.Initial); v.Verdict == check.Invalid {
+			if v := by[key].findUnwrittenValue(p.Initial); v.Verdict == check.Invalid {
 				return v.of(key), nil
 			}
 		}

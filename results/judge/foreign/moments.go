@@ -122,7 +122,7 @@ func entry(v any, line int, take func(moment) error) error {
 		}
 		return fmt.Errorf(":process %.40s: expected a number, or :nemesis", ednText(p))
 	}
-	return e.judged(take)
+	return e.completeEntry(take)
 }
 
 // name returns a keyword, which in JSON is a string with its colon or without.
@@ -142,8 +142,8 @@ var verbs = map[string]string{
 	"add": "add", "transfer": "transfer",
 }
 
-// judged completes the entry and passes it on.
-func (m moment) judged(take func(moment) error) (err error) {
+// completeEntry completes the entry and passes it on.
+func (m moment) completeEntry(take func(moment) error) (err error) {
 	switch m.what {
 	case "invoke", "ok", "fail", "info":
 	default:
@@ -236,7 +236,7 @@ func lines(in io.Reader, take func(moment) error) error {
 		}
 		err := errors.New("expected a line such as 0 :invoke :write 1, or a map such as {:process 0, :type :invoke, :f :write, :value 1}")
 		if m != nil {
-			err = written(m, n, take)
+			err = parseColumns(m, n, take)
 		}
 		if err != nil {
 			return fmt.Errorf("line %d: %w", n, err)
@@ -259,8 +259,8 @@ func anyLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
 	return i + 1, data[:i], nil
 }
 
-// written takes the columns of a line.
-func written(columns []string, line int, take func(moment) error) error {
+// parseColumns takes the columns of a line.
+func parseColumns(columns []string, line int, take func(moment) error) error {
 	if columns[1][0] == ':' {
 		return nil // not of a client
 	}
@@ -274,5 +274,5 @@ func written(columns []string, line int, take func(moment) error) error {
 	} else if len(values) > 0 {
 		e.value, e.valued = values[0], true // a reason may follow, in any form
 	}
-	return e.judged(take)
+	return e.completeEntry(take)
 }

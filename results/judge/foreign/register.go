@@ -48,9 +48,9 @@ func operations(n int) string {
 	return fmt.Sprintf("%d operations are", n)
 }
 
-// unwritten looks, without a search, for a value that was read or compared, and that no operation can
+// findUnwrittenValue looks, without a search, for a value that was read or compared, and that no operation can
 // have written.
-func (h History) unwritten(initial string) (v Verdict) {
+func (h History) findUnwrittenValue(initial string) (v Verdict) {
 	writers := map[string]int{"": -1, initial: -1} // of each value: one that did not fail, if there is one
 	for i, o := range h {
 		switch at, known := writers[o.Value]; {

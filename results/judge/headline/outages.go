@@ -21,7 +21,7 @@ const (
 func outageSlot(s *results.Summary) string {
 	var slot string
 	var longest float64
-	d := s.Findings.Away()
+	d := s.Findings.LongestOutage()
 	switch {
 	case s.Ops.Offered == 0:
 		return ""
@@ -33,7 +33,7 @@ func outageSlot(s *results.Summary) string {
 		longest = d.Length
 		length := MarkedLength(d.Length, s.Findings.EndsInOutage(), false)
 		slot = "Longest outage " + length
-		if whose := Whose(*s, *d); whose != "" {
+		if whose := AffectedPart(*s, *d); whose != "" {
 			slot = "Outage " + length + " for " + ShortName(whose)
 		}
 	}
@@ -131,9 +131,9 @@ func MarkedLength(ms float64, unfinished, uncertain bool) string {
 	return human.Length(ms)
 }
 
-// Whose returns whose outage it was: "writes", "c2", "writes of london (c3)" or "through n2". It returns "" for all
+// AffectedPart returns whose outage it was: "writes", "c2", "writes of london (c3)" or "through n2". It returns "" for all
 // operations of all clients.
-func Whose(s results.Summary, d results.Downtime) string {
+func AffectedPart(s results.Summary, d results.Downtime) string {
 	kind := d.Kind
 	if kind == "reads" && s.Outages.KeepAlives {
 		kind = "keep-alives"

@@ -30,7 +30,7 @@ func thresholdReason(s *results.Summary) string {
 	}
 	reason := "Threshold " + t.Name + " " + thresholdLabel(t.Verdict)
 	part, isOfPart := MissedBy(s, *t)
-	listed := s.Findings.Away()
+	listed := s.Findings.LongestOutage()
 	switch {
 	case listed != nil && missesOutage(*t):
 		return reason + "." // the next slot has the number
@@ -71,7 +71,7 @@ func missesOutage(t check.Result) bool {
 	return err == nil && t.Verdict == check.Invalid && parsed.Measure.Name == measure.Outage
 }
 
-// PartName is like Whose, and also names all clients. It omits "reads" or "writes" if the card shows the same outage
+// PartName is like AffectedPart, and also names all clients. It omits "reads" or "writes" if the card shows the same outage
 // for both.
 func PartName(s *results.Summary, part results.PartGap) string {
 	d := results.Downtime{Scope: results.OfClient, Kind: part.Kind}
@@ -83,7 +83,7 @@ func PartName(s *results.Summary, part results.PartGap) string {
 	}) {
 		d.Kind = ""
 	}
-	return cmp.Or(Whose(*s, d), "all clients")
+	return cmp.Or(AffectedPart(*s, d), "all clients")
 }
 
 func thresholdLabel(v check.Verdict) string {

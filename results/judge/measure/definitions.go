@@ -185,7 +185,7 @@ func redefinedIn6(m Measure, o Outcome) bool {
 	case m.Group == "outages" && m.Name != NodeOutage:
 		return slices.ContainsFunc(o.Outages.Members, mayHaveFailed) && !onlyKilledLeader(o)
 	case m.Name == "incomplete passes", m.Name == PassedPasses, m.Quantity == "pass time":
-		return o.FaultFrom != nil && !o.healed()
+		return o.FaultFrom != nil && !o.allHealed()
 	case m.Name == "damaged files":
 		return o.Kibishii != nil && len(o.Kibishii.Damaged) > 0
 	}

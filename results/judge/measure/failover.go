@@ -121,7 +121,7 @@ func successor(leaders []results.Leadership, gap [2]float64, faultTookLeader boo
 // FailoverGap returns the longest failover, and its new leader. It returns nil if there is none, or if the run had an
 // outage.
 func FailoverGap(s results.Summary) (longest *results.Downtime, leader string) {
-	if s.Findings.Away() != nil || s.Findings.Gap == nil {
+	if s.Findings.LongestOutage() != nil || s.Findings.Gap == nil {
 		return nil, ""
 	}
 	for _, f := range ShortFailover(s.Unavailability, s.Leaders.List, s.Injections) {

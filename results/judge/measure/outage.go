@@ -65,7 +65,7 @@ func belongsTo(client results.Part, scope results.Scope, name string) bool {
 func outageOfAllClients(o Outcome) (float64, int) {
 	total := o.Unavailability.Total()
 	v, _ := gap(&total, o.LoadEnd)
-	return asked(o, v)
+	return ifAnyOpSent(o, v)
 }
 
 // partOutage returns the longest outage of any part, or of all together.
@@ -132,7 +132,7 @@ func (m Measure) IsGap(f results.Findings, v float64) bool {
 	if (!m.poolsClients() && !m.ofListed) || math.IsInf(v, 1) {
 		return false
 	}
-	if f.Away() == nil {
+	if f.LongestOutage() == nil {
 		return f.Gap != nil && !f.MayHideOutage()
 	}
 	return !slices.ContainsFunc(f.Outages, func(d results.Downtime) bool {

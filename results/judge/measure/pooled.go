@@ -33,10 +33,10 @@ func (t Threshold) judgeEachClient(o Outcome, election time.Duration) check.Resu
 			continue
 		}
 		subject := t.Measure.Title() + " of " + strings.Join(strings.Fields(d.Kind+" "+d.Of), " of ")
-		switch value := human.Beside("ms", ms, limit); {
+		switch value := human.FormatApartFrom("ms", ms, limit); {
 		case !t.keeps(ms, limit):
 			missed := result(check.Invalid, subject+" was "+value, "limit outage if that is acceptable")
-			return t.withLimit(missed, ", ", human.Beside("ms", limit, ms))
+			return t.withLimit(missed, ", ", human.FormatApartFrom("ms", limit, ms))
 		case d.Lasted:
 			worst = result(check.Unknown, subject+" was more than "+value+", as it had not ended when the load did")
 		}

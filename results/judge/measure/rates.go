@@ -43,7 +43,7 @@ func throughput(p phase) func(Outcome) (float64, int) {
 		if o.isOfFault() && o.Throughput.Goodput == nil { // it is too short for a rate
 			return math.NaN(), 0
 		}
-		return asked(o, orNaN(in(p, o.Throughput.ByPhase())))
+		return ifAnyOpSent(o, orNaN(in(p, o.Throughput.ByPhase())))
 	}
 }
 
@@ -81,5 +81,5 @@ func (o Outcome) Acknowledged() (acknowledged, sent int) {
 
 func acknowledgedPercent(o Outcome) (float64, int) {
 	acknowledged, sent := o.Acknowledged()
-	return asked(o, 100*float64(acknowledged)/float64(max(1, sent)))
+	return ifAnyOpSent(o, 100*float64(acknowledged)/float64(max(1, sent)))
 }

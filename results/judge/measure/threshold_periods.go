@@ -66,8 +66,8 @@ func (t Threshold) judgeWorstPeriod(o Outcome, m periodMeasure, s Selector, limi
 			return result(check.Invalid, subject(w)+": "+cmp.Or(m.ofLoad.never, NoAnswer))
 		}
 		unit := m.ofLoad.Unit
-		missed := result(check.Invalid, subject(w)+" was "+human.Beside(unit, w.value, limit))
-		return t.withLimit(missed, ", ", human.Beside(unit, limit, w.value))
+		missed := result(check.Invalid, subject(w)+" was "+human.FormatApartFrom(unit, w.value, limit))
+		return t.withLimit(missed, ", ", human.FormatApartFrom(unit, limit, w.value))
 	}
 	if !m.ofPhase.OmitsUnanswered || t.hasLimitOnUnanswered(newScope(*m.ofPhase.ops, s)) {
 		return check.Result{Verdict: check.Valid}

@@ -28,7 +28,7 @@ func (t Threshold) hiddenByUnanswered(o Outcome, limit float64) string {
 	}
 	if a.Unanswered > 0 && limited == 0 && m.isQuantile { // a few still move the quantile
 		if ms := m.ofAll(*a); ms != nil && !t.keeps(*ms, limit) {
-			return fmt.Sprintf(form, share, "and with them "+m.Title()+" was "+human.Beside(m.Unit, *ms, limit))
+			return fmt.Sprintf(form, share, "and with them "+m.Title()+" was "+human.FormatApartFrom(m.Unit, *ms, limit))
 		}
 	}
 	return ""

@@ -14,7 +14,7 @@ import (
 // cut off; see faultState.keptOut.
 func (f *faultState) recordCutClients(at time.Duration) {
 	reachesNode := func(client string) bool {
-		return slices.ContainsFunc(f.members, func(node string) bool { return f.linked(client, node) })
+		return slices.ContainsFunc(f.members, func(node string) bool { return f.areLinked(client, node) })
 	}
 	anyReaches := slices.ContainsFunc(f.clients, reachesNode)
 	for _, client := range f.clients {

@@ -257,16 +257,16 @@ func (f *faultState) runs(member string) bool {
 }
 
 // hasMajority reports whether the member runs and exchanges packets with a majority, itself among it.
-func (f *faultState) hasMajority(member string) bool { return f.reachesMajority(member, f.linked) }
+func (f *faultState) hasMajority(member string) bool { return f.reachesMajority(member, f.areLinked) }
 
 // canFollowLeader reports whether the member is running and is connected to a member that has a majority.
 func (f *faultState) canFollowLeader(member string) bool {
 	return f.runs(member) &&
-		slices.ContainsFunc(f.members, func(m string) bool { return f.linked(m, member) && f.hasMajority(m) })
+		slices.ContainsFunc(f.members, func(m string) bool { return f.areLinked(m, member) && f.hasMajority(m) })
 }
 
-// linked reports whether neither direction between the hosts is cut.
-func (f *faultState) linked(a, b string) bool {
+// areLinked reports whether neither direction between the hosts is cut.
+func (f *faultState) areLinked(a, b string) bool {
 	_, there := f.now.Faults(link.Path{From: a, To: b})
 	_, back := f.now.Faults(link.Path{From: b, To: a})
 	return there+back == 0
@@ -281,7 +281,7 @@ func (f *faultState) isUnimpaired(a, b string) bool {
 
 // reachable reports whether at least one client is connected to the member. It is true if there are no clients.
 func (f *faultState) reachable(member string) bool {
-	return len(f.clients) == 0 || slices.ContainsFunc(f.clients, func(c string) bool { return f.linked(c, member) })
+	return len(f.clients) == 0 || slices.ContainsFunc(f.clients, func(c string) bool { return f.areLinked(c, member) })
 }
 
 // anyMajority reports whether some member has a majority, not counting members that exited. For a member's own outage

@@ -22,7 +22,7 @@ func controlPlaneNumbers(r *record, window faultWindow, avail *availability) *re
 	hasControlPlane := false
 	last := map[string]history.Event{} // by component: when its lease was last taken
 	for _, e := range byTime(r.H.Events) {
-		if e.Kind != history.Felt {
+		if e.Kind != history.KubernetesKind {
 			continue
 		}
 		hasControlPlane = true
@@ -109,7 +109,7 @@ func addComponentEvent(r *record, k *results.Kubernetes, e history.Event) {
 	instance := history.ParseInstance(e.Subject)
 	switch e.Step {
 	case history.Finished:
-		if e.Felled() {
+		if e.EndedByFault() {
 			return
 		}
 		restart := results.Restart{Component: instance.Program, Node: instance.Host, At: at, How: e.Detail}
@@ -140,7 +140,7 @@ func leaseOverlap(r *record, previous, taken history.Event) time.Duration {
 	holder := history.Instance{Program: previous.Subject, Host: previous.Detail}.String()
 	ended := r.LoadEnd
 	for _, e := range r.H.Events {
-		holderExited := e.Kind == history.Felt && e.Step == history.Finished && e.Subject == holder
+		holderExited := e.Kind == history.KubernetesKind && e.Step == history.Finished && e.Subject == holder
 		if holderExited && e.At > previous.At {
 			ended = min(ended, e.At)
 		}

@@ -168,9 +168,9 @@ func followsOutage(s results.Summary, at float64) bool {
 	})
 }
 
-// Unfelt returns the spans of the load, half a second or longer, in which there was no leader or no majority but
+// LeaderlessWithoutOutage returns the spans of the load, half a second or longer, in which there was no leader or no majority but
 // clients as a whole had no outage.
-func Unfelt(s results.Summary) (spans [][2]float64) {
+func LeaderlessWithoutOutage(s results.Summary) (spans [][2]float64) {
 	if s.Outages.LocalReads {
 		return nil
 	}

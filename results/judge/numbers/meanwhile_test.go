@@ -160,7 +160,7 @@ func TestUnfeltLossOfQuorum(t *testing.T) {
 	s.Warmup = 2
 	s.Unavailability.Outages = []results.Outage{{At: [2]float64{4, 7}}, {At: [2]float64{7.25, 9}},
 		{At: [2]float64{12, 13}}}
-	expect(t, "unfelt", Unfelt(s), spanList{{2, 4}, {9, 12}})
+	expect(t, "unfelt", LeaderlessWithoutOutage(s), spanList{{2, 4}, {9, 12}})
 }
 
 func TestQuorumLossUnderSeveralFaults(t *testing.T) {

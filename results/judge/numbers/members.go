@@ -222,14 +222,14 @@ func memberDown(s results.Summary, m results.Part) results.MemberDown {
 			d.Lacked = "reads"
 		}
 	}
-	if unprobed(s) && !reachesEnd(unable) {
+	if hasOnlyLockedOps(s) && !reachesEnd(unable) {
 		d.Lasted, d.Lacked, d.PossiblyLasted = false, "", reachesEnd(possible)
 	}
 	return d
 }
 
-// unprobed reports whether members received only operations under locks. Such an operation names only the member of its
+// hasOnlyLockedOps reports whether members received only operations under locks. Such an operation names only the member of its
 // last request, and a simulated run has no prober to make up for that.
-func unprobed(s results.Summary) bool {
+func hasOnlyLockedOps(s results.Summary) bool {
 	return s.Outages.LockWait >= history.MinOutageMillis && s.Links.Backend == results.Simulated
 }

@@ -28,7 +28,7 @@ func collectFindings(s *results.Summary, r reading) results.Findings {
 	}
 	f.Slow = slowMedian(s, f)
 	if s.Ops.Offered > 0 {
-		f.Unfelt = numbers.Unfelt(*s)
+		f.Unfelt = numbers.LeaderlessWithoutOutage(*s)
 	}
 	f.Short = shortGaps(s, f)
 	addLockWaits(&f, s, r)

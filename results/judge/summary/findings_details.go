@@ -133,7 +133,7 @@ func slowMedian(s *results.Summary, f results.Findings) float64 {
 	case endedInGap(s):
 	case d != nil && d.Late != nil:
 		return *d.Late
-	case f.Away() != nil || len(s.Injected()) > 1: // only for a single fault without an outage
+	case f.LongestOutage() != nil || len(s.Injected()) > 1: // only for a single fault without an outage
 	case l.Before == nil || l.During == nil:
 	case l.During.P50 >= max(3*l.Before.P50, history.MinOutageMillis/2):
 		return l.During.P50

@@ -31,7 +31,7 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 		}
 	}
 	g.Unclear = unclearReason(s, r, g.Length, at)
-	leaderless := results.Overlap(total.At, numbers.Unfelt(*s)...)
+	leaderless := results.Overlap(total.At, numbers.LeaderlessWithoutOutage(*s)...)
 	mostlyLeaderless := leaderless > 0 && 2*leaderless >= total.Length
 	if mostlyLeaderless && (g.Unclear == "" || g.Unclear == results.UnclearUsual) {
 		g.Length, g.Unclear, g.Injection = total.Length, results.UnclearLeader, faultThatTookLeader(s, total.At)

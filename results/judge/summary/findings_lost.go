@@ -111,7 +111,7 @@ func keptByWorkloads(checks []check.Result) (sum int) {
 // clusterVanished reports whether an observed cluster was down when the load of an inconclusive run ended, and
 // answered no final read. What its watch had delivered before does not show that it kept anything.
 func clusterVanished(s *results.Summary, f results.Findings) bool {
-	outage := f.Away()
+	outage := f.LongestOutage()
 	downAtEnd := outage != nil && outage.Lasted && s.Stages.Final.OK == 0
 	return downAtEnd && s.Verdict == results.StatusInconclusive && slices.Contains(s.Args, plan.ObservedTopology)
 }

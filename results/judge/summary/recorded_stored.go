@@ -66,7 +66,7 @@ func (r *Record) StoredThresholds(stored []check.Result) ThresholdFunc {
 		for i := range held {
 			if t, err := measure.ParseThreshold(held[i].Name); err == nil {
 				t.Calm = r.File.Origin.Control
-				one := []measure.Threshold{t.Beside(stored)}
+				one := []measure.Threshold{t.WithChecks(stored)}
 				held[i] = measure.ApplyThresholds(one, s, r.Plan.Options.FailureTimeout)[0]
 			}
 		}

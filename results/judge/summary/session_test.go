@@ -116,7 +116,7 @@ func TestCommandsOnHosts(t *testing.T) {
 	if d := cmp.Diff(want, s.Typed, cmpopts.EquateApprox(0, 1e-6)); d != "" {
 		t.Errorf("commands (-want +got):\n%s", d)
 	}
-	if d := s.Findings.Away(); d == nil || d.Typed == nil || s.Typed[*d.Typed].Host != "n1" {
+	if d := s.Findings.LongestOutage(); d == nil || d.Typed == nil || s.Typed[*d.Typed].Host != "n1" {
 		t.Errorf("the outage does not follow the command on n1: %+v", d)
 	}
 }

@@ -77,7 +77,7 @@ func (x excuses) cover(threshold string, s *results.Summary) bool {
 	if err != nil {
 		return false
 	}
-	t = t.Beside(s.Thresholds)
+	t = t.WithChecks(s.Thresholds)
 	if !t.Measure.DependsOnSpeed() || t.Unattainable(measure.From(*s), x.election) {
 		return false
 	}

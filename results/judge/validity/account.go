@@ -33,7 +33,7 @@ func (r *changeLogChecker) checkChangeLog() {
 		return
 	}
 	member := r.collectingMember(collected)
-	r.checkExactlyOnce(Account, "the account", subjects(collected), []string{member})
+	r.checkExactlyOnce(ChangeLog, "the account", subjects(collected), []string{member})
 	newest := r.checkChanges(member)
 	r.checkCollectedTotals(collected, newest)
 	if r.plan.Setting.Revisions == reckon.GlobalRevisions && !SplicedLog(r.plan, r.history) {
@@ -54,7 +54,7 @@ func (r *changeLogChecker) checkNoChangeLog(collected []history.Event) {
 	isStreamed := r.plan.CollectsDuringLoad() || r.plan.Observed || r.plan.Salvages()
 	hasStrayChanges := len(r.history.Changes) > 0 && !isStreamed
 	if len(collected) > 0 || hasStrayChanges {
-		r.harnessDefect(Account, "%d changes are on record, of a run that collects none", len(r.history.Changes))
+		r.harnessDefect(ChangeLog, "%d changes are on record, of a run that collects none", len(r.history.Changes))
 	}
 }
 
@@ -75,11 +75,11 @@ func (r *changeLogChecker) checkChanges(member string) (newest int64) {
 		c := &r.history.Changes[i]
 		newest = max(newest, c.Revision)
 		if c.Member != member {
-			r.recordDefect(Account, "the change of %s at revision %d is of %s; the account is that of %s",
+			r.recordDefect(ChangeLog, "the change of %s at revision %d is of %s; the account is that of %s",
 				c.Key, c.Revision, c.Member, member)
 		}
 		if hasStrayLease(*c) {
-			r.recordDefect(Account, "the change of %s at revision %d has a lease, which is not recorded for that key",
+			r.recordDefect(ChangeLog, "the change of %s at revision %d has a lease, which is not recorded for that key",
 				c.Key, c.Revision)
 		}
 		hasContent := c.Value != "" || c.Version != 0
@@ -106,10 +106,10 @@ func (r *changeLogChecker) checkCollectedTotals(collected []history.Event, newes
 		switch {
 		case hasAllChanges && endsAtRevision:
 		case hasAllChanges && r.plan.Simulated: // there the revision is the node's own
-			r.storeDefect(Account, e.Subject+"'s history does not end at its revision", mismatch,
+			r.storeDefect(ChangeLog, e.Subject+"'s history does not end at its revision", mismatch,
 				e.Subject, e.Changes(), at, len(r.history.Changes), newest)
 		default:
-			r.recordDefect(Account, mismatch, e.Subject, e.Changes(), at, len(r.history.Changes), newest)
+			r.recordDefect(ChangeLog, mismatch, e.Subject, e.Changes(), at, len(r.history.Changes), newest)
 		}
 	}
 }
@@ -125,7 +125,7 @@ func (r *changeLogChecker) initialRevision() int64 {
 // logDefect records a change that contradicts itself or the changes before it.
 func (r *changeLogChecker) logDefect(c *history.Change, format string, args ...any) {
 	finding := fmt.Sprintf("%s's history is inconsistent at revision %d", c.Member, c.Revision)
-	r.storeDefect(Account, finding, format, args...)
+	r.storeDefect(ChangeLog, finding, format, args...)
 }
 
 // checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
@@ -182,7 +182,7 @@ func (r *changeLogChecker) checkMaxRevision(end int64) {
 			revision = o.Revision
 		}
 		if revision > end && !r.beforeSalvage(o.Return) {
-			r.storeDefect(Account, finding(o.Member),
+			r.storeDefect(ChangeLog, finding(o.Member),
 				"%s was answered at revision %d of the store, whose account ends at %d", o, revision, end)
 		}
 	}
@@ -193,7 +193,7 @@ func (r *changeLogChecker) checkMaxRevision(end int64) {
 			revision = newestRevision(n.Changes)
 		}
 		if revision > end && !r.beforeSalvage(n.At) {
-			r.storeDefect(Account, finding(n.Member),
+			r.storeDefect(ChangeLog, finding(n.Member),
 				"%v is of a revision that the store's account, which ends at %d, does not reach", n, end)
 		}
 	}

@@ -275,9 +275,9 @@ func (r *loadChecker) checkDriverReports(byClient map[string][]sentOp) {
 		}
 	}
 	for _, e := range reports {
-		if e.Offered() != len(byClient[e.Subject]) {
+		if e.OpsSent() != len(byClient[e.Subject]) {
 			r.recordDefect(Clients, "%s sent %d operations, %d are on record",
-				e.Subject, e.Offered(), len(byClient[e.Subject]))
+				e.Subject, e.OpsSent(), len(byClient[e.Subject]))
 		}
 		r.checkAscending(Clients, e, "lag_p50_us", "lag_p99_us", "lag_max_us")
 		recorded, reported := float64(lag[e.Subject].Nanoseconds())/1e3, e.Data["lag_max_us"]

@@ -206,7 +206,7 @@ func (r *phaseChecker) checkPlaces() {
 func strayField(e history.Event) string {
 	hasState := e.Kind == history.Held || e.Kind == history.Released
 	hasOverlay := e.Kind == history.Degraded || e.Kind == history.Restored
-	hasStep := e.Kind == history.Worked || e.Kind == history.Felt || e.Kind == apprecord.Kind
+	hasStep := e.Kind == history.Worked || e.Kind == history.KubernetesKind || e.Kind == apprecord.Kind
 	switch {
 	case e.End != "" && e.Kind != history.Verified:
 		return "an end"
@@ -278,9 +278,9 @@ var subjectRules = map[history.EventKind]func(*phaseChecker, history.Event) bool
 	history.Compacted:      namesCompactedNode,
 	apprecord.Kind:         namesPartOfApp,
 
-	history.Links:  namesAnything,
-	history.Felt:   namesAnything,
-	history.Lifted: namesAnything,
+	history.Links:          namesAnything,
+	history.KubernetesKind: namesAnything,
+	history.Lifted:         namesAnything,
 
 	// Other checks compare these subjects with the plan.
 	history.Phase:          namesAnything,

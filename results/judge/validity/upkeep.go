@@ -32,7 +32,7 @@ func (r *maintenanceChecker) checkMaintenance() {
 		to := e.Data["revision"]
 		beyondLog := r.settled && !r.badWatch && to > newest
 		if to < last || to == reckon.FirstRevision || beyondLog {
-			r.harnessDefect(Upkeep,
+			r.harnessDefect(Maintenance,
 				"the store was compacted to revision %v through %s, after revision %v; its account ends at %v",
 				to, e.Subject, last, newest)
 		}
@@ -46,7 +46,7 @@ func (r *maintenanceChecker) checkRefusedCompactions() {
 	for i := 1; i < len(all); i++ {
 		first, second := all[i-1], all[i]
 		if first.Refusal() != "" && second.Refusal() != "" && !r.faultActiveBetween(first.At, second.At) {
-			r.storeDefect(Upkeep, fmt.Sprintf("%s kept refusing to compact: %q", second.Subject, second.Refusal()),
+			r.storeDefect(Maintenance, fmt.Sprintf("%s kept refusing to compact: %q", second.Subject, second.Refusal()),
 				"at %s, with no fault active", r.loadTime(second.At))
 			return
 		}
@@ -60,18 +60,18 @@ func (r *maintenanceChecker) checkDefragmentations() {
 	for i, e := range r.eventsOf(history.Defragmented) {
 		d, _ := e.Defragmentation()
 		if turn := r.plan.Members[i%len(r.plan.Members)].Name; d.Member != turn {
-			r.harnessDefect(Upkeep, "%s was defragmented at %s, when it was the turn of %s",
+			r.harnessDefect(Maintenance, "%s was defragmented at %s, when it was the turn of %s",
 				d.Member, r.loadTime(d.From), turn)
 		}
 		switch {
 		case d.To <= d.From || d.From < last || d.To-d.From > plan.WorkBound+r.maxLateness():
-			r.harnessDefect(Upkeep, "%s was defragmented from %s to %s, after the one before had ended at %s",
+			r.harnessDefect(Maintenance, "%s was defragmented from %s to %s, after the one before had ended at %s",
 				d.Member, r.loadTime(d.From), r.loadTime(d.To), r.loadTime(last))
 		case e.Refusal() != "" && !r.faultActiveBetween(d.From, d.To):
-			r.storeDefect(Upkeep, fmt.Sprintf("%s refused to defragment: %q", d.Member, e.Refusal()),
+			r.storeDefect(Maintenance, fmt.Sprintf("%s refused to defragment: %q", d.Member, e.Refusal()),
 				"at %s, with no fault active", r.loadTime(d.From))
 		case d.Failed != "" && !r.faultActiveBetween(d.From, d.To):
-			r.harnessDefect(Upkeep, "%s could not be defragmented at %s, with no fault active: %s",
+			r.harnessDefect(Maintenance, "%s could not be defragmented at %s, with no fault active: %s",
 				d.Member, r.loadTime(d.From), d.Failed)
 		}
 		last = d.To
@@ -100,9 +100,9 @@ func (r *maintenanceChecker) checkIntervals(steps []history.Event, every time.Du
 	for _, e := range steps {
 		switch {
 		case every == 0:
-			r.harnessDefect(Upkeep, "the store was %s at %s, which the plan does not have", e.Kind, r.loadTime(e.At))
+			r.harnessDefect(Maintenance, "the store was %s at %s, which the plan does not have", e.Kind, r.loadTime(e.At))
 		case e.At < last+every-recordingSkew || e.At > r.loadEnd+r.plan.Bounds.Settle+r.maxLateness():
-			r.harnessDefect(Upkeep, "the store was %s at %s, less than %v after %s or after the load",
+			r.harnessDefect(Maintenance, "the store was %s at %s, less than %v after %s or after the load",
 				e.Kind, r.loadTime(e.At), every, r.loadTime(last))
 		}
 		last = e.At

@@ -242,7 +242,7 @@ func (r reading) sentByDriver() map[string]int {
 	offered := map[string]int{}
 	for _, e := range r.H.Events {
 		if e.Kind == history.Driver {
-			offered[e.Subject] = e.Offered()
+			offered[e.Subject] = e.OpsSent()
 		}
 	}
 	return offered

@@ -136,7 +136,7 @@ func (f *Figure) draw(c draw.Canvas, in format) {
 func (p Panel) draw(c draw.Canvas, bottom, top vg.Length, in format) draw.Canvas {
 	area := c
 	area.Min.Y, area.Max.Y = bottom, top-2
-	area = aligned(p.Plot, area, in)
+	area = alignedCanvas(p.Plot, area, in)
 	data := p.Plot.DataCanvas(area)
 	if l := liveIn(c); l != nil {
 		l.panel(data.Rectangle)
@@ -148,8 +148,8 @@ func (p Panel) draw(c draw.Canvas, bottom, top vg.Length, in format) draw.Canvas
 	return data
 }
 
-// aligned returns the canvas on which the plot's data fill the format's width exactly.
-func aligned(p *plot.Plot, c draw.Canvas, in format) draw.Canvas {
+// alignedCanvas returns the canvas on which the plot's data fill the format's width exactly.
+func alignedCanvas(p *plot.Plot, c draw.Canvas, in format) draw.Canvas {
 	area := c
 	for range 2 { // the second round mends what moved tick labels change
 		data := p.DataCanvas(area)
@@ -165,8 +165,8 @@ const (
 	around  = vg.Length(4)
 )
 
-// fitted returns the format for the figure, which is narrower for one that is diagrams.
-func (f *Figure) fitted(in format) format {
+// fittedFormat returns the format for the figure, which is narrower for one that is diagrams.
+func (f *Figure) fittedFormat(in format) format {
 	if f.Across > 0 {
 		in.width = min(in.width, cmp.Or(f.DiagramWidth, diagram)*vg.Length(f.Across)+2*around)
 		in.left, in.right = around, around
@@ -179,12 +179,12 @@ func (f *Figure) fitted(in format) format {
 
 // SVG returns the figure as a document of its own, with its title and caption for screen readers.
 func (f *Figure) SVG(in format) []byte {
-	in = f.fitted(smaller(in))
+	in = f.fittedFormat(smaller(in))
 	w, h := in.width, f.height(in)
 	canvas := vgsvg.NewWith(vgsvg.UseWH(w, h))
 	c := draw.NewCanvas(canvas, w, h)
 	f.draw(c, in)
-	svg := string(plainFonts([]byte(history.Printable(written(canvas)))))
+	svg := string(plainFonts([]byte(history.Printable(drawnBytes(canvas)))))
 	if setting.enlarged != 1 {
 		size := fmt.Sprintf(`width="%.5gpt" height="%.5gpt" viewBox`, (w * setting.enlarged).Points(), (h * setting.enlarged).Points())
 		svg = strings.Replace(svg, svgSize.FindString(svg), size, 1)
@@ -221,7 +221,7 @@ var (
 
 // PDF returns the figure as a document of one page.
 func (f *Figure) PDF(in format) ([]byte, error) {
-	in = f.fitted(smaller(in))
+	in = f.fittedFormat(smaller(in))
 	w, h, by := in.width, f.height(in), setting.enlarged
 	b, err := drawPDF(w*by, h*by, func(c draw.Canvas) {
 		c.Scale(float64(by), float64(by))
@@ -235,7 +235,7 @@ func (f *Figure) PDF(in format) ([]byte, error) {
 
 // PNG returns the figure at 300 dots an inch.
 func (f *Figure) PNG(in format) ([]byte, error) {
-	in = f.fitted(smaller(in))
+	in = f.fittedFormat(smaller(in))
 	b, err := drawPNG(in.width, f.height(in), int(pngDPI*setting.enlarged), func(c draw.Canvas) { f.draw(c, in) })
 	if err != nil {
 		return nil, fmt.Errorf("draw %s: %w", f.Name, err)

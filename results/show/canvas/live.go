@@ -47,21 +47,21 @@ type Readout struct {
 	Unit string `json:"u,omitempty"`
 	// Values are those of windows of Width seconds, the first of which begins at From; or, with At,
 	// those of samples or of windows that begin there.
-	From   float64   `json:"f,omitempty"`
-	Width  float64   `json:"w,omitempty"`
-	At     []float64 `json:"x,omitempty"`
-	Values []value   `json:"v,omitempty"`
-	Spans  []Said    `json:"b,omitempty"` // in place of values
+	From   float64     `json:"f,omitempty"`
+	Width  float64     `json:"w,omitempty"`
+	At     []float64   `json:"x,omitempty"`
+	Values []value     `json:"v,omitempty"`
+	Spans  []TimedText `json:"b,omitempty"` // in place of values
 }
 
-// A Said is what holds from one time to another.
-type Said struct {
+// A TimedText is what holds from one time to another.
+type TimedText struct {
 	From, To float64
 	Text     string
 }
 
 // MarshalJSON writes an array of three.
-func (s Said) MarshalJSON() ([]byte, error) {
+func (s TimedText) MarshalJSON() ([]byte, error) {
 	return json.Marshal([]any{value(s.From), value(s.To), s.Text})
 }
 
@@ -264,7 +264,7 @@ func (f *Figure) Inline() string {
 }
 
 func (f *Figure) inline(room format, class string) string {
-	in := f.fitted(room)
+	in := f.fittedFormat(room)
 	return f.element(in, func(panels []livePanel) string {
 		about, _ := json.Marshal(panels) // numbers and texts
 		attributes := fmt.Sprintf(`class="%s" role="img" aria-describedby="%s-caption" data-live="%s" `, class, html.EscapeString(f.Name), html.EscapeString(string(about)))
@@ -286,15 +286,15 @@ func (f *Figure) element(in format, attributes func([]livePanel) string) string 
 	w, h := in.width, f.height(in)
 	l := &live{Canvas: vgsvg.NewWith(vgsvg.UseWH(w, h))}
 	f.draw(draw.NewCanvas(l, w, h), in)
-	svg := string(plainFonts([]byte(history.Printable(groups(written(l.Canvas))))))
+	svg := string(plainFonts([]byte(history.Printable(groups(drawnBytes(l.Canvas))))))
 	root, content, _ := strings.Cut(svg[strings.Index(svg, "<svg "):], ">")
 	root = svgSpace.ReplaceAllLiteralString(root, "")
 	label := fmt.Sprintf(`aria-label="%s" `, html.EscapeString(history.Printable(f.Title)))
-	return themed(svgSize.ReplaceAllLiteralString(root, label+attributes(l.panels)+"viewBox") + ">" + content)
+	return useThemeColors(svgSize.ReplaceAllLiteralString(root, label+attributes(l.panels)+"viewBox") + ">" + content)
 }
 
-// written returns what was drawn.
-func written(c *vgsvg.Canvas) string {
+// drawnBytes returns what was drawn.
+func drawnBytes(c *vgsvg.Canvas) string {
 	var b strings.Builder
 	_, _ = c.WriteTo(&b) // it takes everything
 	return b.String()

@@ -46,14 +46,14 @@ func (r Run) csvFields(o *history.Op) []string {
 		r.Epoch.Add(o.Due).UTC().Format(time.RFC3339Nano),
 		decimals(r.since(o.Due), 9), decimals(r.since(o.Call), 9), decimals(r.since(o.Return), 9),
 		decimals(o.Latency().Seconds()*1e3, 6),
-		o.Outcome.String(), o.Error, observed(o.Revision), observed(o.Version), o.Member,
+		o.Outcome.String(), o.Error, reportedNumber(o.Revision), reportedNumber(o.Version), o.Member,
 		strconv.FormatBool(o.Unobserved), o.Via,
-		strconv.FormatBool(o.Delete), verbOf(o), observed(o.Lease), strconv.FormatBool(o.Serializable), txnOf(o),
+		strconv.FormatBool(o.Delete), verbOf(o), reportedNumber(o.Lease), strconv.FormatBool(o.Serializable), txnOf(o),
 	}
 }
 
-// observed returns the number; "" where the store did not report one.
-func observed(n int64) string {
+// reportedNumber returns the number; "" where the store did not report one.
+func reportedNumber(n int64) string {
 	if n == 0 {
 		return ""
 	}

@@ -35,7 +35,7 @@ func writeEDN(w io.Writer, r Run) error {
 			return nil
 		}
 		if what := noRegister(o); what != "" {
-			return Unfit{Err: fmt.Errorf("the run has %s, but a Jepsen history can only hold reads and writes of "+
+			return InexpressibleError{Err: fmt.Errorf("the run has %s, but a Jepsen history can only hold reads and writes of "+
 				"single keys; export csv or parquet, or a run of uniform with linearizable reads", what)}
 		}
 		if len(block) == cap(block) {

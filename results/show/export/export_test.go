@@ -177,8 +177,8 @@ func TestParquetHoldsTheSame(t *testing.T) {
 		text := []string{
 			got.Stage, got.Client, fmt.Sprint(got.Process), got.Kind, got.Key, got.Value, time.Unix(0, got.Due).UTC().Format(time.RFC3339Nano),
 			fmt.Sprintf("%.9f", got.DueS), fmt.Sprintf("%.9f", got.CallS), fmt.Sprintf("%.9f", got.ReturnS), fmt.Sprintf("%.6f", got.Latency),
-			got.Outcome, got.Error, observed(got.Revision), observed(got.Version), got.Member, fmt.Sprint(got.Untold), got.Via,
-			fmt.Sprint(got.Delete), got.Verb, observed(got.Lease), fmt.Sprint(got.Local), got.Txn,
+			got.Outcome, got.Error, reportedNumber(got.Revision), reportedNumber(got.Version), got.Member, fmt.Sprint(got.Untold), got.Via,
+			fmt.Sprint(got.Delete), got.Verb, reportedNumber(got.Lease), fmt.Sprint(got.Local), got.Txn,
 		}
 		if d := cmp.Diff(lines[i+1], text); d != "" {
 			t.Fatalf("row %d (-csv +parquet):\n%s", i, d)

@@ -10,13 +10,13 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// Unfit is the error of a record that the format cannot express. Nothing misbehaved.
-type Unfit struct{ Err error }
+// InexpressibleError is the error of a record that the format cannot express. Nothing misbehaved.
+type InexpressibleError struct{ Err error }
 
-func (u Unfit) Error() string { return u.Err.Error() }
+func (u InexpressibleError) Error() string { return u.Err.Error() }
 
 // Unwrap returns what the format cannot express.
-func (u Unfit) Unwrap() error { return u.Err }
+func (u InexpressibleError) Unwrap() error { return u.Err }
 
 // writeRobustness writes what the validators of etcd's robustness tests read. They want a store that
 // was empty at first, and see that by a read that found revision 1: reckon starts every store empty,
@@ -40,7 +40,7 @@ func writeRobustness(w io.Writer, each func(do func(*history.Op) error) error) e
 		}
 		out, err := operationOf(o)
 		if err != nil {
-			return Unfit{Err: fmt.Errorf("%v: %w", o, err)}
+			return InexpressibleError{Err: fmt.Errorf("%v: %w", o, err)}
 		}
 		return enc.Encode(out)
 	})

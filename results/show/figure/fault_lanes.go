@@ -69,7 +69,7 @@ func (v *view) faultPanel() *canvas.Panel {
 		}
 		r := canvas.Readout{Name: name}
 		for _, b := range bars {
-			r.Spans = append(r.Spans, canvas.Said{From: b.from, To: b.to, Text: b.labels[0]})
+			r.Spans = append(r.Spans, canvas.TimedText{From: b.from, To: b.to, Text: b.labels[0]})
 		}
 		read = append(read, r)
 	}
@@ -153,7 +153,7 @@ func outageIntervals(s results.Summary) (bars []interval) {
 			continue
 		}
 		labels := []string{outageLength(d.Length, d.Lasted)}
-		if whose := headline.Whose(s, d); whose != "" { // with only its length, it would look like an outage of all
+		if whose := headline.AffectedPart(s, d); whose != "" { // with only its length, it would look like an outage of all
 			labels = []string{labels[0] + " " + whose, whose, cmp.Or(headline.Place(s, d), whose)}
 		}
 		bars = append(bars, interval{d.From, d.To(), labels})

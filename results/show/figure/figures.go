@@ -131,9 +131,9 @@ func (v *view) labelOutages() {
 			From: o.At[0], To: o.At[1], Text: "down " + outageLength(1e3*(o.At[1]-o.At[0]), o.Lasted),
 		})
 	}
-	if d := v.s.Findings.Away(); d != nil && headline.Whose(v.s, *d) != "" {
+	if d := v.s.Findings.LongestOutage(); d != nil && headline.AffectedPart(v.s, *d) != "" {
 		v.faults = append(v.faults, canvas.Label{
-			From: d.From, To: d.To(), Text: headline.Whose(v.s, *d) + " down " + outageLength(d.Length, d.Lasted),
+			From: d.From, To: d.To(), Text: headline.AffectedPart(v.s, *d) + " down " + outageLength(d.Length, d.Lasted),
 		})
 	}
 }

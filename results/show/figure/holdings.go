@@ -82,7 +82,7 @@ func (v *view) holdingPanel(lanes []apprecord.Lane) *canvas.Panel {
 		host := cmp.Or(apprecord.Host(l.Instance), "all")
 		r := canvas.Readout{Name: host + " " + holdingName(l)}
 		for _, s := range l.Spans {
-			r.Spans = append(r.Spans, canvas.Said{From: v.Since(s.From), To: v.Since(s.To), Text: string(s.State)})
+			r.Spans = append(r.Spans, canvas.TimedText{From: v.Since(s.From), To: v.Since(s.To), Text: string(s.State)})
 		}
 		hosts, read = append(hosts, host), append(read, r)
 	}

@@ -59,7 +59,7 @@ func (v *view) componentLanes() (lanes []spanLane) {
 	}
 	for _, e := range v.H.Events {
 		instance := history.ParseInstance(e.Subject)
-		if e.Kind != history.Felt || instance.Host == "" || strings.HasPrefix(instance.Program, "kwok") {
+		if e.Kind != history.KubernetesKind || instance.Host == "" || strings.HasPrefix(instance.Program, "kwok") {
 			continue
 		}
 		l, now := lane(e.Subject), v.Since(e.At)
@@ -70,14 +70,14 @@ func (v *view) componentLanes() (lanes []spanLane) {
 			if last := len(l.spans) - 1; last >= 0 {
 				l.spans[last].to = min(v.end, now)
 			}
-			if !e.Felled() {
+			if !e.EndedByFault() {
 				l.marks = append(l.marks, now)
 			}
 		}
 	}
 	holder := map[string]string{}
 	for _, e := range v.H.Events {
-		if e.Kind != history.Felt {
+		if e.Kind != history.KubernetesKind {
 			continue
 		}
 		component := history.ParseInstance(e.Subject).Program

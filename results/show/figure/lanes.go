@@ -301,7 +301,7 @@ func laneReadouts(nodes []string, bars []bar) (read []canvas.Readout) {
 				text += fmt.Sprintf(", term %d", b.term)
 			}
 			if b.node == n {
-				r.Spans = append(r.Spans, canvas.Said{From: b.from, To: b.to, Text: text})
+				r.Spans = append(r.Spans, canvas.TimedText{From: b.from, To: b.to, Text: text})
 			}
 		}
 		read = append(read, r)

@@ -41,7 +41,7 @@ func TestOverviewHasOneTimeAxis(t *testing.T) {
 	svg := string(f.SVG(canvas.Page))
 	for _, text := range []string{
 		"time since the load started (s)", "faults", "n2 killed", "outages", "latency (ms)", "nodes", "dead",
-		"workers", "generated (2)", "damaged (2)", human.Length(v.s.Findings.Away().Length),
+		"workers", "generated (2)", "damaged (2)", human.Length(v.s.Findings.LongestOutage().Length),
 	} {
 		if n := strings.Count(svg, ">"+text+"</text>"); n == 0 || (n > 1 && text != "dead") {
 			t.Errorf("%q is there %d times", text, n)

@@ -105,13 +105,13 @@ func hasLongWait(p passPart) bool { return len(p.waits) > 0 }
 
 // passReadouts returns the readouts of each worker's passes for the HTML page.
 func passReadouts(workers []string, parts []passPart) []canvas.Readout {
-	spans := map[string][]canvas.Said{}
+	spans := map[string][]canvas.TimedText{}
 	for _, p := range parts {
 		text := p.command + ", " + p.outcome.String()
 		active := p.active()
-		spans[p.node] = append(spans[p.node], canvas.Said{From: active.From, To: active.To, Text: text})
+		spans[p.node] = append(spans[p.node], canvas.TimedText{From: active.From, To: active.To, Text: text})
 		for _, w := range p.waits {
-			spans[p.node] = append(spans[p.node], canvas.Said{From: w.From, To: w.To, Text: p.command + ", " + waitName})
+			spans[p.node] = append(spans[p.node], canvas.TimedText{From: w.From, To: w.To, Text: p.command + ", " + waitName})
 		}
 	}
 	read := make([]canvas.Readout, len(workers))

@@ -36,7 +36,7 @@ func worstGroups(r run, groups []headline.FaultGroup) []headline.FaultGroup {
 			cmp.Compare(groupSeverity(r, b), groupSeverity(r, a)))
 	})
 	shown := sorted[:r.shownCount(len(sorted))]
-	longest := r.Findings.Away()
+	longest := r.Findings.LongestOutage()
 	for _, g := range sorted[len(shown):] {
 		if longest != nil && longest.Injection != nil && slices.Contains(g, *longest.Injection) {
 			shown[len(shown)-1] = g

@@ -17,7 +17,7 @@ func outageRows(r run) (rows []Row) {
 	if r.Ops.Offered == 0 {
 		return nil
 	}
-	if r.Findings.Away() == nil {
+	if r.Findings.LongestOutage() == nil {
 		row := Row{Label: "outage", Value: "none", Detail: "longest gap " + human.Length(longestGap(*r.Summary))}
 		if r.Findings.MayHideOutage() {
 			row.Value = headline.UncertainMark
@@ -71,7 +71,7 @@ func nodeOutageRows(r run) (rows []Row) {
 
 // outageRow shows one outage.
 func outageRow(r run, d results.Downtime) Row {
-	whose := cmp.Or(headline.Whose(*r.Summary, d), "all clients")
+	whose := cmp.Or(headline.AffectedPart(*r.Summary, d), "all clients")
 	row := Row{Label: measure.Outage, Value: outageLength(d), Detail: whose}
 	if d.IsOfNode() {
 		row.Label = "node outage"

@@ -39,7 +39,7 @@ func Parse(field func(name string) string) (q Query, err error) {
 	for i, f := range q.Flags {
 		name, value, given := strings.Cut(strings.TrimLeft(f, "-"), "=")
 		alias := flags.FindAlias(name)
-		_, now := plan.Today(nil, []string{alias.Flag})
+		_, now := plan.WithCurrentNames(nil, []string{alias.Flag})
 		if q.Flags[i] = now[0]; given {
 			q.Flags[i] += "=" + alias.Value(value)
 		}
@@ -133,17 +133,17 @@ func (q Query) wants(r *Run) bool {
 			return false
 		}
 	}
-	return given(q.Flags, slices.Concat(r.Flags, r.Written))
+	return hasFlags(q.Flags, slices.Concat(r.Flags, r.Written))
 }
 
-// given reports whether a run was given the wanted flags. What follows "name=value" may be another flag, or go on with
+// hasFlags reports whether a run was given the wanted flags. What follows "name=value" may be another flag, or go on with
 // a value that is a list.
-func given(wanted, flags []string) bool {
+func hasFlags(wanted, flags []string) bool {
 	for n := range wanted {
 		value := pieces(strings.Join(wanted[:n+1], " "))
 		if slices.ContainsFunc(flags, func(has string) bool {
 			return slices.Equal(pieces(has), value) || n == 0 && strings.HasPrefix(has, wanted[0]+"=")
-		}) && given(wanted[n+1:], flags) {
+		}) && hasFlags(wanted[n+1:], flags) {
 			return true
 		}
 	}

@@ -158,8 +158,8 @@ func checkDisjoint(a, b Side) error {
 }
 
 // account returns which of the side's runs count, and how.
-func account(s Side) Account {
-	a := Account{Runs: len(s.Runs), Left: append([]Left{}, s.Left...), Invalid: []string{}, Unknown: []string{}}
+func account(s Side) RunCounts {
+	a := RunCounts{Runs: len(s.Runs), Left: append([]Left{}, s.Left...), Invalid: []string{}, Unknown: []string{}}
 	for _, r := range s.Runs {
 		switch r.Verdict {
 		case results.StatusInvalid:
@@ -180,7 +180,7 @@ func (c *Comparison) labelSides() {
 	}
 	x := c.Differ[0]
 	c.A.Label, c.B.Label = x.A[0], x.B[0]
-	if name, isFlag := strings.CutPrefix(c.aliases.typed(x.Name), "--"); isFlag {
+	if name, isFlag := strings.CutPrefix(c.aliases.asTyped(x.Name), "--"); isFlag {
 		c.A.Label, c.B.Label = name+" "+x.A[0], name+" "+x.B[0]
 	}
 }

@@ -41,9 +41,9 @@ func (c Change) inUnitOf(r *Result) (change float64, ok bool) {
 	return c.ms, r.Unit == "ms"
 }
 
-// Missable explains why a regression of the given size may have been missed in a primary measure without a significant
+// ExplainLowPower explains why a regression of the given size may have been missed in a primary measure without a significant
 // difference. It returns "" if no such regression would have been missed.
-func (c *Comparison) Missable(change Change) string {
+func (c *Comparison) ExplainLowPower(change Change) string {
 	asked := 0
 	for _, cell := range c.Cells {
 		for _, r := range cell.Results {

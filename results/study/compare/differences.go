@@ -30,7 +30,7 @@ func Differences(a, b Run) (all []string) {
 		if a.hasConfig(flag) && b.hasConfig(flag) && (hashA == "" || hashB == "") {
 			editedFile = a.config().Differs(b.config())
 		}
-		shown := aliases.typed(name)
+		shown := aliases.asTyped(name)
 		switch {
 		case fileA.Name != "" && fileB.Name != "" && fileA.Name != fileB.Name:
 			all = append(all, fmt.Sprintf("%s: %s, now %s", shown, fileA.Name, fileB.Name))

@@ -68,7 +68,7 @@ func drawings(c *Comparison) (all []drawing) {
 		all = append(all, boxes(c, m)...)
 	}
 	for _, m := range []string{measure.TimeToRecover, measure.Outage} {
-		if d, ok := heat(c, m); ok {
+		if d, ok := drawHeatMap(c, m); ok {
 			d.chart.Notes = append(notes(c.Cells, m), c.runsNeededNotes(m)...)
 			all = append(all, d)
 		}

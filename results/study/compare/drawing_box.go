@@ -100,7 +100,7 @@ func boxFigure(c *Comparison, measure string, cells []*Cell, lo, hi float64) dra
 	b := boxPlot{}
 	for _, cell := range cells {
 		r := cell.Result(measure)
-		row := boxPair{name: cellName(c, cell, dataWidth), n: "n = " + counted(r.A) + ", " + counted(r.B)}
+		row := boxPair{name: cellName(c, cell, dataWidth), n: "n = " + countValues(r.A) + ", " + countValues(r.B)}
 		for side, label := range []string{c.A.Label, c.B.Label} {
 			x, ok := boxOf(r.Values[side])
 			if !ok {
@@ -143,8 +143,8 @@ func (b box) fields(r *Result, side int) []string {
 // dataWidth is the width of the data area of a figure, in points.
 const dataWidth = canvas.PaperWidth - 2*canvas.PaperMargin - 4
 
-// counted returns how many values the sample has, and how many of them are unbounded.
-func counted(s Sample) string {
+// countValues returns how many values the sample has, and how many of them are unbounded.
+func countValues(s Sample) string {
 	if s.Never > 0 {
 		return fmt.Sprintf("%d (%d unbounded)", s.N, s.Never)
 	}

@@ -15,9 +15,9 @@ import (
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
 
-// heat draws the difference of the medians over the two axes of the cells; ok is false for any
+// drawHeatMap draws the difference of the medians over the two axes of the cells; ok is false for any
 // other number of axes. The axis with more values runs down, where there is room for its names.
-func heat(c *Comparison, measure string) (d drawing, ok bool) {
+func drawHeatMap(c *Comparison, measure string) (d drawing, ok bool) {
 	d.head = append(slices.Clone(c.Axes), "a_median_ms", "b_median_ms", "difference_ms", "p_holm", "differs", "runs_needed")
 	if len(c.Axes) != 2 {
 		return d, false
@@ -49,14 +49,14 @@ func heat(c *Comparison, measure string) (d drawing, ok bool) {
 	p := canvas.NewPlot()
 	p.Add(h)
 	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, float64(len(h.cols)), 0, float64(len(h.rows))
-	rows, cols := named(h.rows), named(h.cols)
+	rows, cols := axisLabels(h.rows), axisLabels(h.cols)
 	left := 16.0 // of the axis' own label
 	for _, name := range rows {
 		left = max(left, 20+wide(name))
 	}
 	height := 22 + 17*float64(len(h.rows))
 	p.X.Tick.Marker, p.Y.Tick.Marker = cols, names(reversed(rows))
-	if crowded(cols, canvas.PaperWidth-canvas.PaperMargin-left) {
+	if wouldOverlap(cols, canvas.PaperWidth-canvas.PaperMargin-left) {
 		p.X.Tick.Label.Rotation, p.X.Tick.Label.XAlign, p.X.Tick.Label.YAlign = math.Pi/6, draw.XRight, draw.YTop
 		most := 0.0
 		for _, name := range cols {
@@ -91,9 +91,9 @@ func heat(c *Comparison, measure string) (d drawing, ok bool) {
 // wide returns the width of the name of a row or a column, in points.
 func wide(name string) float64 { return float64(canvas.TextStyle(canvas.Dark).Width(name)) * 8 / 7 }
 
-// named returns the values as names of rows and columns: none is empty, or so long that no room is
+// axisLabels returns the values as names of rows and columns: none is empty, or so long that no room is
 // left for the tiles.
-func named(values []string) names {
+func axisLabels(values []string) names {
 	var full, n names
 	for _, v := range values {
 		if v == "" {
@@ -107,9 +107,9 @@ func named(values []string) names {
 	return n
 }
 
-// crowded reports whether the names would overlap beneath their columns, which have the width in
+// wouldOverlap reports whether the names would overlap beneath their columns, which have the width in
 // points together.
-func crowded(names []string, width float64) bool {
+func wouldOverlap(names []string, width float64) bool {
 	for _, n := range names {
 		if wide(n)+4 > width/float64(len(names)) {
 			return true
@@ -120,7 +120,7 @@ func crowded(names []string, width float64) bool {
 
 // axisLabel returns the name of an axis without the dashes of a flag.
 func (c *Comparison) axisLabel(i int) string {
-	return strings.TrimPrefix(c.aliases.typed(c.Axes[i]), "--")
+	return strings.TrimPrefix(c.aliases.asTyped(c.Axes[i]), "--")
 }
 
 // reversed returns the strings in reverse order.

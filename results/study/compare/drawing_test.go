@@ -77,7 +77,7 @@ func TestWideHeatMap(t *testing.T) {
 		return loadSide(t, dirs...)
 	}
 	c := comparisonOf(t, of("a", "etcd"), of("b", "memory"))
-	d, ok := heat(c, measure.TimeToRecover)
+	d, ok := drawHeatMap(c, measure.TimeToRecover)
 	if !ok || len(d.rows) != 12 {
 		t.Fatalf("%d rows", len(d.rows))
 	}
@@ -150,7 +150,7 @@ func TestBoxesHaveRoom(t *testing.T) {
 	if cut := fit(long, 100); canvas.TextStyle(canvas.Dark).Width(cut) > 100 || !strings.HasSuffix(cut, "…") || fit("short", 100) != "short" {
 		t.Errorf("cut to %q", cut)
 	}
-	c := &Comparison{A: Account{Label: long}, B: Account{Label: "b"}}
+	c := &Comparison{A: RunCounts{Label: long}, B: RunCounts{Label: "b"}}
 	for i := range 40 {
 		r := &Result{Measure: measure.TimeToRecover, Values: [2][]float64{{1, 2, float64(i)}, {4, math.Inf(1)}}}
 		c.Cells = append(c.Cells, &Cell{Name: fmt.Sprint(i), Results: []*Result{r}})

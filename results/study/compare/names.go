@@ -163,8 +163,8 @@ func aliasesOf(runs ...Run) axisAliases {
 	return axisAliases(all)
 }
 
-// typed returns the axis as its user typed it: "--election-timeout" for "--failure-timeout".
-func (a axisAliases) typed(axis string) string {
+// asTyped returns the axis as its user typed it: "--election-timeout" for "--failure-timeout".
+func (a axisAliases) asTyped(axis string) string {
 	if flag, isFlag := strings.CutPrefix(axis, "--"); isFlag {
 		return "--" + flags.TypedAliases(a).Name(flag)
 	}

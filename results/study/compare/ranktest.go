@@ -29,7 +29,7 @@ func (c *Cell) design() design {
 	if c.Gate == nil {
 		return design{coarse: oneBlock, fine: c.pairNames()}
 	}
-	d := design{coarse: oneBlock, fine: conditions.Circumstances(c.Runs[0], c.Runs[1])}
+	d := design{coarse: oneBlock, fine: conditions.ChanceConditions(c.Runs[0], c.Runs[1])}
 	if roles, ok := c.targetRoles(); ok {
 		d.coarse = roles
 	}

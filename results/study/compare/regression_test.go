@@ -86,7 +86,7 @@ func TestTooFewRunsAreBlind(t *testing.T) {
 				t.Fatal(err)
 			}
 			regressed := slices.ContainsFunc(c.Cells[0].Results, func(r *Result) bool { return r.Family == Primary && r.Regression })
-			if blind := c.Blind(named...); (blind == "") != regressed {
+			if blind := c.ExplainTooFewRuns(named...); (blind == "") != regressed {
 				t.Errorf("%d runs a side, %d measures named, five times as slow: regression %v, blind %q", n, len(named), regressed, blind)
 			}
 		}
@@ -111,7 +111,7 @@ func TestTheTableSaysWhatWouldBeFound(t *testing.T) {
 	var table bytes.Buffer
 	c.Table(&table)
 	r := c.Cells[0].Result(measure.TimeToRecover)
-	if c.Regression || c.Blind(ttr) != "" || r.Detectable < 800 {
+	if c.Regression || c.ExplainTooFewRuns(ttr) != "" || r.Detectable < 800 {
 		t.Fatalf("regression %v, %+v", c.Regression, r)
 	}
 	wantText(t, table.String(), "Differences that four of five such comparisons would find: time to recover "+human.In(r.Unit, float64(r.Detectable)))

@@ -105,8 +105,8 @@ func TestEveryOutputSaysTooFewRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantText(t, string(page), "looks worse; too few runs (needs 7)", "There are too few runs for ", advice)
-	if len(c.WarningKinds) > 0 || c.Blind(primary) != "" {
-		t.Errorf("got the warnings %q and %q, want none for secondary measures", c.WarningKinds, c.Blind(primary))
+	if len(c.WarningKinds) > 0 || c.ExplainTooFewRuns(primary) != "" {
+		t.Errorf("got the warnings %q and %q, want none for secondary measures", c.WarningKinds, c.ExplainTooFewRuns(primary))
 	}
 
 	dir := t.TempDir()

@@ -103,10 +103,10 @@ func (r *Result) detectableText(c *Comparison) string {
 	return c.cannotDifferText(r)
 }
 
-// Blind explains why finding no regression proves nothing: some cell has too few runs to show any difference, however
+// ExplainTooFewRuns explains why finding no regression proves nothing: some cell has too few runs to show any difference, however
 // large, a result is Unknown, or runs are Undecided. It considers the named primary measures, or all of them if none
 // are named. It returns "" if none of that is the case.
-func (c *Comparison) Blind(named ...measure.Measure) string {
+func (c *Comparison) ExplainTooFewRuns(named ...measure.Measure) string {
 	if len(c.Undecided) > 0 {
 		return strings.Join(c.Undecided, "; ")
 	}
@@ -210,9 +210,9 @@ func (c *Comparison) printHeader(out io.Writer) {
 	}
 	for _, x := range c.Differ {
 		fmt.Fprintf(out, "A and B differ in: %s: %s and %s\n",
-			c.aliases.typed(x.Name), strings.Join(x.A, ", "), strings.Join(x.B, ", "))
+			c.aliases.asTyped(x.Name), strings.Join(x.A, ", "), strings.Join(x.B, ", "))
 	}
-	for side, a := range []Account{c.A, c.B} {
+	for side, a := range []RunCounts{c.A, c.B} {
 		for _, d := range a.Invalid {
 			fmt.Fprintf(out, "%c  invalid, but included: %s\n", 'A'+side, d)
 		}
@@ -278,7 +278,7 @@ func (r *Result) remarks() string {
 }
 
 // runCountText returns how many runs the side has: "5 runs (1 invalid); 2 left out".
-func (a Account) runCountText() string {
+func (a RunCounts) runCountText() string {
 	s := runCountText(a.Runs)
 	if a.Runs == 1 {
 		s = "1 run"

@@ -42,7 +42,7 @@ func TestAnUncertainZeroPassesNoGate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		blind := c.Blind(m) != ""
+		blind := c.ExplainTooFewRuns(m) != ""
 		differs := c.Cells[0].Result(m.Name).Differs
 		if blind != tc.blind || differs != tc.differs {
 			t.Errorf("%s: got blind %t and differs %t, want %t and %t", name, blind, differs, tc.blind, tc.differs)
@@ -61,7 +61,7 @@ func TestALargeShiftMayBeMissed(t *testing.T) {
 			Values: [2][]float64{{1, 2}, {1, 2}}, Detectable: 30, Shift: shift,
 		}
 		c := &Comparison{Cells: []*Cell{{Results: []*Result{r}}}}
-		if got := c.Missable(Change{ms: 100}); (got != "") != want {
+		if got := c.ExplainLowPower(Change{ms: 100}); (got != "") != want {
 			t.Errorf("a shift of %v ms: got %q, want a reason: %t", shift, got, want)
 		}
 	}

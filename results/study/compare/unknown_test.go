@@ -29,7 +29,7 @@ func outageCell(a, b []float64) *Cell {
 func isUnknownByDefault(cells []*Cell) bool {
 	c := &Comparison{Cells: cells}
 	c.computeResults(nil)
-	return !c.Regression && c.Blind() != ""
+	return !c.Regression && c.ExplainTooFewRuns() != ""
 }
 
 func TestSeveralFarLongerOutagesPassNoGate(t *testing.T) {

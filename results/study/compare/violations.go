@@ -140,11 +140,11 @@ func listOfDirs(runs []Run) string {
 }
 
 // noneInvalid reports whether none of the side's runs is invalid, including those that were left out.
-func (a Account) noneInvalid() bool { return len(a.Invalid)+a.excludedInvalid() == 0 }
+func (a RunCounts) noneInvalid() bool { return len(a.Invalid)+a.excludedInvalid() == 0 }
 
 // excludedInvalid returns how many of the excluded runs are invalid. Their measurements do not count, but their
 // violations do.
-func (a Account) excludedInvalid() int {
+func (a RunCounts) excludedInvalid() int {
 	return countFunc(a.Left, func(l Left) bool { return l.Verdict == results.StatusInvalid })
 }
 

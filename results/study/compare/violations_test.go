@@ -111,7 +111,7 @@ func gateStatus(t *testing.T, a, b Side, name string) (status int, table string)
 	switch {
 	case c.Regression || len(c.Violations) > 0:
 		status = 1
-	case c.Blind(m) != "":
+	case c.ExplainTooFewRuns(m) != "":
 		status = 4
 	}
 	return status, text.String()

@@ -187,7 +187,7 @@ func (t test) view(r *result) *result {
 // countsAsZero reports whether the run had only gaps that the test ignores, or nothing to recover from after the heal.
 func (t test) countsAsZero(run compare.Run) bool {
 	if _, measured := run.Values[t.measure.Name]; measured {
-		return t.ignoresGaps && run.Findings.Away() == nil
+		return t.ignoresGaps && run.Findings.LongestOutage() == nil
 	}
 	_, ranksAsZero := run.Value(t.measure.Name)
 	return ranksAsZero

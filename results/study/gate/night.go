@@ -30,7 +30,7 @@ func newNight(dir string, x *index.Index) *night {
 	n := &night{Index: x, dir: dir, shownDir: dir, results: map[plan.Args][]*result{}}
 	for _, g := range x.Groups() {
 		args := withoutAliases(g.Cells[0].Args)
-		written, _ := plan.Today(g.Cells[0].Flags, nil) // the index keeps the former names, from which its seeds follow
+		written, _ := plan.WithCurrentNames(g.Cells[0].Flags, nil) // the index keeps the former names, from which its seeds follow
 		n.results[args] = append(n.results[args], &result{Group: g, night: n, written: written})
 	}
 	n.assignAxes()

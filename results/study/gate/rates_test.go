@@ -31,7 +31,7 @@ func recoveryTimes(b *testing.B) []float64 {
 		must(err)
 		s, err := sim.New(p)
 		must(err)
-		must(s.Carry())
+		must(s.RunPlan())
 		outcome := measure.From(judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, nil))
 		s.Close()
 		all[i] = ttr.Read(outcome).Value
@@ -58,7 +58,7 @@ func BenchmarkPullRequestGate(b *testing.B) {
 		for range trials {
 			cell := &compare.Cell{Runs: [2][]compare.Run{runs(0), runs(slower)}}
 			c := compare.CompareCells([]*compare.Cell{cell})
-			gates.count(c.Regression || c.Blind() != "")
+			gates.count(c.Regression || c.ExplainTooFewRuns() != "")
 		}
 		b.Logf("%.0f ms slower than %.0f ms: %.1f %% fail", slower, stats.Median(pool), gates.percent())
 	}

@@ -45,8 +45,8 @@ func (f Fault) String() string {
 	return s
 }
 
-// fixed returns the time that the fault's entry has for the key, or else the one that was drawn.
-func (f Fault) fixed(key string, drawn time.Duration) time.Duration {
+// fixedOrDrawn returns the time that the fault's entry has for the key, or else the one that was drawn.
+func (f Fault) fixedOrDrawn(key string, drawn time.Duration) time.Duration {
 	_, rest, _ := strings.Cut(f.Entry, " "+key+"=")
 	if d, err := time.ParseDuration(faultName(rest)); err == nil {
 		return d
@@ -106,8 +106,8 @@ type drawing struct {
 
 func pick[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
 
-// weighted returns an index below n, each as often as its weight says.
-func weighted(rng *rand.Rand, n int, weight func(i int) float64) (at int) {
+// drawWeighted returns an index below n, each as often as its weight says.
+func drawWeighted(rng *rand.Rand, n int, weight func(i int) float64) (at int) {
 	sum := 0.0
 	for i := range n {
 		w := weight(i)
@@ -120,7 +120,7 @@ func weighted(rng *rand.Rand, n int, weight func(i int) float64) (at int) {
 
 // entry returns one of the area's faults; the fewer runs had it, the more likely. A run without a result counts little.
 func (d drawing) entry() string {
-	return d.Faults[weighted(d.rng, len(d.Faults), func(i int) float64 {
+	return d.Faults[drawWeighted(d.rng, len(d.Faults), func(i int) float64 {
 		t := d.tried(faultName(d.Faults[i]))
 		return math.Pow(1+0.1*float64(t.Runs)+0.9*float64(t.Valid+t.Invalid), -3)
 	})]
@@ -192,8 +192,8 @@ func (d drawing) with(t Try, entry string) (Try, error) {
 			other := pick(d.rng, t.Faults)
 			f.At = min(other.At+pick(d.rng, []time.Duration{0, other.For})+share(0, 0.06), share(0.8, 0.8))
 		}
-		f.At = f.fixed("at", f.At)
-		f.For = f.fixed("for", min(f.For, share(0.9, 0.9)-f.At))
+		f.At = f.fixedOrDrawn("at", f.At)
+		f.For = f.fixedOrDrawn("for", min(f.For, share(0.9, 0.9)-f.At))
 		more := t
 		more.Faults = append(slices.Clone(t.Faults), f)
 		if _, err = more.Plan(); err == nil {

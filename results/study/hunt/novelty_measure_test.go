@@ -72,7 +72,7 @@ func simulate(t *testing.T, d etcdmodel.Defect, try NovelTry) (traits []string, 
 		t.Fatal(err)
 	}
 	defer s.Close()
-	_ = s.Carry() // a member that ends by itself is no answer to a client
+	_ = s.RunPlan() // a member that ends by itself is no answer to a client
 	for _, r := range s.Verdicts(context.Background()) {
 		found = found || r.Verdict == check.Invalid && !r.NotGuaranteed
 	}
@@ -100,7 +100,7 @@ func TestMeasure(t *testing.T) {
 					}
 					var traits []string
 					traits, found = simulate(t, etcdmodel.Defect(d), try)
-					p.Saw(try, traits)
+					p.AddTraits(try, traits)
 				}
 				took[way] = append(took[way], float64(n))
 			}

@@ -39,8 +39,8 @@ type source struct {
 	varied int // how often
 }
 
-// Saw adds what a run showed, and returns what of it is new.
-func (p *Picker) Saw(t NovelTry, traits []string) (fresh []string) {
+// AddTraits adds what a run showed, and returns what of it is new.
+func (p *Picker) AddTraits(t NovelTry, traits []string) (fresh []string) {
 	if p.seen == nil {
 		p.seen = map[string]bool{}
 	}

@@ -79,7 +79,7 @@ func TestPicker(t *testing.T) {
 				rare = n
 				traits = append(traits, "rare")
 			}
-			if fresh := p.Saw(try, traits); (n == 1 || n == rare) != (len(fresh) == 1) {
+			if fresh := p.AddTraits(try, traits); (n == 1 || n == rare) != (len(fresh) == 1) {
 				t.Fatalf("run %d shows %q for the first time", n, fresh)
 			}
 		}

@@ -39,7 +39,7 @@ const (
 func (s *State) Next(areas []matrix.Area) (Try, error) {
 	s.Runs++
 	rng := seed.Stream(s.Runs, "search")
-	area := areas[weighted(rng, len(areas), func(i int) float64 {
+	area := areas[drawWeighted(rng, len(areas), func(i int) float64 {
 		a := s.area(areas[i].Name)
 		return float64(areas[i].Share) * (leastPart + a.Yield) / a.usual().Seconds()
 	})]
@@ -74,10 +74,10 @@ func (s *State) Add(t Try, o Outcome, known []matrix.Known) (fresh []string, fai
 	a.Simulated = t.Simulated
 	a.Time += o.Took.Round(time.Second / 10)
 	if !t.Simulated {
-		s.clocked(o.Began, o.Took)
+		s.addElapsed(o.Began, o.Took)
 	}
 	if o.Summary.Verdict == results.StatusInvalid {
-		failure = s.failed(t, o, known)
+		failure = s.addFailure(t, o, known)
 	}
 	a.count(o.Summary.Verdict)
 	for _, w := range t.faultNames() {
@@ -107,8 +107,8 @@ func (t Try) faultNames() (all []string) {
 	return slices.Compact(all)
 }
 
-// clocked adds the part of a real run during which no earlier one was under way.
-func (s *State) clocked(began time.Time, took time.Duration) {
+// addElapsed adds the part of a real run during which no earlier one was under way.
+func (s *State) addElapsed(began time.Time, took time.Duration) {
 	end := began.Add(took)
 	if began.Before(s.until) {
 		began = s.until
@@ -156,8 +156,8 @@ func nearMisses(t Try, s results.Summary) (all []string) {
 	return all
 }
 
-// failed adds the run to the failure that it is like, or to a new one.
-func (s *State) failed(t Try, o Outcome, known []matrix.Known) *Failure {
+// addFailure adds the run to the failure that it is like, or to a new one.
+func (s *State) addFailure(t Try, o Outcome, known []matrix.Known) *Failure {
 	f, is := &Failure{Area: t.Area, Evidence: o.Summary.Reason, Command: o.Command}, ""
 	for _, r := range o.Summary.Checks { // up to the first that is not explained
 		if r.Verdict == check.Invalid && !r.NotGuaranteed {
@@ -171,7 +171,7 @@ func (s *State) failed(t Try, o Outcome, known []matrix.Known) *Failure {
 		if g.Area != f.Area || g.Explained(known) != is {
 			return false
 		}
-		return is != "" || faultName(g.Evidence) == faultName(f.Evidence) && simplify.Alike(g.Evidence, f.Evidence)
+		return is != "" || faultName(g.Evidence) == faultName(f.Evidence) && simplify.IsSameFailure(g.Evidence, f.Evidence)
 	})
 	if i < 0 {
 		i, s.Failures = len(s.Failures), append(s.Failures, f)

@@ -37,13 +37,13 @@ func (c *Cell) depend() {
 		case !placed:
 			text = defaultNodes()
 		case declaredFlags(c.Args)[regionsFlag]:
-			text = strconv.Itoa(listed(list))
+			text = strconv.Itoa(countRegions(list))
 		default: // the regions are those of the file's other cells
 			text = defaultNodes()
 			if c.byRegions == nil {
 				c.byRegions = plan.Flags{}
 			}
-			c.byRegions[name] = value{strconv.Itoa(number(listed(list)))}
+			c.byRegions[name] = value{strconv.Itoa(number(countRegions(list)))}
 		}
 		if n, err := strconv.Atoi(text); err == nil { // else the plan refuses it
 			c.Flags[name] = value{strconv.Itoa(number(n))}
@@ -107,7 +107,7 @@ func countedByRegions(all []*Cell) []*Cell {
 	return all
 }
 
-func listed(regions string) int { return strings.Count(regions, ",") + 1 }
+func countRegions(regions string) int { return strings.Count(regions, ",") + 1 }
 
 // wantsNumber reports whether the flag of a fault takes a whole number: for others, "all" is a value
 // of their own.
@@ -129,7 +129,7 @@ func (f *File) dependentValues(name, v string) []string {
 	}
 	all := []string{}
 	for _, list := range f.values(regionsFlag) {
-		all = append(all, strconv.Itoa(number(listed(list))))
+		all = append(all, strconv.Itoa(number(countRegions(list))))
 	}
 	for _, text := range append(f.values(nodesFlag), defaultNodes()) {
 		if n, err := strconv.Atoi(text); err == nil {

@@ -35,7 +35,7 @@ func (p *parser) knownFlags() []string {
 // failUnknownFlag reports a key that is no flag. If the first error was of this kind, it adds the key to that error.
 func (p *parser) failUnknownFlag(k *yaml.Node, what string, known []string) {
 	const maxNamed = 20
-	_, today := plan.Today(nil, []string{k.Value})
+	_, today := plan.WithCurrentNames(nil, []string{k.Value})
 	switch named := len(p.unknownFlags); {
 	case today[0] != k.Value:
 		p.fail(k, "%s: %q is now called %q", what, k.Value, today[0])

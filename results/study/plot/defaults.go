@@ -12,7 +12,7 @@ import (
 // a fault caused an outage, recovery from faults, and the outcomes of verification passes.
 func Defaults(runs []compare.Run) (all []plotspec.Spec) {
 	add := func(panels ...string) { all = append(all, plotspec.WithPanels(panels...)) }
-	outage := hasFaults(runs) && slices.ContainsFunc(runs, func(r compare.Run) bool { return r.Findings.Away() != nil })
+	outage := hasFaults(runs) && slices.ContainsFunc(runs, func(r compare.Run) bool { return r.Findings.LongestOutage() != nil })
 	if slices.ContainsFunc(runs, isClosedLoop) {
 		add("throughput")
 	}

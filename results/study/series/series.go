@@ -140,7 +140,7 @@ func All[T any](ctx context.Context, s *Series, plans iter.Seq2[T, Plan], done f
 // One executes the plan unless an earlier call did, and repeats it while it is inconclusive. Its error is
 // ErrInterrupted, errElsewhere or an *Error. When ctx ends, the run shuts down cleanly and keeps its record.
 func (s *Series) One(ctx context.Context, p Plan) (Run, error) {
-	r, there := s.Made(p)
+	r, there := s.CompletedRun(p)
 	switch {
 	case there:
 		return r, nil
@@ -194,9 +194,9 @@ func (s *Series) repeats() int {
 	return s.Repeats
 }
 
-// Made returns the plan's run if an earlier call completed it. An inconclusive run counts only if the series does not
+// CompletedRun returns the plan's run if an earlier call completed it. An inconclusive run counts only if the series does not
 // repeat runs.
-func (s *Series) Made(p Plan) (r Run, ok bool) {
+func (s *Series) CompletedRun(p Plan) (r Run, ok bool) {
 	r = Run{Plan: p, Dir: filepath.Join(s.Location, s.Runs, p.Name)}
 	var err error
 	r.Summary, err = Summary(r.Dir)
@@ -207,7 +207,7 @@ func (s *Series) Made(p Plan) (r Run, ok bool) {
 // Missing returns how many of the plans' runs are still to be made here.
 func (s *Series) Missing(plans []Plan) (n int) {
 	for _, p := range plans {
-		if _, there := s.Made(p); !there && !p.Elsewhere {
+		if _, there := s.CompletedRun(p); !there && !p.Elsewhere {
 			n++
 		}
 	}

@@ -184,7 +184,7 @@ func TestInterrupted(t *testing.T) {
 		if !errors.Is(err, ErrInterrupted) || made != 1 {
 			t.Errorf("%s: %v after %d runs", verdict, err, made)
 		}
-		if _, there := s.Made(waits); there != (verdict == results.StatusInvalid) {
+		if _, there := s.CompletedRun(waits); there != (verdict == results.StatusInvalid) {
 			t.Errorf("%s: need not be made again: %t", verdict, there)
 		}
 	}

@@ -16,7 +16,7 @@ const gatedTrendsShown = 3
 
 // gatedTrends fills in the first trends of each gated measure.
 func (s *sheet) gatedTrends(x *archive.Index, h histories) {
-	measures := followed(x.Runs)
+	measures := offeredMeasures(x.Runs)
 	for _, name := range gatedMeasures(x) {
 		i := slices.IndexFunc(measures, func(m measure.Measure) bool { return m.Name == name })
 		if i < 0 { // no run has it

@@ -159,7 +159,7 @@ func (links) To(path, file string) string {
 
 func newSheet(title, here string, static bool) *sheet {
 	return &sheet{
-		Title: title, Here: here, Static: static, Links: linksOf(static), Query: url.Values{}, Measures: followed(nil),
+		Title: title, Here: here, Static: static, Links: linksOf(static), Query: url.Values{}, Measures: offeredMeasures(nil),
 		Verdicts: []string{"valid", "failed", "invalid", "inconclusive", "unknown"},
 	}
 }
@@ -169,8 +169,8 @@ var alwaysFollowed = []string{
 	"ttr", "outage", "member outage", "good during", "p50 before", "p99 before", "p99 during", "throughput",
 }
 
-// followed returns the measures that pages offer: those of alwaysFollowed, and all that one of the runs has.
-func followed(runs []*archive.Run) (all []measure.Measure) {
+// offeredMeasures returns the measures that pages offer: those of alwaysFollowed, and all that one of the runs has.
+func offeredMeasures(runs []*archive.Run) (all []measure.Measure) {
 	for i, m := range measure.All() {
 		has := func(r *archive.Run) bool {
 			isHidden := m.Name == measure.PartOutage && limitsOf(r, m) == nil // it is nearly the outage
@@ -209,7 +209,7 @@ const perPage = 100
 // list fills in the runs that the query wants.
 func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	all := q.Select(x.Runs)
-	s.Measures, s.Measure = followed(x.Runs), defaultTrend(x)
+	s.Measures, s.Measure = offeredMeasures(x.Runs), defaultTrend(x)
 	s.All, s.Found, s.Left = len(archive.Query{}.Select(x.Runs)), len(all), x.Left
 	for _, m := range latestMatrices(wholeMatrices(x)) {
 		s.Banners = append(s.Banners, bannerOf(m))
@@ -258,7 +258,7 @@ const trendsShown = 60
 
 // trends fills in at most limit trends of the measure.
 func (s *sheet) trends(x *archive.Index, h histories, q archive.Query, m measure.Measure, limit int) {
-	s.Measure, s.Measures = m, followed(x.Runs)
+	s.Measure, s.Measures = m, offeredMeasures(x.Runs)
 	chosen := h.follow(q.Select(x.Runs))
 	slices.SortStableFunc(chosen, func(a, b *archive.Run) int { return b.Started.Compare(a.Started) })
 	series := archive.SeriesOf(chosen, m)

@@ -53,5 +53,5 @@ func defaultTrend(x *archive.Index) measure.Measure {
 			}
 		}
 	}
-	return followed(nil)[0]
+	return offeredMeasures(nil)[0]
 }

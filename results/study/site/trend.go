@@ -204,7 +204,7 @@ func (s *sheet) change(one *archive.Series, c archive.Change) change {
 	unit := s.Measure.Unit
 	before, after := c.Before.Rank(), c.After.Rank()
 	beside := func(r, other measure.Reading) string {
-		return r.Format(func(v float64) string { return human.Beside(unit, v, other.Shown()) })
+		return r.Format(func(v float64) string { return human.FormatApartFrom(unit, v, other.Shown()) })
 	}
 	text := fmt.Sprintf("from %s to %s", beside(c.Before, c.After), beside(c.After, c.Before))
 	switch {

@@ -200,13 +200,13 @@ func checkLimits(t *testing.T, c *corpus) {
 		for _, m := range measure.All() {
 			switch reading := m.Read(r.outcome); {
 			case reading.State == measure.Exact && !isJudgedInParts(m, r):
-				limit := looseLimit(m, reading.Value).Beside(beside)
+				limit := looseLimit(m, reading.Value).WithChecks(beside)
 				if got, why := limit.Apply(r.outcome, time.Second); got != check.Valid {
 					t.Errorf("%s: %s is a plain %v, but a limit of %v is %v: %s", r.scene, m.Called(), reading.Value,
 						limit.Limit, got, why)
 				}
 			case math.IsInf(reading.Rank(), 1):
-				limit := looseLimit(m, 1e9).Beside(beside)
+				limit := looseLimit(m, 1e9).WithChecks(beside)
 				if got, why := limit.Apply(r.outcome, time.Second); got == check.Valid {
 					t.Errorf("%s: %s is %s, but meets a limit: %s", r.scene, m.Called(), reading.Text(m.Unit), why)
 				}

@@ -109,7 +109,7 @@ func simulate(t *testing.T, scene string) run {
 	s, err := sim.New(p)
 	must(t, err)
 	defer s.Close()
-	must(t, s.Carry())
+	must(t, s.RunPlan())
 	r := run{scene: scene}
 	r.Summary = judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, s.Verdicts(t.Context()))
 	if len(r.Inconclusive) > 0 {

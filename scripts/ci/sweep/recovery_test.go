@@ -26,7 +26,7 @@ func simulateLine(t *testing.T, line string) (*plan.Plan, *history.History) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := s.Carry(); err != nil {
+	if err := s.RunPlan(); err != nil {
 		t.Fatal(err)
 	}
 	return p, s.History.Unpacked()

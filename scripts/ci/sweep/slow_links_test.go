@@ -105,7 +105,7 @@ func simulateFrozen(t *testing.T, p *plan.Plan, node int, isDue func(*history.Hi
 			s.Nodes[node].Freeze()
 		}
 	})
-	if err := s.Carry(); err != nil {
+	if err := s.RunPlan(); err != nil {
 		t.Fatal(err)
 	}
 	return s.History.Unpacked()

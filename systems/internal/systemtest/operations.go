@@ -77,8 +77,8 @@ func (c *Cluster) Fill(n int) int64 {
 	return c.Read(client, "k").Revision
 }
 
-// Brief does an operation with little patience, and sees that it has no more.
-func (c *Cluster) Brief(client reckon.Client, kind history.Kind) reckon.Op {
+// DoWithShortTimeout does an operation with little patience, and sees that it has no more.
+func (c *Cluster) DoWithShortTimeout(client reckon.Client, kind history.Kind) reckon.Op {
 	c.T.Helper()
 	const patience = 100 * time.Millisecond
 	ctx, cancel := context.WithTimeout(c.T.Context(), patience)

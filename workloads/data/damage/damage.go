@@ -95,9 +95,9 @@ const (
 	CutName   = LabelName + ".cut"  // records the progress of an advance at a snapshot
 )
 
-// Beside reports whether the name is allowed in a tree's root although it is not part of the tree. Such names are
+// IsAllowedInRoot reports whether the name is allowed in a tree's root although it is not part of the tree. Such names are
 // reckon's own files, which a backup keeps, ext4's lost+found, and the .velero that Velero leaves after a restore.
-func Beside(name string) bool {
+func IsAllowedInRoot(name string) bool {
 	switch name {
 	case LabelName, LabelName + ".new", CutName, "lost+found", ".velero":
 		return true

@@ -46,7 +46,7 @@ func serveLarge(dir string) error {
 	if err != nil {
 		return err
 	}
-	mount.Dedicate()
+	mount.DoubleMaxProcs()
 	server, err := mount.Mount(dir, []mount.Folder{{Name: "gen0", View: v}})
 	if err == nil {
 		server.Wait()

@@ -90,7 +90,7 @@ func syncDirectory(dir string) error {
 // isReservedName reports whether a name in the directory with that number belongs to reckon or to the file
 // system instead of the tree.
 func isReservedName(directory uint64, name string) bool {
-	return directory == 0 && damage.Beside(name)
+	return directory == 0 && damage.IsAllowedInRoot(name)
 }
 
 // Prepare returns the label with which to generate into dir, and creates dir if it is missing. It refuses a

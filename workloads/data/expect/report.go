@@ -71,7 +71,7 @@ func (a *audit) checkDirectory(n *Node, d tree.Entry, path string) {
 		}
 	}
 	for _, name := range n.Names() {
-		reserved := path == "" && damage.Beside(name)
+		reserved := path == "" && damage.IsAllowedInRoot(name)
 		if !n.expectedChild(name).ok && !reserved {
 			a.report.Add(damage.Damage{Path: joinPath(path, name), Kind: damage.Extra, What: "should not be there"})
 		}

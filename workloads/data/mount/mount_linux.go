@@ -69,10 +69,10 @@ func Mount(at string, folders []Folder) (*fuse.Server, error) {
 	return serve(at, &folderDir{folders: folders, reg: reg})
 }
 
-// Dedicate doubles GOMAXPROCS, for a process that does little but serve. Each goroutine that waits for the
+// DoubleMaxProcs doubles GOMAXPROCS, for a process that does little but serve. Each goroutine that waits for the
 // kernel's next request occupies one of the scheduler's Ps. With twice as many, the runtime hands them off
 // less often: random 4 KiB reads by 8 readers were a tenth faster.
-func Dedicate() { runtime.GOMAXPROCS(2 * runtime.GOMAXPROCS(0)) }
+func DoubleMaxProcs() { runtime.GOMAXPROCS(2 * runtime.GOMAXPROCS(0)) }
 
 func serve(at string, root fusefs.InodeEmbedder) (*fuse.Server, error) {
 	noCaching := time.Duration(0) // each node sets its own timeouts

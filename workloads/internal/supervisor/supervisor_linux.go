@@ -35,7 +35,7 @@ type Config struct {
 type Exit struct {
 	ByFault bool
 	Success bool   // its status was 0
-	Reason  string // "exit status 1", or what was given to Condemn
+	Reason  string // "exit status 1", or what was given to TerminateFor
 	Earlier int    // exits that count towards the backoff
 }
 
@@ -47,7 +47,7 @@ type Supervisor struct {
 
 	mu           sync.Mutex
 	process      worker.Process // nil while none runs
-	reason       string         // given to Condemn
+	reason       string         // given to TerminateFor
 	dead, paused int            // how many faults keep it dead, and paused
 	exits        int            // that count towards the backoff
 	restart      *time.Timer    // nil unless it waits for a restart
@@ -109,14 +109,14 @@ func (s *Supervisor) handleExit(p worker.Process) {
 	s.exits++
 	s.config.Exited(exit)
 	if wait, restart := s.config.Backoff(exit); restart {
-		s.restart = time.AfterFunc(wait, s.Hurry)
+		s.restart = time.AfterFunc(wait, s.SkipBackoff)
 	} else {
 		s.finished = true
 	}
 }
 
-// Hurry skips the rest of a restart backoff, if one is pending.
-func (s *Supervisor) Hurry() {
+// SkipBackoff skips the rest of a restart backoff, if one is pending.
+func (s *Supervisor) SkipBackoff() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cancelRestart()
@@ -146,9 +146,9 @@ func (s *Supervisor) Finished() bool {
 	return s.finished
 }
 
-// Condemn terminates the process for the reason, with SIGKILL after the grace period. It does nothing and reports false
+// TerminateFor terminates the process for the reason, with SIGKILL after the grace period. It does nothing and reports false
 // if the process has ended, or while a fault pauses it.
-func (s *Supervisor) Condemn(p worker.Process, reason string, grace time.Duration) bool {
+func (s *Supervisor) TerminateFor(p worker.Process, reason string, grace time.Duration) bool {
 	s.mu.Lock()
 	condemned := s.process == p && s.paused == 0
 	if condemned {

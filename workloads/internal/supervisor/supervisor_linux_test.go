@@ -87,7 +87,7 @@ func TestHurrySkipsTheBackoff(t *testing.T) {
 	if got := <-s.exits; !got.Success || s.Running() {
 		t.Errorf("got %+v and running = %v, want a success and no process", got, s.Running())
 	}
-	if s.Hurry(); len(s.started) != 2 {
+	if s.SkipBackoff(); len(s.started) != 2 {
 		t.Errorf("got %d starts, want 2", len(s.started))
 	}
 }
@@ -134,10 +134,10 @@ func TestCondemnGivesTheReasonAndSparesAPausedProcess(t *testing.T) {
 	if seen, err := s.Hold(reckon.Paused); err != nil || !strings.HasSuffix(seen, "is stopped") {
 		t.Fatalf("got %q, %v; want a stopped process", seen, err)
 	}
-	if s.Condemn(p, "too early", 0) {
+	if s.TerminateFor(p, "too early", 0) {
 		t.Error("got a paused process condemned, want it spared")
 	}
-	if _, err := s.Release(reckon.Paused); err != nil || !s.Condemn(p, "its probe failed", time.Minute) {
+	if _, err := s.Release(reckon.Paused); err != nil || !s.TerminateFor(p, "its probe failed", time.Minute) {
 		t.Fatalf("got a running process spared (%v), want it condemned", err)
 	}
 	if got, want := <-s.exits, (Exit{Reason: "its probe failed"}); got != want {
@@ -159,7 +159,7 @@ func TestResumeRepeatsAFailedStartUntilStop(t *testing.T) {
 		t.Errorf("got %v and running = %v, want a process", err, s.Running())
 	}
 	s.Stop()
-	if s.Hurry(); len(s.started) != 2 {
+	if s.SkipBackoff(); len(s.started) != 2 {
 		t.Errorf("got %d starts, want 2", len(s.started))
 	}
 }

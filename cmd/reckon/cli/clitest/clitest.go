@@ -17,7 +17,7 @@ import (
 // hosts reports whether this machine allows what a run needs. Where it does not, it prints the
 // reason; in CI that is an error.
 var hosts = sync.OnceValues(func() (bool, error) {
-	found, err := launch.Examine("hosts")
+	found, err := launch.ProbeCapabilities("hosts")
 	if err != nil {
 		return false, err
 	}

@@ -54,10 +54,10 @@ func MachineHas(found []Finding, what string) bool {
 	return slices.ContainsFunc(found, func(f Finding) bool { return f.What == what && f.OK })
 }
 
-// Examine probes every capability that a run may need, in a private process tree like that of a run. Some probes take a
+// ProbeCapabilities probes every capability that a run may need, in a private process tree like that of a run. Some probes take a
 // second, so names can limit it to those findings and the ones that every run needs. The only error is
 // [cli.ErrInterrupted], which comes without findings.
-func Examine(only ...string) ([]Finding, error) {
+func ProbeCapabilities(only ...string) ([]Finding, error) {
 	var out, complaint bytes.Buffer
 	cmd := reexec.Command(append([]string{DoctorRole}, only...)...)
 	cmd.Stdout, cmd.Stderr = &out, &complaint
@@ -102,10 +102,10 @@ const interruptedStatus = 4
 // NoRoleStatus is the exit status of a program that finds that it was started as the probe, and has not called Main.
 const NoRoleStatus = 5
 
-// ErrNoRole is what Examine returns for NoRoleStatus.
+// ErrNoRole is what ProbeCapabilities returns for NoRoleStatus.
 var ErrNoRole = errors.New("the program does not call reexec.Init")
 
-// doctorMain is the process that [Examine] starts.
+// doctorMain is the process that [ProbeCapabilities] starts.
 func doctorMain() {
 	interrupts := make(chan os.Signal, 1)
 	signal.Notify(interrupts, proc.Interrupts()...)

@@ -117,7 +117,7 @@ func checkUprobeTargets(p *plan.Plan) error {
 			return fmt.Errorf("fault %s, once %s: cannot probe a program that runs in its own root file system; "+
 				"use one that is installed on this machine", s.Fault, s.Once)
 		}
-		path, err := proc.OwnFunction(command.Path)
+		path, err := proc.ExecutablePath(command.Path)
 		if err == nil {
 			_, err = proc.FindFunction(path, s.Once.Name)
 		}

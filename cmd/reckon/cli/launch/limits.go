@@ -67,8 +67,8 @@ func (l *Thresholds) Check(p *plan.Plan) error {
 // Given reports whether there is any threshold. Nil Limits have none.
 func (l *Thresholds) Given() bool { return l != nil && len(l.texts) > 0 }
 
-// Recall loads the run's stored thresholds if the command line has none.
-func (l *Thresholds) Recall(dir *results.Dir) error {
+// LoadStored loads the run's stored thresholds if the command line has none.
+func (l *Thresholds) LoadStored(dir *results.Dir) error {
 	if len(l.texts) > 0 {
 		return nil
 	}

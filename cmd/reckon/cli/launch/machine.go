@@ -34,7 +34,7 @@ func Allowed(p *plan.Plan) error {
 	for _, w := range wanted {
 		names = append(names, w.Name)
 	}
-	found, err := Examine(names...)
+	found, err := ProbeCapabilities(names...)
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func checkRequirements(wanted []reckon.Requirement, found []Finding) error {
 
 // Possible returns an error that wraps [ErrLacking] if this machine lacks something that every run needs.
 func Possible() error {
-	found, err := Examine("hosts")
+	found, err := ProbeCapabilities("hosts")
 	if err != nil {
 		return err
 	}

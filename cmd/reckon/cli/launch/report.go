@@ -42,6 +42,6 @@ func WriteReport(dir *results.Dir) error {
 // returns the error that has the exit status.
 func FinishRun(dir *results.Dir, s results.Summary) error {
 	thresholdErr := ReportThresholds(dir, s)
-	ownerErr := cli.HarnessError(dir.GiveBack())
+	ownerErr := cli.HarnessError(dir.ReturnToOwner())
 	return cmp.Or(cli.StatusOf(s.Verdict), thresholdErr, ownerErr)
 }

@@ -264,7 +264,7 @@ func describeResult(s results.Summary) string {
 		return "inconclusive, and left out: " + history.Printable(strings.Join(s.Inconclusive, "; "))
 	}
 	line := s.Verdict.String()
-	if d := s.Findings.Away(); d != nil && d.Scope != results.OfAll {
+	if d := s.Findings.LongestOutage(); d != nil && d.Scope != results.OfAll {
 		return line + ", some clients were down for " + s.Findings.Listed()
 	}
 	for i, ttr := range s.Unavailability.TTR {

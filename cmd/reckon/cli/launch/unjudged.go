@@ -45,5 +45,5 @@ func judgeRecord(path string) error {
 	if err != nil {
 		return err
 	}
-	return dir.GiveBack()
+	return dir.ReturnToOwner()
 }

@@ -160,7 +160,7 @@ func offer(t *testing.T, client reckon.Client, number uint64) *history.History {
 			if name == "lease" { // whose leases would end after the load
 				ops = hasty(ops)
 			}
-			if _, _, err := g.Offer(ctx, ops, 0, lasts); err != nil {
+			if _, _, err := g.Send(ctx, ops, 0, lasts); err != nil {
 				t.Error(err)
 			}
 		})

@@ -36,8 +36,8 @@ func command(g digraph.Graph, dir string) string {
 		fault, g.Nodes, electionTimeout, results.Quote(dir))
 }
 
-// sampled draws so many of the study's graphs.
-func (s Study) sampled(n int) []digraph.Graph {
+// sampleGraphs draws so many of the study's graphs.
+func (s Study) sampleGraphs(n int) []digraph.Graph {
 	all := s.graphs()
 	seed.Stream(s.Seed, "sample").Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	return all[:min(n, len(all))]
@@ -45,7 +45,7 @@ func (s Study) sampled(n int) []digraph.Graph {
 
 // printSample prints the commands that run a sample of the cells on real clusters.
 func (c *call) printSample(out io.Writer) {
-	for i, g := range c.sampled(c.sample) {
+	for i, g := range c.sampleGraphs(c.sample) {
 		fmt.Fprintf(out, "%s  # %v: %v\n", command(g, fmt.Sprintf("%s/real-%d", c.location, i+1)), g, g.Prospect())
 	}
 }

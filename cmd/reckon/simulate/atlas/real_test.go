@@ -27,7 +27,7 @@ func measured(t *testing.T, dir string) string {
 	t.Helper()
 	b := strings.Builder{}
 	b.WriteString(realHead)
-	for i, g := range both.sampled(realSample) {
+	for i, g := range both.sampleGraphs(realSample) {
 		d, err := results.Open(filepath.Join(dir, fmt.Sprintf("real-%d", i+1)))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
@@ -84,7 +84,7 @@ func TestRealSample(t *testing.T) {
 
 // The commands of a sample are for a shell.
 func TestSampleIsQuoted(t *testing.T) {
-	if got := command(both.sampled(1)[0], "my runs/real-1"); !strings.HasSuffix(got, " --result-location 'my runs/real-1'") {
+	if got := command(both.sampleGraphs(1)[0], "my runs/real-1"); !strings.HasSuffix(got, " --result-location 'my runs/real-1'") {
 		t.Error(got)
 	}
 }

@@ -145,25 +145,25 @@ func (o *observer) offer() {
 			}
 		}
 		if o.cut == 0 || now >= o.quiet {
-			o.Begin(0, i, history.Op{Kind: history.Write, Key: "k", Value: fmt.Sprint(o.writes, n.Name), Due: now}, o.acknowledged)
+			o.Begin(0, i, history.Op{Kind: history.Write, Key: "k", Value: fmt.Sprint(o.writes, n.Name), Due: now}, o.noteAcknowledgement)
 		}
 	}
 	o.Loop.After(every, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, o.offer)
 }
 
-func (o *observer) acknowledged(op history.Op) {
+func (o *observer) noteAcknowledgement(op history.Op) {
 	if op.Outcome != history.OK || o.cut == 0 {
 		return
 	}
 	if now := o.Loop.Now(); now-o.last >= interruption {
-		o.interrupted(now)
+		o.noteGap(now)
 		o.since = now
 	}
 	o.last = o.Loop.Now()
 }
 
-// interrupted notes that there was no service from the last acknowledgement until now.
-func (o *observer) interrupted(now time.Duration) {
+// noteGap notes that there was no service from the last acknowledgement until now.
+func (o *observer) noteGap(now time.Duration) {
 	o.outcome.Spells++
 	o.outcome.Down += now - o.last
 }
@@ -198,7 +198,7 @@ func (o *observer) steady() bool {
 func (o *observer) conclude() outcome {
 	o.outcome.Served = o.since - o.cut
 	if now := o.Loop.Now(); now-o.last >= interruption {
-		o.interrupted(now)
+		o.noteGap(now)
 		o.outcome.Served = -1
 	}
 	return o.outcome

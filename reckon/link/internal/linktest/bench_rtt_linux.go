@@ -132,7 +132,7 @@ func micro(d time.Duration) time.Duration { return d.Round(time.Microsecond) }
 func (t *table) lossRows() {
 	const n = 100_000
 	for _, p := range []float64{0.001, 0.01, 0.05, 0.3} {
-		lost := n - len(numbers(t.sent(link.Shape{Loss: p}, n)))
+		lost := n - len(numbers(t.sendDatagrams(link.Shape{Loss: p}, n)))
 		width := sigma999 * math.Sqrt(p*(1-p)/n)
 		ok := math.Abs(float64(lost)/n-p) <= width
 		t.add(ok, fmt.Sprintf("loss of %v %% over %d packets", 100*p, n), fmt.Sprintf("%.3f to %.3f %%", 100*(p-width), 100*(p+width)), "%.3f %%", 100*float64(lost)/n)
@@ -140,7 +140,7 @@ func (t *table) lossRows() {
 	if !t.setup.Seeded {
 		return
 	}
-	first, again := numbers(t.sent(link.Shape{Loss: 0.05}, n)), numbers(t.sent(link.Shape{Loss: 0.05}, n))
+	first, again := numbers(t.sendDatagrams(link.Shape{Loss: 0.05}, n)), numbers(t.sendDatagrams(link.Shape{Loss: 0.05}, n))
 	t.add(slices.Equal(first, again), "the same seed and packets again", "the same drops", "%d and %d dropped, the same: %v", n-len(first), n-len(again), slices.Equal(first, again))
 }
 
@@ -148,14 +148,14 @@ func (t *table) lossRows() {
 func (t *table) burstRow() {
 	const n = 100_000
 	b := link.Burst{P: 0.01, R: 0.25, Bad: 1}
-	lost := missing(t.sent(link.Shape{Burst: b}, n), n)
+	lost := missing(t.sendDatagrams(link.Shape{Burst: b}, n), n)
 	lengths := runs(lost)
 	mean, width := float64(len(lost))/float64(len(lengths)), sigma999*math.Sqrt((1-b.R)/float64(len(lengths)))/b.R
 	t.add(bursts(lengths, b.R, sigma999) == nil, fmt.Sprintf("mean burst with p %v, r %v over %d packets", b.P, b.R, n), fmt.Sprintf("%.2f to %.2f", 1/b.R-width, 1/b.R+width), "%.2f", mean)
 }
 
-// sent returns what arrives of n datagrams on a fresh fabric.
-func (t *table) sent(s link.Shape, n int) []arrival {
+// sendDatagrams returns what arrives of n datagrams on a fresh fabric.
+func (t *table) sendDatagrams(s link.Shape, n int) []arrival {
 	l := t.lab()
 	defer l.close()
 	l.start(testSeed, 2)

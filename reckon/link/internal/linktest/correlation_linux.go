@@ -35,9 +35,9 @@ const (
 // number from the seed.
 const correlatedSigma = 7
 
-// grouped returns an error unless the numbers, of n packets, are as many and as often successive as the correlation
+// checkBursts returns an error unless the numbers, of n packets, are as many and as often successive as the correlation
 // makes them.
-func grouped(what string, numbers []int, n int) error {
+func checkBursts(what string, numbers []int, n int) error {
 	share := link.Shape{Loss: nominal, Correlation: link.Correlation{Loss: correlation}}.Uncorrelated().Loss
 	if err := binomial(what, len(numbers), n, share, correlatedSigma); err != nil {
 		return err
@@ -53,7 +53,7 @@ func correlatedLosses(l *Lab) {
 	f := l.flow(there)
 	s := link.Shape{Loss: nominal, Correlation: link.Correlation{Loss: correlation}}
 	l.shape(s)
-	l.must(describe(s), grouped("lost", missing(f.through(n), n), n))
+	l.must(describe(s), checkBursts("lost", missing(f.through(n), n), n))
 	l.shape(link.Shape{Loss: nominal})
 	l.must("after the correlation has ended", binomial("lost", n-len(numbers(f.through(n))), n, nominal, sigmaAll))
 }
@@ -71,12 +71,12 @@ func correlatedChances(l *Lab) {
 			twice = append(twice, arrived[i])
 		}
 	}
-	l.must("with a correlation", grouped("duplicated", twice, n))
+	l.must("with a correlation", checkBursts("duplicated", twice, n))
 
 	l.shape(link.Shape{Corrupt: nominal, Correlation: link.Correlation{Corrupt: correlation}})
 	f := l.flowTo(there, udpPort+1)
 	f.size = 500 // so that nearly every flipped bit is in the payload
-	l.must("with a correlation", grouped("damaged", missing(f.through(n), n), n))
+	l.must("with a correlation", checkBursts("damaged", missing(f.through(n), n), n))
 
 	s := link.Shape{Delay: 200 * time.Millisecond, Reorder: nominal}
 	s.Correlation.Reorder = correlation
@@ -87,7 +87,7 @@ func correlatedChances(l *Lab) {
 			overtook = append(overtook, a.number)
 		}
 	}
-	l.must("with a correlation", grouped("overtook", overtook, n))
+	l.must("with a correlation", checkBursts("overtook", overtook, n))
 }
 
 func correlatedDelays(l *Lab) {

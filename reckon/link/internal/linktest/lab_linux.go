@@ -31,9 +31,9 @@ func (l *Lab) start(seed uint64, n int) {
 	l.fabric, err = l.setup.Start(l.hub, seed)
 	l.must("start the fabric", err)
 	l.later(func() { l.fabric.Close() })
-	seats := make([]host.Seat, n)
+	seats := make([]host.StarHost, n)
 	for i := range seats {
-		seats[i] = host.Seat{Name: fmt.Sprintf("n%d", i+1), Addr: netip.AddrFrom4([4]byte{10, 0, 0, byte(i + 1)})}
+		seats[i] = host.StarHost{Name: fmt.Sprintf("n%d", i+1), Addr: netip.AddrFrom4([4]byte{10, 0, 0, byte(i + 1)})}
 	}
 	l.hosts, err = host.Star(l.hub, seats)
 	l.must("make the hosts", err)

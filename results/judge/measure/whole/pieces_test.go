@@ -18,7 +18,7 @@ func TestASiteThatIsServedAtAThirdHasOneOutage(t *testing.T) {
 			"fault-between=a,b link-latency=2ms max-key=9 duration=24s fault-at=2s fault-for=20s seed=", seed+1,
 		)).read(t)
 		s := summary.Of(h, info, checks)
-		if got := s.Findings.Away(); got == nil || got.Length < 15_000 || got.Length > 23_000 {
+		if got := s.Findings.LongestOutage(); got == nil || got.Length < 15_000 || got.Length > 23_000 {
 			t.Errorf("seed %d: got the longest outage %+v, want about 20 s", seed+1, got)
 		}
 		for _, wrong := range resultstest.Recount(h, info, s) {

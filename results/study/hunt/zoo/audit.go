@@ -60,8 +60,8 @@ func (f Finding) Verdict() Verdict {
 	return NotFound
 }
 
-// Says explains the verdict.
-func (f Finding) Says() string {
+// Explanation explains the verdict.
+func (f Finding) Explanation() string {
 	switch f.Verdict() {
 	case Impossible:
 		return history.Printable(f.Refused)
@@ -89,7 +89,7 @@ func (a Audit) Markdown() string {
 	table := human.NewMarkdownTable("bug", human.MarkdownText(a.System), "", "the same runs of other versions")
 	for _, f := range a.Findings {
 		bug := fmt.Sprintf("[%s](%s) %s", f.Bug.Issue, f.Bug.Link(), human.MarkdownText(f.Bug.Title))
-		table.AddRow(bug, string(f.Verdict()), human.MarkdownText(f.Says()), f.Control())
+		table.AddRow(bug, string(f.Verdict()), human.MarkdownText(f.Explanation()), f.Control())
 	}
 	return table.String()
 }
@@ -99,14 +99,14 @@ func (a Audit) JUnit() ([]byte, error) {
 	s := report.JUnitSuite{Name: "reckon audit " + a.System, Started: a.Began, Took: a.Took.Seconds()}
 	for _, f := range a.Findings {
 		c := report.JUnitCase{Class: "reckon.audit." + a.System, Name: f.Bug.Issue + " " + f.Bug.Title, Took: "0"}
-		said := &report.JUnitFailure{Message: f.Says(), Type: string(f.Verdict()), Text: strings.Join(strings.Fields(f.Bug.Cause), " ")}
+		said := &report.JUnitFailure{Message: f.Explanation(), Type: string(f.Verdict()), Text: strings.Join(strings.Fields(f.Bug.Cause), " ")}
 		switch f.Verdict() {
 		case Found:
 			c.Failure = said
 		case Inconclusive:
 			c.Error = said
 		default:
-			c.Output = &report.JUnitOutput{Text: string(f.Verdict()) + ": " + f.Says()}
+			c.Output = &report.JUnitOutput{Text: string(f.Verdict()) + ": " + f.Explanation()}
 		}
 		s.Cases = append(s.Cases, c)
 	}

@@ -121,7 +121,7 @@ func simulatePlacebo(t *testing.T, keys, flags string) map[string][]report.Entry
 		s, err := sim.New(p)
 		must(t, err)
 		defer s.Close()
-		_ = s.Carry() // what it found is in the record
+		_ = s.RunPlan() // what it found is in the record
 		*file = results.NewSimulatedFile(p, d.Path())
 		*summary = judge.Of(p, *file, &s.History, s.Verdicts(t.Context()))
 		hits[c.Number-1] = summary.Setup.FirstLeader + " led: " + summary.Injections[0].Detail

@@ -98,7 +98,7 @@ func (o *Outcome) reverse() {
 // Crashed returns the outcome of a run that left no usable record: an inconclusive verdict with the
 // reason, and with the last lines that the run printed.
 func Crashed(why string, last []string) *Outcome {
-	return &Outcome{Run: results.StatusInconclusive, Verdict: results.StatusInconclusive, Reason: why, Excerpt: bounded(last, excerptLines)}
+	return &Outcome{Run: results.StatusInconclusive, Verdict: results.StatusInconclusive, Reason: why, Excerpt: firstLines(last, excerptLines)}
 }
 
 // excerpt returns what a person looks for first in a run that is not valid: what was wrong with the
@@ -119,7 +119,7 @@ func excerpt(s results.Summary) (lines []string) {
 			lines = append(lines, "  "+op.String())
 		}
 	}
-	return bounded(lines, 3*excerptLines)
+	return firstLines(lines, 3*excerptLines)
 }
 
 // Cause returns the reason of the outcome, and what the first check found that failed or did not
@@ -140,8 +140,8 @@ func (o *Outcome) Cause() string {
 	return o.Reason
 }
 
-// bounded returns the first lines, each shortened.
-func bounded(lines []string, most int) []string {
+// firstLines returns the first lines, each shortened.
+func firstLines(lines []string, most int) []string {
 	lines = slices.Clone(lines[:min(len(lines), most)])
 	for i, l := range lines {
 		lines[i] = Shorten(l)

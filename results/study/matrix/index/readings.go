@@ -95,8 +95,8 @@ func storedOutage(f results.Findings) float64 {
 	switch {
 	case f.EndsInOutage():
 		return math.Inf(1)
-	case f.Away() != nil:
-		return f.Away().Length
+	case f.LongestOutage() != nil:
+		return f.LongestOutage().Length
 	case f.Gap != nil:
 		return f.Gap.Length
 	}
@@ -109,8 +109,8 @@ func (m *Metrics) storedLowerBound(name string, f results.Findings) float64 {
 	switch {
 	case name == measure.Unavailability && m.Unavailability != nil:
 		return *m.Unavailability
-	case (name == measure.Outage || name == measure.PartOutage) && f.Away() != nil:
-		return f.Away().Length
+	case (name == measure.Outage || name == measure.PartOutage) && f.LongestOutage() != nil:
+		return f.LongestOutage().Length
 	}
 	return math.NaN()
 }

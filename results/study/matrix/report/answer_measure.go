@@ -90,7 +90,7 @@ func isPartialDowntime(f results.Findings, r measure.Reading) bool {
 
 // isLongestPartial reports whether only some clients had the run's longest outage.
 func isLongestPartial(f results.Findings) bool {
-	return f.Away() != nil && f.Away().Scope != results.OfAll
+	return f.LongestOutage() != nil && f.LongestOutage().Scope != results.OfAll
 }
 
 // valueOf returns the run's reading, and who had the outage that it measures.
@@ -103,7 +103,7 @@ func (m Measure) valueOf(c *index.Cell) value {
 	case m.IsDowntime:
 		v.isPartial = isPartialDowntime(f, v.Reading)
 	case m.Name == measure.Outage, m.Name == measure.PartOutage:
-		v.isGap = f.Away() == nil
+		v.isGap = f.LongestOutage() == nil
 		v.isPartial = isLongestPartial(f)
 	case m.Name == measure.Unavailability:
 		// For a store with local reads, the outage of all clients is that of their writes.

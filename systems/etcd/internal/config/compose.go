@@ -12,7 +12,7 @@ import (
 )
 
 // FromServices is Parse for the etcd services of a Compose project that has been loaded.
-func FromServices(all []plan.StoreService, known *flag.FlagSet, around Surroundings) (Config, error) {
+func FromServices(all []plan.StoreService, known *flag.FlagSet, around Environment) (Config, error) {
 	r := newReader(known, around)
 	r.sourcesAreOptional = true
 	for _, s := range all {

@@ -25,7 +25,7 @@ func knownFlags() *flag.FlagSet {
 	return fs
 }
 
-var around = Surroundings{
+var around = Environment{
 	Environ:  []string{"TIMEOUT=5s"},
 	ReadFile: func(name string) ([]byte, error) { return files.ReadFile(path.Clean(name)) },
 	Glob:     func(pattern string) []string { paths, _ := files.Glob(pattern); return paths },

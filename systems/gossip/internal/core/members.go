@@ -58,8 +58,8 @@ func (n *Node) forgottenIDs() []uint64 { return n.currentRoster().forgotten }
 // others lists the live members but this one.
 func (n *Node) others() []*Member { return n.currentRoster().others }
 
-// shuffled returns the members in random order.
-func (n *Node) shuffled(members []*Member) []*Member {
+// shuffledMembers returns the members in random order.
+func (n *Node) shuffledMembers(members []*Member) []*Member {
 	all := slices.Clone(members)
 	n.rng.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	return all
@@ -68,7 +68,7 @@ func (n *Node) shuffled(members []*Member) []*Member {
 // chooseContacts draws up to k members, dead or alive: only by asking a dead member can this one learn that
 // it is back. A suspected member is drawn half as often.
 func (n *Node) chooseContacts(k int) (chosen []*Member) {
-	all := n.shuffled(n.others())
+	all := n.shuffledMembers(n.others())
 	var skipped []*Member
 	for _, m := range all {
 		switch {

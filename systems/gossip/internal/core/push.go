@@ -100,7 +100,7 @@ func (n *Node) pickPushTargets(reached group) (candidates []*Member) {
 			candidates = append(candidates, m)
 		}
 	}
-	return n.shuffled(candidates)[:min(len(candidates), n.cfg.Fanout)]
+	return n.shuffledMembers(candidates)[:min(len(candidates), n.cfg.Fanout)]
 }
 
 // pushTo sends entries to the members, in as many messages as needed. Each message names the members that have been

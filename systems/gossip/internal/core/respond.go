@@ -180,7 +180,7 @@ func (n *Node) diskPositions(id uint64) []start {
 
 // lostDisk reports whether another member has seen more of this one than its disk holds.
 func (n *Node) lostDisk(seen []start) bool {
-	return n.cfg.Defect != TrustOldDisk && n.cfg.Defect != ForgetLog && lost(n.starts, n.durableSeq(), seen)
+	return n.cfg.Defect != TrustOldDisk && n.cfg.Defect != ForgetLog && hasLostData(n.starts, n.durableSeq(), seen)
 }
 
 // onQuery answers a question of the search.

@@ -119,9 +119,9 @@ func readStarts(r *codec.Reader) map[uint64][]start {
 	return seen
 }
 
-// lost reports whether others have seen more of a member than its disk holds. own lists the starts on that disk, and
+// hasLostData reports whether others have seen more of a member than its disk holds. own lists the starts on that disk, and
 // seq is the sequence number that the last one reached.
-func lost(own []start, seq int64, seen []start) bool {
+func hasLostData(own []start, seq int64, seen []start) bool {
 	return slices.ContainsFunc(seen, func(at start) bool { return at.ID != 0 && !diskCovers(own, seq, at) })
 }
 

@@ -23,7 +23,7 @@ func TestLost(t *testing.T) {
 		"a start of another disk":       {[]start{{77, 2, 1}}, true},
 		"a member that told of nothing": {[]start{{}}, false},
 	} {
-		if got := lost(own, 25, c.seen); got != c.want {
+		if got := hasLostData(own, 25, c.seen); got != c.want {
 			t.Errorf("%s: lost %v, want %v", name, got, c.want)
 		}
 	}
