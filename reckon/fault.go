@@ -126,8 +126,8 @@ const (
 	FunctionProbes   = "function probes"
 	ControlGroups    = "control groups"
 	Refusals         = "refused connections"
-	OwnDisks         = "disks"         // disk.FS
-	BlockDisks       = "block devices" // disk.Block
+	OwnDisks         = "disks"         // DiskFS
+	BlockDisks       = "block devices" // DiskBlock
 )
 
 // SelfHealing is a Fault that reports whether all its effects are healed before the load ends, so that other faults may

@@ -19,7 +19,7 @@ type PassOutcome int
 // The outcomes.
 const (
 	Passed     PassOutcome = iota
-	Incomplete             // a worker was absent or behind, the end was not observed, or see Pass.NeededHeal
+	Incomplete             // a worker was absent or behind, the end was not observed, or see JudgedPass.NeededHeal
 	Failed                 // a worker reported an error, lost its lease or ran out of time
 	Damaged                // a tree lacks something that a completed generate wrote, or has something else
 )

@@ -4,7 +4,7 @@ package history
 // itself, or it may have hung before it injected anything.
 const FaultCmdRunningKind EventKind = "fault-cmd-running"
 
-// NewFaultCmdRunning returns an event of StillRunningKind.
+// NewFaultCmdRunning returns an event of FaultCmdRunningKind.
 func NewFaultCmdRunning(command string) Event {
 	return Event{Kind: FaultCmdRunningKind, Subject: command}
 }

@@ -40,7 +40,7 @@ func (s *NodeService) Sort() {
 	}
 }
 
-// AddProbe adds the request of an event of ProbeKind.
+// AddProbe adds the request of an event of RejoinProbeKind.
 func (s *NodeService) AddProbe(e Event) {
 	s.Requests = append(s.Requests, e.At-time.Duration(e.Data["took_s"]*float64(time.Second)))
 	if e.Data["answered"] == 1 {

@@ -4,7 +4,7 @@
 //
 // That holds because nothing of the host reaches the guest while it runs: no network, no disk, no
 // random numbers, no clock. What the guest is to do, what it writes and the files that it leaves pass
-// through memory that both share (see [guest.Region]), which costs the guest the same instructions whatever
+// through memory that both share (see [GuestRegion]), which costs the guest the same instructions whatever
 // the host does.
 //
 // QEMU (software emulation, instruction counting) is the machine, and the kernel is Debian's. The first

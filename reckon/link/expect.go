@@ -154,7 +154,7 @@ func binomialBounds(n int, p float64) (fewest, most int) {
 }
 
 // ProbeEnough returns how many packets must be sent so that an event of probability p almost certainly affects at least one.
-// The result is from 3 to LossyPackets.
+// The result is from 3 to ProbeLossyPackets.
 func ProbeEnough(p float64) int {
 	const least = 3
 	switch {

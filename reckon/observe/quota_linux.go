@@ -86,7 +86,7 @@ func (s *Session) stopWrites(format string, args ...any) {
 
 var errReadOnly = errors.New("reckon has stopped writing, to protect the cluster")
 
-// admitWrite is the run's ability.AdmitWrite. It ends the run at a write that might fill a member beyond maxSize. The
+// admitWrite is the run's external.AdmitWrite. It ends the run at a write that might fill a member beyond maxSize. The
 // preload waits for the next polls instead. The load cannot, because the wait would count as the store's latency.
 func (s *Session) admitWrite(ctx context.Context, bytes int) (done func(history.Outcome), err error) {
 	for !s.readOnly.Load() {

@@ -32,7 +32,7 @@ func withEtcdVerifyVariable(system string, given map[string][]string) map[string
 	return withLevel(system, given, strings.ToLower(os.Getenv(EtcdVerifyVariable)))
 }
 
-// WithEtcdVerifyAll is like WithEnvironment, but switches on all assertions if the user chose no level.
+// WithEtcdVerifyAll switches on all assertions, unless the user chose a level by a flag or in the environment.
 func WithEtcdVerifyAll(system string, given map[string][]string) map[string][]string {
 	return withLevel(system, withEtcdVerifyVariable(system, given), "all")
 }

@@ -83,7 +83,7 @@ func LeaderOfRepeat(candidates []string, seed uint64, repeat int) string {
 	return candidates[(leaderTurn(seed, len(candidates))+repeat)%len(candidates)]
 }
 
-// LeaderAcrossSizes narrows the result of SharedCandidates to the nodes that all rows have, if there are any.
+// LeaderAcrossSizes narrows the result of LeaderSharedCandidates to the nodes that all rows have, if there are any.
 func LeaderAcrossSizes(rows [][]string) [][]string {
 	if len(rows) == 0 {
 		return nil

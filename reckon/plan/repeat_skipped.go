@@ -6,7 +6,7 @@ import "github.com/reckon-bench/reckon/reckon/history"
 // took effect. Such a cut may be planned for the last milliseconds of the load, so missing it is no failure.
 const RepeatSkippedKind history.EventKind = "skipped"
 
-// NewRepeatSkipped returns an event of SkippedKind.
+// NewRepeatSkipped returns an event of RepeatSkippedKind.
 func NewRepeatSkipped(injection int, fault string) history.Event {
 	return history.Event{
 		Kind: RepeatSkippedKind, Subject: fault, Data: map[string]float64{"strike": float64(injection)},

@@ -19,7 +19,7 @@ func TestOptionalIdentity(t *testing.T) {
 		removed    []string
 		wantFailed int64 // files
 		wantDamage string
-		wantSeen   bool // Result.Identity
+		wantSeen   bool // the Identity of the Result
 	}{
 		"its own tree":     {spec: damageSpec, tree: ours, wantSeen: true},
 		"an older backup":  {spec: damageSpec, tree: nobody},

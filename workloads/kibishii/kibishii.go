@@ -122,7 +122,7 @@ type Options struct {
 	Workers    int       // how many files, or parts of files, at a time; 0: as many as suit the machine
 	Cached     bool      // verify: read through the page cache, instead of from the device
 	// Snapshot makes a verify accept a tree that was being overwritten. Its blocks may be of the Spec's pass or of
-	// later ones, also mixed within a block. Result.Passes says which were found.
+	// later ones, also mixed within a block. The Result's Passes says which were found.
 	Snapshot bool
 	// OptionalIdentity leaves the Identity out of a tree whose blocks have no room for it. A verify also accepts a tree
 	// in which no block has an identity, such as an older backup. A mixed tree is damaged.

@@ -95,7 +95,7 @@ func (r *PassRange) Union(other *PassRange) *PassRange {
 	return r.With(other.Oldest).With(other.Newest)
 }
 
-// MaxDamage limits the length of Result.Damage.
+// MaxDamage limits the length of a Result's Damage.
 const MaxDamage = 100
 
 // A Damage is what is wrong at one path: "missing", "extra", "corrupt: block 7: sha1", "length

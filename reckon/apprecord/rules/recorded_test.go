@@ -54,7 +54,8 @@ func findingsOf(t *testing.T, record []byte) (all []apprecord.Finding) {
 // The records are those of real drills, after their controls. Most shapes shared a drill of an older reckon, each below
 // a --root of its own, and their inputs were then separated by that prefix. This records each case again:
 //
-//	go test ./cmd/reckon/e2e -run EachShape -timeout 2h -drills -drill-records "$PWD/reckon/apprecord/rules/testdata"
+//	RECKON_EXHAUSTIVE=1 go test ./cmd/reckon/e2e -run TestNightlyDrillJudgesEachShape -timeout 2h \
+//		-drill-records "$PWD/reckon/apprecord/rules/testdata"
 func TestRecordedDrills(t *testing.T) {
 	for _, c := range recorded {
 		t.Run(c.Name(), func(t *testing.T) {

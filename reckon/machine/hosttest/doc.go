@@ -3,7 +3,7 @@
 //
 //	func TestMain(m *testing.M) { hosttest.Main(m) }
 //
-//	func TestPing(t *testing.T) {
+//	func Test(t *testing.T) {
 //		hosttest.Need(t)
 //		...
 //	}

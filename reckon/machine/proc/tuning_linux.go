@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file starts programs without the tuning of reckon's own threads (child.Nice and child.EaseMonitor).
+// This file starts programs without the tuning of reckon's own threads (Nice and EaseMonitor).
 //
 // On Linux, niceness and timer slack belong to a thread, and a process inherits them from the thread that forks it.
 // The Go runtime's monitor passes its slack on to the threads that it creates, so the inherited value would be chance.

@@ -233,7 +233,7 @@ func (c *faultCheck) numberOnMedium() (uint64, error) {
 	return binary.BigEndian.Uint64(b[:]), err
 }
 
-// chooseByte selects the byte to damage in the store's newest log file: the first non-zero one from flaw.Byte on.
+// chooseByte selects the byte to damage in the store's newest log file: the first non-zero one from the fault's Byte on.
 func (c *faultCheck) chooseByte() error {
 	var newest time.Time
 	err := filepath.WalkDir(c.v.Dir(), func(path string, e fs.DirEntry, err error) error {

@@ -14,7 +14,7 @@ import (
 // The code in edn*.go reads Clojure's data notation, as its printer writes it: values of any kind, several on a line or
 // one over several lines.
 //
-//	r := edn.NewReader(file)
+//	r := newEDNReader(file)
 //	for v, err := r.Next(); err != io.EOF; v, err = r.Next() { ... }
 //
 // A value is nil, a bool, an int64, a string, a Keyword, a Word, []any (a vector or a list), a Set, a

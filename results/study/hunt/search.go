@@ -2,9 +2,9 @@
 // and a timeline of faults from the areas of a file (matrix.Space), and prefers what has shown something new. It starts
 // nothing:
 //
-//	s, err := search.Parse(text)       // of the state's file; empty at first
+//	s, err := hunt.Parse(text)         // of the state's file; empty at first
 //	t, err := s.Next(areas)            // run reckon with t.Arguments()
-//	s.Add(t, outcome, space.Known)     // and write s.Text() back
+//	s.Add(t, outcome, known)           // and write s.Text() back
 package hunt
 
 import (

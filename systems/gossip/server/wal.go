@@ -146,7 +146,7 @@ type walEvents struct {
 	Snapshot func() func(yield func(rec []byte) bool)
 }
 
-// Run writes what is submitted until Close, and then returns nil; any other return is an ErrFatal.
+// Run writes what is submitted until Close, and then returns nil; any error is fatal to the server.
 func (l *wal) Run(ev walEvents) error {
 	ticker := time.NewTicker(syncInterval)
 	defer ticker.Stop()

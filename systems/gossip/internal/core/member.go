@@ -48,7 +48,7 @@ func appendMembers(b []byte, all []*Member) []byte {
 // minMemberBytes is the size of the shortest encoding of a member.
 const minMemberBytes = 15
 
-// readMembers reads what AppendAll wrote.
+// readMembers reads what appendMembers wrote.
 func readMembers(r *codec.Reader) (list []Member) {
 	for range r.Count(minMemberBytes) {
 		m := Member{

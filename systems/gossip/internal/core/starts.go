@@ -107,7 +107,7 @@ const (
 	minStartBytes  = 10
 )
 
-// readStarts reads what AppendAll wrote.
+// readStarts reads what appendStarts wrote.
 func readStarts(r *codec.Reader) map[uint64][]start {
 	seen := map[uint64][]start{}
 	for range r.Count(minStartsBytes) {

@@ -98,7 +98,7 @@ func appendEntries(b []byte, entries []*Entry) []byte {
 // minEntryBytes is a lower bound on the size of an encoded entry.
 const minEntryBytes = 19
 
-// readEntries reads what AppendAll wrote.
+// readEntries reads what appendEntries wrote.
 func readEntries(r *codec.Reader) (entries []*Entry) {
 	for range r.Count(minEntryBytes) {
 		entries = append(entries, readEntry(r))
