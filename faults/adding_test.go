@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 )
 
 // The guide's files compile as files of this package, pass the tests of every fault, and change no stored run. Its
@@ -84,18 +85,8 @@ func TestAddingAFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if string(got) == transcripts[1] {
-		return
-	}
-	if rewriting() {
-		before, after := string(text), "```txt\n"+transcripts[1]
-		last := strings.LastIndex(before, after)
-		if err := os.WriteFile(page, []byte(before[:last]+"```txt\n"+string(got)+before[last+len(after):]), 0o666); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	t.Errorf("%s is stale: go test ./faults -run AddingAFault -rewrite\nhave\n%s\nwant\n%s", page, transcripts[1], got)
+	before, after, _ := strings.CutLast(string(text), "```txt\n"+transcripts[1])
+	golden.Check(t, page, before+"```txt\n"+string(got)+after)
 }
 
 // copied returns a directory with copies of what the tests of this package read, in the same

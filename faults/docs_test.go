@@ -1,10 +1,8 @@
 package faults_test
 
 import (
-	"flag"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -16,41 +14,19 @@ import (
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
 
 const (
-	tableBegins = "<!-- The tables are written by go test ./faults -run Documentation -rewrite. -->\n"
+	tableBegins = "<!-- The tables are written by go test ./faults -run Documentation -update. -->\n"
 	tableEnds   = "<!-- Here they end. -->\n"
 )
 
 // The tables in docs/reference/faults.md say what the catalogue says and what the faults do, asked of them.
 func TestDocumentation(t *testing.T) {
-	path := testenv.Path("docs/reference/faults.md")
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, ok := strings.Cut(string(b), tableBegins)
-	have, after, ends := strings.Cut(rest, tableEnds)
-	if !ok || !ends {
-		t.Fatalf("%s has no tables between %q and %q", path, tableBegins, tableEnds)
-	}
-	want := tables(rows(t))
-	if have == want {
-		return
-	}
-	if rewriting() {
-		if err := os.WriteFile(path, []byte(before+tableBegins+want+tableEnds+after), 0o666); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	t.Errorf("%s is stale: go test ./faults -run Documentation -rewrite\nhave\n%s\nwant\n%s", path, have, want)
+	golden.CheckPart(t, testenv.Path("docs/reference/faults.md"), tableBegins, tableEnds, tables(rows(t)))
 }
-
-// rewriting reports whether the tests rewrite what they compare.
-func rewriting() bool { return flag.Lookup("rewrite").Value.String() == "true" }
 
 // tables returns a table of faults for each group.
 func tables(rows map[string][]string) string {

@@ -2,17 +2,15 @@ package sim_test
 
 import (
 	"crypto/sha256"
-	"flag"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
-
-var update = flag.Bool("update", false, "rewrite the fingerprint")
 
 const (
 	fingerprintFile = "testdata/fingerprint.txt"
@@ -96,7 +94,7 @@ func TestFingerprint(t *testing.T) {
 			}
 		}
 	}
-	if *update {
+	if golden.Updating() {
 		writeLines(t, fingerprintFile, got)
 	}
 	if want := readLines(t, fingerprintFile); !slices.Equal(got, want) {

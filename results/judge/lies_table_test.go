@@ -11,6 +11,7 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 )
 
 const liesTable = "testdata/planted.md" // has the tables of lies
@@ -30,14 +31,7 @@ func compareFile(t *testing.T, path string, now func(string) string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := now(string(have))
-	if *update {
-		if err := os.WriteFile(path, []byte(want), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	} else if string(have) != want {
-		t.Errorf("%s is out of date: run this test with -update", path)
-	}
+	golden.Check(t, path, now(string(have)))
 }
 
 // A tally counts lies, and has the entries of harmless that they fall under.

@@ -18,6 +18,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -25,9 +26,8 @@ import (
 )
 
 var (
-	seed   = flag.Uint64("seed", 1, "which lies are drawn")
-	about  = flag.String("about", "", "the only recorded run to lie about; the table is left alone")
-	update = flag.Bool("update", false, "tell every lie, and write the table of lies again")
+	seed  = flag.Uint64("seed", 1, "which lies are drawn")
+	about = flag.String("about", "", "the only recorded run to lie about; the table is left alone")
 )
 
 // A subject is a recorded run about which lies are told.
@@ -209,7 +209,7 @@ func TestLies(t *testing.T) {
 	if *about == "" {
 		unvisited(t, visited)
 	}
-	every, names := testenv.Exhaustive() || *update, slices.Sorted(maps.Keys(rows))
+	every, names := testenv.Exhaustive() || golden.Updating(), slices.Sorted(maps.Keys(rows))
 	rng := rand.New(rand.NewPCG(*seed, 0))
 	for _, name := range names {
 		rng.Shuffle(len(rows[name]), func(i, j int) { rows[name][i], rows[name][j] = rows[name][j], rows[name][i] })

@@ -4,16 +4,14 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"testing"
 
 	"go.etcd.io/etcd/server/v3/embed"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/systems"
 )
-
-var update = flag.Bool("update", false, "write the flags of the server into package systems")
 
 // builtIn returns the server's own flags.
 func builtIn() *flag.FlagSet {
@@ -31,15 +29,7 @@ func TestFlagsAreTheServers(t *testing.T) {
 		_, kind, _ := strings.Cut(fmt.Sprintf("%T", f.Value), ".")
 		fmt.Fprintln(&want, f.Name, strings.TrimSuffix(kind, "Value"))
 	})
-	if *update {
-		if err := os.WriteFile(file, []byte(want.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	have, err := os.ReadFile(file)
-	if err != nil || string(have) != want.String() {
-		t.Errorf("%s is not what the server has (%v): go test ./systems/etcdserver -update", file, err)
-	}
+	golden.Check(t, file, want.String())
 }
 
 // A value passes the plan if, and only if, the server's own flag takes it.

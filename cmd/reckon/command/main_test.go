@@ -1,7 +1,6 @@
 package command
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"testing"
@@ -9,9 +8,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files of the scripts")
 
 func TestMain(m *testing.M) {
 	if runRole() { // this process is a part of a run that a test started
@@ -46,7 +44,7 @@ func TestLongScripts(t *testing.T) {
 func scriptParams(t *testing.T) testscript.Params {
 	p := clitest.ScriptParams(t)
 	p.Dir = ""
-	p.UpdateScripts = *update
+	p.UpdateScripts = golden.Updating()
 	p.Cmds["cdf"] = wantCDF
 	return p
 }

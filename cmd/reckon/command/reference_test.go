@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
@@ -32,22 +32,7 @@ func checkGenerated(t *testing.T, page, part, want string) {
 	t.Helper()
 	path := testenv.Path("docs", page)
 	begin, end := "<!-- make reference writes the "+part+" below from the code. -->\n", "\n<!-- End of the "+part+". -->\n"
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, _ := strings.Cut(string(text), begin)
-	have, after, ok := strings.Cut(rest, end)
-	switch {
-	case !ok:
-		t.Fatalf("docs/%s lacks %q or %q", page, begin, end)
-	case *update:
-		if err := os.WriteFile(path, []byte(before+begin+want+end+after), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	case have != want:
-		t.Errorf("the %s in docs/%s are stale: run make reference", part, page)
-	}
+	golden.CheckPart(t, path, begin, end, want)
 }
 
 func argumentTables() string {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
@@ -53,7 +54,7 @@ func TestInputFilesKeepTheirPlans(t *testing.T) {
 		got = append(got, name+"\t"+s[name]+"\n")
 	}
 	path := filepath.Join(surfaceDir, "inputs.txt")
-	if *update {
+	if golden.Updating() {
 		if err := os.WriteFile(path, []byte(strings.Join(got, "")), 0o666); err != nil {
 			t.Fatal(err)
 		}

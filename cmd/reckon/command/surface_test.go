@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/flags"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/export"
@@ -34,7 +35,7 @@ func TestSurface(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
 			path, now := filepath.Join(surfaceDir, file), offered(t)
-			if *update {
+			if golden.Updating() {
 				if err := os.WriteFile(path, []byte(now.shownIn(shown)), 0o666); err != nil {
 					t.Fatal(err)
 				}

@@ -3,7 +3,6 @@ package hunt
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"math"
 	"os"
@@ -13,12 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/simplify"
 	"github.com/reckon-bench/reckon/results"
@@ -30,8 +28,6 @@ import (
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 func TestTriesFor(t *testing.T) {
 	for _, tc := range []struct{ failed, runs, want int }{{4, 4, 2}, {2, 4, 6}, {1, 4, 14}} {
@@ -142,7 +138,6 @@ func TestShrinkRefuses(t *testing.T) {
 
 // The Go test that shrink leaves is as in testdata/repro, and compiles.
 func TestGoTest(t *testing.T) {
-	const golden = "testdata/repro/repro_test.go"
 	c := simplify.Case{
 		Args:  plan.Args{System: "memory-liar", Topology: "simple", Workload: "uniform", Fault: "none"},
 		Flags: plan.Flags{"lie-rate": {"50%"}, "duration": {"1s"}, "faults": {`[{"fault":"leader"}]`}},
@@ -151,13 +146,7 @@ func TestGoTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if *update {
-		err = os.WriteFile(golden, got, 0o666)
-	}
-	want, rerr := os.ReadFile(golden)
-	if d := cmp.Diff(string(want), string(got)); err != nil || rerr != nil || d != "" {
-		t.Errorf("%v %v; go test -run GoTest -update writes it again (-want +got):\n%s", err, rerr, d)
-	}
+	golden.Check(t, "testdata/repro/repro_test.go", string(got))
 	if out, err := exec.Command("go", "list", "-test", "-export", "./testdata/repro").CombinedOutput(); err != nil {
 		t.Errorf("%v: %s", err, out)
 	}

@@ -4,21 +4,18 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
-
-var update = flag.Bool("update", false, "write deploy/ again")
 
 // deploy/ has what --submit prints for examples/matrix.yaml, for people who read before they
 // install.
@@ -38,18 +35,7 @@ func TestDeployedMatrix(t *testing.T) {
 		if err := (submission{Scheduler: scheduler, Shards: 4}).write(&got, f, len(cells)); err != nil {
 			t.Fatal(err)
 		}
-		if *update {
-			if err := os.WriteFile(file, got.Bytes(), 0o666); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if d := cmp.Diff(string(want), got.String()); d != "" {
-			t.Errorf("%s is out of date; run this test with -update (-file +printed)\n%s", file, d)
-		}
+		golden.Check(t, file, got.String())
 	}
 	if err := (submission{Scheduler: "slrum", Shards: 4}).write(new(bytes.Buffer), f, len(cells)); err == nil || err.Error() != `--submit: unknown scheduler "slrum", did you mean "slurm"?; known: kubernetes, slurm` {
 		t.Errorf("an unknown scheduler: %v", err)

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
-	"flag"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -16,9 +15,8 @@ import (
 
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden file")
 
 var head = capture.Head{
 	Comment: "reckon etcd simple uniform leader", System: "Linux", Application: "reckon",
@@ -66,20 +64,7 @@ func sample(t *testing.T) []byte {
 
 // The golden bytes follow the draft, block by block: compare them with it before regenerating them.
 func TestGolden(t *testing.T) {
-	got := hex.Dump(sample(t))
-	path := filepath.Join("testdata", "golden.txt")
-	if *update {
-		if err := os.WriteFile(path, []byte(got), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
-	}
+	golden.Check(t, "testdata/golden.txt", hex.Dump(sample(t)))
 }
 
 // blocks parses a file, and checks what every reader relies on: the lengths before and after each

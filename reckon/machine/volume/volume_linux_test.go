@@ -5,7 +5,6 @@ import (
 	"compress/gzip"
 	"encoding/binary"
 	"errors"
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,11 +17,10 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
-
-var update = flag.Bool("update", false, "make the empty file system again, with mke2fs")
 
 // need skips the test where no volume can be made.
 func need(t testing.TB) {
@@ -222,7 +220,7 @@ func TestTemplate(t *testing.T) {
 	if info, err := os.Stat(image); err != nil || info.Size() != Size || info.Sys().(*syscall.Stat_t).Blocks*512 > 1<<20 {
 		t.Errorf("an empty disk: %v, %v", info, err)
 	}
-	if !*update {
+	if !golden.Updating() {
 		return
 	}
 	blank := filepath.Join(t.TempDir(), "blank")

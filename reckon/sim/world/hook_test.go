@@ -1,8 +1,6 @@
 package world_test
 
 import (
-	"flag"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +8,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
 	"github.com/reckon-bench/reckon/reckon/sim/invariant"
@@ -167,32 +166,11 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-var update = flag.Bool("update", false, "write the table of hooks into reckon/sim/testdata/README.md")
-
 // The document lists every hook with its example.
 func TestTheDocumentListsAllHooks(t *testing.T) {
-	const file = "../testdata/README.md"
-	doc, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
 	table := human.NewMarkdownTable("command", "example", "")
 	for _, f := range world.Hooks() {
 		table.AddRow(human.MarkdownCode(strings.TrimSpace(f.Name+" "+f.Args)), human.MarkdownCode(f.Example), f.Doc)
 	}
-	head, rest, _ := strings.Cut(string(doc), "<!-- faces -->\n")
-	_, tail, found := strings.Cut(rest, "<!-- faces end -->\n")
-	if !found {
-		t.Fatalf("%s has no place for the table", file)
-	}
-	want := head + "<!-- faces -->\n" + table.String() + "<!-- faces end -->\n" + tail
-	if *update {
-		if err := os.WriteFile(file, []byte(want), 0o666); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if string(doc) != want {
-		t.Errorf("the table of hooks in %s is not up to date: go test ./reckon/sim/world -run Document -update", file)
-	}
+	golden.CheckPart(t, "../testdata/README.md", "<!-- faces -->\n", "<!-- faces end -->\n", table.String())
 }

@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"encoding/csv"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -19,9 +17,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 const second = time.Second
 
@@ -110,18 +107,7 @@ func TestText(t *testing.T) {
 			if all {
 				path += "-all"
 			}
-			if *update {
-				if err := os.WriteFile(path, got, 0o666); err != nil {
-					t.Fatal(err)
-				}
-			}
-			want, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if d := cmp.Diff(string(want), string(got)); d != "" {
-				t.Errorf("%s, all %v (-want +got):\n%s", format, all, d)
-			}
+			golden.Check(t, path, string(got))
 		}
 	}
 }

@@ -1,10 +1,8 @@
 package figure
 
 import (
-	"flag"
 	"fmt"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +10,7 @@ import (
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -20,8 +19,6 @@ import (
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )
-
-var update = flag.Bool("update", false, "redraw the pictures in docs")
 
 // planOf plans "FAULT TOPOLOGY FLAG=VALUE...".
 func planOf(t *testing.T, args string) *plan.Plan {
@@ -47,14 +44,7 @@ func checkPicture(t *testing.T, f *canvas.Figure) {
 	path := testenv.Path("docs/images", f.Name+".svg")
 	// The page around it may be dark.
 	want := strings.Replace(string(f.SVG(canvas.Page)), "<g ", `<rect width="100%" height="100%" fill="white"/><g `, 1)
-	if *update {
-		if err := os.WriteFile(path, []byte(want), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got, err := os.ReadFile(path); string(got) != want {
-		t.Errorf("%s is stale (%v): go test ./results/show/figure -run Docs -update", path, err)
-	}
+	golden.Check(t, path, want)
 }
 
 func TestDocsShowTheTopologies(t *testing.T) {

@@ -3,7 +3,6 @@ package schema_test
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"os"
 	"regexp"
 	"strings"
@@ -15,25 +14,16 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
-
-var update = flag.Bool("update", false, "write "+schemaFile)
 
 const schemaFile = "docs/summary.schema.json"
 
 func TestSchemaIsCurrent(t *testing.T) {
 	t.Chdir(testenv.Path())
-	want := generate(t, false)
-	if *update {
-		must(t, os.WriteFile(schemaFile, want, 0o666))
-	}
-	got, err := os.ReadFile(schemaFile)
-	must(t, err)
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s differs from the Go types or their comments: run make schema", schemaFile)
-	}
+	golden.Check(t, schemaFile, string(generate(t, false)))
 }
 
 // strictValidator returns a function that validates a summary. It also refuses keys that the schema lacks.

@@ -3,8 +3,6 @@ package server
 import (
 	"bytes"
 	"context"
-	"flag"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -18,9 +16,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 )
-
-var update = flag.Bool("update", false, "write the table of differences to testdata/etcdctl.md")
 
 func TestMain(m *testing.M) {
 	reexec.Register("etcdctl", ctlv3.MustStart)
@@ -68,19 +65,7 @@ func TestScript(t *testing.T) {
 	}
 	path := filepath.Join("testdata", "etcdctl.md")
 	want := "# What etcdctl prints differently\n\nOne script of 40 commands against etcd and against gossip; where both print the same, there is no row.\n\n" + table.String()
-	if *update {
-		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := string(page); got != want {
-		t.Errorf("%s is not what the script shows (run this test with -update):\n%s\nbut\n%s", path, got, want)
-	}
+	golden.Check(t, path, want)
 }
 
 // noise is what etcdctl logs, and what differs between any two clusters.

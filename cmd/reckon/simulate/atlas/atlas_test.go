@@ -2,7 +2,6 @@ package atlas
 
 import (
 	"errors"
-	"flag"
 	"io"
 	"math/rand/v2"
 	"os"
@@ -18,11 +17,10 @@ import (
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/sim/digraph"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
-
-var update = flag.Bool("update", false, "rewrite the table of docs/studies/atlas.md")
 
 // The studies of docs/studies/atlas.md.
 var (
@@ -119,7 +117,7 @@ var studies = map[string]Study{"three": three, "both": both}
 func outcomes(t *testing.T, name string) map[run]outcome {
 	t.Helper()
 	s, dir := studies[name], filepath.Join("testdata", name)
-	if *update {
+	if golden.Updating() {
 		r, err := open(dir, s, matrix.Shard{})
 		if err != nil {
 			t.Fatal(err)
@@ -221,27 +219,9 @@ func TestTables(t *testing.T) {
 // docs/studies/atlas.md has what the simulator gives today.
 func TestDocumentation(t *testing.T) {
 	t.Parallel()
-	file := testenv.Path("docs/studies/atlas.md")
-	page, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
 	cases, err := caseTable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	part := regexp.MustCompile(`(?s)<!-- cases -->\n.*<!-- cases end -->`)
-	if !part.Match(page) {
-		t.Fatalf("%s has no place for the table", file)
-	}
-	now := part.ReplaceAllLiteral(page, []byte("<!-- cases -->\n"+cases+"<!-- cases end -->"))
-	if *update {
-		if err := os.WriteFile(file, now, 0o666); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if d := cmp.Diff(string(page), string(now)); d != "" {
-		t.Errorf("%s is out of date; run this test with -update (-file +simulated)\n%s", file, d)
-	}
+	golden.CheckPart(t, testenv.Path("docs/studies/atlas.md"), "<!-- cases -->\n", "<!-- cases end -->", cases)
 }

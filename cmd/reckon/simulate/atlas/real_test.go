@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/sim/digraph"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -52,7 +53,7 @@ const realSample = 20
 
 // Real clusters kept or changed their leader as theory says.
 func TestRealSample(t *testing.T) {
-	if *update && *realRuns != "" {
+	if golden.Updating() && *realRuns != "" {
 		if err := os.WriteFile(realFile, []byte(measured(t, *realRuns)), 0o666); err != nil {
 			t.Fatal(err)
 		}

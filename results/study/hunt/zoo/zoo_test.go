@@ -1,11 +1,9 @@
 package zoo
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -16,6 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	_ "github.com/reckon-bench/reckon/systems/etcd"
@@ -115,28 +114,9 @@ func TestMissedCovers(t *testing.T) {
 	}
 }
 
-var rewrite = flag.Bool("rewrite", false, "write the table of docs/studies/known-bugs.md")
-
 // The table in the manual agrees with the files.
 func TestDocumentation(t *testing.T) {
-	path, begins, ends := testenv.Path("docs/studies/known-bugs.md"), "-rewrite. -->\n", "<!-- Here it ends. -->\n"
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, ok := strings.Cut(string(text), begins)
-	have, after, closed := strings.Cut(rest, ends)
-	switch table := bugs(); {
-	case !ok || !closed:
-		t.Errorf("%s has no table", path)
-	case have == table:
-	case *rewrite:
-		if err := os.WriteFile(path, []byte(before+begins+table+ends+after), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	default:
-		t.Errorf("%s is stale: go test ./results/study/hunt/zoo -run Documentation -rewrite", path)
-	}
+	golden.CheckPart(t, testenv.Path("docs/studies/known-bugs.md"), "-update. -->\n", "<!-- Here it ends. -->\n", bugs())
 }
 
 // bugs returns the bugs as a table in Markdown.
