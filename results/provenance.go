@@ -107,6 +107,9 @@ func thisMachine(dir string) map[string]string {
 		m["user"] = "root"
 	}
 	if proc, err := procfs.NewDefaultFS(); err == nil {
+		if load, err := proc.LoadAvg(); err == nil {
+			m["load_average_at_start"] = fmt.Sprintf("%.2f %.2f %.2f", load.Load1, load.Load5, load.Load15)
+		}
 		if memory, err := proc.Meminfo(); err == nil && memory.MemTotal != nil {
 			m["memory"] = fmt.Sprintf("%d kB", *memory.MemTotal)
 		}
@@ -120,9 +123,6 @@ func thisMachine(dir string) map[string]string {
 	if name, err := os.Hostname(); err == nil {
 		// scripts/ci/lab names the machine that it makes
 		m["name"] = cmp.Or(os.Getenv("RECKON_MACHINE"), name)
-	}
-	if b, err := os.ReadFile("/proc/loadavg"); err == nil {
-		m["load_average_at_start"] = strings.Join(strings.Fields(string(b))[:3], " ")
 	}
 	if b, err := os.ReadFile("/proc/sys/net/ipv4/tcp_congestion_control"); err == nil {
 		m[link.CongestionMachineKey] = strings.TrimSpace(string(b))

@@ -71,7 +71,7 @@ func checkProgram(given plan.Flags) error {
 	if err != nil {
 		return err
 	}
-	if err := launch.Ready(p, false); err != nil {
+	if err := launch.Ready(p); err != nil {
 		return err
 	}
 	parent, err := os.MkdirTemp("", "reckon-check-")

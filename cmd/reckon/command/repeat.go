@@ -157,7 +157,7 @@ func runRepeats(p *plan.Plan, l localFlags, repeats, retries int, extraArgs []st
 	if err := launch.Claimable(location); err != nil {
 		return err
 	}
-	if err := launch.Ready(p, false); err != nil {
+	if err := launch.Ready(p); err != nil {
 		return err
 	}
 	if err := launch.CheckSpace(p, location); err != nil {

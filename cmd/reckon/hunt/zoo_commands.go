@@ -58,7 +58,7 @@ func prepare(b zoo.Bug, w plan.Args) (ready zoo.Bug, s server, refused string, e
 	for _, ready := range []zoo.Bug{b, b.Later()} {
 		p, err := plan.New(w, ready.Given())
 		if err == nil {
-			err = launch.Ready(p, false)
+			err = launch.Ready(p)
 		}
 		switch {
 		case err == nil:

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/mountinfo"
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -263,14 +264,21 @@ func made(dir string) (*os.File, error) {
 
 // groupOf returns the path of the process's group in the hierarchy.
 func groupOf(pid int, h hierarchy) (string, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
+	process, err := procfs.NewProc(pid)
 	if err != nil {
 		return "", err
 	}
-	for line := range strings.Lines(string(text)) {
-		parts := strings.SplitN(strings.TrimSpace(line), ":", 3)
-		if len(parts) == 3 && (h.controllers == nil && parts[1] == "" || h.controllers != nil && slices.Contains(h.controllers, strings.Split(parts[1], ",")[0])) {
-			return parts[2], nil
+	groups, err := process.Cgroups()
+	if err != nil {
+		return "", err
+	}
+	for _, g := range groups {
+		isVersion2 := len(g.Controllers) == 0
+		if isVersion2 && h.controllers == nil {
+			return g.Path, nil
+		}
+		if !isVersion2 && slices.Contains(h.controllers, g.Controllers[0]) {
+			return g.Path, nil
 		}
 	}
 	return "", errors.New("the process is in no control group")

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"unsafe"
 
+	"github.com/prometheus/procfs"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 )
@@ -24,18 +25,18 @@ func disconnect(sockets []*netlink.Socket) (n int, err error) {
 			inodes[fmt.Sprintf("socket:[%d]", s.INode)] = uint64(s.INode)
 		}
 	}
-	processes, err := os.ReadDir("/proc")
+	processes, err := procfs.AllProcs()
 	if err != nil {
 		return 0, err
 	}
 	var denied error
 	for _, p := range processes {
-		pid, err := strconv.Atoi(p.Name())
-		if err != nil || len(inodes) == 0 {
-			continue
+		if len(inodes) == 0 {
+			break
 		}
-		count, err := disconnectOwned(pid, inodes)
-		switch n += count; {
+		count, err := disconnectOwned(p.PID, inodes)
+		n += count
+		switch {
 		case errors.Is(err, fs.ErrPermission): // it matters only if a socket is left
 			denied = err
 		case err != nil && !isGone(err):

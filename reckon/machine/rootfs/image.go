@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/reckon-bench/reckon/reckon/lib/atomicfile"
 	"github.com/reckon-bench/reckon/reckon/machine/gobuild"
 )
 
@@ -122,11 +123,7 @@ func saveConfig(dir string, config ImageConfig) error {
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(dir, configFile)
-	if err := os.WriteFile(path+".part", data, 0o600); err != nil {
-		return err
-	}
-	return os.Rename(path+".part", path)
+	return atomicfile.ReplaceFile(filepath.Join(dir, configFile), data, 0o600)
 }
 
 // Unpacked returns the file system that OpenImage returned with this Root. Its Image is empty if the cache no longer

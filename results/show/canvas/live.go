@@ -206,7 +206,8 @@ func groups(svg string) string {
 			return b.String()
 		}
 		what, after, _ := strings.Cut(rest, control+"</text>")
-		b.WriteString(before[:strings.LastIndex(before, "<text ")])
+		before, _, _ = strings.CutLast(before, "<text ")
+		b.WriteString(before)
 		b.WriteString(tagOf(what))
 		svg = strings.TrimLeft(after, " \t\n")
 	}

@@ -3,10 +3,9 @@ package supervisor
 import (
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -105,8 +104,8 @@ func (s *Supervisor) signalAndWait(p worker.Process, sig unix.Signal) (seen stri
 		return "", fmt.Errorf("send %s to %s: %w", unix.SignalName(sig), s.config.Name, err)
 	}
 	for begun := time.Now(); time.Since(begun) < signalTimeout; time.Sleep(time.Millisecond) {
-		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.PID()))
-		switch stopped := strings.Contains(string(status), "State:\tT"); {
+		stopped, err := isStopped(p.PID())
+		switch {
 		case err != nil:
 			return s.describe(p, "has ended"), nil
 		case stopped && sig == unix.SIGSTOP:
@@ -152,4 +151,14 @@ type pauser interface {
 	Pause() error
 	Freeze() error
 	Resume() error
+}
+
+// isStopped reports whether a signal has stopped the process. It returns an error if the process is gone.
+func isStopped(pid int) (bool, error) {
+	process, err := procfs.NewProc(pid)
+	if err != nil {
+		return false, err
+	}
+	stat, err := process.Stat()
+	return stat.State == "T", err
 }

@@ -37,11 +37,11 @@ func init() {
 	reexec.Register(DoctorRole, doctorMain)
 }
 
-// Ready checks that this machine can run the plan, and prepares the system. Runs in the lab skip the check, because the
-// lab's kernel has every feature.
-func Ready(p *plan.Plan, lab bool) error { return ReadyForJobs(p, lab, 1) }
+// Ready checks that this machine can run the plan, and prepares the system.
+func Ready(p *plan.Plan) error { return ReadyForJobs(p, false, 1) }
 
-// ReadyForJobs is Ready for that many runs at a time.
+// ReadyForJobs is Ready for that many runs at a time. Runs in the lab skip the check, because the lab's kernel has
+// every feature.
 func ReadyForJobs(p *plan.Plan, lab bool, jobs int) error {
 	if _, err := (plan.Secrets{}).Reveal(p.Flags); err != nil { // the command was copied from a result
 		return fmt.Errorf("%w; put it in place of its mask", err)

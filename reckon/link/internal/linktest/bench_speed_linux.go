@@ -1,17 +1,13 @@
 package linktest
 
 import (
-	"fmt"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -182,12 +178,11 @@ func (l *Lab) cost() (sum time.Duration) {
 	if l.setup.Switch == nil {
 		return 0
 	}
-	tasks, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", l.setup.Switch(l.fabric)))
-	for _, name := range tasks {
-		b, _ := os.ReadFile(name)
-		field, _, _ := strings.Cut(string(b), " ")
-		ns, _ := strconv.ParseInt(field, 10, 64)
-		sum += time.Duration(ns)
+	threads, err := procfs.AllThreads(l.setup.Switch(l.fabric))
+	l.must("list the switch's threads", err)
+	for _, thread := range threads {
+		stat, _ := thread.Schedstat() // it may have ended
+		sum += time.Duration(stat.RunningNanoseconds)
 	}
 	return sum
 }
@@ -232,11 +227,11 @@ func (t *table) oneStar(n int) (took time.Duration, kib float64) {
 	l.apply(m)
 	took = time.Since(begin)
 	if l.setup.Switch != nil {
-		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", l.setup.Switch(l.fabric)))
-		_, rest, _ := strings.Cut(string(status), "RssAnon:")
-		if fields := strings.Fields(rest); len(fields) > 0 {
-			kib, _ = strconv.ParseFloat(fields[0], 64)
-		}
+		process, err := procfs.NewProc(l.setup.Switch(l.fabric))
+		l.must("find the switch", err)
+		status, err := process.NewStatus()
+		l.must("read the switch's status", err)
+		kib = float64(status.RssAnon) / 1024
 	}
 	return took, kib
 }

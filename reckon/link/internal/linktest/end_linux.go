@@ -2,9 +2,9 @@ package linktest
 
 import (
 	"errors"
-	"os"
 	"slices"
-	"strconv"
+
+	"github.com/prometheus/procfs"
 
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -42,12 +42,10 @@ func closeLeavesNothing(l *Lab) {
 
 // processes returns all processes in this private tree.
 func (l *Lab) processes() (pids []int) {
-	entries, err := os.ReadDir("/proc")
+	all, err := procfs.AllProcs()
 	l.must("list the processes", err)
-	for _, e := range entries {
-		if pid, err := strconv.Atoi(e.Name()); err == nil {
-			pids = append(pids, pid)
-		}
+	for _, p := range all {
+		pids = append(pids, p.PID)
 	}
 	slices.Sort(pids)
 	return pids
