@@ -30,8 +30,8 @@ type changeKeys struct{ appDataFault }
 
 var _ reckon.Trialer = (*changeKeys)(nil)
 
-func (f *changeKeys) Trial() reckon.Trial {
-	trial := f.appDataFault.Trial()
+func (k *changeKeys) Trial() reckon.Trial {
+	trial := k.appDataFault.Trial()
 	trial.Flags["app-change"] = []string{"etcdctl put trial/key value"}
 	return trial
 }

@@ -36,14 +36,14 @@ func (backup) Targets() reckon.Targets { return reckon.OneNode }
 
 var _ reckon.Validator = (*backup)(nil)
 
-func (f backup) Validate(s reckon.Setting) error {
-	if err := s.CheckClusterKind(f); err != nil {
+func (b backup) Validate(s reckon.Setting) error {
+	if err := s.CheckClusterKind(b); err != nil {
 		return err
 	}
 	if err := checkAdminSupport(s); err != nil {
 		return err
 	}
-	return validateTarget(s, f.Targets())
+	return validateTarget(s, b.Targets())
 }
 
 func (backup) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {

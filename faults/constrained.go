@@ -36,14 +36,14 @@ type constrained struct{ mode reckon.CutMode }
 
 var _ reckon.Validator = (*constrained)(nil)
 
-func (f *constrained) Validate(s reckon.Setting) error {
+func (c *constrained) Validate(s reckon.Setting) error {
 	from, to := middleThird(s)
 	err := requireNoTarget(s)
 	if err == nil {
 		err = requireNodes(s, 5, 0, "so that a node that sees one other sees no majority")
 	}
 	if err == nil {
-		err = rejectLinkDown(f.mode)
+		err = rejectLinkDown(c.mode)
 	}
 	if half := s.ElectionTimeout / 2; err == nil && to-from <= half {
 		return fmt.Errorf("the fault lasts %v, but its second cut comes after half an election timeout; "+
@@ -54,7 +54,7 @@ func (f *constrained) Validate(s reckon.Setting) error {
 
 var _ reckon.Requirer = (*constrained)(nil)
 
-func (f *constrained) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
+func (c *constrained) Requires() []reckon.Requirement { return cutRequirements(c.mode) }
 
 var _ reckon.SelfHealing = (*constrained)(nil)
 
@@ -64,36 +64,36 @@ var _ reckon.Trialer = (*constrained)(nil)
 
 func (*constrained) Trial() reckon.Trial { return fiveNodeTrial() }
 
-func (f *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (c *constrained) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
 	tgt := drawTarget(s, roleLeader, rng)
 	var hub string // empty until the first injection chooses it
 	maxWait := (to - from) / 4
 	awaitWrite := func(context.Context, time.Duration) bool { return true } // if the store has no global revisions
-	first := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		leader, follower, err := tgt.resolveIn(c).leaderAndFollower(ctx)
+	first := func(ctx context.Context, cluster reckon.Cluster) (reckon.Injection, error) {
+		leader, follower, err := tgt.resolveIn(cluster).leaderAndFollower(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
 		hub = follower
 		detail := fmt.Sprintf("cut %s from %s", hub, leader)
-		in, err := inject(ctx, detail, cut(c, link.Cut([]string{hub}, []string{leader}).Paths(), f.mode))
+		in, err := inject(ctx, detail, cut(cluster, link.Cut([]string{hub}, []string{leader}).Paths(), c.mode))
 		if s.Revisions == reckon.GlobalRevisions {
-			awaitWrite = c.WatchWrites(longestRoundTrip(s)) // an earlier write may have reached the follower
+			awaitWrite = cluster.WatchWrites(longestRoundTrip(s)) // an earlier write may have reached the follower
 		}
 		return in, err
 	}
-	second := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
+	second := func(ctx context.Context, cluster reckon.Cluster) (reckon.Injection, error) {
 		if hub == "" {
 			return reckon.Injection{}, errors.New("no follower has been cut from the leader before")
 		}
 		wasWritten := awaitWrite(ctx, maxWait)
-		rest := tgt.resolveIn(c).otherNames(hub)
+		rest := tgt.resolveIn(cluster).otherNames(hub)
 		detail := fmt.Sprintf("cut %s from everyone but %s", joinHosts(rest), hub)
 		if !wasWritten {
 			detail += ", without a write since the first cut"
 		}
-		in, err := inject(ctx, detail, cut(c, link.Cut(rest, rest).Paths(), f.mode))
+		in, err := inject(ctx, detail, cut(cluster, link.Cut(rest, rest).Paths(), c.mode))
 		in.Ineffective = !wasWritten
 		return in, err
 	}

@@ -50,7 +50,7 @@ func (*corruptData) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reck
 
 var _ reckon.Validator = (*corruptData)(nil)
 
-func (f *corruptData) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
+func (c *corruptData) Validate(s reckon.Setting) error { return requireWorkers(s, c) }
 
 var _ reckon.Trialer = (*corruptData)(nil)
 
@@ -58,7 +58,7 @@ func (*corruptData) Trial() reckon.Trial {
 	return reckon.Trial{Workload: "uniform,kibishii", Flags: map[string][]string{"number-clients": {"2"}}, Invalid: true}
 }
 
-func (f *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (c *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	at := s.Duration / 3
 	from, to := s.Window(at, at) // the damage lasts
 	pickWorker := drawWorker(rng)
@@ -66,11 +66,11 @@ func (f *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 		kind: damages[rng.IntN(len(damages))], file: rng.Uint64(), place: rng.Uint64(), bit: rng.UintN(8),
 		before: map[string][]byte{},
 	}
-	if f.kind != drawnKind {
-		d.kind = f.kind
+	if c.kind != drawnKind {
+		d.kind = c.kind
 	}
-	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		w, err := pickWorker(c)
+	apply := func(ctx context.Context, cluster reckon.Cluster) (reckon.Injection, error) {
+		w, err := pickWorker(cluster)
 		if err != nil {
 			return reckon.Injection{}, err
 		}

@@ -44,17 +44,17 @@ func (*defrag) Targets() reckon.Targets { return reckon.OneNode | reckon.AllTarg
 
 var _ reckon.Validator = (*defrag)(nil)
 
-func (f *defrag) Validate(s reckon.Setting) error {
-	errs := []error{s.CheckClusterKind(f), checkAdminSupport(s)}
+func (d *defrag) Validate(s reckon.Setting) error {
+	errs := []error{s.CheckClusterKind(d), checkAdminSupport(s)}
 	if isGroup(s.Target) && s.Target != roleAll {
 		errs = append(errs,
 			fmt.Errorf("target %s: want %s, %s, %s, %s or a node's name",
 				s.Target, roleLeader, roleFollower, roleRandom, roleAll))
 	}
-	return cmp.Or(append(errs, validateTarget(s, f.Targets()))...)
+	return cmp.Or(append(errs, validateTarget(s, d.Targets()))...)
 }
 
-func (f *defrag) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
+func (d *defrag) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
 	if cmp.Or(s.Target, roleAll) != roleAll {
 		from, to := instantWindow(s)
 		tgt := drawTarget(s, roleLeader, rng)
@@ -69,7 +69,7 @@ func (f *defrag) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 	}
 	from, to := middleThird(s)
 	slot := (to - from) / time.Duration(len(s.Nodes))
-	turns := newRotation(s.Nodes, f.order)
+	turns := newRotation(s.Nodes, d.order)
 	for i := range s.Nodes {
 		at := from + time.Duration(i)*slot
 		apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {

@@ -55,24 +55,24 @@ func (*expireCertificate) Targets() reckon.Targets { return reckon.AnyNodes }
 
 var _ reckon.Validator = (*expireCertificate)(nil)
 
-func (f *expireCertificate) Validate(s reckon.Setting) error {
-	errs := []error{s.CheckClusterKind(f), validateTarget(s, f.Targets())}
+func (e *expireCertificate) Validate(s reckon.Setting) error {
+	errs := []error{s.CheckClusterKind(e), validateTarget(s, e.Targets())}
 	switch {
 	case !s.Certified.Members:
 		errs = append(errs, errors.New("this run has no certificates that could expire; add --tls all, "+
 			"peers or clients"))
-	case f.of != ofMembers && !s.Certified.Clients:
+	case e.of != ofMembers && !s.Certified.Clients:
 		errs = append(errs,
-			errors.New("--expired "+f.of+": clients show no certificate in this run: want --tls all or clients"))
+			errors.New("--expired "+e.of+": clients show no certificate in this run: want --tls all or clients"))
 	}
 	return cmp.Or(errs...)
 }
 
-func (f *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (e *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
 	tgt := drawTarget(s, roleLeader, rng)
 	plan := "let the certificate of WHO expire"
-	switch f.of {
+	switch e.of {
 	case ofClients:
 		plan = "let the certificates of all clients expire"
 	case ofBoth:
@@ -85,16 +85,16 @@ func (f *expireCertificate) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.S
 		}
 		var acts []action
 		detail := "expired the certificate of all clients"
-		if f.of != ofClients {
+		if e.of != ofClients {
 			detail = "expired the certificate of " + joinNodes(nodes)
 			for _, n := range nodes {
 				acts = append(acts, adminActions(c, n, admin.Expire)...)
 			}
 		}
-		if f.of == ofBoth {
+		if e.of == ofBoth {
 			detail += " and of all clients"
 		}
-		if f.of != ofMembers {
+		if e.of != ofMembers {
 			acts = append(acts, adminActions(c, nodes[0], admin.ExpireClients)...)
 		}
 		return inject(ctx, detail, acts...)

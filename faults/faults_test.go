@@ -139,15 +139,15 @@ func newTrial(t *testing.T, d *datadriven.TestData) *trial {
 }
 
 // list asks the faults what they need, and lists their injections: what a plan does.
-func (x *trial) list() (all []reckon.Strike, err error) {
-	for arg := range strings.SplitSeq(x.args, ",") {
+func (t *trial) list() (all []reckon.Strike, err error) {
+	for arg := range strings.SplitSeq(t.args, ",") {
 		w, err := reckon.Faults.Lookup(arg)
 		if err != nil {
 			return nil, err
 		}
 		fs := pflag.NewFlagSet(arg, pflag.ContinueOnError)
 		f := w.New(fs)
-		for name, values := range x.flags {
+		for name, values := range t.flags {
 			if fs.Lookup(name) == nil {
 				continue
 			}
@@ -158,13 +158,13 @@ func (x *trial) list() (all []reckon.Strike, err error) {
 				return nil, fmt.Errorf("--%s: %w", name, err)
 			}
 		}
-		x.setting.Simulated = onlySimulated(f)
+		t.setting.Simulated = onlySimulated(f)
 		if n, ok := f.(reckon.Validator); ok {
-			if err := n.Validate(x.setting); err != nil {
+			if err := n.Validate(t.setting); err != nil {
 				return nil, fmt.Errorf("%s: %w", arg, err)
 			}
 		}
-		for _, s := range f.Strikes(x.setting, seed.Stream(x.setting.Seed, "fault "+arg)) {
+		for _, s := range f.Strikes(t.setting, seed.Stream(t.setting.Seed, "fault "+arg)) {
 			s.Word = cmp.Or(s.Word, arg)
 			all = append(all, s)
 		}
@@ -182,8 +182,8 @@ type moment struct {
 }
 
 // play lists the injections and carries them out in the order of their times.
-func (x *trial) play(ctx context.Context) string {
-	all, err := x.list()
+func (t *trial) play(ctx context.Context) string {
+	all, err := t.list()
 	if err != nil {
 		return err.Error()
 	}
@@ -208,9 +208,9 @@ func (x *trial) play(ctx context.Context) string {
 	for _, m := range moments {
 		if !m.heal && m.at != instant {
 			instant = m.at
-			x.cluster.freeze()
+			t.cluster.freeze()
 		}
-		x.cluster.notes = nil
+		t.cluster.notes = nil
 		var said string
 		if m.heal {
 			if heals[m.injection] == nil {
@@ -221,16 +221,16 @@ func (x *trial) play(ctx context.Context) string {
 				said = "heal: " + strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
 		} else {
-			in, err := all[m.injection].Inject(ctx, x.cluster)
+			in, err := all[m.injection].Inject(ctx, t.cluster)
 			heals[m.injection], said = in.Heal, in.Detail
 			if err != nil {
 				said, heals[m.injection] = "missed: "+err.Error(), nil
 			} else {
-				x.cluster.leader = cmp.Or(x.later, x.cluster.leader)
+				t.cluster.leader = cmp.Or(t.later, t.cluster.leader)
 			}
 		}
 		fmt.Fprintf(&b, "%-6v %s\n", m.at.Round(time.Millisecond), said)
-		for _, n := range x.cluster.notes {
+		for _, n := range t.cluster.notes {
 			fmt.Fprintf(&b, "       | %s\n", n)
 		}
 	}

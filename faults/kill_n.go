@@ -43,58 +43,58 @@ func (*killN) Targets() reckon.Targets { return reckon.OneNode }
 
 var _ reckon.Validator = (*killN)(nil)
 
-func (f *killN) Validate(s reckon.Setting) error {
-	if f.n < 0 || f.n > len(s.Nodes) {
-		return fmt.Errorf("--kill-n %d: want 0 to %d, the number of nodes", f.n, len(s.Nodes))
+func (n *killN) Validate(s reckon.Setting) error {
+	if n.n < 0 || n.n > len(s.Nodes) {
+		return fmt.Errorf("--kill-n %d: want 0 to %d, the number of nodes", n.n, len(s.Nodes))
 	}
-	if s.Target == roleFollower && f.n == len(s.Nodes) && f.n > 1 {
-		return fmt.Errorf("--kill-n %d: want 0 to %d, the number of followers", f.n, f.n-1)
+	if s.Target == roleFollower && n.n == len(s.Nodes) && n.n > 1 {
+		return fmt.Errorf("--kill-n %d: want 0 to %d, the number of followers", n.n, n.n-1)
 	}
 	if isGroup(s.Target) {
 		return fmt.Errorf("target %s: --kill-n sets the number of nodes; want leader, follower, random or one node", s.Target)
 	}
-	return validateTarget(s, f.Targets())
+	return validateTarget(s, n.Targets())
 }
 
-func (f *killN) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (n *killN) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := wholeLoad(s)
-	if f.n == 0 {
+	if n.n == 0 {
 		return controlInjections(from, to)
 	}
 	tgt := drawTarget(s, roleRandom, rng)
-	verb, pastTense := stateVerbs(f.signal)
-	name := verb + " " + f.describeVictims(tgt.role)
+	verb, pastTense := stateVerbs(n.signal)
+	name := verb + " " + n.describeVictims(tgt.role)
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		nodes, err := f.victims(ctx, tgt.resolveIn(c))
+		nodes, err := n.victims(ctx, tgt.resolveIn(c))
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, pastTense+" "+joinNodes(nodes), holdAll(c, nodes, f.signal)...)
+		return inject(ctx, pastTense+" "+joinNodes(nodes), holdAll(c, nodes, n.signal)...)
 	}
 	return []reckon.Strike{{From: from, To: to, Name: name, Inject: apply}}
 }
 
-func (f *killN) describeVictims(role string) string {
+func (n *killN) describeVictims(role string) string {
 	switch {
-	case role == roleRandom && f.n == 1:
+	case role == roleRandom && n.n == 1:
 		return "one node"
 	case role == roleRandom:
-		return fmt.Sprintf("%d nodes", f.n)
-	case f.n == 1:
+		return fmt.Sprintf("%d nodes", n.n)
+	case n.n == 1:
 		return describeRole(role)
 	case role == roleFollower:
-		return fmt.Sprintf("%d followers", f.n)
+		return fmt.Sprintf("%d followers", n.n)
 	}
-	return fmt.Sprintf("%d nodes, including %s", f.n, describeRole(role))
+	return fmt.Sprintf("%d nodes, including %s", n.n, describeRole(role))
 }
 
 // victims returns the target and random other nodes. If the target is a follower, the others are followers too.
-func (f *killN) victims(ctx context.Context, r *resolver) ([]reckon.Node, error) {
+func (n *killN) victims(ctx context.Context, r *resolver) ([]reckon.Node, error) {
 	if r.role == roleFollower {
-		followers, err := r.followers(ctx, f.n)
-		return followers[:min(f.n, len(followers))], err
+		followers, err := r.followers(ctx, n.n)
+		return followers[:min(n.n, len(followers))], err
 	}
-	nodes, err := r.pickLive(f.n)
+	nodes, err := r.pickLive(n.n)
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func (killWorker) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon
 
 var _ reckon.Validator = (*killWorker)(nil)
 
-func (f killWorker) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
+func (w killWorker) Validate(s reckon.Setting) error { return requireWorkers(s, w) }
 
 var _ reckon.Trialer = (*killWorker)(nil)
 

@@ -21,11 +21,11 @@ type linkEnds struct {
 
 // hasAllNodesAlone reports whether one end names every node, and the other is missing. That stands for every host
 // then, because the remaining hosts would be only the clients.
-func (f linkEnds) hasAllNodesAlone(s reckon.Setting) bool {
-	names := slices.Concat(f.from, f.to)
+func (e linkEnds) hasAllNodesAlone(s reckon.Setting) bool {
+	names := slices.Concat(e.from, e.to)
 	isUnnamed := func(node string) bool { return !slices.Contains(names, node) }
 	hasAllNodes := slices.Contains(names, allNodes) || !slices.ContainsFunc(s.Nodes, isUnnamed)
-	hasBothEnds := len(f.from) > 0 && len(f.to) > 0
+	hasBothEnds := len(e.from) > 0 && len(e.to) > 0
 	return hasAllNodes && !hasBothEnds && len(s.Nodes) > 1
 }
 
@@ -44,10 +44,10 @@ var minNodesForRole = map[string]int{roleFollower: 2, roleFollowers: 2, roleMino
 var nodeRoles = []string{roleLeader, roleFollower, roleFollowers, roleRandom, roleMinority, roleAppNode}
 
 // names returns all names of the flags: those of --fault-between, or else the senders and then the receivers.
-func (f linkEnds) names() []string { return slices.Concat(f.between, f.from, f.to) }
+func (e linkEnds) names() []string { return slices.Concat(e.between, e.from, e.to) }
 
 // checkHostNames returns an error for a name that is unknown or ambiguous, or a role that no node can have.
-func (f linkEnds) checkHostNames(s reckon.Setting) error {
+func (e linkEnds) checkHostNames(s reckon.Setting) error {
 	groups := slices.Concat(nodeRoles, []string{allNodes, allClients, allOthers})
 	groups = slices.DeleteFunc(groups, func(name string) bool { return name == roleAppNode })
 	known := slices.Concat(groups, sortedHosts(s.Nodes), sortedHosts(s.Clients))
@@ -58,7 +58,7 @@ func (f linkEnds) checkHostNames(s reckon.Setting) error {
 	}
 	slices.Sort(known[len(groups)+len(s.Nodes)+len(s.Clients):])
 	known = append(known, applicationNames(s)...)
-	for _, name := range f.names() {
+	for _, name := range e.names() {
 		if !slices.Contains(known, resolveRegion(s, name)) && !isService(s, name) {
 			return flags.Suggest("host", name, known)
 		}
@@ -82,23 +82,23 @@ func resolveRegion(s reckon.Setting, name string) string {
 }
 
 // checkEnds returns an error if the flags select no hosts, or contradict each other.
-func (f linkEnds) checkEnds(s reckon.Setting) error {
-	switch ends := len(f.from) + len(f.to); {
-	case len(f.between) == 0 && ends == 0:
+func (e linkEnds) checkEnds(s reckon.Setting) error {
+	switch ends := len(e.from) + len(e.to); {
+	case len(e.between) == 0 && ends == 0:
 		return errors.New("no hosts are selected; give --fault-between n1,n3, or --fault-from and --fault-to")
-	case len(f.between) > 0 && ends > 0:
+	case len(e.between) > 0 && ends > 0:
 		return errors.New("--fault-between cannot be combined with --fault-from or --fault-to")
-	case f.bothWays && ends == 0:
+	case e.bothWays && ends == 0:
 		return errors.New("--fault-both-ways only applies with --fault-from or --fault-to; " +
 			"--fault-between already affects both directions")
-	case len(f.between) == 1 && !isMultiHost(s, f.between[0]):
-		return fmt.Errorf("--fault-between %s: want at least two, such as %s,%s", f.between[0], f.between[0], allOthers)
+	case len(e.between) == 1 && !isMultiHost(s, e.between[0]):
+		return fmt.Errorf("--fault-between %s: want at least two, such as %s,%s", e.between[0], e.between[0], allOthers)
 	}
 	return nil
 }
 
 // candidatePaths returns the paths that the fault may affect, whichever node leads.
-func (f linkEnds) candidatePaths(s reckon.Setting) []link.Path {
+func (e linkEnds) candidatePaths(s reckon.Setting) []link.Path {
 	anyNode := func(names []string) []string {
 		names = slices.Clone(names)
 		for i, name := range names {
@@ -108,7 +108,7 @@ func (f linkEnds) candidatePaths(s reckon.Setting) []link.Path {
 		}
 		return names
 	}
-	named := linkEnds{between: anyNode(f.between), from: anyNode(f.from), to: anyNode(f.to), bothWays: f.bothWays}
+	named := linkEnds{between: anyNode(e.between), from: anyNode(e.from), to: anyNode(e.to), bothWays: e.bothWays}
 	// An error means that there are no paths.
 	paths, _, _ := named.resolveEnds(context.Background(), &resolver{target: target{setting: s}})
 	return paths
@@ -136,8 +136,8 @@ var namePhrases = map[string]string{
 }
 
 // describeLinks returns a description of the affected links. hosts has those of each name, or is nil.
-func (f linkEnds) describeLinks(s reckon.Setting, hosts [][]string) string {
-	phrases := f.names()
+func (e linkEnds) describeLinks(s reckon.Setting, hosts [][]string) string {
+	phrases := e.names()
 	for i, name := range phrases {
 		if hosts != nil && slices.Contains(nodeRoles, name) {
 			phrases[i] = joinHosts(hosts[i])
@@ -145,28 +145,28 @@ func (f linkEnds) describeLinks(s reckon.Setting, hosts [][]string) string {
 			phrases[i] = cmp.Or(namePhrases[name], name)
 		}
 	}
-	if len(f.between) == 1 {
+	if len(e.between) == 1 {
 		return "among " + phrases[0]
 	}
-	if len(f.between) > 0 {
+	if len(e.between) > 0 {
 		return "between " + joinNames(phrases)
 	}
-	rest := namePhrases[restOf(f.names())]
-	if f.hasAllNodesAlone(s) {
+	rest := namePhrases[restOf(e.names())]
+	if e.hasAllNodesAlone(s) {
 		rest = "every host"
 	}
-	senders, receivers := phrases[:len(f.from)], phrases[len(f.from):]
+	senders, receivers := phrases[:len(e.from)], phrases[len(e.from):]
 	switch {
 	case len(senders) == 0:
-		return f.describeDirection(rest, joinNames(receivers))
+		return e.describeDirection(rest, joinNames(receivers))
 	case len(receivers) == 0:
-		return f.describeDirection(joinNames(senders), rest)
+		return e.describeDirection(joinNames(senders), rest)
 	}
-	return f.describeDirection(joinNames(senders), joinNames(receivers))
+	return e.describeDirection(joinNames(senders), joinNames(receivers))
 }
 
-func (f linkEnds) describeDirection(from, to string) string {
-	if f.bothWays {
+func (e linkEnds) describeDirection(from, to string) string {
+	if e.bothWays {
 		to += " and back"
 	}
 	return "from " + from + " to " + to
@@ -184,22 +184,22 @@ func restOf(other []string) string {
 }
 
 // resolveEnds returns the paths between the hosts that the names stand for now, and a description of them.
-func (f linkEnds) resolveEnds(ctx context.Context, r *resolver) ([]link.Path, string, error) {
-	groups, err := r.hostsOfNames(ctx, f.names())
+func (e linkEnds) resolveEnds(ctx context.Context, r *resolver) ([]link.Path, string, error) {
+	groups, err := r.hostsOfNames(ctx, e.names())
 	if err != nil {
 		return nil, "", err
 	}
 	var m link.Matrix
-	if len(f.between) > 0 {
+	if len(e.between) > 0 {
 		m = linksBetween(groups)
 	} else {
-		senders, receivers := slices.Concat(groups[:len(f.from)]...), slices.Concat(groups[len(f.from):]...)
-		m = f.directedLinks(r.setting, senders, receivers)
+		senders, receivers := slices.Concat(groups[:len(e.from)]...), slices.Concat(groups[len(e.from):]...)
+		m = e.directedLinks(r.setting, senders, receivers)
 	}
 	if len(m) == 0 {
-		return nil, "", errors.New("there is no link between " + joinNames(f.names()))
+		return nil, "", errors.New("there is no link between " + joinNames(e.names()))
 	}
-	return m.Paths(), f.describeLinks(r.setting, groups), nil
+	return m.Paths(), e.describeLinks(r.setting, groups), nil
 }
 
 // linksBetween returns the links between hosts of different groups. For a single group, it returns those within it.
@@ -218,15 +218,15 @@ func linksBetween(groups [][]string) link.Matrix {
 
 // directedLinks returns the paths from the senders to the receivers. If the flags name only one of the two sides, the
 // other consists of all remaining hosts, except as hasAllNodesAlone says.
-func (f linkEnds) directedLinks(s reckon.Setting, senders, receivers []string) link.Matrix {
+func (e linkEnds) directedLinks(s reckon.Setting, senders, receivers []string) link.Matrix {
 	rest := hostsExcept(s, slices.Concat(senders, receivers))
-	if f.hasAllNodesAlone(s) {
+	if e.hasAllNodesAlone(s) {
 		rest = allHosts(s)
 	}
-	if len(f.from) == 0 {
+	if len(e.from) == 0 {
 		senders = rest
 	}
-	if len(f.to) == 0 {
+	if len(e.to) == 0 {
 		receivers = rest
 	}
 	m := link.Matrix{}
@@ -237,7 +237,7 @@ func (f linkEnds) directedLinks(s reckon.Setting, senders, receivers []string) l
 			}
 			path := link.Path{From: a, To: b}
 			m[path] = link.Shape{Cut: true}
-			if f.bothWays {
+			if e.bothWays {
 				m[path.Back()] = link.Shape{Cut: true}
 			}
 		}

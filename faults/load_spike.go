@@ -38,14 +38,14 @@ const (
 // time. It is not SelfHealing, because churn and random must keep their draws.
 type loadSpike struct{ rate float64 }
 
-func (f *loadSpike) rateIn(s reckon.Setting) float64 {
-	return cmp.Or(f.rate, defaultSpikeFactor*s.Rate)
+func (l *loadSpike) rateIn(s reckon.Setting) float64 {
+	return cmp.Or(l.rate, defaultSpikeFactor*s.Rate)
 }
 
 var _ reckon.Validator = (*loadSpike)(nil)
 
-func (f *loadSpike) Validate(s reckon.Setting) error {
-	switch rate := f.rateIn(s); {
+func (l *loadSpike) Validate(s reckon.Setting) error {
+	switch rate := l.rateIn(s); {
 	case s.InFlight > 0:
 		return errors.New("--arrival-process closed: a closed loop has no rate to raise; use uniform or poisson")
 	case s.Rate == 0:
@@ -56,13 +56,13 @@ func (f *loadSpike) Validate(s reckon.Setting) error {
 	return requireNoTarget(s)
 }
 
-func (f *loadSpike) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
+func (l *loadSpike) Strikes(s reckon.Setting, _ *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
-	rates := fmt.Sprintf("the load from %s to %s ops/s", human.Number(s.Rate), human.Number(f.rateIn(s)))
+	rates := fmt.Sprintf("the load from %s to %s ops/s", human.Number(s.Rate), human.Number(l.rateIn(s)))
 	mark := func(ctx context.Context, _ reckon.Cluster) (reckon.Injection, error) {
 		return inject(ctx, "raised "+rates)
 	}
 	return []reckon.Strike{
-		{From: from, To: to, Name: "raise " + rates, Rate: f.rateIn(s), Punctual: true, Inject: mark},
+		{From: from, To: to, Name: "raise " + rates, Rate: l.rateIn(s), Punctual: true, Inject: mark},
 	}
 }

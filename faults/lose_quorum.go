@@ -45,9 +45,9 @@ func (loseQuorum) Targets() reckon.Targets { return reckon.OneNode }
 
 var _ reckon.Validator = (*loseQuorum)(nil)
 
-func (f loseQuorum) Validate(s reckon.Setting) error {
+func (q loseQuorum) Validate(s reckon.Setting) error {
 	errs := []error{
-		s.CheckClusterKind(f), validateTarget(s, f.Targets()), requireNodes(s, 3, 0, "so that a majority can be lost"),
+		s.CheckClusterKind(q), validateTarget(s, q.Targets()), requireNodes(s, 3, 0, "so that a majority can be lost"),
 		checkAdminSupport(s),
 	}
 	if _, to := middleThird(s); replacementTime(to, len(s.Nodes)-2) >= s.Duration {

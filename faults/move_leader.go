@@ -32,11 +32,11 @@ func (leaderTransfer) Targets() reckon.Targets { return reckon.NodeTarget }
 
 var _ reckon.Validator = (*leaderTransfer)(nil)
 
-func (f leaderTransfer) Validate(s reckon.Setting) error {
+func (t leaderTransfer) Validate(s reckon.Setting) error {
 	if s.Target == roleLeader {
 		return errors.New("target leader: that node is already the leader; want follower or a node's name")
 	}
-	if err := validateTarget(s, f.Targets()); err != nil {
+	if err := validateTarget(s, t.Targets()); err != nil {
 		return err
 	}
 	if err := checkLeaderTransfer(s); err != nil {

@@ -42,25 +42,25 @@ func (*nodeFault) Targets() reckon.Targets { return reckon.AnyNodes }
 
 var _ reckon.Validator = (*nodeFault)(nil)
 
-func (h *nodeFault) Validate(s reckon.Setting) error {
-	errs := []error{s.CheckClusterKind(h), validateTarget(s, h.Targets())}
-	if cmp.Or(s.Target, h.role) == roleFollower {
+func (f *nodeFault) Validate(s reckon.Setting) error {
+	errs := []error{s.CheckClusterKind(f), validateTarget(s, f.Targets())}
+	if cmp.Or(s.Target, f.role) == roleFollower {
 		errs = append(errs, requireFollower(s))
 	}
 	return cmp.Or(errs...)
 }
 
-func (h *nodeFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	from, to := h.window(s)
-	tgt := drawTarget(s, h.role, rng)
+func (f *nodeFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	from, to := f.window(s)
+	tgt := drawTarget(s, f.role, rng)
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		nodes, err := tgt.resolveIn(c).targetNodes(ctx)
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		return inject(ctx, h.String()+": "+joinNodes(nodes), nodeFaultActions(nodes, h.NodeFault)...)
+		return inject(ctx, f.String()+": "+joinNodes(nodes), nodeFaultActions(nodes, f.NodeFault)...)
 	}
-	return []reckon.Strike{{From: from, To: to, Name: tgt.describe(h.plan), Inject: apply}}
+	return []reckon.Strike{{From: from, To: to, Name: tgt.describe(f.plan), Inject: apply}}
 }
 
 // instantWindow returns the window of an instantaneous fault: by default one second, at a third of the load.

@@ -49,7 +49,7 @@ var _ reckon.SelfHealing = (*powerCut)(nil)
 
 func (*powerCut) HealsItself() bool { return true }
 
-func (f *powerCut) hasExtremeSize() bool { return f.times.isControl() }
+func (p *powerCut) hasExtremeSize() bool { return p.times.isControl() }
 
 var _ reckon.Targeter = (*powerCut)(nil)
 
@@ -57,51 +57,51 @@ func (*powerCut) Targets() reckon.Targets { return reckon.AnyNodes | reckon.Clie
 
 var _ reckon.Validator = (*powerCut)(nil)
 
-func (f *powerCut) Validate(s reckon.Setting) error {
-	from, to := f.window(s)
-	if minWindow := 2 * f.off * time.Duration(f.times.n); to-from < minWindow {
+func (p *powerCut) Validate(s reckon.Setting) error {
+	from, to := p.window(s)
+	if minWindow := 2 * p.off * time.Duration(p.times.n); to-from < minWindow {
 		return fmt.Errorf("--power-cuts %d: the fault must last at least %v, twice the total time without power, "+
-			"but lasts %v; raise --fault-for", f.times.n, minWindow, to-from)
+			"but lasts %v; raise --fault-for", p.times.n, minWindow, to-from)
 	}
-	if f.off <= 0 {
-		return fmt.Errorf("--power-off %v: must be above 0", f.off)
+	if p.off <= 0 {
+		return fmt.Errorf("--power-off %v: must be above 0", p.off)
 	}
 	if targetsWorker(s) {
 		return nil
 	}
-	if err := validateTarget(s, f.Targets()); err != nil {
+	if err := validateTarget(s, p.Targets()); err != nil {
 		return err
 	}
 	return requireDisk(s, reckon.DiskFS)
 }
 
 // window returns the period in which the power cuts happen.
-func (f *powerCut) window(s reckon.Setting) (from, to time.Duration) {
-	if f.times.given {
+func (p *powerCut) window(s reckon.Setting) (from, to time.Duration) {
+	if p.times.given {
 		return middleThird(s)
 	}
-	return s.Window(s.Duration/3, s.Duration/3+f.off)
+	return s.Window(s.Duration/3, s.Duration/3+p.off)
 }
 
-func (f *powerCut) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	from, to := f.window(s)
-	if f.times.isControl() {
+func (p *powerCut) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
+	from, to := p.window(s)
+	if p.times.isControl() {
 		return controlInjections(from, to)
 	}
-	if !f.times.given {
-		return []reckon.Strike{f.injection(s, drawTarget(s, roleLeader, rng), from, to, false)}
+	if !p.times.given {
+		return []reckon.Strike{p.injection(s, drawTarget(s, roleLeader, rng), from, to, false)}
 	}
-	slot := (to - from) / time.Duration(f.times.n)
-	for i := range f.times.n {
+	slot := (to - from) / time.Duration(p.times.n)
+	for i := range p.times.n {
 		at := from + time.Duration(i)*slot
-		all = append(all, f.injection(s, drawTarget(s, roleLeader, rng), at, at+f.off, i > 0))
+		all = append(all, p.injection(s, drawTarget(s, roleLeader, rng), at, at+p.off, i > 0))
 	}
 	return all
 }
 
 // injection returns one power cut of the target. If awaitRecovery is set, it first waits until the live nodes have
 // recovered from the previous cut.
-func (f *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duration, awaitRecovery bool) reckon.Strike {
+func (p *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duration, awaitRecovery bool) reckon.Strike {
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		r := tgt.resolveIn(c)
 		if awaitRecovery {
@@ -116,7 +116,7 @@ func (f *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duratio
 			return reckon.Injection{}, err
 		}
 		if w, ok := c.(worker.GenerateWatcher); ok && targetsWorker(s) {
-			w.AwaitWriting(ctx, nodes[0].Name(), f.maxWaitForWrites(s))
+			w.AwaitWriting(ctx, nodes[0].Name(), p.maxWaitForWrites(s))
 			if err := ctx.Err(); err != nil {
 				return reckon.Injection{}, err
 			}
@@ -128,9 +128,9 @@ func (f *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duratio
 
 // maxWaitForWrites returns how long one cut may wait for a worker to write, which another fault may prevent. Each wait
 // delays the later cuts, so together they take at most half of the load that is left after the last.
-func (f *powerCut) maxWaitForWrites(s reckon.Setting) time.Duration {
-	_, to := f.window(s)
-	return (s.Duration - to) / time.Duration(2*max(1, f.times.n))
+func (p *powerCut) maxWaitForWrites(s reckon.Setting) time.Duration {
+	_, to := p.window(s)
+	return (s.Duration - to) / time.Duration(2*max(1, p.times.n))
 }
 
 // requireDisk returns an error if the nodes' disks lack the features of the given kind.

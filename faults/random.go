@@ -53,17 +53,17 @@ type random struct {
 }
 
 // bind creates the faults that random draws from: those of churn, and the node faults of simulated clusters.
-func (f *random) bind(fs *pflag.FlagSet) {
-	f.churn.bind(fs)
+func (r *random) bind(fs *pflag.FlagSet) {
+	r.churn.bind(fs)
 	for _, w := range reckon.Faults.All() {
 		if !trait.MayBeDrawn(w.Name) {
 			continue
 		}
 		faultFlags := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 		if h, ok := w.New(faultFlags).(*nodeFault); ok {
-			f.candidates = append(f.candidates, namedFault{w.Name, h})
+			r.candidates = append(r.candidates, namedFault{w.Name, h})
 			if h.Kind == reckon.Twin { // no store survives it
-				f.weights[w.Name] = 0
+				r.weights[w.Name] = 0
 			}
 		}
 	}
@@ -109,30 +109,30 @@ var _ reckon.Describer[reckon.FaultInfo] = (*random)(nil)
 
 // Info restricts the fault to simulated clusters. Overlapping faults may leave no target for the next one, which would
 // make a real run inconclusive.
-func (f *random) Info() reckon.FaultInfo {
-	info := f.churn.Info()
+func (r *random) Info() reckon.FaultInfo {
+	info := r.churn.Info()
 	info.Only = reckon.SimulatedOnly
 	return info
 }
 
 var _ reckon.Validator = (*random)(nil)
 
-func (f *random) Validate(s reckon.Setting) error {
+func (r *random) Validate(s reckon.Setting) error {
 	if minLoad := minRandomLoadTimeouts * s.ElectionTimeout; s.Duration < minLoad {
 		return fmt.Errorf("--duration %v: must be at least %v, which is %d election timeouts",
 			s.Duration, minLoad, minRandomLoadTimeouts)
 	}
-	if from, to := f.window(s); to-from < s.ElectionTimeout && !s.Recorded {
+	if from, to := r.window(s); to-from < s.ElectionTimeout && !s.Recorded {
 		return fmt.Errorf("--fault-at and --fault-for leave %v for faults: want at least %v, one election timeout; "+
 			"the first and the last election timeout of the load do not count", max(0, to-from), s.ElectionTimeout)
 	}
-	if err := s.CheckClusterKind(f); err != nil {
+	if err := s.CheckClusterKind(r); err != nil {
 		return err
 	}
 	if err := requireNoTarget(s); err != nil {
 		return err
 	}
-	return f.checkImpairments(s)
+	return r.checkImpairments(s)
 }
 
 // window returns the period in which faults are injected. It excludes the first and the last election timeout of the
@@ -154,12 +154,12 @@ var _ reckon.Requirer = (*random)(nil)
 // Requires returns nothing: simulated clusters can do all that a fault requires.
 func (*random) Requires() []reckon.Requirement { return nil }
 
-func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
-	if f.count.isControl() {
-		return controlInjections(f.window(s))
+func (r *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike) {
+	if r.count.isControl() {
+		return controlInjections(r.window(s))
 	}
-	count := cmp.Or(f.count.n, defaultRandomCount)
-	from, to := f.window(s)
+	count := cmp.Or(r.count.n, defaultRandomCount)
+	from, to := r.window(s)
 	if to-from < s.ElectionTimeout { // a recorded run, for which the window did not matter
 		from, to = s.ElectionTimeout, s.Duration-s.ElectionTimeout
 	}
@@ -170,7 +170,7 @@ func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 		at := from + time.Duration(rng.Float64()*float64(to-from-length)).Truncate(time.Millisecond)
 		faultSetting := s
 		faultSetting.FaultAt, faultSetting.FaultFor = &at, &length
-		drawn, ok := f.drawFault(faultSetting, rng)
+		drawn, ok := r.drawFault(faultSetting, rng)
 		if !ok {
 			return nil
 		}
@@ -185,10 +185,10 @@ func (f *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 }
 
 // drawFault draws an eligible fault by weight. It returns false if there is none.
-func (f *random) drawFault(s reckon.Setting, rng *rand.Rand) (namedFault, bool) {
+func (r *random) drawFault(s reckon.Setting, rng *rand.Rand) (namedFault, bool) {
 	var weighted []namedFault
-	for _, e := range f.eligibleFaults(s) {
-		weight, given := f.weights[e.name]
+	for _, e := range r.eligibleFaults(s) {
+		weight, given := r.weights[e.name]
 		if !given {
 			weight = 1
 		}

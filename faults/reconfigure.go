@@ -55,21 +55,21 @@ func (*reconfigure) HealsItself() bool { return false } // unlike rolling, the n
 
 var _ reckon.Describer[reckon.FaultInfo] = (*reconfigure)(nil)
 
-func (f *reconfigure) Info() reckon.FaultInfo {
-	return reckon.FaultInfo{Only: reckon.RealOnly, NewSettings: []flags.Assignments{f.settings.Assignments}}
+func (r *reconfigure) Info() reckon.FaultInfo {
+	return reckon.FaultInfo{Only: reckon.RealOnly, NewSettings: []flags.Assignments{r.settings.Assignments}}
 }
 
 var _ reckon.Validator = (*reconfigure)(nil)
 
-func (f *reconfigure) Validate(s reckon.Setting) error {
-	err := s.CheckClusterKind(f)
+func (r *reconfigure) Validate(s reckon.Setting) error {
+	err := s.CheckClusterKind(r)
 	if err == nil {
 		err = checkAdminSupport(s)
 	}
 	if err == nil {
-		err = f.rolling.Validate(s)
+		err = r.rolling.Validate(s)
 	}
-	if err == nil && len(f.settings.Assignments) == 0 {
+	if err == nil && len(r.settings.Assignments) == 0 {
 		return errors.New("no setting is given; add one such as --to-setting " + exampleSetting)
 	}
 	return err
@@ -81,10 +81,10 @@ func (*reconfigure) Trial() reckon.Trial {
 	return reckon.Trial{Flags: map[string][]string{"to-setting": {exampleSetting}, "duration": {"12s"}}}
 }
 
-func (f *reconfigure) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	all := f.rolling.Strikes(s, rng)
+func (r *reconfigure) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	all := r.rolling.Strikes(s, rng)
 	for i := range all {
-		all[i].Name += ", and start it again with " + f.settings.String()
+		all[i].Name += ", and start it again with " + r.settings.String()
 	}
 	return all
 }

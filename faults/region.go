@@ -57,27 +57,27 @@ type region struct {
 	signal reckon.State
 }
 
-func (f *region) bind(fs *pflag.FlagSet) {
-	fs.StringVar(&f.name, "fault-region", "", "the region that is lost or cut off (default: the leader's)")
+func (reg *region) bind(fs *pflag.FlagSet) {
+	fs.StringVar(&reg.name, "fault-region", "", "the region that is lost or cut off (default: the leader's)")
 }
 
 var _ reckon.Validator = (*region)(nil)
 
-func (f *region) Validate(s reckon.Setting) error {
+func (reg *region) Validate(s reckon.Setting) error {
 	if s.Regions == nil {
 		return errors.New("there are no regions; want a topology that has some, such as wan")
 	}
 	known := map[string]bool{}
 	for host, region := range s.Regions {
-		if slices.Contains(s.Nodes, host) || (f.cuts && slices.Contains(s.Clients, host)) {
+		if slices.Contains(s.Nodes, host) || (reg.cuts && slices.Contains(s.Clients, host)) {
 			known[region] = true
 		}
 	}
-	if f.name != "" && !known[flags.ResolveRegion(s.Regions, f.name)] {
-		return flags.Suggest("--fault-region", f.name, slices.Sorted(maps.Keys(known)))
+	if reg.name != "" && !known[flags.ResolveRegion(s.Regions, reg.name)] {
+		return flags.Suggest("--fault-region", reg.name, slices.Sorted(maps.Keys(known)))
 	}
-	errs := []error{refuseTarget(s, "choose a region with --fault-region"), rejectLinkDown(f.mode)}
-	if f.cuts && len(known) == 1 {
+	errs := []error{refuseTarget(s, "choose a region with --fault-region"), rejectLinkDown(reg.mode)}
+	if reg.cuts && len(known) == 1 {
 		errs = append(errs, errors.New("every node is in one region, so there is nothing to cut it from"))
 	}
 	return cmp.Or(errs...)
@@ -85,27 +85,27 @@ func (f *region) Validate(s reckon.Setting) error {
 
 var _ reckon.Requirer = (*region)(nil)
 
-func (f *region) Requires() []reckon.Requirement { return cutRequirements(f.mode) }
+func (reg *region) Requires() []reckon.Requirement { return cutRequirements(reg.mode) }
 
 var _ reckon.Trialer = (*region)(nil)
 
 // Trial returns test settings in which each node has its own region.
-func (f *region) Trial() reckon.Trial { return reckon.Trial{Topology: "wan"} }
+func (reg *region) Trial() reckon.Trial { return reckon.Trial{Topology: "wan"} }
 
-func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (reg *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
 	tgt := drawTarget(s, roleLeader, rng)
 	where := "the leader's region"
-	if f.name != "" {
-		where = f.name
+	if reg.name != "" {
+		where = reg.name
 	}
-	verb, pastTense := stateVerbs(f.signal)
+	verb, pastTense := stateVerbs(reg.signal)
 	plan := verb + " every node in " + where
-	if f.cuts {
+	if reg.cuts {
 		plan = "cut " + where + " from all others"
 	}
 	apply := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
-		name := flags.ResolveRegion(s.Regions, f.name)
+		name := flags.ResolveRegion(s.Regions, reg.name)
 		if name == "" {
 			leader, err := c.Leader(ctx)
 			if err != nil {
@@ -114,14 +114,14 @@ func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			name = s.Regions[leader.Name()]
 		}
 		r := tgt.resolveIn(c)
-		if f.cuts {
+		if reg.cuts {
 			groups, err := r.hostsOfNames(ctx, []string{name, allOthers})
 			if err != nil {
 				return reckon.Injection{}, err
 			}
 			inside, outside := groups[0], groups[1]
 			detail := fmt.Sprintf("cut %s (%s) from all others", name, joinNames(inside))
-			injection, err := inject(ctx, detail, cut(c, link.Cut(inside, outside).Paths(), f.mode))
+			injection, err := inject(ctx, detail, cut(c, link.Cut(inside, outside).Paths(), reg.mode))
 			injection.Region = name
 			return injection, err
 		}
@@ -130,7 +130,7 @@ func (f *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			return reckon.Injection{}, fmt.Errorf("every node in %s is dead already", name)
 		}
 		return inject(ctx, fmt.Sprintf("%s all of %s (%s)", pastTense, name, joinNodes(victims)),
-			holdAll(c, victims, f.signal)...)
+			holdAll(c, victims, reg.signal)...)
 	}
 	return []reckon.Strike{{From: from, To: to, Name: plan, Inject: apply}}
 }

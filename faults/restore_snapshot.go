@@ -54,26 +54,26 @@ func (*restoreSnapshot) Info() reckon.FaultInfo {
 
 var _ reckon.Validator = (*restoreSnapshot)(nil)
 
-func (f *restoreSnapshot) Validate(s reckon.Setting) error {
-	errs := []error{s.CheckClusterKind(f), requireNoTarget(s), checkAdminSupport(s)}
+func (r *restoreSnapshot) Validate(s reckon.Setting) error {
+	errs := []error{s.CheckClusterKind(r), requireNoTarget(s), checkAdminSupport(s)}
 	if from, _ := middleThird(s); from < minTimeToSnapshot {
 		errs = append(errs,
 			fmt.Errorf("--fault-at %v: must be at least %v, to leave time for saving a snapshot",
 				from, minTimeToSnapshot))
 	}
 	switch {
-	case f.bump < 0 || f.bump > maxBump:
-		errs = append(errs, fmt.Errorf("--bump-revision %d: must be from 0 to %d", f.bump, int64(maxBump)))
-	case f.bump > 0 && !f.compacted:
-		errs = append(errs, fmt.Errorf("--bump-revision %d: etcdutl requires --mark-compacted with it", f.bump))
-	case f.bump == 0 && f.compacted:
+	case r.bump < 0 || r.bump > maxBump:
+		errs = append(errs, fmt.Errorf("--bump-revision %d: must be from 0 to %d", r.bump, int64(maxBump)))
+	case r.bump > 0 && !r.compacted:
+		errs = append(errs, fmt.Errorf("--bump-revision %d: etcdutl requires --mark-compacted with it", r.bump))
+	case r.bump == 0 && r.compacted:
 		errs = append(errs, errors.New("--mark-compacted: etcdutl requires a revision bump with it; "+
 			"add --bump-revision 1000000"))
 	}
 	return cmp.Or(errs...)
 }
 
-func (f *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (r *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
 	tgt := drawTarget(s, roleRandom, rng)
 	save := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
@@ -86,7 +86,7 @@ func (f *restoreSnapshot) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Str
 	restore := func(ctx context.Context, c reckon.Cluster) (reckon.Injection, error) {
 		acts := holdAll(c, c.Nodes(), reckon.Dead)
 		for _, n := range c.Nodes() {
-			acts = append(acts, adminActions(c, n, admin.RestoreBumped(f.bump))...)
+			acts = append(acts, adminActions(c, n, admin.RestoreBumped(r.bump))...)
 		}
 		return inject(ctx, "lost "+joinNodes(c.Nodes())+" with their disks", acts...)
 	}

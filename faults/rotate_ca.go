@@ -49,8 +49,8 @@ func (*rotateCA) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.
 
 var _ reckon.Validator = (*rotateCA)(nil)
 
-func (f *rotateCA) Validate(s reckon.Setting) error {
-	errs := []error{s.CheckClusterKind(f), requireNoTarget(s)}
+func (a *rotateCA) Validate(s reckon.Setting) error {
+	errs := []error{s.CheckClusterKind(a), requireNoTarget(s)}
 	if !s.Certified.Members || !s.Certified.Clients {
 		errs = append(errs, errors.New("it needs TLS for both peers and clients; use --tls all"))
 	}
@@ -66,29 +66,29 @@ func (*rotateCA) Trial() reckon.Trial {
 	}
 }
 
-func (f *rotateCA) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (a *rotateCA) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	from, to := middleThird(s)
 	n := time.Duration(len(s.Nodes))
-	if f.how == atOnce {
+	if a.how == atOnce {
 		slot := (to - from) / (n + 1)
 		renew := renewCertificates(s, from, slot, rng)
-		return append([]reckon.Strike{renew}, f.rollingRestart(s, from+slot, n*slot, admin.TrustSecond)...)
+		return append([]reckon.Strike{renew}, a.rollingRestart(s, from+slot, n*slot, admin.TrustSecond)...)
 	}
 	slot := (to - from) / (2*n + 1)
-	all := append(f.rollingRestart(s, from, n*slot, admin.TrustBoth), renewCertificates(s, from+n*slot, slot, rng))
-	return append(all, f.rollingRestart(s, from+(n+1)*slot, n*slot, admin.TrustSecond)...)
+	all := append(a.rollingRestart(s, from, n*slot, admin.TrustBoth), renewCertificates(s, from+n*slot, slot, rng))
+	return append(all, a.rollingRestart(s, from+(n+1)*slot, n*slot, admin.TrustSecond)...)
 }
 
 // rollingRestart returns injections that restart each node with the step applied. A rotation at once does not wait
 // for the other nodes.
-func (f *rotateCA) rollingRestart(s reckon.Setting, from, length time.Duration, step admin.Step) []reckon.Strike {
+func (a *rotateCA) rollingRestart(s reckon.Setting, from, length time.Duration, step admin.Step) []reckon.Strike {
 	rounds := 2
-	if f.how == atOnce {
+	if a.how == atOnce {
 		rounds = 1
 	}
 	grace := shortenedGrace(s, rounds*len(s.Nodes))
 	s.FaultAt, s.FaultFor = &from, &length
-	r := rolling{signal: reckon.Terminated, order: byName, steps: []admin.Step{step}, noWait: f.how == atOnce}
+	r := rolling{signal: reckon.Terminated, order: byName, steps: []admin.Step{step}, noWait: a.how == atOnce}
 	return r.restarts(s, grace)
 }
 

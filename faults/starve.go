@@ -48,9 +48,9 @@ func (*starve) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon.Re
 
 var _ reckon.Requirer = (*starve)(nil)
 
-func (f *starve) Requires() []reckon.Requirement {
+func (s *starve) Requires() []reckon.Requirement {
 	all := []reckon.Requirement{{Name: reckon.ControlGroups, By: "fault " + starveName}}
-	if f.IO > 0 {
+	if s.IO > 0 {
 		all = append(all, diskRequirements("starve with --starve-io", reckon.DiskFS)...)
 	}
 	return all
@@ -65,25 +65,25 @@ func (*starve) Targets() reckon.Targets { return reckon.AnyNodes }
 
 var _ reckon.Validator = (*starve)(nil)
 
-func (f *starve) Validate(s reckon.Setting) error {
-	errs := []error{s.CheckClusterKind(f), validateTarget(s, f.Targets())}
+func (s *starve) Validate(setting reckon.Setting) error {
+	errs := []error{setting.CheckClusterKind(s), validateTarget(setting, s.Targets())}
 	switch {
-	case f.Limits == reckon.Limits{}:
+	case s.Limits == reckon.Limits{}:
 		errs = append(errs, errors.New("no limit is set; set --starve-cpu, --starve-memory or --starve-io above 0"))
-	case f.CPU > 0 && f.CPU < 0.01:
+	case s.CPU > 0 && s.CPU < 0.01:
 		errs = append(errs, errors.New("--starve-cpu: want at least 1, the least that the kernel allows, or 0"))
-	case f.Memory > 0 && f.Memory < minMemoryBytes:
+	case s.Memory > 0 && s.Memory < minMemoryBytes:
 		errs = append(errs, errors.New("--starve-memory: want at least "+flags.Size(minMemoryBytes)))
-	case f.IO > 0:
-		errs = append(errs, requireDisk(s, reckon.DiskFS))
+	case s.IO > 0:
+		errs = append(errs, requireDisk(setting, reckon.DiskFS))
 	}
 	return cmp.Or(errs...)
 }
 
-func (f *starve) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+func (s *starve) Strikes(setting reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	h := nodeFault{
-		NodeFault: reckon.NodeFault{Kind: reckon.Starved, Only: f.Limits}, role: roleLeader, plan: "starve WHO",
+		NodeFault: reckon.NodeFault{Kind: reckon.Starved, Only: s.Limits}, role: roleLeader, plan: "starve WHO",
 		window: middleThird,
 	}
-	return h.Strikes(s, rng)
+	return h.Strikes(setting, rng)
 }

@@ -128,12 +128,12 @@ func TestTimelineNumbersAndCountsItsEntries(t *testing.T) {
 // twoPasses is a worker that rewrites its file before each time that it is at rest.
 type twoPasses struct{ fakeWorker }
 
-func (w *twoPasses) AtRest(ctx context.Context, do func(string) (string, error)) error {
-	w.notes = append(w.notes, "pass")
-	if err := os.WriteFile(filepath.Join(w.tree, "file"), fmt.Append(nil, len(w.notes)), 0o666); err != nil {
+func (p *twoPasses) AtRest(ctx context.Context, do func(string) (string, error)) error {
+	p.notes = append(p.notes, "pass")
+	if err := os.WriteFile(filepath.Join(p.tree, "file"), fmt.Append(nil, len(p.notes)), 0o666); err != nil {
 		return err
 	}
-	return w.fakeWorker.AtRest(ctx, do)
+	return p.fakeWorker.AtRest(ctx, do)
 }
 
 func TestOnlyALostWriteWaitsForTwoPasses(t *testing.T) {

@@ -44,8 +44,8 @@ func (tornWrite) Targets() reckon.Targets { return reckon.AnyNodes }
 
 var _ reckon.Validator = (*tornWrite)(nil)
 
-func (f tornWrite) Validate(s reckon.Setting) error {
-	if err := validateTarget(s, f.Targets()); err != nil {
+func (w tornWrite) Validate(s reckon.Setting) error {
+	if err := validateTarget(s, w.Targets()); err != nil {
 		return err
 	}
 	return requireDisk(s, reckon.DiskBlock)

@@ -34,30 +34,30 @@ func newRotation(nodes []string, order string) *rotation {
 }
 
 // describeTurn describes the node of the i-th turn, for the plan.
-func (t *rotation) describeTurn(i int) string {
-	if t.order == followersFirst {
+func (r *rotation) describeTurn(i int) string {
+	if r.order == followersFirst {
 		return "a follower that has not had its turn, if there is one"
 	}
-	return t.all[i]
+	return r.all[i]
 }
 
 // nodeInjector injects a fault into the named node.
 type nodeInjector func(ctx context.Context, c reckon.Cluster, name string) (reckon.Injection, error)
 
 // injectTurn injects the fault into the node of the i-th turn.
-func (t *rotation) injectTurn(
+func (r *rotation) injectTurn(
 	ctx context.Context, c reckon.Cluster, i int, injectInto nodeInjector,
 ) (reckon.Injection, error) {
-	next := t.all[i]
-	if t.order == followersFirst {
+	next := r.all[i]
+	if r.order == followersFirst {
 		var err error
-		if next, err = nextFollower(ctx, c, t.left); err != nil {
+		if next, err = nextFollower(ctx, c, r.left); err != nil {
 			return reckon.Injection{}, err
 		}
 	}
 	in, err := injectInto(ctx, c, next)
 	if err == nil {
-		t.left = slices.DeleteFunc(slices.Clone(t.left), func(n string) bool { return n == next })
+		r.left = slices.DeleteFunc(slices.Clone(r.left), func(n string) bool { return n == next })
 	}
 	return in, err
 }

@@ -32,11 +32,11 @@ func (*unreadLog) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reckon
 var _ reckon.Validator = (*unreadLog)(nil)
 
 // Validate overrides nodeFault.Validate, which accepts only simulated clusters.
-func (f *unreadLog) Validate(s reckon.Setting) error {
-	if err := s.CheckClusterKind(f); err != nil {
+func (l *unreadLog) Validate(s reckon.Setting) error {
+	if err := s.CheckClusterKind(l); err != nil {
 		return err
 	}
-	return validateTarget(s, f.Targets())
+	return validateTarget(s, l.Targets())
 }
 
 var _ reckon.Trialer = (*unreadLog)(nil)

@@ -55,26 +55,26 @@ func (*upgrade) HealsItself() bool { return false } // unlike rolling, the membe
 
 var _ reckon.Describer[reckon.FaultInfo] = (*upgrade)(nil)
 
-func (f *upgrade) Info() reckon.FaultInfo {
-	return reckon.FaultInfo{Only: reckon.RealOnly, Upgrade: &reckon.Upgrade{To: f.to, Lowers: f.down}}
+func (u *upgrade) Info() reckon.FaultInfo {
+	return reckon.FaultInfo{Only: reckon.RealOnly, Upgrade: &reckon.Upgrade{To: u.to, Lowers: u.down}}
 }
 
 var _ reckon.Validator = (*upgrade)(nil)
 
-func (f *upgrade) Validate(s reckon.Setting) error {
-	errs := []error{s.CheckClusterKind(f)}
+func (u *upgrade) Validate(s reckon.Setting) error {
+	errs := []error{s.CheckClusterKind(u)}
 	if !s.Administered {
 		errs = append(errs, errors.New("this system cannot be upgraded or downgraded; use etcd"))
 	}
-	return cmp.Or(append(errs, f.rolling.Validate(s))...)
+	return cmp.Or(append(errs, u.rolling.Validate(s))...)
 }
 
 var _ reckon.Trialer = (*upgrade)(nil)
 
 // Trial returns the test settings. An upgrade goes to reckon's own binary, which contains etcd. A downgrade goes to the
 // previous minor version, and leaves etcd time to prepare for it.
-func (f *upgrade) Trial() reckon.Trial {
-	if f.down {
+func (u *upgrade) Trial() reckon.Trial {
+	if u.down {
 		return reckon.Trial{
 			Flags: map[string][]string{
 				"to-version": {"v3.6.16"}, "duration": {"30s"}, "fault-at": {"16s"}, "fault-for": {"9s"},
@@ -88,12 +88,12 @@ func (f *upgrade) Trial() reckon.Trial {
 // whether it must convert its data.
 const downgradeLeadTime = 12 * time.Second
 
-func (f *upgrade) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
-	all := f.rolling.Strikes(s, rng)
+func (u *upgrade) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
+	all := u.rolling.Strikes(s, rng)
 	for i := range all {
-		all[i].Name += ", and start it again as " + f.targetVersion()
+		all[i].Name += ", and start it again as " + u.targetVersion()
 	}
-	if !f.down {
+	if !u.down {
 		return all
 	}
 	from := all[0].From

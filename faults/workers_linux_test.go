@@ -26,9 +26,9 @@ type withWorkers struct {
 
 var _ worker.Cluster = (*withWorkers)(nil)
 
-func (c withWorkers) Instance(host string) reckon.Node { return node{c.cluster, host} }
+func (w withWorkers) Instance(host string) reckon.Node { return node{w.cluster, host} }
 
-func (c withWorkers) Workers() []worker.Worker { return c.workers }
+func (w withWorkers) Workers() []worker.Worker { return w.workers }
 
 // fakeWorker is one that takes notes, whose tree is always at rest.
 type fakeWorker struct {

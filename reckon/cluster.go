@@ -63,16 +63,16 @@ type NodeFault struct {
 	Only Limits        // the resource limits, for Starved
 }
 
-func (h NodeFault) String() string {
+func (f NodeFault) String() string {
 	switch {
-	case h.Kind == FaultyDisk:
-		return h.Disk.String()
-	case h.Kind == Starved:
-		return h.Only.String()
-	case h.By == 0:
-		return string(h.Kind)
+	case f.Kind == FaultyDisk:
+		return f.Disk.String()
+	case f.Kind == Starved:
+		return f.Only.String()
+	case f.By == 0:
+		return string(f.Kind)
 	}
-	return fmt.Sprintf("%s %v", h.Kind, h.By)
+	return fmt.Sprintf("%s %v", f.Kind, f.By)
 }
 
 // NodeFaultKind is a kind of node fault.

@@ -48,26 +48,26 @@ var needs = map[DiskFaultKind]DiskKind{
 }
 
 // Needs returns the simplest kind of disk that supports the fault.
-func (t DiskFault) Needs() DiskKind { return needs[t.Kind] }
+func (f DiskFault) Needs() DiskKind { return needs[f.Kind] }
 
 // AtRest reports whether the fault damages stored data, which is noticed only when the data is read again.
-func (t DiskFault) AtRest() bool { return t.Kind == DiskBadSector || t.Kind == DiskRot }
+func (f DiskFault) AtRest() bool { return f.Kind == DiskBadSector || f.Kind == DiskRot }
 
-func (t DiskFault) String() string {
-	switch t.Kind {
+func (f DiskFault) String() string {
+	switch f.Kind {
 	case DiskSlow:
-		if t.Times != "" {
-			return string(t.Kind) + " with measured fsync times"
+		if f.Times != "" {
+			return string(f.Kind) + " with measured fsync times"
 		}
-		s := fmt.Sprintf("%s %v", t.Kind, t.Delay)
-		if t.Spread > 0 {
-			s += fmt.Sprintf(" and %v on average", t.Spread)
+		s := fmt.Sprintf("%s %v", f.Kind, f.Delay)
+		if f.Spread > 0 {
+			s += fmt.Sprintf(" and %v on average", f.Spread)
 		}
 		return s
 	case DiskFailing:
-		return fmt.Sprintf("%s: %.4g%% of %s", t.Kind, 100*t.Share, t.On)
+		return fmt.Sprintf("%s: %.4g%% of %s", f.Kind, 100*f.Share, f.On)
 	}
-	return string(t.Kind)
+	return string(f.Kind)
 }
 
 // IsDiskFault reports whether text begins with the name of a disk fault, as the result of DiskFault.String does.

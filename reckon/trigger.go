@@ -98,47 +98,47 @@ func parseLog(pattern string) (c Trigger, err error) {
 }
 
 // None reports whether there is no condition.
-func (c Trigger) None() bool { return c.Kind == "" }
+func (t Trigger) None() bool { return t.Kind == "" }
 
 // String returns what Parse reads.
-func (c Trigger) String() string {
-	switch c.Kind {
+func (t Trigger) String() string {
+	switch t.Kind {
 	case "", TriggerLeaderChange, TriggerAppJudged:
-		return string(c.Kind)
+		return string(t.Kind)
 	case TriggerLog:
-		return fmt.Sprintf(`log ~ "%s"`, c.Pattern)
+		return fmt.Sprintf(`log ~ "%s"`, t.Pattern)
 	case TriggerUprobe:
-		return "uprobe " + c.Name
+		return "uprobe " + t.Name
 	}
-	number := strconv.FormatFloat(c.Than, 'f', -1, 64)
-	if c.Kind == TriggerMetric {
-		return fmt.Sprintf("metric %s %s %s", c.Name, c.Compare, number)
+	number := strconv.FormatFloat(t.Than, 'f', -1, 64)
+	if t.Kind == TriggerMetric {
+		return fmt.Sprintf("metric %s %s %s", t.Name, t.Compare, number)
 	}
-	return fmt.Sprintf("%s %s %s", c.Kind, c.Compare, number)
+	return fmt.Sprintf("%s %s %s", t.Kind, t.Compare, number)
 }
 
 // Type and Set make a Condition a flag's value.
-func (c *Trigger) Type() string { return "CONDITION" }
+func (t *Trigger) Type() string { return "CONDITION" }
 
 // Set reads the flag's value.
-func (c *Trigger) Set(text string) (err error) {
-	*c, err = ParseTrigger(text)
+func (t *Trigger) Set(text string) (err error) {
+	*t, err = ParseTrigger(text)
 	return err
 }
 
 // holds compares the number with that of the condition.
-func (c Trigger) holds(x float64) bool {
-	switch c.Compare {
+func (t Trigger) holds(x float64) bool {
+	switch t.Compare {
 	case ">":
-		return x > c.Than
+		return x > t.Than
 	case ">=":
-		return x >= c.Than
+		return x >= t.Than
 	case "<":
-		return x < c.Than
+		return x < t.Than
 	case "<=":
-		return x <= c.Than
+		return x <= t.Than
 	}
-	return x == c.Than
+	return x == t.Than
 }
 
 // A TriggerMember is one observation of a member.

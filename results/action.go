@@ -30,11 +30,11 @@ const (
 
 // Undone returns the verb for the end of the injection, such as "restarted". It returns "healed" for a partition, for
 // an unknown action, and if the end is more than a restart.
-func (d *Action) Undone() string {
+func (a *Action) Undone() string {
 	switch {
-	case d == nil || d.Kind == Partitioned || d.More:
+	case a == nil || a.Kind == Partitioned || a.More:
 		return "healed"
-	case d.Kind == Paused:
+	case a.Kind == Paused:
 		return "resumed"
 	}
 	return "restarted"

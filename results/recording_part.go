@@ -85,38 +85,38 @@ type partReader struct {
 	err         error
 }
 
-func (s *partReader) Read(to []byte) (n int, err error) {
+func (r *partReader) Read(to []byte) (n int, err error) {
 	for n < len(to) {
-		if len(s.rest) == 0 {
-			if s.err != nil {
+		if len(r.rest) == 0 {
+			if r.err != nil {
 				break
 			}
-			s.next()
+			r.next()
 		}
-		m := copy(to[n:], s.rest)
-		n, s.rest = n+m, s.rest[m:]
+		m := copy(to[n:], r.rest)
+		n, r.rest = n+m, r.rest[m:]
 	}
 	if n == 0 && len(to) > 0 {
-		return 0, s.err
+		return 0, r.err
 	}
 	return n, nil
 }
 
 // next reads lines up to one that is kept.
-func (s *partReader) next() {
-	for s.err == nil {
+func (r *partReader) next() {
+	for r.err == nil {
 		var line []byte
-		if line, s.err = s.in.ReadSlice('\n'); s.err == bufio.ErrBufferFull {
+		if line, r.err = r.in.ReadSlice('\n'); r.err == bufio.ErrBufferFull {
 			var more []byte
 			line = slices.Clone(line)
-			more, s.err = s.in.ReadBytes('\n')
+			more, r.err = r.in.ReadBytes('\n')
 			line = append(line, more...)
 		}
-		if s.err == nil {
-			s.lines++
+		if r.err == nil {
+			r.lines++
 		}
-		if key, one := keyOf(line); !one || crc32.ChecksumIEEE(key)%s.parts == s.part {
-			s.rest = line
+		if key, one := keyOf(line); !one || crc32.ChecksumIEEE(key)%r.parts == r.part {
+			r.rest = line
 			return
 		}
 	}

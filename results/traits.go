@@ -7,11 +7,11 @@ import (
 
 // Has reports whether its fault has any of the traits. Without that fault in this program, only the traits that
 // showing a run needs are known.
-func (k Injection) Has(t reckon.Trait) bool {
-	return trait.Has(k.Fault, t) || (len(k.Traits) > 0 && trait.FromRecord(k.Traits)&t != 0)
+func (i Injection) Has(t reckon.Trait) bool {
+	return trait.Has(i.Fault, t) || (len(i.Traits) > 0 && trait.FromRecord(i.Traits)&t != 0)
 }
 
 // IsSpike reports whether it raised the load. Throughput.Offered is then the mean of different rates.
-func (k Injection) IsSpike() bool {
-	return k.Has(reckon.RaisesLoad) && k.InEffect != nil && !k.Marked
+func (i Injection) IsSpike() bool {
+	return i.Has(reckon.RaisesLoad) && i.InEffect != nil && !i.Marked
 }

@@ -173,21 +173,21 @@ func readPairs(t *input.Table) (m regions, err error) {
 }
 
 // addPairs reads the rows, which have these cells, and builds the matrix from them.
-func (m *regions) addPairs(columns pairColumns, rows []input.Row, cells [][]string) error {
+func (r *regions) addPairs(columns pairColumns, rows []input.Row, cells [][]string) error {
 	indexByName, times := map[string]int{}, map[[2]int]float64{}
-	m.overrides = map[[2]string]link.Overrides{}
+	r.overrides = map[[2]string]link.Overrides{}
 	for n, row := range rows {
-		p, err := m.readPair(columns, cells[n])
+		p, err := r.readPair(columns, cells[n])
 		if err != nil {
 			return fmt.Errorf("line %d: %w", row.Line, err)
 		}
 		if math.IsNaN(p.millis) && p.overrides == (link.Overrides{}) {
 			continue
 		}
-		if before, twice := m.overrides[p.key()]; twice && before != p.overrides {
+		if before, twice := r.overrides[p.key()]; twice && before != p.overrides {
 			return fmt.Errorf("line %d: a second row from %s to %s: want one", row.Line, p.from, p.to)
 		}
-		m.pairs, m.overrides[p.key()] = append(m.pairs, p), p.overrides
+		r.pairs, r.overrides[p.key()] = append(r.pairs, p), p.overrides
 		if math.IsNaN(p.millis) {
 			continue
 		}
@@ -195,10 +195,10 @@ func (m *regions) addPairs(columns pairColumns, rows []input.Row, cells [][]stri
 		for i, name := range []string{p.from, p.to} {
 			known := false
 			if ends[i], known = indexByName[flags.FoldRegion(name)]; !known {
-				ends[i] = m.addRegion(name, indexByName)
+				ends[i] = r.addRegion(name, indexByName)
 			}
 		}
-		if len(m.names) > maxRegions {
+		if len(r.names) > maxRegions {
 			return fmt.Errorf("line %d: more than %d regions", row.Line, maxRegions)
 		}
 		if before, twice := times[ends]; twice && before != p.millis {
@@ -206,12 +206,12 @@ func (m *regions) addPairs(columns pairColumns, rows []input.Row, cells [][]stri
 		}
 		times[ends] = p.millis
 	}
-	m.fill(times)
+	r.fill(times)
 	return nil
 }
 
 // readPair reads the cells of one row.
-func (m *regions) readPair(c pairColumns, cells []string) (p pair, err error) {
+func (r *regions) readPair(c pairColumns, cells []string) (p pair, err error) {
 	isMisshapen := len(cells) > c.width || len(cells) <= max(c.from, c.to)
 	if isMisshapen || flags.CleanRegion(cells[c.from]) == "" || flags.CleanRegion(cells[c.to]) == "" {
 		return p, errors.New("this is a list of pairs: want two regions and one time a line")
@@ -225,46 +225,46 @@ func (m *regions) readPair(c pairColumns, cells []string) (p pair, err error) {
 		return p, nil
 	}
 	unit := link.ParseColumn(c.timeHeading).Unit
-	if p.millis, err = parseMillis(m.withUnit(cell, unit)); err != nil {
+	if p.millis, err = parseMillis(r.withUnit(cell, unit)); err != nil {
 		return p, fmt.Errorf("%q in a list of pairs: %w", cell, err)
 	}
 	return p, nil
 }
 
 // fill builds the matrix from the latencies of the pairs of regions.
-func (m *regions) fill(times map[[2]int]float64) {
-	m.millis = make([][]float64, len(m.names))
-	for i := range m.millis {
-		m.millis[i] = slices.Repeat([]float64{math.NaN()}, len(m.names))
+func (r *regions) fill(times map[[2]int]float64) {
+	r.millis = make([][]float64, len(r.names))
+	for i := range r.millis {
+		r.millis[i] = slices.Repeat([]float64{math.NaN()}, len(r.names))
 	}
 	for pair, ms := range times {
 		from, to := pair[0], pair[1]
-		m.millis[from][to] = ms
-		if _, listed := times[[2]int{to, from}]; !listed && m.kind != oneWay {
-			m.millis[to][from] = ms
+		r.millis[from][to] = ms
+		if _, listed := times[[2]int{to, from}]; !listed && r.kind != oneWay {
+			r.millis[to][from] = ms
 		}
 	}
 }
 
 // overridesOf returns the jitter, loss and rate that the list gives to the direction from one region to another.
-func (m regions) overridesOf(from, to int) link.Overrides {
-	if m.pairs == nil {
+func (r regions) overridesOf(from, to int) link.Overrides {
+	if r.pairs == nil {
 		return link.Overrides{}
 	}
-	if o, listed := m.overrides[pair{from: m.names[from], to: m.names[to]}.key()]; listed {
+	if o, listed := r.overrides[pair{from: r.names[from], to: r.names[to]}.key()]; listed {
 		return o
 	}
-	return m.overrides[pair{from: m.names[to], to: m.names[from]}.key()]
+	return r.overrides[pair{from: r.names[to], to: r.names[from]}.key()]
 }
 
 // checkUntimedPairs returns an error for a row whose impairments can reach no link, because no row has a time for one
 // of its regions.
-func (m regions) checkUntimedPairs() error {
+func (r regions) checkUntimedPairs() error {
 	timed := map[string]bool{}
-	for _, name := range m.names {
+	for _, name := range r.names {
 		timed[flags.FoldRegion(name)] = true
 	}
-	for _, p := range m.pairs {
+	for _, p := range r.pairs {
 		for _, name := range []string{p.from, p.to} {
 			if !timed[flags.FoldRegion(name)] {
 				return fmt.Errorf("--wan-matrix: the row from %s to %s applies to no link, because no row has a time "+
@@ -276,17 +276,17 @@ func (m regions) checkUntimedPairs() error {
 }
 
 // listedParts returns the impairments that some row has.
-func (m regions) listedParts() []string {
+func (r regions) listedParts() []string {
 	return slices.DeleteFunc(slices.Clone(impairmentParts), func(part string) bool {
-		return !slices.ContainsFunc(m.pairs, func(p pair) bool { return p.overrides.Value(part) != "" })
+		return !slices.ContainsFunc(r.pairs, func(p pair) bool { return p.overrides.Value(part) != "" })
 	})
 }
 
 // pairsText returns the list on one line, as matrixValue.Set accepts it.
-func (m regions) pairsText() string {
-	parts := m.listedParts()
-	rows := []string{strings.Join(append([]string{"from", "to", cmp.Or(m.kind, roundTrips)}, parts...), ",")}
-	for _, p := range m.pairs {
+func (r regions) pairsText() string {
+	parts := r.listedParts()
+	rows := []string{strings.Join(append([]string{"from", "to", cmp.Or(r.kind, roundTrips)}, parts...), ",")}
+	for _, p := range r.pairs {
 		cells := []string{p.from, p.to, formatMillis(p.millis)}
 		for _, part := range parts {
 			cells = append(cells, p.overrides.Value(part))

@@ -70,18 +70,18 @@ func readRegions(t *input.Table) (m regions, err error) {
 
 // checkOtherLines returns an error if the text around the table contradicts the unit that is assumed. It keeps a
 // contradiction of the direction in directionErr.
-func (m *regions) checkOtherLines(t *input.Table, header input.Row, heading string) error {
-	if m.kind == "" {
-		m.directionErr = t.CheckDirection(header, false, "write rtt or one-way in its header, or add --wan-unit")
+func (r *regions) checkOtherLines(t *input.Table, header input.Row, heading string) error {
+	if r.kind == "" {
+		r.directionErr = t.CheckDirection(header, false, "write rtt or one-way in its header, or add --wan-unit")
 	}
-	if !m.assumesUnit {
+	if !r.assumesUnit {
 		return nil
 	}
-	return t.CheckUnit(header, heading, m.heading(), "ms")
+	return t.CheckUnit(header, heading, r.heading(), "ms")
 }
 
 // addRegions adds the regions that the columns and rows name. It returns the index of the region of each, or -1.
-func (m *regions) addRegions(head input.Row, rows []input.Row) (columnRegions, rowRegions []int, err error) {
+func (r *regions) addRegions(head input.Row, rows []input.Row) (columnRegions, rowRegions []int, err error) {
 	columnRegions = make([]int, head.Len())
 	indexByName := map[string]int{}
 	for i := 1; i < head.Len(); i++ {
@@ -93,7 +93,7 @@ func (m *regions) addRegions(head input.Row, rows []input.Row) (columnRegions, r
 		if _, twice := indexByName[flags.FoldRegion(name)]; twice {
 			return nil, nil, fmt.Errorf("region %s has two columns", name)
 		}
-		columnRegions[i] = m.addRegion(name, indexByName)
+		columnRegions[i] = r.addRegion(name, indexByName)
 	}
 	seen := map[int]bool{}
 	rowRegions = make([]int, len(rows))
@@ -105,7 +105,7 @@ func (m *regions) addRegions(head input.Row, rows []input.Row) (columnRegions, r
 		}
 		index, known := indexByName[flags.FoldRegion(name)]
 		if !known {
-			index = m.addRegion(name, indexByName)
+			index = r.addRegion(name, indexByName)
 		}
 		if seen[index] {
 			return nil, nil, fmt.Errorf("line %d: region %s has two rows", row.Line, name)
@@ -140,41 +140,41 @@ func parseUnitCell(cell string) string {
 }
 
 // withUnit returns the cell with the unit of its header, if it is a bare number.
-func (m *regions) withUnit(cell, inHeader string) string {
+func (r *regions) withUnit(cell, inHeader string) string {
 	x, err := strconv.ParseFloat(cell, 64)
 	if err != nil || input.Missing(cell) {
 		return cell
 	}
-	m.assumesUnit = m.assumesUnit || (inHeader == "" && x != 0)
+	r.assumesUnit = r.assumesUnit || (inHeader == "" && x != 0)
 	return cell + inHeader
 }
 
 // looksLikeSeconds reports whether the table has no unit, and times that are very short as milliseconds.
-func (m regions) looksLikeSeconds() bool {
+func (r regions) looksLikeSeconds() bool {
 	lowest, highest := math.Inf(1), 0.
-	for from, row := range m.millis {
+	for from, row := range r.millis {
 		for to, ms := range row {
-			if from != to && ms > 0 && !math.IsNaN(m.millis[to][from]) { // totals have no way back
+			if from != to && ms > 0 && !math.IsNaN(r.millis[to][from]) { // totals have no way back
 				lowest, highest = min(lowest, ms), max(highest, ms)
 			}
 		}
 	}
-	return m.assumesUnit && input.LookLikeSeconds(lowest, highest)
+	return r.assumesUnit && input.LookLikeSeconds(lowest, highest)
 }
 
 // addRegion adds a region and returns its index.
-func (m *regions) addRegion(name string, indexByName map[string]int) int {
-	m.names = append(m.names, name)
-	indexByName[flags.FoldRegion(name)] = len(m.names) - 1
-	return len(m.names) - 1
+func (r *regions) addRegion(name string, indexByName map[string]int) int {
+	r.names = append(r.names, name)
+	indexByName[flags.FoldRegion(name)] = len(r.names) - 1
+	return len(r.names) - 1
 }
 
 // addRow adds the times of a row, in the unit of their column where they have none.
-func (m *regions) addRow(row input.Row, from int, columns []int, units []string) error {
+func (r *regions) addRow(row input.Row, from int, columns []int, units []string) error {
 	for i := 1; i < row.Len(); i++ {
 		cell := row.Cell(i)
 		if i < len(units) {
-			cell = m.withUnit(cell, units[i])
+			cell = r.withUnit(cell, units[i])
 		}
 		switch {
 		case input.Missing(cell):
@@ -193,10 +193,10 @@ func (m *regions) addRow(row input.Row, from int, columns []int, units []string)
 		}
 		ms, err := parseMillis(cell)
 		if err != nil {
-			m.invalid[[2]int{from, to}] = separators.Replace(cell)
+			r.invalid[[2]int{from, to}] = separators.Replace(cell)
 			continue
 		}
-		m.millis[from][to] = ms
+		r.millis[from][to] = ms
 	}
 	return nil
 }

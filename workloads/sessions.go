@@ -49,20 +49,20 @@ const (
 var _ reckon.Validator = (*sessions)(nil)
 
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.
-func (w *sessions) Validate(s reckon.Setting) error {
-	if !(w.rate > 0 && w.rate <= 1e6) {
-		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", w.rate)
+func (ss *sessions) Validate(s reckon.Setting) error {
+	if !(ss.rate > 0 && ss.rate <= 1e6) {
+		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", ss.rate)
 	}
-	if n := w.turnsPerClient(s) * len(s.Clients); n > maxTurns {
+	if n := ss.turnsPerClient(s) * len(s.Clients); n > maxTurns {
 		return fmt.Errorf("--rate %v for %v would delete about %d keys, and the limit is %d; "+
-			"lower --rate or --duration", w.rate, s.Duration, n, maxTurns)
+			"lower --rate or --duration", ss.rate, s.Duration, n, maxTurns)
 	}
 	return nil
 }
 
 // turnsPerClient returns how many turns a client begins during the load.
-func (w *sessions) turnsPerClient(s reckon.Setting) int {
-	return int(NewPace(s, w.rate).Arrivals()/float64(opsPerTurn*max(len(s.Clients), 1))) + 1
+func (ss *sessions) turnsPerClient(s reckon.Setting) int {
+	return int(NewPace(s, ss.rate).Arrivals()/float64(opsPerTurn*max(len(s.Clients), 1))) + 1
 }
 
 func ownKey(client, n int) string { return fmt.Sprintf("d%d-%d", client, n) }
@@ -73,8 +73,8 @@ func isSessionKey(key string) bool {
 	return isNumbered(key, "r") || (isNumbered(client, "d") && isNumbered(n, ""))
 }
 
-func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := NewPace(s, w.rate)
+func (ss *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
+	p := NewPace(s, ss.rate)
 	return func(yield func(reckon.Op) bool) {
 		shared := ""
 		for seq := 0; ; seq++ {
@@ -105,7 +105,7 @@ func (w *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[re
 var _ reckon.FinalReader = (*sessions)(nil)
 
 // Final reads every key.
-func (w *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {
+func (ss *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
 		read := func(key string) bool {
 			return yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: key})
@@ -116,7 +116,7 @@ func (w *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 			}
 		}
 		for client := range s.Clients {
-			for n := range w.turnsPerClient(s) {
+			for n := range ss.turnsPerClient(s) {
 				if !read(ownKey(client, n)) {
 					return
 				}
@@ -127,7 +127,7 @@ func (w *sessions) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 
 // Checks verify convergence, the session guarantees of clients that stay with one node, and that deleted keys stay
 // deleted.
-func (w *sessions) Checks(s reckon.Setting) []reckon.Check {
+func (ss *sessions) Checks(s reckon.Setting) []reckon.Check {
 	return withOwnKeys(isSessionKey,
 		convergenceCheck(s),
 		HistoryCheck("lost-update", check.LostUpdate),

@@ -40,19 +40,19 @@ const maxElements = 100_000
 var _ reckon.Validator = (*set)(nil)
 
 // Validate returns an error for a load that cannot be sent or whose history could not be checked.
-func (w *set) Validate(s reckon.Setting) error {
-	if !(w.rate > 0 && w.rate <= 1e6) {
-		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", w.rate)
+func (st *set) Validate(s reckon.Setting) error {
+	if !(st.rate > 0 && st.rate <= 1e6) {
+		return fmt.Errorf("--rate %v: must be above 0 and at most 1,000,000", st.rate)
 	}
-	if n := w.elements(s); n < 1 || n > maxElements {
-		return fmt.Errorf("--rate %v for %v adds %d elements: want 1 to %d", w.rate, s.Duration, n, maxElements)
+	if n := st.elements(s); n < 1 || n > maxElements {
+		return fmt.Errorf("--rate %v for %v adds %d elements: want 1 to %d", st.rate, s.Duration, n, maxElements)
 	}
 	return nil
 }
 
 // elements returns how many elements are added during the load.
-func (w *set) elements(s reckon.Setting) int {
-	p := NewPace(s, w.rate)
+func (st *set) elements(s reckon.Setting) int {
+	p := NewPace(s, st.rate)
 	n := int(p.Arrivals()/2) + 1
 	for n > 0 && p.Due(2*(n-1)) >= s.Duration {
 		n--
@@ -62,8 +62,8 @@ func (w *set) elements(s reckon.Setting) int {
 
 func elementKey(n int) string { return "e" + strconv.Itoa(n) }
 
-func (w *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := NewPace(s, w.rate)
+func (st *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
+	p := NewPace(s, st.rate)
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			op := reckon.Op{Stage: history.Load, Due: p.Due(n)}
@@ -82,9 +82,9 @@ func (w *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.
 var _ reckon.FinalReader = (*set)(nil)
 
 // Final reads every element.
-func (w *set) Final(s reckon.Setting) iter.Seq[reckon.Op] {
+func (st *set) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for n := range w.elements(s) {
+		for n := range st.elements(s) {
 			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: elementKey(n)}) {
 				return
 			}
@@ -93,7 +93,7 @@ func (w *set) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 }
 
 // Checks verify that the store converges and keeps every element that it acknowledged.
-func (w *set) Checks(s reckon.Setting) []reckon.Check {
+func (st *set) Checks(s reckon.Setting) []reckon.Check {
 	return withOwnKeys(func(key string) bool { return isNumbered(key, "e") },
 		convergenceCheck(s),
 		HistoryCheck("set", func(h *reckon.History) check.Result { return check.Set(h, false) }),

@@ -57,11 +57,11 @@ type Expectations struct {
 }
 
 // InjectsAtStart reports whether a RequestFault has a first round while the application starts.
-func (x Expectations) InjectsAtStart() bool { return len(x.Hosts) > 0 }
+func (e Expectations) InjectsAtStart() bool { return len(e.Hosts) > 0 }
 
 // Polls returns the keys that the application reads regularly.
-func (x Expectations) Polls() (patterns []string) {
-	for _, r := range x.Routines {
+func (e Expectations) Polls() (patterns []string) {
+	for _, r := range e.Routines {
 		if r.Kind.IsRead() {
 			patterns = append(patterns, r.Kind.FirstPattern())
 		}
@@ -104,67 +104,67 @@ func escapeKey(key string) string {
 const usageFormat = "up to %d watchers and %d leases, locks for "
 
 // String returns text such as "within 1s; 2 key svc/*; 2 watch cfg/; 1 regular get flags/; every 5s".
-func (x Expectations) String() string {
-	entries := []string{"within " + x.WarmUp.String()}
-	for _, e := range x.Holdings {
-		entries = append(entries, e.String())
+func (e Expectations) String() string {
+	entries := []string{"within " + e.WarmUp.String()}
+	for _, expectation := range e.Holdings {
+		entries = append(entries, expectation.String())
 	}
-	for _, r := range x.Routines {
+	for _, r := range e.Routines {
 		rate := ""
 		if r.PerMinute > 0 {
 			rate = fmt.Sprintf("%d/min ", r.PerMinute)
 		}
 		entries = append(entries, fmt.Sprintf("%d regular %s%s", r.Instances, rate, r.Kind))
 	}
-	if x.Period > 0 {
-		entries = append(entries, "every "+x.Period.String())
+	if e.Period > 0 {
+		entries = append(entries, "every "+e.Period.String())
 	}
-	if x.Measured {
-		entries = append(entries, fmt.Sprintf(usageFormat+"%v", x.Watchers, x.Leases, x.LockTime))
+	if e.Measured {
+		entries = append(entries, fmt.Sprintf(usageFormat+"%v", e.Watchers, e.Leases, e.LockTime))
 	}
-	if x.LeaseTTL > 0 {
-		entries = append(entries, "renews "+x.LeaseTTL.String())
+	if e.LeaseTTL > 0 {
+		entries = append(entries, "renews "+e.LeaseTTL.String())
 	}
-	if x.InjectsAtStart() {
-		entries = append(entries, "inject "+strings.Join(x.Hosts, " "))
+	if e.InjectsAtStart() {
+		entries = append(entries, "inject "+strings.Join(e.Hosts, " "))
 	}
-	for _, k := range x.Requests {
+	for _, k := range e.Requests {
 		entries = append(entries, "sends "+string(k))
 	}
 	return strings.Join(entries, "; ")
 }
 
 // MarshalText returns the text of String.
-func (x Expectations) MarshalText() ([]byte, error) { return []byte(x.String()), nil }
+func (e Expectations) MarshalText() ([]byte, error) { return []byte(e.String()), nil }
 
 // UnmarshalText reverses MarshalText.
-func (x *Expectations) UnmarshalText(text []byte) error {
+func (e *Expectations) UnmarshalText(text []byte) error {
 	entries := strings.Split(string(text), ";")
 	length, ok := strings.CutPrefix(strings.TrimSpace(entries[0]), "within ")
 	warmUp, err := time.ParseDuration(length)
 	if !ok || err != nil || warmUp < 0 || warmUp > maxWarmUp {
 		return fmt.Errorf("want a time of up to %v and then holdings, such as 'within 1s; 2 key svc/*'", maxWarmUp)
 	}
-	*x = Expectations{WarmUp: warmUp}
+	*e = Expectations{WarmUp: warmUp}
 	total := 0
 	for _, entry := range entries[1:] {
-		if x.addEntry(strings.TrimSpace(entry)) {
+		if e.addEntry(strings.TrimSpace(entry)) {
 			continue
 		}
-		e, ok := parseExpectation(entry)
+		expectation, ok := parseExpectation(entry)
 		if !ok {
 			return fmt.Errorf("%q: want a count, then key, watch or key-watch, and then a name", strings.TrimSpace(entry))
 		}
-		if e.Count > MaxExpected-total {
+		if expectation.Count > MaxExpected-total {
 			return fmt.Errorf("want at most %d holdings", MaxExpected)
 		}
-		x.Holdings, total = append(x.Holdings, e), total+e.Count
+		e.Holdings, total = append(e.Holdings, expectation), total+expectation.Count
 	}
 	return nil
 }
 
 // addEntry adds any entry but a holding. It returns false if the entry is not valid.
-func (x *Expectations) addEntry(entry string) bool {
+func (e *Expectations) addEntry(entry string) bool {
 	first, rest, _ := strings.Cut(entry, " ")
 	period, _ := time.ParseDuration(rest)
 	var r Routine
@@ -175,20 +175,20 @@ func (x *Expectations) addEntry(entry string) bool {
 	}
 	switch r.Kind = RequestKind(kind); {
 	case isRoutine && r.Instances > 0 && r.Kind.Validate() == nil:
-		x.Routines = append(x.Routines, r)
+		e.Routines = append(e.Routines, r)
 	case first == "up":
-		_, err := fmt.Sscanf(entry, usageFormat+"%s", &x.Watchers, &x.Leases, &rest)
-		x.LockTime, _ = time.ParseDuration(rest)
-		x.Measured = err == nil && x.LockTime.String() == rest
-		return x.Measured
+		_, err := fmt.Sscanf(entry, usageFormat+"%s", &e.Watchers, &e.Leases, &rest)
+		e.LockTime, _ = time.ParseDuration(rest)
+		e.Measured = err == nil && e.LockTime.String() == rest
+		return e.Measured
 	case first == "every" && period > 0 && period <= MaxPeriod:
-		x.Period = period
+		e.Period = period
 	case first == "renews" && period > 0:
-		x.LeaseTTL = period
+		e.LeaseTTL = period
 	case first == "inject" && rest != "":
-		x.Hosts = strings.Fields(rest)
+		e.Hosts = strings.Fields(rest)
 	case first == "sends" && RequestKind(rest).Validate() == nil:
-		x.Requests = append(x.Requests, RequestKind(rest))
+		e.Requests = append(e.Requests, RequestKind(rest))
 	default:
 		return false
 	}

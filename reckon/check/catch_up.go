@@ -45,18 +45,18 @@ func CatchUps(h *history.History) (all []CaughtUp) {
 }
 
 // measureCatchUp measures the staleness of the reads that were called in [heal, end).
-func (p *valueIndex) measureCatchUp(heal, end time.Duration) CaughtUp {
+func (v *valueIndex) measureCatchUp(heal, end time.Duration) CaughtUp {
 	c := CaughtUp{Heal: heal}
 	var calls, staleCalls []time.Duration
-	for _, key := range p.keys {
-		for _, i := range p.reads[key] {
-			o := &p.h.Ops[i]
+	for _, key := range v.keys {
+		for _, i := range v.reads[key] {
+			o := &v.h.Ops[i]
 			if o.Call < heal || o.Call >= end {
 				continue
 			}
 			c.Reads++
 			calls = append(calls, o.Call)
-			if p.missesWriteBy(o, heal) {
+			if v.missesWriteBy(o, heal) {
 				staleCalls = append(staleCalls, o.Call)
 			}
 		}
@@ -82,14 +82,14 @@ const settledReads = 10
 
 // missesWriteBy reports whether read o returned a value that is certainly older than a write acknowledged by the given
 // time.
-func (p *valueIndex) missesWriteBy(o *history.Op, by time.Duration) bool {
-	got := p.writeReadBy(o)
-	for _, i := range p.writes[o.Key] {
-		w := &p.h.Ops[i]
+func (v *valueIndex) missesWriteBy(o *history.Op, by time.Duration) bool {
+	got := v.writeReadBy(o)
+	for _, i := range v.writes[o.Key] {
+		w := &v.h.Ops[i]
 		if w.Outcome != history.OK || w.Return > by {
 			continue
 		}
-		if p.writeIsNewer(w, got, o) {
+		if v.writeIsNewer(w, got, o) {
 			return true
 		}
 	}
@@ -110,13 +110,13 @@ func Unseen(h *history.History) (unseen, writes int) {
 }
 
 // unseenWrites is Unseen for one key.
-func (p *valueIndex) unseenWrites(key string) (unseen, writes int) {
+func (v *valueIndex) unseenWrites(key string) (unseen, writes int) {
 	var version int64
-	for _, o := range p.finalReads(key) {
+	for _, o := range v.finalReads(key) {
 		version = max(version, o.Version)
 	}
-	for _, i := range p.writes[key] {
-		o := &p.h.Ops[i]
+	for _, i := range v.writes[key] {
+		o := &v.h.Ops[i]
 		if version == 0 || o.Outcome == history.Unknown || o.Value == "" {
 			return 0, 0
 		}

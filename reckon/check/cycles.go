@@ -114,51 +114,51 @@ type appendOrder struct {
 
 // indexAuthors records the author of each element. If two transactions may have appended the same element, it returns a
 // message that names them.
-func (g *appendOrder) indexAuthors() (duplicate string) {
-	for i, t := range g.txns {
+func (o *appendOrder) indexAuthors() (duplicate string) {
+	for i, t := range o.txns {
 		last := map[string]element{}
 		for _, p := range t.Parts {
 			if p.Read {
 				continue
 			}
 			e := element{p.Key, p.Value}
-			other, repeated := g.author[e]
+			other, repeated := o.author[e]
 			switch {
 			case repeated && t.Outcome == history.Failed:
 				continue
-			case repeated && g.txns[other.txn].Outcome != history.Failed:
+			case repeated && o.txns[other.txn].Outcome != history.Failed:
 				return fmt.Sprintf("%s was appended to %s twice, by %s and %s",
-					p.Value, p.Key, g.txns[other.txn].Name, t.Name)
+					p.Value, p.Key, o.txns[other.txn].Name, t.Name)
 			}
 			nth := 0
 			if previous, ok := last[p.Key]; ok {
-				nth = g.author[previous].nth + 1
+				nth = o.author[previous].nth + 1
 			}
-			g.author[e], last[p.Key] = author{txn: i, nth: nth}, e
+			o.author[e], last[p.Key] = author{txn: i, nth: nth}, e
 		}
 		for _, e := range last {
-			a := g.author[e]
+			a := o.author[e]
 			a.last = true
-			g.author[e] = a
+			o.author[e] = a
 		}
 	}
 	return ""
 }
 
 // writer returns the transaction that appended the n-th element of the longest list that was read.
-func (g *appendOrder) writer(key string, n int) int {
-	return g.author[element{key, g.longest[key][n]}].txn
+func (o *appendOrder) writer(key string, n int) int {
+	return o.author[element{key, o.longest[key][n]}].txn
 }
 
 // eachRead calls do for every read of an acknowledged transaction. It stops at the first non-empty message, and returns
 // it with the transaction's index.
-func (g *appendOrder) eachRead(do func(i int, p *AppendPart) string) (anomaly string, involved []int) {
-	for i := range g.txns {
-		if g.txns[i].Outcome != history.OK {
+func (o *appendOrder) eachRead(do func(i int, p *AppendPart) string) (anomaly string, involved []int) {
+	for i := range o.txns {
+		if o.txns[i].Outcome != history.OK {
 			continue
 		}
-		for j := range g.txns[i].Parts {
-			if p := &g.txns[i].Parts[j]; p.Read {
+		for j := range o.txns[i].Parts {
+			if p := &o.txns[i].Parts[j]; p.Read {
 				if anomaly := do(i, p); anomaly != "" {
 					return anomaly, []int{i}
 				}
@@ -170,23 +170,23 @@ func (g *appendOrder) eachRead(do func(i int, p *AppendPart) string) (anomaly st
 
 // recoverOrder takes the longest read of each key as the order of its appends, and checks that every other read is a
 // prefix of it.
-func (g *appendOrder) recoverOrder() (string, []int) {
+func (o *appendOrder) recoverOrder() (string, []int) {
 	longestReader := map[string]int{}
-	_, _ = g.eachRead(func(i int, p *AppendPart) string {
-		g.listsRead++
-		if best, read := g.longest[p.Key]; !read || len(p.List) > len(best) {
-			g.longest[p.Key], longestReader[p.Key] = p.List, i
+	_, _ = o.eachRead(func(i int, p *AppendPart) string {
+		o.listsRead++
+		if best, read := o.longest[p.Key]; !read || len(p.List) > len(best) {
+			o.longest[p.Key], longestReader[p.Key] = p.List, i
 		}
 		return ""
 	})
 	other := 0
-	anomaly, involved := g.eachRead(func(i int, p *AppendPart) string {
-		if slices.Equal(p.List, g.longest[p.Key][:len(p.List)]) {
+	anomaly, involved := o.eachRead(func(i int, p *AppendPart) string {
+		if slices.Equal(p.List, o.longest[p.Key][:len(p.List)]) {
 			return ""
 		}
 		other = longestReader[p.Key]
 		return fmt.Sprintf("%s read %s as [%s], and %s read [%s]: neither is the beginning of the other",
-			g.txns[i].Name, p.Key, strings.Join(p.List, " "), g.txns[other].Name, strings.Join(g.longest[p.Key], " "))
+			o.txns[i].Name, p.Key, strings.Join(p.List, " "), o.txns[other].Name, strings.Join(o.longest[p.Key], " "))
 	})
 	if anomaly != "" && other != involved[0] {
 		involved = append(involved, other)
@@ -195,17 +195,17 @@ func (g *appendOrder) recoverOrder() (string, []int) {
 }
 
 // checkElements checks each element that was read against the transaction that appended it.
-func (g *appendOrder) checkElements() (string, []int) {
-	for _, key := range slices.Sorted(maps.Keys(g.longest)) {
+func (o *appendOrder) checkElements() (string, []int) {
+	for _, key := range slices.Sorted(maps.Keys(o.longest)) {
 		read := map[string]bool{}
 		var last author
-		for n, v := range g.longest[key] {
-			a, known := g.author[element{key, v}]
+		for n, v := range o.longest[key] {
+			a, known := o.author[element{key, v}]
 			if !known {
-				return fmt.Sprintf("%s is in the list %s, and nobody appended it", v, key), g.findReader(key, v)
+				return fmt.Sprintf("%s is in the list %s, and nobody appended it", v, key), o.findReader(key, v)
 			}
 			anomaly := ""
-			switch writer := &g.txns[a.txn]; {
+			switch writer := &o.txns[a.txn]; {
 			case read[v]:
 				anomaly = fmt.Sprintf("%s is in the list %s twice", v, key)
 			case writer.Outcome == history.Failed:
@@ -215,7 +215,7 @@ func (g *appendOrder) checkElements() (string, []int) {
 				anomaly = fmt.Sprintf("%s is in the list %s after what %s appended later", v, key, writer.Name)
 			}
 			if anomaly != "" {
-				return anomaly, append(g.findReader(key, v), a.txn)
+				return anomaly, append(o.findReader(key, v), a.txn)
 			}
 			read[v], last = true, a
 		}
@@ -224,8 +224,8 @@ func (g *appendOrder) checkElements() (string, []int) {
 }
 
 // findReader returns a transaction that read the element.
-func (g *appendOrder) findReader(key, value string) []int {
-	_, readers := g.eachRead(func(_ int, p *AppendPart) string {
+func (o *appendOrder) findReader(key, value string) []int {
+	_, readers := o.eachRead(func(_ int, p *AppendPart) string {
 		if p.Key == key && slices.Contains(p.List, value) {
 			return "found"
 		}
@@ -235,19 +235,19 @@ func (g *appendOrder) findReader(key, value string) []int {
 }
 
 // checkReads looks for internal inconsistencies and intermediate reads (G1b).
-func (g *appendOrder) checkReads() (string, []int) {
-	for i := range g.txns {
-		if g.txns[i].Outcome != history.OK {
+func (o *appendOrder) checkReads() (string, []int) {
+	for i := range o.txns {
+		if o.txns[i].Outcome != history.OK {
 			continue
 		}
-		if anomaly := g.checkInternal(i); anomaly != "" {
+		if anomaly := o.checkInternal(i); anomaly != "" {
 			return "internal: " + anomaly, []int{i}
 		}
 	}
-	for _, v := range g.views {
+	for _, v := range o.views {
 		if n := len(v.list); n > 0 {
-			if a := g.author[element{v.key, v.list[n-1]}]; !a.last {
-				reader, writer := g.txns[v.txn].Name, g.txns[a.txn].Name
+			if a := o.author[element{v.key, v.list[n-1]}]; !a.last {
+				reader, writer := o.txns[v.txn].Name, o.txns[a.txn].Name
 				anomaly := fmt.Sprintf("G1b: %s read %s up to %s, from the middle of %s",
 					reader, v.key, v.list[n-1], writer)
 				return anomaly, []int{v.txn, a.txn}
@@ -259,9 +259,9 @@ func (g *appendOrder) checkReads() (string, []int) {
 
 // checkInternal records the views of transaction i, and describes how it contradicts itself, if it does. Each list that
 // it reads must consist of what it saw there before, followed by all of its own appends.
-func (g *appendOrder) checkInternal(i int) (anomaly string) {
-	name, own, viewed := g.txns[i].Name, map[string][]string{}, map[string][]string{}
-	for _, p := range g.txns[i].Parts {
+func (o *appendOrder) checkInternal(i int) (anomaly string) {
+	name, own, viewed := o.txns[i].Name, map[string][]string{}, map[string][]string{}
+	for _, p := range o.txns[i].Parts {
 		if !p.Read {
 			own[p.Key] = append(own[p.Key], p.Value)
 			continue
@@ -278,11 +278,11 @@ func (g *appendOrder) checkInternal(i int) (anomaly string) {
 			return fmt.Sprintf("%s after it had read [%s] of others there", read, strings.Join(before, " "))
 		case readBefore:
 			continue
-		case slices.ContainsFunc(list, func(v string) bool { return g.author[element{p.Key, v}].txn == i }):
+		case slices.ContainsFunc(list, func(v string) bool { return o.author[element{p.Key, v}].txn == i }):
 			return read + " before it appended that"
 		}
 		viewed[p.Key] = list
-		g.views = append(g.views, view{i, p.Key, list})
+		o.views = append(o.views, view{i, p.Key, list})
 	}
 	return ""
 }

@@ -55,55 +55,55 @@ func (g *graph) addJunction() int {
 }
 
 // buildGraph builds the dependency graph from what the transactions read and from their real-time order.
-func (g *appendOrder) buildGraph() {
-	g.graph = graph{edges: make([][]edge, len(g.txns)), txns: len(g.txns)}
-	happened := make([]bool, len(g.txns)) // it was acknowledged, or one of its appends was read
-	for i := range g.txns {
-		happened[i] = g.txns[i].Outcome == history.OK
+func (o *appendOrder) buildGraph() {
+	o.graph = graph{edges: make([][]edge, len(o.txns)), txns: len(o.txns)}
+	happened := make([]bool, len(o.txns)) // it was acknowledged, or one of its appends was read
+	for i := range o.txns {
+		happened[i] = o.txns[i].Outcome == history.OK
 	}
-	for key, list := range g.longest {
+	for key, list := range o.longest {
 		for n := range list {
-			happened[g.writer(key, n)] = true
+			happened[o.writer(key, n)] = true
 		}
 	}
-	unseen := g.unreadAppenders(happened)
-	for _, key := range slices.Sorted(maps.Keys(g.longest)) {
-		last := len(g.longest[key]) - 1
+	unseen := o.unreadAppenders(happened)
+	for _, key := range slices.Sorted(maps.Keys(o.longest)) {
+		last := len(o.longest[key]) - 1
 		for n := range last {
-			g.graph.add(g.writer(key, n), g.writer(key, n+1), writeWrite, key)
+			o.graph.add(o.writer(key, n), o.writer(key, n+1), writeWrite, key)
 		}
 		if last >= 0 {
-			unseen[key].orderAfter(&g.graph, g.writer(key, last), writeWrite, key)
+			unseen[key].orderAfter(&o.graph, o.writer(key, last), writeWrite, key)
 		}
 	}
-	for _, v := range g.views {
+	for _, v := range o.views {
 		n := len(v.list)
 		if n > 0 {
-			g.graph.add(g.writer(v.key, n-1), v.txn, writeRead, v.key)
+			o.graph.add(o.writer(v.key, n-1), v.txn, writeRead, v.key)
 		}
-		if n < len(g.longest[v.key]) {
-			g.graph.add(v.txn, g.writer(v.key, n), readWrite, v.key)
+		if n < len(o.longest[v.key]) {
+			o.graph.add(v.txn, o.writer(v.key, n), readWrite, v.key)
 		} else {
-			unseen[v.key].orderAfter(&g.graph, v.txn, readWrite, v.key)
+			unseen[v.key].orderAfter(&o.graph, v.txn, readWrite, v.key)
 		}
 	}
-	if g.timed {
-		g.addRealTimeEdges(happened)
+	if o.timed {
+		o.addRealTimeEdges(happened)
 	}
 }
 
 // unreadAppenders returns, for each list that was read, the transactions that appended elements that nobody read. Their
 // appends follow everything that was read, in an unknown order.
-func (g *appendOrder) unreadAppenders(happened []bool) map[string]*txnGroup {
+func (o *appendOrder) unreadAppenders(happened []bool) map[string]*txnGroup {
 	read := map[element]bool{}
 	groups := map[string]*txnGroup{}
-	for key, list := range g.longest {
+	for key, list := range o.longest {
 		groups[key] = &txnGroup{}
 		for _, v := range list {
 			read[element{key, v}] = true
 		}
 	}
-	for i, t := range g.txns {
+	for i, t := range o.txns {
 		for _, p := range t.Parts {
 			group := groups[p.Key]
 			unreadAppend := !p.Read && !read[element{p.Key, p.Value}]
@@ -116,7 +116,7 @@ func (g *appendOrder) unreadAppenders(happened []bool) map[string]*txnGroup {
 		}
 	}
 	for _, group := range groups {
-		group.connect(&g.graph)
+		group.connect(&o.graph)
 	}
 	return groups
 }
@@ -129,45 +129,45 @@ func (g *appendOrder) unreadAppenders(happened []bool) map[string]*txnGroup {
 type txnGroup struct{ members, up, down []int }
 
 // connect adds the group's two chains of junctions to the graph.
-func (c *txnGroup) connect(g *graph) {
-	for i, txn := range c.members {
-		c.up = append(c.up, g.addJunction())
-		g.add(c.up[i], txn, fromJunction, "")
+func (t *txnGroup) connect(g *graph) {
+	for i, txn := range t.members {
+		t.up = append(t.up, g.addJunction())
+		g.add(t.up[i], txn, fromJunction, "")
 		if i > 0 {
-			g.add(c.up[i], c.up[i-1], fromJunction, "")
+			g.add(t.up[i], t.up[i-1], fromJunction, "")
 		}
 	}
-	c.down = make([]int, len(c.members))
-	for i, txn := range slices.Backward(c.members) {
-		c.down[i] = g.addJunction()
-		g.add(c.down[i], txn, fromJunction, "")
-		if i+1 < len(c.members) {
-			g.add(c.down[i], c.down[i+1], fromJunction, "")
+	t.down = make([]int, len(t.members))
+	for i, txn := range slices.Backward(t.members) {
+		t.down[i] = g.addJunction()
+		g.add(t.down[i], txn, fromJunction, "")
+		if i+1 < len(t.members) {
+			g.add(t.down[i], t.down[i+1], fromJunction, "")
 		}
 	}
 }
 
 // orderAfter adds edges from txn to every member of the group except txn itself.
-func (c *txnGroup) orderAfter(g *graph, txn int, kind dependency, key string) {
-	i, member := slices.BinarySearch(c.members, txn)
+func (t *txnGroup) orderAfter(g *graph, txn int, kind dependency, key string) {
+	i, member := slices.BinarySearch(t.members, txn)
 	switch {
-	case len(c.members) == 0:
+	case len(t.members) == 0:
 	case !member:
-		g.add(txn, c.down[0], kind, key)
+		g.add(txn, t.down[0], kind, key)
 	default:
 		if i > 0 {
-			g.add(txn, c.up[i-1], kind, key)
+			g.add(txn, t.up[i-1], kind, key)
 		}
-		if i+1 < len(c.members) {
-			g.add(txn, c.down[i+1], kind, key)
+		if i+1 < len(t.members) {
+			g.add(txn, t.down[i+1], kind, key)
 		}
 	}
 }
 
 // addRealTimeEdges orders each acknowledged transaction before those that began after it ended.
-func (g *appendOrder) addRealTimeEdges(happened []bool) {
+func (o *appendOrder) addRealTimeEdges(happened []bool) {
 	var begun, ended []int
-	for i, t := range g.txns {
+	for i, t := range o.txns {
 		if happened[i] {
 			begun = append(begun, i)
 		}
@@ -175,27 +175,27 @@ func (g *appendOrder) addRealTimeEdges(happened []bool) {
 			ended = append(ended, i)
 		}
 	}
-	slices.SortStableFunc(begun, func(a, b int) int { return cmp.Compare(g.txns[a].Call, g.txns[b].Call) })
-	slices.SortStableFunc(ended, func(a, b int) int { return cmp.Compare(g.txns[a].Return, g.txns[b].Return) })
+	slices.SortStableFunc(begun, func(a, b int) int { return cmp.Compare(o.txns[a].Call, o.txns[b].Call) })
+	slices.SortStableFunc(ended, func(a, b int) int { return cmp.Compare(o.txns[a].Return, o.txns[b].Return) })
 	last := -1 // the junction that all ended transactions lead to
 	for _, i := range begun {
 		before := 0
-		for before < len(ended) && g.txns[ended[before]].Return < g.txns[i].Call {
+		for before < len(ended) && o.txns[ended[before]].Return < o.txns[i].Call {
 			before++
 		}
 		if before > 0 {
-			next := g.graph.addJunction()
+			next := o.graph.addJunction()
 			if last >= 0 {
-				g.graph.add(last, next, fromJunction, "")
+				o.graph.add(last, next, fromJunction, "")
 			}
 			last = next
 		}
 		for _, t := range ended[:before] {
-			g.graph.add(t, last, realTime, "")
+			o.graph.add(t, last, realTime, "")
 		}
 		ended = ended[before:]
 		if last >= 0 {
-			g.graph.add(last, i, fromJunction, "")
+			o.graph.add(last, i, fromJunction, "")
 		}
 	}
 }
@@ -214,17 +214,17 @@ func (f edgeFilter) allows(k dependency) bool {
 const maxCyclesTried = 1000
 
 // findCycle looks for anomalies from the most to the least severe, first without real-time edges and then with them.
-func (g *appendOrder) findCycle() (string, []int) {
-	g.buildGraph()
-	candidates := g.graph.cycleCandidates()
+func (o *appendOrder) findCycle() (string, []int) {
+	o.buildGraph()
+	candidates := o.graph.cycleCandidates()
 	if len(candidates) == 0 {
 		return "", nil
 	}
 	for _, timed := range []bool{false, true} {
 		suffix := ""
-		g.byTime = timed
+		o.byTime = timed
 		if timed {
-			if anomaly, involved := g.findEarlyRead(); anomaly != "" {
+			if anomaly, involved := o.findEarlyRead(); anomaly != "" {
 				return anomaly, involved
 			}
 			suffix = "-realtime"
@@ -234,41 +234,41 @@ func (g *appendOrder) findCycle() (string, []int) {
 			maxKind dependency
 		}{{"G0", writeWrite}, {"G1c", writeRead}} {
 			f := edgeFilter{a.maxKind, timed}
-			if components := g.graph.components(candidates, f); len(components) > 0 {
-				return g.describe(a.name+suffix, g.graph.shortestPath(components[0][0], components[0][0], f))
+			if components := o.graph.components(candidates, f); len(components) > 0 {
+				return o.describe(a.name+suffix, o.graph.shortestPath(components[0][0], components[0][0], f))
 			}
 		}
 		anyEdge := edgeFilter{readWrite, timed}
-		components := g.graph.components(candidates, anyEdge)
-		if cycle := g.graph.findSingleRWCycle(components, edgeFilter{writeRead, timed}); cycle != nil {
-			return g.describe("G-single"+suffix, cycle)
+		components := o.graph.components(candidates, anyEdge)
+		if cycle := o.graph.findSingleRWCycle(components, edgeFilter{writeRead, timed}); cycle != nil {
+			return o.describe("G-single"+suffix, cycle)
 		}
 		if len(components) > 0 {
-			return g.describe("G2-item"+suffix, g.graph.shortestPath(components[0][0], components[0][0], anyEdge))
+			return o.describe("G2-item"+suffix, o.graph.shortestPath(components[0][0], components[0][0], anyEdge))
 		}
 	}
 	return "", nil
 }
 
 // findEarlyRead looks for a transaction that ended before the append of a value that it read was called.
-func (g *appendOrder) findEarlyRead() (string, []int) {
+func (o *appendOrder) findEarlyRead() (string, []int) {
 	latest := map[string][]int{} // by key and position: the appender up to there that was called last
-	for key, list := range g.longest {
+	for key, list := range o.longest {
 		for n := range list {
-			appender := g.writer(key, n)
-			if n > 0 && g.txns[latest[key][n-1]].Call > g.txns[appender].Call {
+			appender := o.writer(key, n)
+			if n > 0 && o.txns[latest[key][n-1]].Call > o.txns[appender].Call {
 				appender = latest[key][n-1]
 			}
 			latest[key] = append(latest[key], appender)
 		}
 	}
-	for _, v := range g.views {
+	for _, v := range o.views {
 		if len(v.list) == 0 {
 			continue
 		}
 		appender := latest[v.key][len(v.list)-1]
-		if reader, writer := &g.txns[v.txn], &g.txns[appender]; reader.Return < writer.Call {
-			g.premature = true
+		if reader, writer := &o.txns[v.txn], &o.txns[appender]; reader.Return < writer.Call {
+			o.premature = true
 			anomaly := fmt.Sprintf("%s read of %s what %s was called to append only later",
 				reader.Name, v.key, writer.Name)
 			return anomaly, []int{v.txn, appender}
@@ -389,15 +389,15 @@ func (g *graph) shortestPath(from, to int, f edgeFilter) []step {
 }
 
 // describe returns a description of the cycle, and its transactions.
-func (g *appendOrder) describe(name string, cycle []step) (string, []int) {
+func (o *appendOrder) describe(name string, cycle []step) (string, []int) {
 	var b strings.Builder
 	var involved []int
 	for _, s := range cycle {
 		if s.edge.kind == fromJunction {
 			continue
 		}
-		fmt.Fprintf(&b, "%s -%s-> ", g.txns[s.from].Name, strings.TrimSpace(s.edge.kind.String()+" "+s.edge.key))
+		fmt.Fprintf(&b, "%s -%s-> ", o.txns[s.from].Name, strings.TrimSpace(s.edge.kind.String()+" "+s.edge.key))
 		involved = append(involved, s.from)
 	}
-	return fmt.Sprintf("%s: %s%s", name, &b, g.txns[involved[0]].Name), involved
+	return fmt.Sprintf("%s: %s%s", name, &b, o.txns[involved[0]].Name), involved
 }

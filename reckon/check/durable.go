@@ -91,154 +91,154 @@ func (r *record) durableDetail(logs []*memberLog) string {
 }
 
 // indexChanges indexes the changes, and checks each against its writer and against the previous change of its key.
-func (a *memberLog) indexChanges(d *findings) {
-	a.previous = make([]int32, len(a.changes))
-	for i := range a.changes {
-		c := &a.changes[i]
-		key, known := a.r.h.KeyNumber(c.Key)
-		if !known || !a.r.hasKey[key] {
+func (l *memberLog) indexChanges(d *findings) {
+	l.previous = make([]int32, len(l.changes))
+	for i := range l.changes {
+		c := &l.changes[i]
+		key, known := l.r.h.KeyNumber(c.Key)
+		if !known || !l.r.hasKey[key] {
 			if c.Key != history.ServingKey {
-				a.foreign++
+				l.foreign++
 			}
 			continue
 		}
 		if c.Deleted {
-			d.add(c.Key, a.brief("deleted key %s, which no client requested", c.Key),
-				fmt.Sprintf("%s has its deletion at revision %d, which no client requested", a.name(), c.Revision))
+			d.add(c.Key, l.brief("deleted key %s, which no client requested", c.Key),
+				fmt.Sprintf("%s has its deletion at revision %d, which no client requested", l.name(), c.Revision))
 			continue
 		}
-		previous := a.lastChange[key]
-		a.lastChange[key], a.previous[i] = int32(i)+1, previous
-		a.checkAuthor(d, i, key)
+		previous := l.lastChange[key]
+		l.lastChange[key], l.previous[i] = int32(i)+1, previous
+		l.checkAuthor(d, i, key)
 		if previous != 0 {
-			a.checkSuccessor(d, &a.changes[previous-1], c)
+			l.checkSuccessor(d, &l.changes[previous-1], c)
 		} else if c.Version > 1 {
-			d.add(c.Key, a.brief("lacks the first versions of key %s", c.Key),
+			d.add(c.Key, l.brief("lacks the first versions of key %s", c.Key),
 				fmt.Sprintf("%s begins with version %d, %s at revision %d: what came before is missing",
-					a.name(), c.Version, c.Value, c.Revision))
+					l.name(), c.Version, c.Value, c.Revision))
 		}
 	}
 }
 
 // checkAuthor checks that change i matches a write of the same key that did not fail and has no earlier change.
-func (a *memberLog) checkAuthor(d *findings, i int, key uint32) {
-	c := &a.changes[i]
-	at, written := a.r.writerOfChange(c)
+func (l *memberLog) checkAuthor(d *findings, i int, key uint32) {
+	c := &l.changes[i]
+	at, written := l.r.writerOfChange(c)
 	if !written {
-		d.add(c.Key, a.brief("stored a value of key %s that nobody wrote", c.Key),
-			fmt.Sprintf("%s has %s at revision %d, which no client wrote", a.name(), c.Value, c.Revision))
+		d.add(c.Key, l.brief("stored a value of key %s that nobody wrote", c.Key),
+			fmt.Sprintf("%s has %s at revision %d, which no client wrote", l.name(), c.Value, c.Revision))
 		return
 	}
-	if row := a.r.row(at); a.changeAt[at] == 0 && row.Key == key && row.Outcome != history.Failed {
-		a.changeAt[at] = int32(i) + 1
-		a.matched++
+	if row := l.r.row(at); l.changeAt[at] == 0 && row.Key == key && row.Outcome != history.Failed {
+		l.changeAt[at] = int32(i) + 1
+		l.matched++
 		return
 	}
-	w := a.r.at(at)
+	w := l.r.at(at)
 	switch {
 	case w.Key != c.Key:
-		d.add(c.Key, a.brief("stored a write of key %s under key %s", w.Key, c.Key),
+		d.add(c.Key, l.brief("stored a write of key %s under key %s", w.Key, c.Key),
 			fmt.Sprintf("%s has %s at revision %d, which %s wrote to key %s",
-				a.name(), c.Value, c.Revision, processName(&w), w.Key), w)
+				l.name(), c.Value, c.Revision, processName(&w), w.Key), w)
 	case w.Outcome == history.Failed:
-		d.add(c.Key, a.brief("stored a write of key %s that had failed", c.Key),
+		d.add(c.Key, l.brief("stored a write of key %s that had failed", c.Key),
 			fmt.Sprintf("%s has %s at revision %d, whose write by %s failed%s, so it must never take effect",
-				a.name(), c.Value, c.Revision, processName(&w), errorSuffix(&w)), w)
+				l.name(), c.Value, c.Revision, processName(&w), errorSuffix(&w)), w)
 	default:
-		first := &a.changes[a.changeAt[at]-1]
-		d.add(c.Key, a.brief("stored one write of key %s twice", c.Key),
+		first := &l.changes[l.changeAt[at]-1]
+		d.add(c.Key, l.brief("stored one write of key %s twice", c.Key),
 			fmt.Sprintf("%s has %s at revision %d and again at revision %d, but %s wrote it once",
-				a.name(), c.Value, first.Revision, c.Revision, processName(&w)), w)
+				l.name(), c.Value, first.Revision, c.Revision, processName(&w)), w)
 	}
 }
 
 // checkSuccessor checks the revision and version of c against the previous change of its key. Version 0 means that the
 // system does not count versions.
-func (a *memberLog) checkSuccessor(d *findings, previous, c *history.Change) {
+func (l *memberLog) checkSuccessor(d *findings, previous, c *history.Change) {
 	switch {
 	case c.Revision <= previous.Revision:
-		d.add(c.Key, a.brief("has the changes of key %s out of order", c.Key),
+		d.add(c.Key, l.brief("has the changes of key %s out of order", c.Key),
 			fmt.Sprintf("%s has %s at revision %d after %s at revision %d",
-				a.name(), c.Value, c.Revision, previous.Value, previous.Revision))
+				l.name(), c.Value, c.Revision, previous.Value, previous.Revision))
 	case c.Version != previous.Version+1 && (c.Version != 0 || previous.Version != 0):
-		d.add(c.Key, a.brief("gave key %s version %d in place of %d", c.Key, c.Version, previous.Version+1),
+		d.add(c.Key, l.brief("gave key %s version %d in place of %d", c.Key, c.Version, previous.Version+1),
 			fmt.Sprintf("%s goes from version %d (%s, revision %d) to version %d (%s, revision %d) in place of %d",
-				a.name(), previous.Version, previous.Value, previous.Revision, c.Version, c.Value, c.Revision,
+				l.name(), previous.Version, previous.Value, previous.Revision, c.Version, c.Value, c.Revision,
 				previous.Version+1))
 	}
 }
 
 // checkWrites checks that every acknowledged write is in the log, at the acknowledged revision.
-func (a *memberLog) checkWrites(d *findings) {
-	end := a.lastRevision()
-	for i, row := range a.r.rows() {
+func (l *memberLog) checkWrites(d *findings) {
+	end := l.lastRevision()
+	for i, row := range l.r.rows() {
 		if row.Kind != history.Write || row.Outcome != history.OK {
 			continue
 		}
-		c := a.changeOf(int32(i))
+		c := l.changeOf(int32(i))
 		if c != nil {
-			if revision, _, _ := a.r.revisions(int32(i)); revision == 0 || revision == c.Revision {
+			if revision, _, _ := l.r.revisions(int32(i)); revision == 0 || revision == c.Revision {
 				continue
 			}
 		}
-		o := a.r.at(int32(i))
+		o := l.r.at(int32(i))
 		switch {
-		case c == nil && a.mayEndBefore(o.Revision, end):
+		case c == nil && l.mayEndBefore(o.Revision, end):
 		case c == nil:
-			d.add(o.Key, a.brief("lacks an acknowledged write of key %s", o.Key),
-				fmt.Sprintf("%s was acknowledged%s but is not in %s", opPhrase(&o), revisionSuffix(&o), a.name()), o)
+			d.add(o.Key, l.brief("lacks an acknowledged write of key %s", o.Key),
+				fmt.Sprintf("%s was acknowledged%s but is not in %s", opPhrase(&o), revisionSuffix(&o), l.name()), o)
 			d.addMissing(i, o.Key)
 		default:
-			brief := a.brief("has a write of key %s at revision %d, which %s acknowledged at %d",
+			brief := l.brief("has a write of key %s at revision %d, which %s acknowledged at %d",
 				o.Key, c.Revision, nodeOf(&o), o.Revision)
 			d.add(o.Key, brief, fmt.Sprintf("%s was acknowledged%s but is at revision %d in %s",
-				opPhrase(&o), revisionSuffix(&o), c.Revision, a.name()), o)
+				opPhrase(&o), revisionSuffix(&o), c.Revision, l.name()), o)
 		}
 	}
 }
 
 // mayEndBefore reports whether the log may lack the revision only because its member is behind. end is the log's last
 // revision. A revision of 0 means that it is unknown.
-func (a *memberLog) mayEndBefore(revision, end int64) bool {
-	return a.behind && (revision == 0 || revision > end)
+func (l *memberLog) mayEndBefore(revision, end int64) bool {
+	return l.behind && (revision == 0 || revision > end)
 }
 
 // changeOf returns the log's change for the write, or nil.
-func (a *memberLog) changeOf(write int32) *history.Change {
-	if p := a.changeAt[write]; p != 0 {
-		return &a.changes[p-1]
+func (l *memberLog) changeOf(write int32) *history.Change {
+	if p := l.changeAt[write]; p != 0 {
+		return &l.changes[p-1]
 	}
 	return nil
 }
 
 // checkReads checks the answered reads against the log. A value that was read but is not in the log was lost after it
 // had been seen.
-func (a *memberLog) checkReads(d *findings) {
-	end := a.lastRevision()
-	for i, row := range a.r.rows() {
-		if row.Kind != history.Read || row.Outcome != history.OK || a.r.foundAbsent(int32(i)) {
+func (l *memberLog) checkReads(d *findings) {
+	end := l.lastRevision()
+	for i, row := range l.r.rows() {
+		if row.Kind != history.Read || row.Outcome != history.OK || l.r.foundAbsent(int32(i)) {
 			continue
 		}
 		var c *history.Change
-		w, written := a.r.writerOfValue(row.Value)
+		w, written := l.r.writerOfValue(row.Value)
 		if written {
-			c = a.changeOf(w)
+			c = l.changeOf(w)
 		}
-		if c != nil && a.r.row(w).Key == row.Key { // the common case, which needs no unpacked operation
-			revision, version, created := a.r.revisions(int32(i))
+		if c != nil && l.r.row(w).Key == row.Key { // the common case, which needs no unpacked operation
+			revision, version, created := l.r.revisions(int32(i))
 			sameRevision := revision == 0 || revision == c.Revision
 			if sameRevision && equalIfKnown(version, c.Version) && equalIfKnown(created, c.Created) {
 				continue
 			}
 		}
-		read := a.r.at(int32(i))
-		mismatch := a.readMismatch(&read, c, end)
+		read := l.r.at(int32(i))
+		mismatch := l.readMismatch(&read, c, end)
 		if mismatch == "" {
 			continue
 		}
-		brief := fmt.Sprintf("what %s returned for key %s differs from %s", nodeOf(&read), read.Key, a.name())
+		brief := fmt.Sprintf("what %s returned for key %s differs from %s", nodeOf(&read), read.Key, l.name())
 		if written {
-			d.add(read.Key, brief, mismatch, a.r.at(w), read)
+			d.add(read.Key, brief, mismatch, l.r.at(w), read)
 		} else {
 			d.add(read.Key, brief, mismatch, read)
 		}
@@ -247,19 +247,19 @@ func (a *memberLog) checkReads(d *findings) {
 
 // readMismatch describes how read o contradicts c, the logged change of its value, or returns "". c is nil if the log
 // lacks the value. end is the log's last revision.
-func (a *memberLog) readMismatch(o *history.Op, c *history.Change, end int64) string {
+func (l *memberLog) readMismatch(o *history.Op, c *history.Change, end int64) string {
 	switch {
-	case c == nil && a.mayEndBefore(o.Revision, end):
+	case c == nil && l.mayEndBefore(o.Revision, end):
 	case c == nil || c.Key != o.Key:
-		return fmt.Sprintf("%s, which is not in %s", describeRead(o), a.name())
+		return fmt.Sprintf("%s, which is not in %s", describeRead(o), l.name())
 	case o.Revision != 0 && o.Revision != c.Revision:
-		return fmt.Sprintf("%s, which is at revision %d in %s", describeRead(o), c.Revision, a.name())
+		return fmt.Sprintf("%s, which is at revision %d in %s", describeRead(o), c.Revision, l.name())
 	case !equalIfKnown(o.Version, c.Version):
 		return fmt.Sprintf("%s as version %d, which is version %d in %s",
-			describeRead(o), o.Version, c.Version, a.name())
+			describeRead(o), o.Version, c.Version, l.name())
 	case !equalIfKnown(o.Created, c.Created):
 		return fmt.Sprintf("%s as created at revision %d, which was at %d in %s",
-			describeRead(o), o.Created, c.Created, a.name())
+			describeRead(o), o.Created, c.Created, l.name())
 	}
 	return ""
 }
@@ -273,25 +273,25 @@ func equalIfKnown(a, b int64) bool { return a == b || a == 0 || b == 0 }
 //	w(a) |--| ok
 //	w(u)    |----?                          (takes effect here: +)
 //	final r(a)             |--|               +       the record ends with u, and r(a) was right
-func (a *memberLog) checkFinalReads(d *findings, known []time.Duration) {
-	if a.behind {
+func (l *memberLog) checkFinalReads(d *findings, known []time.Duration) {
+	if l.behind {
 		return // the log may lack the latest changes
 	}
-	for _, o := range a.r.finalOps() {
+	for _, o := range l.r.finalOps() {
 		if o.Kind != history.Read || o.Outcome != history.OK {
 			continue
 		}
-		key, _ := a.r.h.KeyNumber(o.Key)
-		for n := a.lastChange[key]; n != 0; n = a.previous[n-1] {
-			c := &a.changes[n-1]
+		key, _ := l.r.h.KeyNumber(o.Key)
+		for n := l.lastChange[key]; n != 0; n = l.previous[n-1] {
+			c := &l.changes[n-1]
 			if !foundAbsent(o) && c.Value == o.Value {
 				break
 			}
-			w, ok := a.r.writerOfChange(c)
+			w, ok := l.r.writerOfChange(c)
 			if ok && known[w] < o.Call {
-				write := a.r.at(w)
+				write := l.r.at(w)
 				detail := fmt.Sprintf("at the end %s although %s has %s after it, at revision %d, known %s before",
-					describeRead(o), a.name(), c.Value, c.Revision, formatDuration(o.Call-known[w]))
+					describeRead(o), l.name(), c.Value, c.Revision, formatDuration(o.Call-known[w]))
 				d.add(o.Key, fmt.Sprintf("%s ended without the last write of key %s", nodeOf(o), o.Key),
 					detail, write, *o)
 				break

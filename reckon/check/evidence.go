@@ -21,16 +21,16 @@ type proof struct {
 }
 
 // bestProof returns the smallest proof that takes one operation from each of the four lists, or nil.
-func (g *register) bestProof(a, b int32, abFirst, abSecond, baFirst, baSecond []int) *proof {
+func (r *register) bestProof(a, b int32, abFirst, abSecond, baFirst, baSecond []int) *proof {
 	var best *proof
 	for _, x := range abFirst {
 		for _, y := range abSecond {
 			for _, u := range baFirst {
 				for _, v := range baSecond {
-					if g.ops[x].ret >= g.ops[y].call || g.ops[u].ret >= g.ops[v].call {
+					if r.ops[x].ret >= r.ops[y].call || r.ops[u].ret >= r.ops[v].call {
 						continue
 					}
-					set := g.distinctOps(g.clusters[a].write, g.clusters[b].write, x, y, u, v)
+					set := r.distinctOps(r.clusters[a].write, r.clusters[b].write, x, y, u, v)
 					if best == nil || len(set) < len(best.set) {
 						best = &proof{a: a, b: b, ab: pair{x, y}, ba: pair{u, v}, set: set}
 					}
@@ -43,10 +43,10 @@ func (g *register) bestProof(a, b int32, abFirst, abSecond, baFirst, baSecond []
 
 // proveConflict returns a proof that clusters a and b conflict, or nil if they do not. Their earliest and latest
 // operations always suffice. The writes are tried too, because they are part of the proof anyway.
-func (g *register) proveConflict(a, b int32) *proof {
-	earlyA, lateA := g.proofCandidates(a, g.clusters[a].early), g.proofCandidates(a, g.clusters[a].late)
-	earlyB, lateB := g.proofCandidates(b, g.clusters[b].early), g.proofCandidates(b, g.clusters[b].late)
-	return g.bestProof(a, b, earlyA, lateB, earlyB, lateA)
+func (r *register) proveConflict(a, b int32) *proof {
+	earlyA, lateA := r.proofCandidates(a, r.clusters[a].early), r.proofCandidates(a, r.clusters[a].late)
+	earlyB, lateB := r.proofCandidates(b, r.clusters[b].early), r.proofCandidates(b, r.clusters[b].late)
+	return r.bestProof(a, b, earlyA, lateB, earlyB, lateA)
 }
 
 // smallestProof returns the smallest proof that the clusters of p conflict.
@@ -62,22 +62,22 @@ func (g *register) proveConflict(a, b int32) *proof {
 //	r(b)      |--|                        after w(a), so a before b; and before r(a), so b before a
 //	r(b)          |--|                    the latest of b, which proves no more
 //	r(a)            |--|
-func (g *register) smallestProof(p *proof) *proof {
+func (r *register) smallestProof(p *proof) *proof {
 	keepSmaller := func(q *proof) {
 		if q != nil && len(q.set) < len(p.set) {
 			p = q
 		}
 	}
 	a, b := p.a, p.b
-	earlyA, lateA := g.proofCandidates(a, g.clusters[a].early), g.proofCandidates(a, g.clusters[a].late)
-	earlyB, lateB := g.proofCandidates(b, g.clusters[b].early), g.proofCandidates(b, g.clusters[b].late)
-	for i := range g.ops {
-		switch o := &g.ops[i]; {
+	earlyA, lateA := r.proofCandidates(a, r.clusters[a].early), r.proofCandidates(a, r.clusters[a].late)
+	earlyB, lateB := r.proofCandidates(b, r.clusters[b].early), r.proofCandidates(b, r.clusters[b].late)
+	for i := range r.ops {
+		switch o := &r.ops[i]; {
 		case o.write:
 		case o.cluster == a:
-			keepSmaller(g.bestProof(a, b, []int{i}, lateB, earlyB, []int{i}))
+			keepSmaller(r.bestProof(a, b, []int{i}, lateB, earlyB, []int{i}))
 		case o.cluster == b:
-			keepSmaller(g.bestProof(a, b, earlyA, []int{i}, []int{i}, lateA))
+			keepSmaller(r.bestProof(a, b, earlyA, []int{i}, []int{i}, lateA))
 		}
 	}
 	return p
@@ -85,54 +85,54 @@ func (g *register) smallestProof(p *proof) *proof {
 
 // betterProof reports whether p should be reported instead of q. The smaller proof wins, then the one with the earlier
 // stale read.
-func (g *register) betterProof(p, q *proof) bool {
+func (r *register) betterProof(p, q *proof) bool {
 	if q == nil {
 		return true
 	}
-	ps, _ := g.stalePair(p.ab, p.ba)
-	qs, _ := g.stalePair(q.ab, q.ba)
-	return cmp.Or(cmp.Compare(len(p.set), len(q.set)), cmp.Compare(g.ops[ps.second].call, g.ops[qs.second].call)) < 0
+	ps, _ := r.stalePair(p.ab, p.ba)
+	qs, _ := r.stalePair(q.ab, q.ba)
+	return cmp.Or(cmp.Compare(len(p.set), len(q.set)), cmp.Compare(r.ops[ps.second].call, r.ops[qs.second].call)) < 0
 }
 
 // findingOf converts a proof to a finding.
-func (g *register) findingOf(p *proof) *finding {
+func (r *register) findingOf(p *proof) *finding {
 	evidence := make([]history.Op, len(p.set))
 	for i, at := range p.set {
-		evidence[i] = *g.op(at)
+		evidence[i] = *r.op(at)
 	}
-	stale, order := g.stalePair(p.ab, p.ba)
-	f := newFinding(time.Duration(g.ops[stale.second].call), g.key, g.explain(stale, order), evidence...)
+	stale, order := r.stalePair(p.ab, p.ba)
+	f := newFinding(time.Duration(r.ops[stale.second].call), r.key, r.explain(stale, order), evidence...)
 	f.staleRead = true
-	read, seen := g.op(stale.second), g.op(stale.first)
+	read, seen := r.op(stale.second), r.op(stale.first)
 	after := formatDuration(read.Call - seen.Return)
 	if foundAbsent(read) {
-		return f.withBrief("%s did not find key %s, %s after a value was %s", nodeOf(read), g.key, after, knownBy(seen))
+		return f.withBrief("%s did not find key %s, %s after a value was %s", nodeOf(read), r.key, after, knownBy(seen))
 	}
 	return f.withBrief("%s returned an old value of key %s, %s after a newer one was %s",
-		nodeOf(read), g.key, after, knownBy(seen))
+		nodeOf(read), r.key, after, knownBy(seen))
 }
 
 // proofCandidates returns the write of cluster c, followed by other if that is a different operation.
-func (g *register) proofCandidates(c int32, other int) []int {
-	if w := g.clusters[c].write; w != other {
+func (r *register) proofCandidates(c int32, other int) []int {
+	if w := r.clusters[c].write; w != other {
 		return []int{w, other}
 	}
 	return []int{other}
 }
 
 // distinctOps returns the sorted indexes without duplicates and without the synthetic initial write.
-func (g *register) distinctOps(places ...int) []int {
+func (r *register) distinctOps(places ...int) []int {
 	slices.Sort(places)
 	places = slices.Compact(places)
-	return slices.DeleteFunc(places, func(at int) bool { return g.ops[at].op < 0 })
+	return slices.DeleteFunc(places, func(at int) bool { return r.ops[at].op < 0 })
 }
 
 // stalePair returns the pair that ends in the stale read, and the pair that shows that its value had been overwritten.
 // With ab = (x, y) and ba = (u, v), at least one of y and v is a read. If both were writes, u would return before v is
 // called, and so before y is called, because x is no earlier than its write v. But u is no earlier than its write y. If
 // both are reads, the later one is the stale one.
-func (g *register) stalePair(ab, ba pair) (stale, order pair) {
-	v, y := &g.ops[ba.second], &g.ops[ab.second]
+func (r *register) stalePair(ab, ba pair) (stale, order pair) {
+	v, y := &r.ops[ba.second], &r.ops[ab.second]
 	if v.write || (!y.write && y.call > v.call) {
 		return ab, ba
 	}
@@ -140,8 +140,8 @@ func (g *register) stalePair(ab, ba pair) (stale, order pair) {
 }
 
 // explain describes a conflict in one sentence.
-func (g *register) explain(stale, order pair) string {
-	read, seen := g.op(stale.second), g.op(stale.first)
+func (r *register) explain(stale, order pair) string {
+	read, seen := r.op(stale.second), r.op(stale.first)
 	s := describeRead(read)
 	ago := formatDuration(read.Call - seen.Return)
 	if seen.Kind == history.Write {
@@ -150,17 +150,17 @@ func (g *register) explain(stale, order pair) string {
 		s += fmt.Sprintf(" although %s had read %s %s before", processName(seen), seen.Value, ago)
 	}
 	// Two writes one after the other need no explanation, nor does a write after absence.
-	x, y := &g.ops[order.first], &g.ops[order.second]
+	x, y := &r.ops[order.first], &r.ops[order.second]
 	if x.op < 0 || (x.write && y.write) {
 		return s
 	}
 	return s + fmt.Sprintf(", and %s began after %s had ended",
-		opPhrase(g.op(order.second)), opPhrase(g.op(order.first)))
+		opPhrase(r.op(order.second)), opPhrase(r.op(order.first)))
 }
 
-// op returns the recorded operation of g.ops[at].
-func (g *register) op(at int) *history.Op {
-	o := g.r.at(g.ops[at].op)
+// op returns the recorded operation of r.ops[at].
+func (r *register) op(at int) *history.Op {
+	o := r.r.at(r.ops[at].op)
 	return &o
 }
 

@@ -19,29 +19,29 @@ type findings struct {
 }
 
 // addMissing records that the acknowledged write with the given index is missing.
-func (d *findings) addMissing(write int, key string) {
-	if d.missing == nil {
-		d.missing = make(map[int]string)
+func (f *findings) addMissing(write int, key string) {
+	if f.missing == nil {
+		f.missing = make(map[int]string)
 	}
-	d.missing[write] = key
+	f.missing[write] = key
 }
 
 // add records a violation on the key. Only the first one keeps its brief, detail and evidence.
-func (d *findings) add(key, brief, detail string, evidence ...history.Op) {
-	if d.first == nil {
-		d.first = newFinding(0, key, detail, evidence...).withBrief("%s", brief)
-		d.keys = make(map[string]bool)
+func (f *findings) add(key, brief, detail string, evidence ...history.Op) {
+	if f.first == nil {
+		f.first = newFinding(0, key, detail, evidence...).withBrief("%s", brief)
+		f.keys = make(map[string]bool)
 	}
-	d.keys[key] = true
+	f.keys[key] = true
 }
 
 // result returns the Invalid result. keys is the number of keys that were checked.
-func (d *findings) result(keys int) Result {
-	r := d.first.result()
-	if n := len(d.missing); n > 0 {
-		r.Missing = &Missing{Writes: n, Keys: slices.Compact(slices.SortedFunc(maps.Values(d.missing), compareKeys))}
+func (f *findings) result(keys int) Result {
+	r := f.first.result()
+	if n := len(f.missing); n > 0 {
+		r.Missing = &Missing{Writes: n, Keys: slices.Compact(slices.SortedFunc(maps.Values(f.missing), compareKeys))}
 	}
-	switch n := len(d.keys); {
+	switch n := len(f.keys); {
 	case r.Missing != nil && len(r.Missing.Keys) < n:
 		r.Detail += fmt.Sprintf(" (%d of %d keys are affected, %d of them by lost writes)",
 			n, keys, len(r.Missing.Keys))

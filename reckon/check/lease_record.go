@@ -42,8 +42,8 @@ type leaseRecord struct {
 }
 
 // wasRevoked reports whether a revocation was acknowledged, and the lease had not expired before it.
-func (x *leaseRecord) wasRevoked() bool {
-	return x.revocation != nil && x.revocation.Outcome == history.OK && x.revocation.Lapsed == 0
+func (r *leaseRecord) wasRevoked() bool {
+	return r.revocation != nil && r.revocation.Outcome == history.OK && r.revocation.Lapsed == 0
 }
 
 // collect reads the recording, and builds the records of the leases and the deletions of their keys.
@@ -99,19 +99,19 @@ func (l *leaseChecker) collectOp(o *history.Op) {
 }
 
 // addRefusal records a keep-alive that got "lease not found".
-func (x *leaseRecord) addRefusal(o *history.Op) {
-	if x.firstAck > 0 && x.firstAck < o.Call {
-		x.refusals = append(x.refusals, o.Return)
+func (r *leaseRecord) addRefusal(o *history.Op) {
+	if r.firstAck > 0 && r.firstAck < o.Call {
+		r.refusals = append(r.refusals, o.Return)
 	}
-	if x.lastAck > 0 && x.lastAck < o.Call && x.refusedAt < x.lastAck {
-		x.refusedAt = o.Return
+	if r.lastAck > 0 && r.lastAck < o.Call && r.refusedAt < r.lastAck {
+		r.refusedAt = o.Return
 	}
-	last := x.renewal
+	last := r.renewal
 	if last == nil || last.Verb != history.KeepAlive {
 		return
 	}
 	if last.Client == o.Client && last.Return < o.Call {
-		x.denials = append(x.denials, denial{last, o})
+		r.denials = append(r.denials, denial{last, o})
 	}
 }
 

@@ -70,18 +70,18 @@ func checkLostUpdate(h *history.History) Result {
 // rest were overwritten.
 type writeFates struct{ followed, gone, overwritten int }
 
-func (p *valueIndex) countWriteFates(key string, finals []*history.Op) (f writeFates) {
-	for _, i := range p.writes[key] {
-		w := &p.h.Ops[i]
+func (v *valueIndex) countWriteFates(key string, finals []*history.Op) (f writeFates) {
+	for _, i := range v.writes[key] {
+		w := &v.h.Ops[i]
 		if w.Outcome != history.OK {
 			continue
 		}
-		missesWrite := func(final *history.Op) bool { return p.readIsOlder(final, p.writeReadBy(final), w) }
+		missesWrite := func(final *history.Op) bool { return v.readIsOlder(final, v.writeReadBy(final), w) }
 		switch {
 		case slices.ContainsFunc(finals, missesWrite):
 			f.gone++
 			f.followed++
-		case p.laterAckedWrite(w) == nil:
+		case v.laterAckedWrite(w) == nil:
 			f.followed++
 		default:
 			f.overwritten++
@@ -91,21 +91,21 @@ func (p *valueIndex) countWriteFates(key string, finals []*history.Op) (f writeF
 }
 
 // lostUpdateEvidence returns the operations that prove the final read older than an acknowledged write, or nil.
-func (p *valueIndex) lostUpdateEvidence(final *history.Op) []history.Op {
+func (v *valueIndex) lostUpdateEvidence(final *history.Op) []history.Op {
 	if final.Value != "" {
-		w := p.writeReadBy(final)
+		w := v.writeReadBy(final)
 		if w == nil {
 			return nil // NoThinAir reports this
 		}
-		if later := p.laterAckedWrite(w); later != nil {
+		if later := v.laterAckedWrite(w); later != nil {
 			return []history.Op{*w, *later, *final}
 		}
 		return nil
 	}
 	var last *history.Op // the acknowledged write that was called last
-	for _, i := range p.writes[final.Key] {
-		w := &p.h.Ops[i]
-		if w.Value == "" && w.Outcome != history.Failed && p.laterAckedWrite(w) == nil {
+	for _, i := range v.writes[final.Key] {
+		w := &v.h.Ops[i]
+		if w.Value == "" && w.Outcome != history.Failed && v.laterAckedWrite(w) == nil {
 			return nil // a deletion after which nothing was certainly written
 		}
 		if w.Value != "" && w.Outcome == history.OK {

@@ -69,8 +69,8 @@ func (r *record) memberLogs() []*memberLog {
 }
 
 // incompleteReason returns why the log may be incomplete, or "" if it is complete.
-func (a *memberLog) incompleteReason() string {
-	return whyIncomplete(a.r.h.Events, a.member, len(a.changes), finalReadStatusOf(a.r.finalOps(), a.member))
+func (l *memberLog) incompleteReason() string {
+	return whyIncomplete(l.r.h.Events, l.member, len(l.changes), finalReadStatusOf(l.r.finalOps(), l.member))
 }
 
 // whyIncomplete returns why a member's log with the given number of changes may be incomplete, or "". Either no event
@@ -118,22 +118,22 @@ func finalReadStatusOf(ops iter.Seq2[int, *history.Op], member string) (f finalR
 }
 
 // lastRevision returns the highest revision in the log.
-func (a *memberLog) lastRevision() int64 {
+func (l *memberLog) lastRevision() int64 {
 	var end int64
-	for i := range a.changes {
-		end = max(end, a.changes[i].Revision)
+	for i := range l.changes {
+		end = max(end, l.changes[i].Revision)
 	}
 	return end
 }
 
-func (a *memberLog) name() string {
-	if a.member == "" {
+func (l *memberLog) name() string {
+	if l.member == "" {
 		return "the store's record"
 	}
-	return a.member + "'s record"
+	return l.member + "'s record"
 }
 
 // brief returns a Result.Brief whose subject is the log's member.
-func (a *memberLog) brief(format string, args ...any) string {
-	return cmp.Or(a.member, "the store") + " " + fmt.Sprintf(format, args...)
+func (l *memberLog) brief(format string, args ...any) string {
+	return cmp.Or(l.member, "the store") + " " + fmt.Sprintf(format, args...)
 }

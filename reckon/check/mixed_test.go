@@ -21,18 +21,18 @@ type mixed struct {
 	hot               bool          // most operations are on few keys
 }
 
-func (l mixed) key(rng *rand.Rand) (group, key string) {
-	g, k := rng.IntN(l.groups), rng.IntN(l.keys)
-	if l.hot && rng.IntN(10) > 0 {
-		g, k = 0, rng.IntN(min(3, l.keys))
+func (m mixed) key(rng *rand.Rand) (group, key string) {
+	g, k := rng.IntN(m.groups), rng.IntN(m.keys)
+	if m.hot && rng.IntN(10) > 0 {
+		g, k = 0, rng.IntN(min(3, m.keys))
 	}
 	group = fmt.Sprintf("g%d/", g)
 	return group, fmt.Sprintf("%s%d", group, k)
 }
 
 // request returns a random operation; value makes the values that it may write unique.
-func (l mixed) request(rng *rand.Rand, value int) (o history.Op) {
-	group, key := l.key(rng)
+func (m mixed) request(rng *rand.Rand, value int) (o history.Op) {
+	group, key := m.key(rng)
 	v := func(part string) string { return fmt.Sprintf("v%d%s", value, part) }
 	switch chance := rng.IntN(20); {
 	case chance < 7:
@@ -51,7 +51,7 @@ func (l mixed) request(rng *rand.Rand, value int) (o history.Op) {
 			Else: []history.Action{{Do: history.Get, Key: key}},
 		}
 	default:
-		_, other := l.key(rng)
+		_, other := m.key(rng)
 		o.Kind = history.Write
 		o.Txn = &history.Txn{Then: []history.Action{
 			{Do: history.Get, Key: group, Prefix: true}, {Do: history.Put, Key: key, Value: v("a")}, {Do: history.Get, Key: key},
@@ -64,29 +64,29 @@ func (l mixed) request(rng *rand.Rand, value int) (o history.Op) {
 }
 
 // history returns a history that is valid by construction.
-func (l mixed) history(seed uint64) *history.History {
+func (m mixed) history(seed uint64) *history.History {
 	rng := rand.New(rand.NewPCG(seed, 2))
 	type point struct {
 		at time.Duration
 		op int32
 	}
-	h := &history.History{Events: []history.Event{history.NewPhase("done")}, Ops: make([]history.Op, l.ops)}
-	points := make([]point, 0, l.ops)
+	h := &history.History{Events: []history.Event{history.NewPhase("done")}, Ops: make([]history.Op, m.ops)}
+	points := make([]point, 0, m.ops)
 	for i := range h.Ops {
-		o := l.request(rng, i)
+		o := m.request(rng, i)
 		o.Client, o.Process, o.Outcome = "c1", i, history.OK
-		o.Call = time.Duration(i) * l.gap
-		took := 1 + time.Duration(rng.Int64N(int64(l.latency)))
+		o.Call = time.Duration(i) * m.gap
+		took := 1 + time.Duration(rng.Int64N(int64(m.latency)))
 		o.Return = o.Call + took
 		at := o.Call + time.Duration(rng.Int64N(int64(took)))
 		switch chance := rng.IntN(1000); {
 		case o.Kind == history.Read:
-		case chance < l.unknown:
+		case chance < m.unknown:
 			o.Outcome, o.Error = history.Unknown, "timed out"
 			if at = never; chance%2 == 0 {
 				at = o.Call + 2*time.Duration(rng.Int64N(int64(took)))
 			}
-		case chance < l.unknown+l.failed:
+		case chance < m.unknown+m.failed:
 			o.Outcome, o.Error, at = history.Failed, "refused", never
 		}
 		h.Ops[i] = o
@@ -99,7 +99,7 @@ func (l mixed) history(seed uint64) *history.History {
 	for _, p := range points {
 		s.carryOut(&h.Ops[p.op], p.op)
 		for _, c := range s.changed {
-			if l.account {
+			if m.account {
 				h.Changes = append(h.Changes, history.Change{Revision: s.revision, Key: c.Key, Value: c.Value, Version: c.Version, Created: c.Created, Deleted: !c.live})
 			}
 		}

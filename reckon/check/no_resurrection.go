@@ -50,17 +50,17 @@ func checkNoResurrection(h *history.History) Result {
 }
 
 // finalDeletion returns the acknowledged deletion after which the key was certainly not written, or nil.
-func (p *valueIndex) finalDeletion(key string) (last *history.Op) {
-	for _, i := range p.writes[key] {
-		if o := &p.h.Ops[i]; o.Value == "" && o.Outcome == history.OK {
+func (v *valueIndex) finalDeletion(key string) (last *history.Op) {
+	for _, i := range v.writes[key] {
+		if o := &v.h.Ops[i]; o.Value == "" && o.Outcome == history.OK {
 			last = o
 		}
 	}
 	if last == nil {
 		return nil
 	}
-	for _, i := range p.writes[key] {
-		o := &p.h.Ops[i]
+	for _, i := range v.writes[key] {
+		o := &v.h.Ops[i]
 		if o.Value != "" && o.Outcome != history.Failed && !precedes(o, last) {
 			return nil
 		}
@@ -70,11 +70,11 @@ func (p *valueIndex) finalDeletion(key string) (last *history.Op) {
 
 // resurrectionEvidence returns the operations that show the key reappearing after deletion d, or nil. wasRead reports
 // whether the key was read after the deletion.
-func (p *valueIndex) resurrectionEvidence(key string, d *history.Op) (evidence []history.Op, wasRead bool) {
-	heldSince := p.firstHeldTimes(key)
+func (v *valueIndex) resurrectionEvidence(key string, d *history.Op) (evidence []history.Op, wasRead bool) {
+	heldSince := v.firstHeldTimes(key)
 	firstAbsent := map[string]*history.Op{} // by member: the first read that found it absent
-	for _, i := range p.reads[key] {
-		o := &p.h.Ops[i]
+	for _, i := range v.reads[key] {
+		o := &v.h.Ops[i]
 		if o.Call <= d.Return {
 			continue
 		}
@@ -91,7 +91,7 @@ func (p *valueIndex) resurrectionEvidence(key string, d *history.Op) (evidence [
 		case o.Stage == history.Final:
 			return []history.Op{*d, *o}, true
 		case member == "" || first == nil: // no known member has reported the key absent
-		case first.Return < o.Call && !p.lostDisk(member, first.Return, o.Call):
+		case first.Return < o.Call && !v.lostDisk(member, first.Return, o.Call):
 			return []history.Op{*d, *first, *o}, true
 		}
 	}
@@ -99,8 +99,8 @@ func (p *valueIndex) resurrectionEvidence(key string, d *history.Op) (evidence [
 }
 
 // lostDisk reports whether the data on the member's disk was damaged between the two times.
-func (p *valueIndex) lostDisk(member string, from, to time.Duration) bool {
-	return slices.ContainsFunc(p.h.Events, func(e history.Event) bool {
+func (v *valueIndex) lostDisk(member string, from, to time.Duration) bool {
+	return slices.ContainsFunc(v.h.Events, func(e history.Event) bool {
 		damaged := e.Kind == history.Held && (e.State == history.BadSector || e.State == history.BitRot)
 		during := e.At > from && e.At < to
 		return damaged && during && e.Subject == member
@@ -108,10 +108,10 @@ func (p *valueIndex) lostDisk(member string, from, to time.Duration) bool {
 }
 
 // firstHeldTimes returns, by member, the earliest time by which it certainly had a value of the key.
-func (p *valueIndex) firstHeldTimes(key string) map[string]time.Duration {
+func (v *valueIndex) firstHeldTimes(key string) map[string]time.Duration {
 	since := map[string]time.Duration{}
-	for _, i := range slices.Concat(p.writes[key], p.reads[key]) {
-		o := &p.h.Ops[i]
+	for _, i := range slices.Concat(v.writes[key], v.reads[key]) {
+		o := &v.h.Ops[i]
 		if o.Value == "" || o.Outcome != history.OK || o.Member == "" {
 			continue
 		}

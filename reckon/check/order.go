@@ -25,16 +25,16 @@ import (
 // the reads are sorted by call. So A ≠ B, and e(B) <= y.ret < x.call <= l(A). With e(A) + l(A) <= e(B) + l(B) it
 // follows that e(A) <= l(B) - (l(A) - e(B)) < l(B), which is a conflict. So either this order works, or it fails at two
 // clusters that conflict. No search is needed.
-func (g *register) decide() (Verdict, *finding) {
-	order := g.order()
-	if !g.isLegalOrder(order) {
+func (r *register) decide() (Verdict, *finding) {
+	order := r.order()
+	if !r.isLegalOrder(order) {
 		return Unknown, nil
 	}
 	var best *proof
 	consistent := true
-	g.replay(order, func(x, y int) {
+	r.replay(order, func(x, y int) {
 		consistent = false
-		if p := g.proveConflict(g.ops[x].cluster, g.ops[y].cluster); p != nil && g.betterProof(p, best) {
+		if p := r.proveConflict(r.ops[x].cluster, r.ops[y].cluster); p != nil && r.betterProof(p, best) {
 			best = p
 		}
 	})
@@ -42,27 +42,27 @@ func (g *register) decide() (Verdict, *finding) {
 	case consistent:
 		return Valid, nil
 	case best != nil:
-		return Invalid, g.findingOf(g.smallestProof(best))
+		return Invalid, r.findingOf(r.smallestProof(best))
 	}
 	return Unknown, nil
 }
 
 // order returns the indexes of the operations, sorted by compare.
-func (g *register) order() []int {
-	order := make([]int, len(g.ops))
+func (r *register) order() []int {
+	order := make([]int, len(r.ops))
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortFunc(order, func(a, b int) int { return g.compare(&g.ops[a], &g.ops[b]) })
+	slices.SortFunc(order, func(a, b int) int { return r.compare(&r.ops[a], &r.ops[b]) })
 	return order
 }
 
 // compare orders operations by the midpoint of their cluster's zone. Within a cluster, the write comes first and the
 // reads follow by call.
-func (g *register) compare(x, y *operation) int {
+func (r *register) compare(x, y *operation) int {
 	switch {
 	case x.cluster != y.cluster:
-		return cmp.Or(cmp.Compare(g.zoneMidpoint(x.cluster), g.zoneMidpoint(y.cluster)),
+		return cmp.Or(cmp.Compare(r.zoneMidpoint(x.cluster), r.zoneMidpoint(y.cluster)),
 			cmp.Compare(x.cluster, y.cluster))
 	case x.write != y.write && x.write:
 		return -1
@@ -73,21 +73,21 @@ func (g *register) compare(x, y *operation) int {
 }
 
 // zone returns the earliest return and the latest call of the cluster.
-func (g *register) zone(c int32) (first, last int64) {
-	return g.ops[g.clusters[c].early].ret, g.ops[g.clusters[c].late].call
+func (r *register) zone(c int32) (first, last int64) {
+	return r.ops[r.clusters[c].early].ret, r.ops[r.clusters[c].late].call
 }
 
 // zoneMidpoint returns twice the midpoint of the cluster's zone.
-func (g *register) zoneMidpoint(c int32) int64 {
-	first, last := g.zone(c)
+func (r *register) zoneMidpoint(c int32) int64 {
+	first, last := r.zone(c)
 	return first + last
 }
 
 // isLegalOrder reports whether each read in the order returns the value of the latest write before it.
-func (g *register) isLegalOrder(order []int) bool {
+func (r *register) isLegalOrder(order []int) bool {
 	state := int32(-1)
 	for _, i := range order {
-		o := &g.ops[i]
+		o := &r.ops[i]
 		if !o.write && o.cluster != state {
 			return false
 		}
@@ -98,13 +98,13 @@ func (g *register) isLegalOrder(order []int) bool {
 
 // replay calls contradicts(x, y) for each y that returned before some x ahead of it in the order
 // was called.
-func (g *register) replay(order []int, contradicts func(x, y int)) {
+func (r *register) replay(order []int, contradicts func(x, y int)) {
 	latest := order[0]
 	for _, i := range order {
-		if g.ops[i].ret < g.ops[latest].call {
+		if r.ops[i].ret < r.ops[latest].call {
 			contradicts(latest, i)
 		}
-		if g.ops[i].call > g.ops[latest].call {
+		if r.ops[i].call > r.ops[latest].call {
 			latest = i
 		}
 	}

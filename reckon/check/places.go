@@ -37,42 +37,42 @@ func (p *place) before(q *place) bool {
 // A placeHeap is a binary min-heap ordered by place.before.
 type placeHeap []place
 
-func (q *placeHeap) push(p place) {
-	h := append(*q, p)
-	i := len(h) - 1
+func (h *placeHeap) push(p place) {
+	heap := append(*h, p)
+	i := len(heap) - 1
 	for i > 0 {
 		parent := (i - 1) / 2
-		if !p.before(&h[parent]) {
+		if !p.before(&heap[parent]) {
 			break
 		}
-		h[i] = h[parent]
+		heap[i] = heap[parent]
 		i = parent
 	}
-	h[i] = p
-	*q = h
+	heap[i] = p
+	*h = heap
 }
 
-func (q *placeHeap) pop() place {
-	h := *q
-	first, last := h[0], h[len(h)-1]
-	h[len(h)-1] = place{} // so that its operation can be collected
-	h = h[:len(h)-1]
-	*q = h
-	if len(h) == 0 {
+func (h *placeHeap) pop() place {
+	heap := *h
+	first, last := heap[0], heap[len(heap)-1]
+	heap[len(heap)-1] = place{} // so that its operation can be collected
+	heap = heap[:len(heap)-1]
+	*h = heap
+	if len(heap) == 0 {
 		return first
 	}
 	i := 0
-	for child := 1; child < len(h); child = 2*i + 1 {
-		if child+1 < len(h) && h[child+1].before(&h[child]) {
+	for child := 1; child < len(heap); child = 2*i + 1 {
+		if child+1 < len(heap) && heap[child+1].before(&heap[child]) {
 			child++
 		}
-		if !h[child].before(&last) {
+		if !heap[child].before(&last) {
 			break
 		}
-		h[i] = h[child]
+		heap[i] = heap[child]
 		i = child
 	}
-	h[i] = last
+	heap[i] = last
 	return first
 }
 

@@ -12,15 +12,15 @@ import (
 //	w(u) |------?                w(u) |-------|
 //	r(u)     |---|          ->   r(u)     |---|
 //	r(u)        |------|         r(u)        |------|
-func (g *register) narrow() []operation {
-	ops := slices.Clone(g.ops)
+func (r *register) narrow() []operation {
+	ops := slices.Clone(r.ops)
 	for i := range ops {
 		o := &ops[i]
-		c := &g.clusters[o.cluster]
+		c := &r.clusters[o.cluster]
 		if o.write {
-			o.ret = min(o.ret, g.ops[c.early].ret)
+			o.ret = min(o.ret, r.ops[c.early].ret)
 		} else {
-			o.call = max(o.call, g.ops[c.write].call)
+			o.call = max(o.call, r.ops[c.write].call)
 		}
 	}
 	return ops
@@ -37,10 +37,10 @@ func (g *register) narrow() []operation {
 //	r(a)       |----|          ->
 //	r(a)            |---|           late            |---|
 //	w(b)             |-----|        w(b)             |-----|
-func (g *register) dropInnerReads(ops []operation) []operation {
-	kept := make([]operation, 0, 2*len(g.clusters))
+func (r *register) dropInnerReads(ops []operation) []operation {
+	kept := make([]operation, 0, 2*len(r.clusters))
 	for i, o := range ops {
-		if o.write || i == g.clusters[o.cluster].late {
+		if o.write || i == r.clusters[o.cluster].late {
 			kept = append(kept, o)
 		}
 	}
@@ -58,10 +58,10 @@ func (g *register) dropInnerReads(ops []operation) []operation {
 // write. If an order of the original operations works, those of the cluster are adjacent in it, at instants from p to
 // q. p is no later than the earliest return, and q is no sooner than the latest call. So some instant of [p, q] lies
 // between the latest call and the earliest return, and all of them can be moved there.
-func (g *register) merge(ops []operation) []operation {
+func (r *register) merge(ops []operation) []operation {
 	kept := ops[:0]
 	for _, o := range ops {
-		first, last := g.zone(o.cluster)
+		first, last := r.zone(o.cluster)
 		switch {
 		case first < last:
 			kept = append(kept, o)
@@ -84,11 +84,11 @@ func (g *register) merge(ops []operation) []operation {
 //
 // Porcupine tries writes as soon as they are called; this shows it that writes called during an
 // outage take effect after what was read before it.
-func (g *register) separate(ops []operation) []operation {
-	from, to := g.clusterBounds()
+func (r *register) separate(ops []operation) []operation {
+	from, to := r.clusterBounds()
 	for i := range ops {
 		o := &ops[i]
-		if first, last := g.zone(o.cluster); first < last {
+		if first, last := r.zone(o.cluster); first < last {
 			continue
 		}
 		call, ret := max(o.call, from[o.cluster]), min(o.ret, to[o.cluster])
@@ -102,11 +102,11 @@ func (g *register) separate(ops []operation) []operation {
 // clusterBounds returns two times for each cluster. from is the latest call among the clusters that must precede it,
 // and to is the earliest return among those that must follow it. They are valid for clusters whose earliest return is
 // not before their own latest call. Other clusters are treated as preceding and following themselves.
-func (g *register) clusterBounds() (from, to []int64) {
-	n := len(g.clusters)
+func (r *register) clusterBounds() (from, to []int64) {
+	n := len(r.clusters)
 	first, last := make([]int64, n), make([]int64, n)
 	for c := range n {
-		first[c], last[c] = g.zone(int32(c))
+		first[c], last[c] = r.zone(int32(c))
 	}
 	from = latestPredecessorCalls(first, last)
 	// The same backwards in time, where the calls are returns.
@@ -180,8 +180,8 @@ const minSegmentOps = 48
 //	r(a)              ||--|       r(a)        |
 //
 // Every segment except the last has at least size operations.
-func (g *register) split(ops []operation, size int) []segment {
-	last := make([]int, len(g.clusters)) // by cluster: the place of its last operation
+func (r *register) split(ops []operation, size int) []segment {
+	last := make([]int, len(r.clusters)) // by cluster: the place of its last operation
 	for i, o := range ops {
 		last[o.cluster] = i
 	}

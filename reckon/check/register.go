@@ -103,20 +103,20 @@ func (r *record) register(key keyOps) (*register, *finding) {
 	return reg, nil
 }
 
-func (g *register) addWrite(w operation) {
-	at := len(g.ops)
-	g.ops = append(g.ops, w)
-	g.clusters = append(g.clusters, cluster{write: at, early: at, late: at})
+func (r *register) addWrite(w operation) {
+	at := len(r.ops)
+	r.ops = append(r.ops, w)
+	r.clusters = append(r.clusters, cluster{write: at, early: at, late: at})
 }
 
-func (g *register) addRead(read operation) {
-	at := len(g.ops)
-	g.ops = append(g.ops, read)
-	c := &g.clusters[read.cluster]
-	if read.ret < g.ops[c.early].ret {
+func (r *register) addRead(read operation) {
+	at := len(r.ops)
+	r.ops = append(r.ops, read)
+	c := &r.clusters[read.cluster]
+	if read.ret < r.ops[c.early].ret {
 		c.early = at
 	}
-	if read.call > g.ops[c.late].call {
+	if read.call > r.ops[c.late].call {
 		c.late = at
 	}
 }

@@ -16,15 +16,15 @@ import (
 // Porcupine remembers every set of operations that it has tried to put first. That is exponential in the number of
 // overlapping operations, and quadratic in the length of the history. So the functions of reduce.go first shrink the
 // history, in ways that cannot change the verdict.
-func (g *register) search(b *budget) Verdict {
-	ops := sortedRealOps(g.separate(g.merge(g.dropInnerReads(g.narrow()))))
-	values := make([]int32, len(g.clusters))
+func (r *register) search(b *budget) Verdict {
+	ops := sortedRealOps(r.separate(r.merge(r.dropInnerReads(r.narrow()))))
+	values := make([]int32, len(r.clusters))
 	for i := range values {
 		values[i] = int32(i)
 	}
 	worst := Valid
-	for _, s := range g.split(ops, minSegmentOps) {
-		v := s.search(g, values, b)
+	for _, s := range r.split(ops, minSegmentOps) {
+		v := s.search(r, values, b)
 		if v == Invalid {
 			return Invalid // the other segments do not matter
 		}

@@ -131,7 +131,7 @@ func isPinned(s []*history.Op) bool {
 }
 
 // checkSession judges one process.
-func (p *valueIndex) checkSession(s []*history.Op, t *sessionTally) {
+func (v *valueIndex) checkSession(s []*history.Op, t *sessionTally) {
 	lastWrite := map[string]*history.Op{}  // by key: the session's last acknowledged write
 	newestRead := map[string]*history.Op{} // by key: the session's read of the newest value
 	earlier := map[string][]*history.Op{}  // by key: the writes that the session made or read before its last write
@@ -143,8 +143,8 @@ func (p *valueIndex) checkSession(s []*history.Op, t *sessionTally) {
 			if w := lastWrite[o.Key]; w != nil {
 				earlier[o.Key] = append(earlier[o.Key], w)
 			}
-			if seen := newestRead[o.Key]; seen != nil && p.writeReadBy(seen) != nil {
-				earlier[o.Key] = append(earlier[o.Key], p.writeReadBy(seen))
+			if seen := newestRead[o.Key]; seen != nil && v.writeReadBy(seen) != nil {
+				earlier[o.Key] = append(earlier[o.Key], v.writeReadBy(seen))
 			}
 			lastWrite[o.Key] = o
 			continue
@@ -153,24 +153,24 @@ func (p *valueIndex) checkSession(s []*history.Op, t *sessionTally) {
 			continue
 		}
 		t.reads++
-		got := p.writeReadBy(o)
-		if w := lastWrite[o.Key]; w != nil && p.readIsOlder(o, got, w) {
+		got := v.writeReadBy(o)
+		if w := lastWrite[o.Key]; w != nil && v.readIsOlder(o, got, w) {
 			t.add(&t.ownWrites, w, got, o)
 		}
 		if seen := newestRead[o.Key]; seen != nil {
-			if w := p.writeReadBy(seen); w != nil && p.readIsOlder(o, got, w) {
+			if w := v.writeReadBy(seen); w != nil && v.readIsOlder(o, got, w) {
 				t.add(&t.monotonicReads, w, seen, got, o)
 				continue
 			}
 		}
 		newestRead[o.Key] = o
 	}
-	p.checkFinalValues(lastWrite, earlier, t)
+	v.checkFinalValues(lastWrite, earlier, t)
 }
 
 // readIsOlder reports whether the read's result is certainly older than write w. got is the write that it returned, or
 // nil.
-func (p *valueIndex) readIsOlder(read, got, w *history.Op) bool {
+func (v *valueIndex) readIsOlder(read, got, w *history.Op) bool {
 	if read.Value != "" {
 		return got != nil && got != w && precedes(got, w)
 	}
@@ -178,8 +178,8 @@ func (p *valueIndex) readIsOlder(read, got, w *history.Op) bool {
 		return false
 	}
 	// The read found no key. That is older than w, unless a deletion may have followed w.
-	for _, i := range p.writes[read.Key] {
-		d := &p.h.Ops[i]
+	for _, i := range v.writes[read.Key] {
+		d := &v.h.Ops[i]
 		mayHaveDeleted := d.Value == "" && d.Outcome != history.Failed
 		if mayHaveDeleted && !precedes(d, w) && d.Call < read.Return {
 			return false
@@ -189,15 +189,15 @@ func (p *valueIndex) readIsOlder(read, got, w *history.Op) bool {
 }
 
 // checkFinalValues checks the final values against the order of the process's writes.
-func (p *valueIndex) checkFinalValues(
+func (v *valueIndex) checkFinalValues(
 	lastWrite map[string]*history.Op, earlier map[string][]*history.Op, t *sessionTally,
 ) {
-	for _, key := range p.keys {
+	for _, key := range v.keys {
 		last := lastWrite[key]
 		if last == nil {
 			continue
 		}
-		for _, final := range p.finalReads(key) {
+		for _, final := range v.finalReads(key) {
 			for _, w := range earlier[key] {
 				if final.Value == "" || final.Value != w.Value || !precedes(w, last) {
 					continue

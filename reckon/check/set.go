@@ -65,21 +65,21 @@ type setTally struct {
 }
 
 // checkElement judges one key.
-func (p *valueIndex) checkElement(key string, t *setTally) {
+func (v *valueIndex) checkElement(key string, t *setTally) {
 	report := func(what string, ops ...history.Op) {
 		t.wrong = append(t.wrong, key+" "+what)
 		if t.evidence == nil {
 			t.evidence = ops
 		}
 	}
-	writes := p.writes[key]
-	if slices.ContainsFunc(writes, func(i int) bool { return p.h.Ops[i].Delete }) {
+	writes := v.writes[key]
+	if slices.ContainsFunc(writes, func(i int) bool { return v.h.Ops[i].Delete }) {
 		return // it is no element, but a key of another workload
 	}
-	acked := slices.IndexFunc(writes, func(i int) bool { return p.h.Ops[i].Outcome == history.OK })
-	possible := slices.ContainsFunc(writes, func(i int) bool { return p.h.Ops[i].Outcome != history.Failed })
-	for _, i := range p.reads[key] {
-		if o := &p.h.Ops[i]; o.Value != "" && !possible {
+	acked := slices.IndexFunc(writes, func(i int) bool { return v.h.Ops[i].Outcome == history.OK })
+	possible := slices.ContainsFunc(writes, func(i int) bool { return v.h.Ops[i].Outcome != history.Failed })
+	for _, i := range v.reads[key] {
+		if o := &v.h.Ops[i]; o.Value != "" && !possible {
 			report("appeared though nobody added it", *o)
 			return
 		}
@@ -87,8 +87,8 @@ func (p *valueIndex) checkElement(key string, t *setTally) {
 	if acked < 0 {
 		return
 	}
-	add := &p.h.Ops[writes[acked]]
-	finals := p.finalReads(key)
+	add := &v.h.Ops[writes[acked]]
+	finals := v.finalReads(key)
 	if len(finals) > 0 {
 		t.judged++
 	}
@@ -100,8 +100,8 @@ func (p *valueIndex) checkElement(key string, t *setTally) {
 		}
 	}
 	var last time.Duration
-	for _, i := range p.reads[key] {
-		o := &p.h.Ops[i]
+	for _, i := range v.reads[key] {
+		o := &v.h.Ops[i]
 		if o.Stage == history.Final || o.Call <= add.Return {
 			continue
 		}

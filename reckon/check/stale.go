@@ -93,16 +93,16 @@ func (s *Staleness) addRead(behind int, since time.Duration, phase int) {
 
 // versionsBehind returns by how many versions the read was stale. newest is the time of the last acknowledgement of a
 // write of the key before the read's call, or -1 if there was none.
-func (p *valueIndex) versionsBehind(o *history.Op) (versions int, newest time.Duration) {
+func (v *valueIndex) versionsBehind(o *history.Op) (versions int, newest time.Duration) {
 	newest = -1
-	got := p.writeReadBy(o)
-	for _, i := range p.writes[o.Key] {
-		w := &p.h.Ops[i]
+	got := v.writeReadBy(o)
+	for _, i := range v.writes[o.Key] {
+		w := &v.h.Ops[i]
 		if w.Outcome != history.OK || w.Return >= o.Call {
 			continue
 		}
 		newest = max(newest, w.Return)
-		if p.writeIsNewer(w, got, o) {
+		if v.writeIsNewer(w, got, o) {
 			versions++
 		}
 	}
@@ -111,16 +111,16 @@ func (p *valueIndex) versionsBehind(o *history.Op) (versions int, newest time.Du
 
 // writeIsNewer reports whether acknowledged write w is certainly newer than the read's result. got is the write that
 // the read returned, or nil.
-func (p *valueIndex) writeIsNewer(w, got, read *history.Op) bool {
+func (v *valueIndex) writeIsNewer(w, got, read *history.Op) bool {
 	if got != nil && got != w && precedes(got, w) {
 		return true
 	}
-	return read.Value == "" && w.Value != "" && p.absentBefore(read, w)
+	return read.Value == "" && w.Value != "" && v.absentBefore(read, w)
 }
 
 // absentBefore reports whether a read that found no key is certainly older than write w, because no deletion explains
 // it.
-func (p *valueIndex) absentBefore(read, w *history.Op) bool { return p.readIsOlder(read, nil, w) }
+func (v *valueIndex) absentBefore(read, w *history.Op) bool { return v.readIsOlder(read, nil, w) }
 
 // faultPeriod returns when the first fault took effect and when the last was healed. Without faults, both are later
 // than any operation.

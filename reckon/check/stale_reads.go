@@ -57,11 +57,11 @@ func EachStale(h *history.History, stale func(read *history.Op, old time.Duratio
 
 // firstMissedWrite reports whether the read is at least one version behind, and when the first write that it certainly
 // missed was acknowledged.
-func (p *valueIndex) firstMissedWrite(o *history.Op) (since time.Duration, stale bool) {
-	got := p.writeReadBy(o)
-	for _, i := range p.writes[o.Key] {
-		w := &p.h.Ops[i]
-		if precedes(w, o) && p.writeIsNewer(w, got, o) && (!stale || w.Return < since) {
+func (v *valueIndex) firstMissedWrite(o *history.Op) (since time.Duration, stale bool) {
+	got := v.writeReadBy(o)
+	for _, i := range v.writes[o.Key] {
+		w := &v.h.Ops[i]
+		if precedes(w, o) && v.writeIsNewer(w, got, o) && (!stale || w.Return < since) {
 			since, stale = w.Return, true
 		}
 	}
@@ -77,10 +77,10 @@ type ack struct {
 }
 
 // ackedWrites returns the acknowledged writes of the key, or nil if any write deletes it.
-func (p *valueIndex) ackedWrites(key string) acks {
+func (v *valueIndex) ackedWrites(key string) acks {
 	all := acks{}
-	for _, i := range p.writes[key] {
-		o := &p.h.Ops[i]
+	for _, i := range v.writes[key] {
+		o := &v.h.Ops[i]
 		if o.Value == "" {
 			return nil
 		}

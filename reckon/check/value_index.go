@@ -55,12 +55,12 @@ func newValueIndex(h *history.History) *valueIndex {
 }
 
 // checkUniqueValues returns an Unknown result if a value was written to the same key twice, and nil otherwise.
-func (p *valueIndex) checkUniqueValues() *Result {
-	for _, key := range p.keys {
-		for _, i := range p.writes[key] {
-			o := &p.h.Ops[i]
-			if j := p.writer[[2]string{key, o.Value}]; o.Value != "" && j != i {
-				return validityFailure("one value was written twice", *o, p.h.Ops[j])
+func (v *valueIndex) checkUniqueValues() *Result {
+	for _, key := range v.keys {
+		for _, i := range v.writes[key] {
+			o := &v.h.Ops[i]
+			if j := v.writer[[2]string{key, o.Value}]; o.Value != "" && j != i {
+				return validityFailure("one value was written twice", *o, v.h.Ops[j])
 			}
 		}
 	}
@@ -68,9 +68,9 @@ func (p *valueIndex) checkUniqueValues() *Result {
 }
 
 // writeReadBy returns the write whose value o read, or nil.
-func (p *valueIndex) writeReadBy(o *history.Op) *history.Op {
-	if i, ok := p.writer[[2]string{o.Key, o.Value}]; ok && o.Value != "" {
-		return &p.h.Ops[i]
+func (v *valueIndex) writeReadBy(o *history.Op) *history.Op {
+	if i, ok := v.writer[[2]string{o.Key, o.Value}]; ok && o.Value != "" {
+		return &v.h.Ops[i]
 	}
 	return nil
 }
@@ -80,10 +80,10 @@ func precedes(a, b *history.Op) bool { return a.Outcome == history.OK && a.Retur
 
 // finalReads returns each member's last answered final read of the key. The client of a final read is named after the
 // member that it asks.
-func (p *valueIndex) finalReads(key string) (ops []*history.Op) {
+func (v *valueIndex) finalReads(key string) (ops []*history.Op) {
 	byMember := map[string]*history.Op{}
-	for _, i := range p.reads[key] {
-		if o := &p.h.Ops[i]; o.Stage == history.Final {
+	for _, i := range v.reads[key] {
+		if o := &v.h.Ops[i]; o.Stage == history.Final {
 			byMember[o.Client] = o
 		}
 	}
@@ -95,9 +95,9 @@ func (p *valueIndex) finalReads(key string) (ops []*history.Op) {
 }
 
 // laterAckedWrite returns the last acknowledged write of the key that was called after o was acknowledged, or nil.
-func (p *valueIndex) laterAckedWrite(o *history.Op) *history.Op {
-	for _, i := range slices.Backward(p.writes[o.Key]) {
-		if w := &p.h.Ops[i]; w.Outcome == history.OK && precedes(o, w) {
+func (v *valueIndex) laterAckedWrite(o *history.Op) *history.Op {
+	for _, i := range slices.Backward(v.writes[o.Key]) {
+		if w := &v.h.Ops[i]; w.Outcome == history.OK && precedes(o, w) {
 			return w
 		}
 	}

@@ -49,15 +49,15 @@ var (
 const MaxTTL = 9_000_000_000
 
 // Refusal returns the error of the exchange, and whether its message is that of a refusal.
-func (x *Exchange) Refusal() (r Refusal, refused bool) {
-	_, refused = refusals[x.Error]
-	return Refusal{x.Code, x.Error}, refused
+func (e *Exchange) Refusal() (r Refusal, refused bool) {
+	_, refused = refusals[e.Error]
+	return Refusal{e.Code, e.Error}, refused
 }
 
 // IsAnswered reports whether the store gave a response or a refusal. With authentication, it denies every compaction to
 // the load's user, which is an answer too.
-func (x *Exchange) IsAnswered() bool {
-	_, refused := x.Refusal()
-	isDeniedCompaction := x.Method == MethodCompact && x.Code == codes.PermissionDenied
-	return x.Response != nil || refused || isDeniedCompaction
+func (e *Exchange) IsAnswered() bool {
+	_, refused := e.Refusal()
+	isDeniedCompaction := e.Method == MethodCompact && e.Code == codes.PermissionDenied
+	return e.Response != nil || refused || isDeniedCompaction
 }

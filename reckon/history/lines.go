@@ -195,17 +195,17 @@ type decodeJob[T any] struct {
 	done  chan struct{} // closed once it is decoded
 }
 
-func (p *decodeJob[T]) decode(decode lineDecoder[T]) {
-	defer close(p.done)
-	for i, lines := 0, p.lines; len(lines) > 0; i++ {
+func (j *decodeJob[T]) decode(decode lineDecoder[T]) {
+	defer close(j.done)
+	for i, lines := 0, j.lines; len(lines) > 0; i++ {
 		line, rest, _ := bytes.Cut(lines, []byte{'\n'})
 		lines = rest
 		if len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
-		p.out = append(p.out, *new(T))
-		if err := decode(line, &p.out[len(p.out)-1]); err != nil {
-			p.err = fmt.Errorf("line %d: %w", p.first+i, err)
+		j.out = append(j.out, *new(T))
+		if err := decode(line, &j.out[len(j.out)-1]); err != nil {
+			j.err = fmt.Errorf("line %d: %w", j.first+i, err)
 			return
 		}
 	}

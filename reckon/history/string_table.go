@@ -18,53 +18,53 @@ type stringTable struct {
 const textBlock = 1 << 20 // bytes
 
 // intern returns the string's number, and assigns one if the string is new.
-func (w *stringTable) intern(s string) uint32 {
+func (t *stringTable) intern(s string) uint32 {
 	if s == "" {
 		return 0
 	}
-	if 4*len(w.offsets) >= 3*len(w.slots) { // three quarters full
-		w.grow()
+	if 4*len(t.offsets) >= 3*len(t.slots) { // three quarters full
+		t.grow()
 	}
-	slot := w.slot(s)
+	slot := t.slot(s)
 	if *slot == 0 {
-		w.offsets = append(w.offsets, w.storeString(s))
-		*slot = uint32(len(w.offsets))
+		t.offsets = append(t.offsets, t.storeString(s))
+		*slot = uint32(len(t.offsets))
 	}
 	return *slot
 }
 
 // find returns the string's number, and whether it has one.
-func (w *stringTable) find(s string) (n uint32, known bool) {
-	if s == "" || len(w.slots) == 0 {
+func (t *stringTable) find(s string) (n uint32, known bool) {
+	if s == "" || len(t.slots) == 0 {
 		return 0, s == ""
 	}
-	n = *w.slot(s)
+	n = *t.slot(s)
 	return n, n != 0
 }
 
 // slot returns the hash table slot that holds the string's number, or the free slot for it.
-func (w *stringTable) slot(s string) *uint32 {
-	mask := uint64(len(w.slots) - 1)
-	for i := maphash.String(w.seed, s) & mask; ; i = (i + 1) & mask {
-		if n := w.slots[i]; n == 0 || w.lookup(n) == s {
-			return &w.slots[i]
+func (t *stringTable) slot(s string) *uint32 {
+	mask := uint64(len(t.slots) - 1)
+	for i := maphash.String(t.seed, s) & mask; ; i = (i + 1) & mask {
+		if n := t.slots[i]; n == 0 || t.lookup(n) == s {
+			return &t.slots[i]
 		}
 	}
 }
 
 // grow doubles the hash table, or creates it.
-func (w *stringTable) grow() {
-	if len(w.slots) == 0 {
-		w.seed = maphash.MakeSeed()
+func (t *stringTable) grow() {
+	if len(t.slots) == 0 {
+		t.seed = maphash.MakeSeed()
 	}
-	w.slots = make([]uint32, max(64, 2*len(w.slots)))
-	mask := uint64(len(w.slots) - 1)
-	for n := range w.offsets {
-		i := maphash.String(w.seed, w.lookup(uint32(n+1))) & mask
-		for w.slots[i] != 0 {
+	t.slots = make([]uint32, max(64, 2*len(t.slots)))
+	mask := uint64(len(t.slots) - 1)
+	for n := range t.offsets {
+		i := maphash.String(t.seed, t.lookup(uint32(n+1))) & mask
+		for t.slots[i] != 0 {
 			i = (i + 1) & mask
 		}
-		w.slots[i] = uint32(n + 1)
+		t.slots[i] = uint32(n + 1)
 	}
 }
 
@@ -75,35 +75,35 @@ const longLengthMarker = 255
 const longHeaderBytes = 5
 
 // storeString stores the string and returns its offset. A block exceeds textBlock only if its last string does.
-func (w *stringTable) storeString(s string) uint32 {
-	if len(w.blocks) == 0 || w.builder.Len()+longHeaderBytes+len(s) > textBlock {
-		w.builder.Reset()
-		if len(w.blocks) > 0 { // the first block grows on demand, because most histories are short
-			w.builder.Grow(max(textBlock, longHeaderBytes+len(s)))
+func (t *stringTable) storeString(s string) uint32 {
+	if len(t.blocks) == 0 || t.builder.Len()+longHeaderBytes+len(s) > textBlock {
+		t.builder.Reset()
+		if len(t.blocks) > 0 { // the first block grows on demand, because most histories are short
+			t.builder.Grow(max(textBlock, longHeaderBytes+len(s)))
 		}
-		w.blocks = append(w.blocks, "")
-		if len(w.blocks) > 1<<32/textBlock {
+		t.blocks = append(t.blocks, "")
+		if len(t.blocks) > 1<<32/textBlock {
 			panic("the keys and values of a history take more than 4 GiB")
 		}
 	}
-	last, at := len(w.blocks)-1, w.builder.Len()
+	last, at := len(t.blocks)-1, t.builder.Len()
 	if n := len(s); n < longLengthMarker {
-		w.builder.WriteByte(byte(n))
+		t.builder.WriteByte(byte(n))
 	} else {
-		w.builder.Write([]byte{longLengthMarker, byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
+		t.builder.Write([]byte{longLengthMarker, byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
 	}
-	w.builder.WriteString(s)
-	w.blocks[last] = w.builder.String()
+	t.builder.WriteString(s)
+	t.blocks[last] = t.builder.String()
 	return uint32(last*textBlock + at)
 }
 
 // lookup returns the string with the number.
-func (w *stringTable) lookup(n uint32) string {
+func (t *stringTable) lookup(n uint32) string {
 	if n == 0 {
 		return ""
 	}
-	at := w.offsets[n-1]
-	text := w.blocks[at/textBlock][at%textBlock:]
+	at := t.offsets[n-1]
+	text := t.blocks[at/textBlock][at%textBlock:]
 	if text[0] < longLengthMarker {
 		return text[1 : 1+int(text[0])]
 	}

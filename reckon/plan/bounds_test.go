@@ -72,10 +72,10 @@ type preloader struct{ shelf }
 
 var _ reckon.Preloader = (*preloader)(nil)
 
-func (w preloader) Preload(s reckon.Setting, _, _ int) iter.Seq[reckon.Op] {
+func (p preloader) Preload(s reckon.Setting, _, _ int) iter.Seq[reckon.Op] {
 	value := string(make([]byte, 1000))
 	return func(yield func(reckon.Op) bool) {
-		for range w.keys / len(s.Clients) {
+		for range p.keys / len(s.Clients) {
 			if !yield(reckon.Op{Value: value}) {
 				return
 			}

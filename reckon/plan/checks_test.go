@@ -101,7 +101,7 @@ type keepsAll struct {
 	names []string
 }
 
-func (w keepsAll) Checks(reckon.Setting) (all []reckon.Check) {
+func (a keepsAll) Checks(reckon.Setting) (all []reckon.Check) {
 	run := func(_ context.Context, h *reckon.History) check.Result {
 		isLost := func(o history.Op) bool { return o.Revision == 4 && o.Outcome == history.OK }
 		if slices.ContainsFunc(h.Ops, isLost) && slices.ContainsFunc(h.Events, isRebuild) {
@@ -109,7 +109,7 @@ func (w keepsAll) Checks(reckon.Setting) (all []reckon.Check) {
 		}
 		return check.Result{Verdict: check.Valid}
 	}
-	for _, name := range w.names {
+	for _, name := range a.names {
 		all = append(all, reckon.Check{Name: name, Run: run})
 	}
 	return all

@@ -64,8 +64,8 @@ func (away) Kill(context.Context) (string, func(context.Context) (string, error)
 	return "process 7 is gone", func(context.Context) (string, error) { return "process 8 runs", nil }, nil
 }
 
-func (w away) Back(context.Context, time.Duration) (string, error) {
-	<-w.stopped
+func (a away) Back(context.Context, time.Duration) (string, error) {
+	<-a.stopped
 	return "and was killed again before it was asked", nil
 }
 

@@ -41,15 +41,15 @@ type Call struct {
 }
 
 // Calls lists all that was done to the cluster.
-func (s *Cluster) Calls() []*Call { return s.calls }
+func (c *Cluster) Calls() []*Call { return c.calls }
 
 // Undo undoes what the injection still has in effect: see clusterstate.Ledger.
-func (s *Cluster) Undo(ctx context.Context, injection int) string {
-	return s.ledger.Undo(ctx, injection)
+func (c *Cluster) Undo(ctx context.Context, injection int) string {
+	return c.ledger.Undo(ctx, injection)
 }
 
 // End ends the record of what comes of injections.
-func (s *Cluster) End() { s.over = true }
+func (c *Cluster) End() { c.over = true }
 
 // taskKey is the key of the coroutine that carries out injections in their context.
 type taskKey struct{}
@@ -63,10 +63,10 @@ func withTask(ctx context.Context, c *loop.Coroutine) context.Context {
 func task(ctx context.Context) *loop.Coroutine { return ctx.Value(taskKey{}).(*loop.Coroutine) }
 
 // noteCall notes a call, and returns what is to be called at its end.
-func (s *Cluster) noteCall(format string, args ...any) (over func()) {
-	c := &Call{From: s.Loop.Now(), Do: fmt.Sprintf(format, args...)}
-	s.calls = append(s.calls, c)
-	return func() { c.To = s.Loop.Now() }
+func (c *Cluster) noteCall(format string, args ...any) (over func()) {
+	call := &Call{From: c.Loop.Now(), Do: fmt.Sprintf(format, args...)}
+	c.calls = append(c.calls, call)
+	return func() { call.To = c.Loop.Now() }
 }
 
 // holdHooks are the fault hooks that hold a node.
@@ -82,7 +82,7 @@ func NewCluster(w *world.World, settling time.Duration) *Cluster {
 }
 
 // ByHand returns the cluster for people at a prompt.
-func (s *Cluster) ByHand() reckon.Cluster { return s.As(clusterstate.ByHand, s.Snapshot()) }
+func (c *Cluster) ByHand() reckon.Cluster { return c.As(clusterstate.ByHand, c.Snapshot()) }
 
 // hold lists the injections that hold a node dead or paused.
 type hold struct {
@@ -122,26 +122,26 @@ func (h *hold) observedState() (string, bool) {
 	return "it handles events", !frozen
 }
 
-func (s *Cluster) states() map[string]reckon.State {
+func (c *Cluster) states() map[string]reckon.State {
 	all := map[string]reckon.State{}
-	for name, h := range s.holds {
+	for name, h := range c.holds {
 		all[name] = h.State()
 	}
 	return all
 }
 
 // Snapshot returns the present state, which the injections of one instant share.
-func (s *Cluster) Snapshot() *clusterstate.Snapshot {
+func (c *Cluster) Snapshot() *clusterstate.Snapshot {
 	leader := ""
-	if l := s.seenLeader(); l != nil {
+	if l := c.seenLeader(); l != nil {
 		leader = l.Name
 	}
-	return clusterstate.NewSnapshot(leader, s.states())
+	return clusterstate.NewSnapshot(leader, c.states())
 }
 
 // As returns the cluster for one injection, as the snapshot shows it.
-func (s *Cluster) As(injection int, shown *clusterstate.Snapshot) reckon.Cluster {
-	return &view{s: s, injection: injection, shown: shown}
+func (c *Cluster) As(injection int, shown *clusterstate.Snapshot) reckon.Cluster {
+	return &view{s: c, injection: injection, shown: shown}
 }
 
 // view is a Cluster whose actions are recorded under one injection's number.
@@ -267,10 +267,10 @@ func oneHost(paths []link.Path) error {
 
 // disconnect informs the receiver at the path's end that its connection with the other host is
 // closed.
-func (s *Cluster) disconnect(p link.Path) {
-	from, to := s.Network.Number(p.From), s.Network.Number(p.To)
+func (c *Cluster) disconnect(p link.Path) {
+	from, to := c.Network.Number(p.From), c.Network.Number(p.To)
 	if from >= 0 && to >= 0 {
-		s.Network.InjectNow(network.Packet{From: from, To: to, Payload: node.Closed{}})
+		c.Network.InjectNow(network.Packet{From: from, To: to, Payload: node.Closed{}})
 	}
 }
 

@@ -13,42 +13,42 @@ import (
 )
 
 // injectDiskFault injects a fault of real disks into the node's disk, through the fault hook that simulates it.
-func (s *Cluster) injectDiskFault(n *node.Node, t reckon.DiskFault) (activeFault, error) {
+func (c *Cluster) injectDiskFault(n *node.Node, t reckon.DiskFault) (activeFault, error) {
 	switch t.Kind {
 	case reckon.DiskSlow:
 		if t.Times != "" {
-			return s.ofDisk(n, "slow-syncs "+t.Times, "each sync takes one of the measured times")
+			return c.ofDisk(n, "slow-syncs "+t.Times, "each sync takes one of the measured times")
 		}
 		seen := fmt.Sprintf("each sync takes %v longer", t.Delay)
 		if t.Spread > 0 {
 			seen += fmt.Sprintf(", plus a random time of %v on average", t.Spread)
 		}
-		return s.ofDisk(n, fmt.Sprintf("slow-syncs %v %v", t.Delay, t.Spread), seen)
+		return c.ofDisk(n, fmt.Sprintf("slow-syncs %v %v", t.Delay, t.Spread), seen)
 	case reckon.DiskStalled:
-		return s.ofDisk(n, "stall", "its requests are not answered")
+		return c.ofDisk(n, "stall", "its requests are not answered")
 	case reckon.DiskLying:
-		return s.ofDisk(n, "ignore-syncs", "its syncs put nothing on the medium")
+		return c.ofDisk(n, "ignore-syncs", "its syncs put nothing on the medium")
 	case reckon.DiskTearing:
-		return s.ofDisk(n, "torn-cuts", "a power cut leaves any part of its cache")
+		return c.ofDisk(n, "torn-cuts", "a power cut leaves any part of its cache")
 	case reckon.DiskFailing:
-		return s.ofDisk(n, fmt.Sprintf("fail %v", t.Share), "its requests fail")
+		return c.ofDisk(n, fmt.Sprintf("fail %v", t.Share), "its requests fail")
 	case reckon.DiskFull:
-		return s.ofDisk(n, "fill", "it is full")
+		return c.ofDisk(n, "fill", "it is full")
 	case reckon.DiskBadSector:
-		return s.ofLog(n, "bad-sector", "the first sector of %s cannot be read")
+		return c.ofLog(n, "bad-sector", "the first sector of %s cannot be read")
 	case reckon.DiskRot:
-		return s.ofLog(n, "rot", "a bit of %s is wrong")
+		return c.ofLog(n, "rot", "a bit of %s is wrong")
 	}
 	return activeFault{}, errors.New("simulated disks cannot suffer that")
 }
 
 // ofDisk calls a fault hook of the node's disk.
-func (s *Cluster) ofDisk(n *node.Node, words, seen string) (activeFault, error) {
+func (c *Cluster) ofDisk(n *node.Node, words, seen string) (activeFault, error) {
 	call, err := world.ParseCall(n.Name + " disk " + words)
 	if err != nil {
 		return activeFault{}, err
 	}
-	mend, _, err := call.Apply(s.World)
+	mend, _, err := call.Apply(c.World)
 	return activeFault{mend, seen, []string{call.String()}}, err
 }
 
@@ -72,16 +72,16 @@ func logFile(n *node.Node) (name, argument string) {
 }
 
 // ofLog calls a fault hook for the node's log, and restarts the node, which reads its log only then.
-func (s *Cluster) ofLog(n *node.Node, hook, seen string) (activeFault, error) {
+func (c *Cluster) ofLog(n *node.Node, hook, seen string) (activeFault, error) {
 	name, argument := logFile(n)
 	if name == "" {
 		return activeFault{}, errors.New("it has no log on its disk")
 	}
-	h, err := s.ofDisk(n, hook+" "+argument, fmt.Sprintf(seen, name))
+	h, err := c.ofDisk(n, hook+" "+argument, fmt.Sprintf(seen, name))
 	if err == nil {
-		if s.up[n.Name] {
-			s.up[n.Name] = false
-			s.Event(history.NewDown(n.Name, errors.New("killed")))
+		if c.up[n.Name] {
+			c.up[n.Name] = false
+			c.Event(history.NewDown(n.Name, errors.New("killed")))
 		}
 		n.Reboot()
 		h.calls = append(h.calls, n.Name+" reboot")

@@ -32,14 +32,14 @@ type damage struct {
 }
 
 // applyHold does to the node what h says.
-func (s *Cluster) applyHold(n *node.Node, h reckon.NodeFault) (activeFault, error) {
+func (c *Cluster) applyHold(n *node.Node, h reckon.NodeFault) (activeFault, error) {
 	clock := func(hook string, mend func()) (activeFault, error) {
-		seen := fmt.Sprintf("its clock is off by %v", n.Clock.Now()-s.Loop.Now())
+		seen := fmt.Sprintf("its clock is off by %v", n.Clock.Now()-c.Loop.Now())
 		return activeFault{mend, seen, []string{fmt.Sprintf("%s clock %s %v", n.Name, hook, h.By)}}, nil
 	}
 	switch h.Kind {
 	case reckon.FaultyDisk:
-		return s.injectDiskFault(n, h.Disk)
+		return c.injectDiskFault(n, h.Disk)
 	case reckon.ClockSkew:
 		n.Skew(h.By)
 		return clock("skew", func() { n.Skew(0) })
@@ -47,15 +47,15 @@ func (s *Cluster) applyHold(n *node.Node, h reckon.NodeFault) (activeFault, erro
 		n.Jump(h.By)
 		return clock("jump", func() { n.Jump(-h.By) })
 	case reckon.FalseMessage: // in its neighbour's name, the order to stand for election at once
-		p := link.Path{From: s.Nodes[(n.ID+1)%len(s.Nodes)].Name, To: n.Name}
+		p := link.Path{From: c.Nodes[(n.ID+1)%len(c.Nodes)].Name, To: n.Name}
 		calls := []string{fmt.Sprintf("%s false %s", p, node.OrderToStand)}
 		seen := p.From + " is said to have ordered an election"
-		return activeFault{func() {}, seen, calls}, s.Forge(node.OrderToStand, p)
+		return activeFault{func() {}, seen, calls}, c.Forge(node.OrderToStand, p)
 	case reckon.Twin:
 		if n.State() != node.Running {
 			return activeFault{}, errors.New("its program does not run, so there is nothing to copy")
 		}
-		apart, err := s.Clone(n)
+		apart, err := c.Clone(n)
 		return activeFault{apart, "another host starts on a copy of its disk", []string{n.Name + " twin"}}, err
 	}
 	return activeFault{}, errors.New("simulated nodes cannot suffer that")

@@ -20,21 +20,21 @@ var (
 // Watch records who leads, and which members answer, as the monitor of a real run does: now and then, and whenever look is
 // called. In a store without leaders, a member that is not ready counts as silent: clients that it refuses ask another,
 // and no prober has the refusals on record.
-func (s *Cluster) Watch(leaderless bool) (look func()) {
-	every := s.ElectionTimeout / 20
+func (c *Cluster) Watch(leaderless bool) (look func()) {
+	every := c.ElectionTimeout / 20
 	var leader string
-	s.up = map[string]bool{}
+	c.up = map[string]bool{}
 	look = func() {
-		if l := s.Leader(); (l != nil && l.Name != leader) || l == nil && leader != "" {
+		if l := c.Leader(); (l != nil && l.Name != leader) || l == nil && leader != "" {
 			leader = ""
 			e := history.NewLeaderless()
 			if l != nil {
 				leader = l.Name
 				e = history.NewLeads(l.Name, world.Member(l).Status().Term)
 			}
-			s.Event(e)
+			c.Event(e)
 		}
-		for _, n := range s.Nodes {
+		for _, n := range c.Nodes {
 			var why error
 			if m := world.Member(n); m == nil || n.Frozen() {
 				why = errSilent
@@ -42,33 +42,33 @@ func (s *Cluster) Watch(leaderless bool) (look func()) {
 				why = errNotReady
 			}
 			switch {
-			case s.up[n.Name] == (why == nil):
+			case c.up[n.Name] == (why == nil):
 			case why == nil:
-				s.Event(history.NewUp(n.Name))
+				c.Event(history.NewUp(n.Name))
 			default:
-				s.Event(history.NewDown(n.Name, why))
+				c.Event(history.NewDown(n.Name, why))
 			}
-			s.up[n.Name] = why == nil
+			c.up[n.Name] = why == nil
 		}
 	}
 	var again func()
 	again = func() {
-		if look(); !s.over {
-			s.Loop.After(every, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, again)
+		if look(); !c.over {
+			c.Loop.After(every, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, again)
 		}
 	}
 	again()
-	s.RecordLeader = look
+	c.RecordLeader = look
 	return look
 }
 
 // seenLeader returns the leader for an injection, and has it on record: the injection may end the term before the next
 // sample.
-func (s *Cluster) seenLeader() *node.Node {
-	if s.RecordLeader != nil {
-		s.RecordLeader()
+func (c *Cluster) seenLeader() *node.Node {
+	if c.RecordLeader != nil {
+		c.RecordLeader()
 	}
-	return s.Leader()
+	return c.Leader()
 }
 
 // WatchWrites compares the members' revisions with those after the delay.
@@ -82,8 +82,8 @@ func (v *view) WatchWrites(delay time.Duration) func(context.Context, time.Durat
 }
 
 // revision returns the newest revision of any running member.
-func (s *Cluster) revision() (newest int64) {
-	for _, n := range s.Nodes {
+func (c *Cluster) revision() (newest int64) {
+	for _, n := range c.Nodes {
 		if m := world.Member(n); m != nil {
 			newest = max(newest, m.Status().Revision)
 		}

@@ -14,17 +14,17 @@ import (
 const observeEvery = time.Millisecond
 
 // AwaitCondition waits for the condition, at most until bound, and returns what was seen of it.
-func (s faultTarget) AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (string, error) {
-	w := reckon.NewTriggerWatch(plan.LeaderDiscount(c, s.placementTerms), s.observe())
-	for at := s.Now(); at <= bound; at += observeEvery {
-		task(ctx).WaitUntil(min(at, s.end))
-		if at > s.end || ctx.Err() != nil {
+func (t faultTarget) AwaitCondition(ctx context.Context, c reckon.Trigger, bound time.Duration) (string, error) {
+	w := reckon.NewTriggerWatch(plan.LeaderDiscount(c, t.placementTerms), t.observe())
+	for at := t.Now(); at <= bound; at += observeEvery {
+		task(ctx).WaitUntil(min(at, t.end))
+		if at > t.end || ctx.Err() != nil {
 			break
 		}
-		if why := w.Counted(s.ended); why != "" {
+		if why := w.Counted(t.ended); why != "" {
 			return why, nil
 		}
-		for _, m := range s.observe() {
+		for _, m := range t.observe() {
 			if why := w.Saw(m); why != "" {
 				return why, nil
 			}

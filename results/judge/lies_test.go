@@ -291,18 +291,18 @@ func (l lie) row() string {
 }
 
 // try tells the lie, and judges the record.
-func (x *telling) try(t *testing.T) {
-	h := x.history(t)
-	legible := x.tell(h)
+func (tl *telling) try(t *testing.T) {
+	h := tl.history(t)
+	legible := tl.tell(h)
 	adapt(h)
 	if !legible {
-		x.caught = true
-	} else if reflect.DeepEqual(h, x.honest) {
-		x.truth = true
+		tl.caught = true
+	} else if reflect.DeepEqual(h, tl.honest) {
+		tl.truth = true
 	} else {
 		var v results.Status
-		v, x.why, x.violated = x.verdict(t, h)
-		x.caught = v != results.StatusValid
+		v, tl.why, tl.violated = tl.verdict(t, h)
+		tl.caught = v != results.StatusValid
 	}
 }
 

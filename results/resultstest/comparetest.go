@@ -32,32 +32,32 @@ type ComparedRun struct {
 }
 
 // Write records the run in the directory, as far as a comparison reads it.
-func (m ComparedRun) Write(t testing.TB, dir string) {
+func (r ComparedRun) Write(t testing.TB, dir string) {
 	t.Helper()
 	flags, given := map[string][]string{"seed": {"7"}, "duration": {"3s"}}, []string{}
-	for k, v := range m.Flags {
+	for k, v := range r.Flags {
 		flags[k] = []string{v}
 		given = append(given, k)
 	}
 	plan := map[string]any{
-		"words": map[string]string{"system": or(m.System, "etcd"), "topology": "simple", "workload": "uniform", "fault": or(m.Fault, "leader")},
-		"flags": flags, "flags_given": given, "seed": 7, "versions": map[string]string{"kernel": or(m.Kernel, "6.1"), "reckon": "v1", "system": or(m.Version, "etcd 3.7.3, built in")},
+		"words": map[string]string{"system": or(r.System, "etcd"), "topology": "simple", "workload": "uniform", "fault": or(r.Fault, "leader")},
+		"flags": flags, "flags_given": given, "seed": 7, "versions": map[string]string{"kernel": or(r.Kernel, "6.1"), "reckon": "v1", "system": or(r.Version, "etcd 3.7.3, built in")},
 	}
-	if m.Version == "none" {
+	if r.Version == "none" {
 		delete(plan["versions"].(map[string]string), "system")
 	}
-	if !m.Started.IsZero() {
-		plan["started"] = m.Started
+	if !r.Started.IsZero() {
+		plan["started"] = r.Started
 	}
-	if m.Lab > 0 {
-		plan["seed"] = m.Lab
-		put(t, filepath.Join(dir, results.LabName), map[string]uint64{"seed": m.Lab})
+	if r.Lab > 0 {
+		plan["seed"] = r.Lab
+		put(t, filepath.Join(dir, results.LabName), map[string]uint64{"seed": r.Lab})
 	}
-	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: results.Status(or(string(m.Verdict), "valid")), Interrupted: m.Interrupted}
-	if m.Verdict == results.StatusInconclusive {
+	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: results.Status(or(string(r.Verdict), "valid")), Interrupted: r.Interrupted}
+	if r.Verdict == results.StatusInconclusive {
 		s.Inconclusive = []string{"the generator lagged"}
 	}
-	for _, v := range m.TTR {
+	for _, v := range r.TTR {
 		s.Unavailability.Censored = append(s.Unavailability.Censored, math.IsNaN(v))
 		if math.IsNaN(v) {
 			s.Unavailability.TTR = append(s.Unavailability.TTR, nil)
@@ -65,17 +65,17 @@ func (m ComparedRun) Write(t testing.TB, dir string) {
 			s.Unavailability.TTR = append(s.Unavailability.TTR, &v)
 		}
 	}
-	s.Unavailability.LongestGap = m.Gap
+	s.Unavailability.LongestGap = r.Gap
 	q := func(x float64) *results.Quantiles {
 		return &results.Quantiles{N: 1000, P50: x, P90: 1.1 * x, P99: 1.5 * x, P999: 2 * x}
 	}
-	s.Latency.Before, s.Latency.During, s.Latency.After = q(m.P50), q(3*m.P50), q(1.1*m.P50)
-	s.Ops.Offered, s.Throughput.Offered, s.Throughput.OK = 3000, 1000, m.Rate
+	s.Latency.Before, s.Latency.During, s.Latency.After = q(r.P50), q(3*r.P50), q(1.1*r.P50)
+	s.Ops.Offered, s.Throughput.Offered, s.Throughput.OK = 3000, 1000, r.Rate
 	from, to := 1.0, 2.0
 	s.FaultFrom, s.FaultTo, s.LoadEnd = &from, &to, 3
-	s.Leaders.Changes = m.Changes
-	if m.Edit != nil {
-		m.Edit(&s)
+	s.Leaders.Changes = r.Changes
+	if r.Edit != nil {
+		r.Edit(&s)
 	}
 	put(t, filepath.Join(dir, results.PlanName), plan)
 	put(t, filepath.Join(dir, "summary.json"), s)

@@ -31,12 +31,12 @@ func Flushes(h *history.History, info summary.Info, page string) []string {
 }
 
 // flushes holds the figure of disk flushes against the members' own counts, an instant after the other.
-func (c *recount) flushes(page string) {
-	if c.start == 0 {
+func (rc *recount) flushes(page string) {
+	if rc.start == 0 {
 		return // nothing was drawn
 	}
 	samples := map[string][]history.Event{}
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		if e.Kind == history.Metrics {
 			samples[e.Subject] = append(samples[e.Subject], e)
 		}
@@ -50,32 +50,32 @@ func (c *recount) flushes(page string) {
 			Read []pointer `json:"r"`
 		}
 		if err := json.Unmarshal([]byte(html.UnescapeString(f[1])), &panels); err != nil || len(panels) != 1 {
-			c.wrong = append(c.wrong, fmt.Sprintf("the figure of disk flushes has %d panels: %v", len(panels), err))
+			rc.wrong = append(rc.wrong, fmt.Sprintf("the figure of disk flushes has %d panels: %v", len(panels), err))
 			return
 		}
 		shown := map[string]pointer{}
 		for _, r := range panels[0].Read {
 			if shown[r.Name] = r; samples[r.Name] == nil {
-				c.wrong = append(c.wrong, "the figure of disk flushes has "+r.Name+", which has no metrics")
+				rc.wrong = append(rc.wrong, "the figure of disk flushes has "+r.Name+", which has no metrics")
 			}
 		}
 		for member, all := range samples {
-			c.flushesOf(member, all, shown[member])
+			rc.flushesOf(member, all, shown[member])
 		}
 	}
 }
 
 // flushesOf looks at an instant in the middle of every two samples.
-func (c *recount) flushesOf(member string, all []history.Event, shown pointer) {
+func (rc *recount) flushesOf(member string, all []history.Event, shown pointer) {
 	for i := range len(all) - 1 {
-		at := max(all[i].At, c.start)/2 + min(all[i+1].At, c.end)/2
-		if min(all[i+1].At, c.end)-max(all[i].At, c.start) < 4*time.Millisecond {
+		at := max(all[i].At, rc.start)/2 + min(all[i+1].At, rc.end)/2
+		if min(all[i+1].At, rc.end)-max(all[i].At, rc.start) < 4*time.Millisecond {
 			continue // the figure has times in milliseconds
 		}
-		want := c.flushAt(all, i)
+		want := rc.flushAt(all, i)
 		got := math.NaN()
 		for k := range max(0, len(shown.At)-1) {
-			s, a, b := c.seconds(at), shown.Values[k], shown.Values[k+1]
+			s, a, b := rc.seconds(at), shown.Values[k], shown.Values[k+1]
 			if shown.At[k] > s || s >= shown.At[k+1] || a == nil || b == nil {
 				continue
 			}
@@ -84,7 +84,7 @@ func (c *recount) flushesOf(member string, all []history.Event, shown pointer) {
 			}
 		}
 		if math.IsNaN(want) != math.IsNaN(got) || math.Abs(got-want) > 1e-4*want {
-			c.wrong = append(c.wrong, fmt.Sprintf("a flush of %s took %v ms at %.3f s, recounted %v", member, got, c.seconds(at), want))
+			rc.wrong = append(rc.wrong, fmt.Sprintf("a flush of %s took %v ms at %.3f s, recounted %v", member, got, rc.seconds(at), want))
 		}
 	}
 }
@@ -92,7 +92,7 @@ func (c *recount) flushesOf(member string, all []history.Event, shown pointer) {
 // flushAt returns how many milliseconds the flushes took, on average, that were under way between a sample and the next:
 // those that the member counted next, since it last had counted any. It is NaN if the process ended before.
 // It is also NaN if the member was paused then, or half a second earlier.
-func (c *recount) flushAt(all []history.Event, i int) float64 {
+func (rc *recount) flushAt(all []history.Event, i int) float64 {
 	const flushes, process = "etcd_disk_wal_fsync_duration_seconds", "process_start_time_seconds"
 	as := func(k, other int) bool { return all[k].Data[process] == all[other].Data[process] }
 	from, to := i, i+1
@@ -107,7 +107,7 @@ func (c *recount) flushAt(all []history.Event, i int) float64 {
 		return math.NaN()
 	}
 	pauses := 0
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		switch {
 		case e.Subject != all[i].Subject || e.State != history.Paused:
 		case e.Kind == history.Held && e.At < all[to].At:

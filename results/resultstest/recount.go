@@ -83,90 +83,90 @@ type recountedInjection struct{ acted, effect, healed, planned time.Duration }
 
 const never = time.Duration(math.MaxInt64)
 
-func (c *recount) is(what string, got, want float64) {
+func (rc *recount) is(what string, got, want float64) {
 	if math.Abs(got-want) > 0.0021+1e-6*math.Abs(want) { // as far as milliseconds are rounded
-		c.wrong = append(c.wrong, fmt.Sprintf("%s is %v, recounted %v", what, got, want))
+		rc.wrong = append(rc.wrong, fmt.Sprintf("%s is %v, recounted %v", what, got, want))
 	}
 }
 
-func (c *recount) same(what string, got, want any) {
+func (rc *recount) same(what string, got, want any) {
 	if got != want {
-		c.wrong = append(c.wrong, fmt.Sprintf("%s is %v, recounted %v", what, got, want))
+		rc.wrong = append(rc.wrong, fmt.Sprintf("%s is %v, recounted %v", what, got, want))
 	}
 }
 
 func millis(d time.Duration) float64 { return float64(d) / 1e6 }
 
-func (c *recount) seconds(at time.Duration) float64 { return float64(at-c.start) / 1e9 }
+func (rc *recount) seconds(at time.Duration) float64 { return float64(at-rc.start) / 1e9 }
 
 // instants finds when the load began and ended, and when faults were in effect.
-func (c *recount) instants() {
+func (rc *recount) instants() {
 	last, drained := time.Duration(0), never
-	c.injections = map[int]*recountedInjection{}
-	for _, e := range c.h.Events {
+	rc.injections = map[int]*recountedInjection{}
+	for _, e := range rc.h.Events {
 		last = max(last, e.At)
 		i, _ := e.InjectionNumber()
 		switch {
 		case e.Begins("load"):
-			c.start = e.At
+			rc.start = e.At
 		case e.Begins("drain"):
 			drained = e.At
 		case e.Kind == history.Injected:
-			c.injections[i] = &recountedInjection{acted: e.At - e.Injection().Took, effect: e.At, healed: never, planned: c.info.Planned[i].From}
-		case e.Kind == history.Healed && c.injections[i] != nil:
-			c.injections[i].healed = e.At
+			rc.injections[i] = &recountedInjection{acted: e.At - e.Injection().Took, effect: e.At, healed: never, planned: rc.info.Planned[i].From}
+		case e.Kind == history.Healed && rc.injections[i] != nil:
+			rc.injections[i].healed = e.At
 		}
 	}
-	for i := range c.h.Ops {
-		last = max(last, c.h.Ops[i].Return)
-		if c.h.Ops[i].Stage == history.Load {
-			c.load = append(c.load, &c.h.Ops[i])
+	for i := range rc.h.Ops {
+		last = max(last, rc.h.Ops[i].Return)
+		if rc.h.Ops[i].Stage == history.Load {
+			rc.load = append(rc.load, &rc.h.Ops[i])
 		}
 	}
-	c.end = min(c.start+c.info.Duration, drained)
+	rc.end = min(rc.start+rc.info.Duration, drained)
 	if drained == never {
-		c.end = min(c.end, max(last, c.start))
+		rc.end = min(rc.end, max(last, rc.start))
 	}
-	c.injectedAt = never
-	maps.DeleteFunc(c.injections, func(injection int, _ *recountedInjection) bool {
-		return c.idle(injection) || c.info.Planned[injection].Prepares
+	rc.injectedAt = never
+	maps.DeleteFunc(rc.injections, func(injection int, _ *recountedInjection) bool {
+		return rc.idle(injection) || rc.info.Planned[injection].Prepares
 	})
-	for _, k := range c.injections {
-		k.acted = c.start + (k.acted - c.start).Truncate(time.Microsecond) // as exact as a summary is
-		c.faulty, c.injectedAt = true, min(c.injectedAt, k.acted)
+	for _, k := range rc.injections {
+		k.acted = rc.start + (k.acted - rc.start).Truncate(time.Microsecond) // as exact as a summary is
+		rc.faulty, rc.injectedAt = true, min(rc.injectedAt, k.acted)
 		if k.healed != never {
-			k.healed = c.start + (k.healed - c.start).Truncate(time.Microsecond)
+			k.healed = rc.start + (k.healed - rc.start).Truncate(time.Microsecond)
 		}
-		c.healed = max(c.healed, c.until(k))
+		rc.healed = max(rc.healed, rc.until(k))
 	}
 }
 
 // bounds holds the instants against those of the summary.
-func (c *recount) bounds() {
-	c.is("load_end_s", c.s.LoadEnd, c.seconds(c.end))
-	if c.faulty && c.s.FaultFrom != nil && c.s.FaultTo != nil {
-		c.is("fault_from_s", *c.s.FaultFrom, c.seconds(c.injectedAt))
-		c.is("fault_to_s", *c.s.FaultTo, c.seconds(c.healed))
+func (rc *recount) bounds() {
+	rc.is("load_end_s", rc.s.LoadEnd, rc.seconds(rc.end))
+	if rc.faulty && rc.s.FaultFrom != nil && rc.s.FaultTo != nil {
+		rc.is("fault_from_s", *rc.s.FaultFrom, rc.seconds(rc.injectedAt))
+		rc.is("fault_to_s", *rc.s.FaultTo, rc.seconds(rc.healed))
 	}
-	c.same("a fault in the summary", c.s.FaultFrom != nil, c.faulty)
+	rc.same("a fault in the summary", rc.s.FaultFrom != nil, rc.faulty)
 }
 
 // phase returns the part of the load that the operation belongs to: 0 before, 1 during, 2 after.
-func (c *recount) phase(o *history.Op) int {
+func (rc *recount) phase(o *history.Op) int {
 	switch {
-	case !c.faulty || o.Return < c.injectedAt:
+	case !rc.faulty || o.Return < rc.injectedAt:
 		return 0
-	case o.Due > c.healed:
+	case o.Due > rc.healed:
 		return 2
 	}
 	return 1
 }
 
 // counts recounts what was offered, stage by stage, and how it ended.
-func (c *recount) counts() {
+func (rc *recount) counts() {
 	count := func(wanted func(*history.Op) bool) (n results.Ops) {
-		for i := range c.h.Ops {
-			if o := &c.h.Ops[i]; wanted(o) {
+		for i := range rc.h.Ops {
+			if o := &rc.h.Ops[i]; wanted(o) {
 				n.Offered++
 				n.OK += map[history.Outcome]int{history.OK: 1}[o.Outcome]
 				n.Failed += map[history.Outcome]int{history.Failed: 1}[o.Outcome]
@@ -175,75 +175,75 @@ func (c *recount) counts() {
 		}
 		return n
 	}
-	c.same("ops", c.s.Ops, count(func(o *history.Op) bool { return o.Stage == history.Load }))
-	for stage, n := range map[history.Stage]results.StageCount{history.Load: c.s.Stages.Load, history.Preload: c.s.Stages.Preload, history.Final: c.s.Stages.Final} {
-		c.same("stages "+stage.String(), n.Ops, count(func(o *history.Op) bool { return o.Stage == stage }))
-		c.same("writes of stage "+stage.String(), n.Writes, count(func(o *history.Op) bool {
+	rc.same("ops", rc.s.Ops, count(func(o *history.Op) bool { return o.Stage == history.Load }))
+	for stage, n := range map[history.Stage]results.StageCount{history.Load: rc.s.Stages.Load, history.Preload: rc.s.Stages.Preload, history.Final: rc.s.Stages.Final} {
+		rc.same("stages "+stage.String(), n.Ops, count(func(o *history.Op) bool { return o.Stage == stage }))
+		rc.same("writes of stage "+stage.String(), n.Writes, count(func(o *history.Op) bool {
 			return o.Stage == stage && o.Kind == history.Write && o.Outcome == history.OK
 		}).Offered)
 	}
-	for _, part := range slices.Concat(c.s.Outages.Clients, c.s.Outages.Members, c.s.Outages.Regions) {
-		c.same("operations of "+part.Name, part.Ops, count(func(o *history.Op) bool { return o.Stage == history.Load && c.belongs(o, part.Name) }))
+	for _, part := range slices.Concat(rc.s.Outages.Clients, rc.s.Outages.Members, rc.s.Outages.Regions) {
+		rc.same("operations of "+part.Name, part.Ops, count(func(o *history.Op) bool { return o.Stage == history.Load && rc.belongs(o, part.Name) }))
 	}
 	failed := 0
-	for _, e := range c.s.Errors {
+	for _, e := range rc.s.Errors {
 		failed += e.N
 		through := 0
 		for _, n := range e.Via {
 			through += n
 		}
-		c.same("operations through members with "+e.Text, through, e.N)
+		rc.same("operations through members with "+e.Text, through, e.N)
 	}
-	c.same("errors", failed, c.s.Ops.Failed+c.s.Ops.Unknown)
+	rc.same("errors", failed, rc.s.Ops.Failed+rc.s.Ops.Unknown)
 }
 
 // belongs reports whether the operation is of that client, through that member, or of that region.
-func (c *recount) belongs(o *history.Op, part string) bool {
-	return o.Client == part || o.Via == part || c.info.Regions[o.Client] == part
+func (rc *recount) belongs(o *history.Op, part string) bool {
+	return o.Client == part || o.Via == part || rc.info.Regions[o.Client] == part
 }
 
 // quantiles recounts latencies: a quantile is the smallest sample that enough do not exceed.
-func (c *recount) quantiles() {
-	l := c.s.Latency
+func (rc *recount) quantiles() {
+	l := rc.s.Latency
 	for _, q := range []struct {
 		name string
 		q    *results.Quantiles
 	}{{"all", l.All}, {"before", l.Before}, {"during", l.During}, {"after", l.After}, {"reads", l.Reads}, {"writes", l.Writes}} {
-		ms := c.latencies(q.name)
-		if c.same("latency "+q.name+" is there", q.q != nil, len(ms) > 0); q.q == nil || len(ms) == 0 {
+		ms := rc.latencies(q.name)
+		if rc.same("latency "+q.name+" is there", q.q != nil, len(ms) > 0); q.q == nil || len(ms) == 0 {
 			continue
 		}
-		c.same("latency "+q.name+" n", q.q.N, len(ms))
+		rc.same("latency "+q.name+" n", q.q.N, len(ms))
 		mean := 0.0
 		for _, x := range ms {
 			mean += x / float64(len(ms))
 		}
-		c.is("latency "+q.name+" mean", q.q.Mean, mean)
+		rc.is("latency "+q.name+" mean", q.q.Mean, mean)
 		for p, got := range map[float64]float64{
 			0.5: q.q.P50, 0.9: q.q.P90, 0.95: q.q.P95, 0.99: q.q.P99, 0.999: q.q.P999, 1: q.q.Max,
 		} {
-			c.is(fmt.Sprintf("latency %s p%v", q.name, 100*p), got, smallest(ms, p))
+			rc.is(fmt.Sprintf("latency %s p%v", q.name, 100*p), got, smallest(ms, p))
 		}
 	}
 }
 
 // part returns the operations of a phase, of a kind, or all.
-func (c *recount) part(name string) func(*history.Op) bool {
+func (rc *recount) part(name string) func(*history.Op) bool {
 	return map[string]func(*history.Op) bool{
 		"all":    func(*history.Op) bool { return true },
-		"before": func(o *history.Op) bool { return c.phase(o) == 0 },
-		"during": func(o *history.Op) bool { return c.phase(o) == 1 },
-		"after":  func(o *history.Op) bool { return c.phase(o) == 2 },
+		"before": func(o *history.Op) bool { return rc.phase(o) == 0 },
+		"during": func(o *history.Op) bool { return rc.phase(o) == 1 },
+		"after":  func(o *history.Op) bool { return rc.phase(o) == 2 },
 		"reads":  func(o *history.Op) bool { return o.Kind == history.Read },
 		"writes": func(o *history.Op) bool { return o.Kind == history.Write },
 	}[name]
 }
 
 // latencies returns those of the part's acknowledged operations, in milliseconds.
-func (c *recount) latencies(part string) (ms []float64) {
-	of := c.part(part)
-	for _, o := range c.load {
-		if o.Outcome == history.OK && !c.heldUp[o] && of(o) {
+func (rc *recount) latencies(part string) (ms []float64) {
+	of := rc.part(part)
+	for _, o := range rc.load {
+		if o.Outcome == history.OK && !rc.heldUp[o] && of(o) {
 			ms = append(ms, millis(o.Return-o.Due))
 		}
 	}
@@ -261,9 +261,9 @@ func smallest(ms []float64, p float64) float64 {
 }
 
 // until returns when the injection was healed; where it never was, when the load ended.
-func (c *recount) until(k *recountedInjection) time.Duration {
+func (rc *recount) until(k *recountedInjection) time.Duration {
 	if k.healed == never {
-		return c.end
+		return rc.end
 	}
 	return k.healed
 }

@@ -8,23 +8,23 @@ import (
 	"github.com/reckon-bench/reckon/results"
 )
 
-func (c *recount) isLocalRead(o *history.Op) bool {
-	return o.Serializable || (c.info.LocalReads && o.Kind == history.Read)
+func (rc *recount) isLocalRead(o *history.Op) bool {
+	return o.Serializable || (rc.info.LocalReads && o.Kind == history.Read)
 }
 
 // countAllowedAnomalies recounts late writes and stale serializable reads, by comparing pairs of operations.
-func (c *recount) countAllowedAnomalies(f results.Findings) {
-	if slices.ContainsFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
+func (rc *recount) countAllowedAnomalies(f results.Findings) {
+	if slices.ContainsFunc(rc.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
 		return
 	}
 	writers, changed, last := map[int64]*history.Op{}, map[string][]*history.Op{}, map[string]int64{}
 	written, keys := map[[2]string]int64{}, map[int64][]string{}
-	for i := range c.h.Ops {
-		if o := &c.h.Ops[i]; acknowledgedWrite(o) {
+	for i := range rc.h.Ops {
+		if o := &rc.h.Ops[i]; acknowledgedWrite(o) {
 			writers[o.Revision] = o
 		}
 	}
-	for _, x := range c.h.Changes {
+	for _, x := range rc.h.Changes {
 		if w := writers[x.Revision]; w != nil {
 			changed[x.Key] = append(changed[x.Key], w)
 		}
@@ -33,7 +33,7 @@ func (c *recount) countAllowedAnomalies(f results.Findings) {
 	}
 	var late, said results.LateWrites
 	stale, oldest := 0, time.Duration(0)
-	for _, o := range c.load {
+	for _, o := range rc.load {
 		actions, revision := []history.Action{{Key: o.Key, Value: o.Value}}, int64(0)
 		if o.Txn != nil {
 			actions = o.Txn.Then
@@ -56,7 +56,7 @@ func (c *recount) countAllowedAnomalies(f results.Findings) {
 		}
 		missed := false
 		for _, w := range changed[o.Key] {
-			isSerializable := o.Serializable || (c.info.Raft && c.isLocalRead(o))
+			isSerializable := o.Serializable || (rc.info.Raft && rc.isLocalRead(o))
 			if isSerializable && o.Outcome == history.OK && o.Store > 0 && w.Revision > o.Store && w.Return < o.Call {
 				missed, oldest = true, max(oldest, o.Call-w.Return)
 			}
@@ -68,11 +68,11 @@ func (c *recount) countAllowedAnomalies(f results.Findings) {
 	if f.LateWrites != nil {
 		said = *f.LateWrites
 	}
-	c.same("late writes", said, late)
+	rc.same("late writes", said, late)
 	if f.Serializable != nil {
-		c.same("stale serializable reads", f.Serializable.N, stale)
-		c.checkRoundedSum("the oldest write that a serializable read missed", f.Serializable.Oldest, millis(oldest))
+		rc.same("stale serializable reads", f.Serializable.N, stale)
+		rc.checkRoundedSum("the oldest write that a serializable read missed", f.Serializable.Oldest, millis(oldest))
 	} else if f.Stale == nil || f.Stale.N == 0 {
-		c.same("stale serializable reads", 0, stale)
+		rc.same("stale serializable reads", 0, stale)
 	}
 }

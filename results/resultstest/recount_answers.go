@@ -11,25 +11,25 @@ import (
 )
 
 // findHeldUp returns the operations that were waiting in an outage, or for a majority, when the load ended.
-func (c *recount) findHeldUp() map[*history.Op]bool {
+func (rc *recount) findHeldUp() map[*history.Op]bool {
 	downAtEnd := map[[2]string]bool{} // by host and kind
 	isDown := func(host, kind string) bool {
 		key := [2]string{host, kind}
 		if _, known := downAtEnd[key]; !known {
-			ofKind := func(o *history.Op) bool { return c.isOf(o, results.Downtime{Of: host, Kind: kind}) }
-			outages := c.certain(ofKind)
-			if kind == "writes" || !c.info.LocalReads {
-				outages = append(outages, c.certain(c.servedTo(host))...)
+			ofKind := func(o *history.Op) bool { return rc.isOf(o, results.Downtime{Of: host, Kind: kind}) }
+			outages := rc.certain(ofKind)
+			if kind == "writes" || !rc.info.LocalReads {
+				outages = append(outages, rc.certain(rc.servedTo(host))...)
 			}
-			downAtEnd[key] = slices.ContainsFunc(outages, c.lastsToTheEnd)
+			downAtEnd[key] = slices.ContainsFunc(outages, rc.lastsToTheEnd)
 		}
 		return downAtEnd[key]
 	}
-	noMajority := c.noMajority(c.end-time.Millisecond, c.end) > 0
+	noMajority := rc.noMajority(rc.end-time.Millisecond, rc.end) > 0
 	waiters := map[*history.Op]bool{}
-	for _, o := range c.load {
-		if kind := servedAs(o).String() + "s"; o.Return > c.end {
-			servedAlone := c.info.LocalReads && (c.info.Leaderless || kind == "reads")
+	for _, o := range rc.load {
+		if kind := servedAs(o).String() + "s"; o.Return > rc.end {
+			servedAlone := rc.info.LocalReads && (rc.info.Leaderless || kind == "reads")
 			waiters[o] = (noMajority && !servedAlone) || isDown("", kind) || isDown(o.Client, kind) || isDown(o.Via, kind)
 		}
 	}
@@ -37,18 +37,18 @@ func (c *recount) findHeldUp() map[*history.Op]bool {
 }
 
 // answers recounts the unanswered operations, and the quantiles in which they count as infinitely slow.
-func (c *recount) answers() {
-	a, rated := c.s.Answers, c.opsForRates()
-	c.worstNode(rated)
+func (rc *recount) answers() {
+	a, rated := rc.s.Answers, rc.opsForRates()
+	rc.worstNode(rated)
 	for name, got := range map[string]*results.AnswerStats{
 		"all": a.All, "before": a.Before, "during": a.During, "after": a.After, "reads": a.Reads, "writes": a.Writes,
 	} {
 		var ms []float64
-		unanswered, heldUp, inPart := 0, 0, c.part(name)
+		unanswered, heldUp, inPart := 0, 0, rc.part(name)
 		for _, o := range rated {
 			switch {
 			case !inPart(o):
-			case wasAnswered(o) && !c.heldUp[o]:
+			case wasAnswered(o) && !rc.heldUp[o]:
 				ms = append(ms, millis(o.Return-o.Due))
 			default:
 				ms = append(ms, math.Inf(1))
@@ -58,28 +58,28 @@ func (c *recount) answers() {
 				}
 			}
 		}
-		if c.same("answers "+name+" is there", got != nil, len(ms) > 0); got == nil {
+		if rc.same("answers "+name+" is there", got != nil, len(ms) > 0); got == nil {
 			continue
 		}
-		c.same("answers "+name+" sent", got.Sent, len(ms))
-		c.same("answers "+name+" unanswered", got.Unanswered, unanswered)
-		c.same("answers "+name+" held up", got.HeldUp, heldUp)
+		rc.same("answers "+name+" sent", got.Sent, len(ms))
+		rc.same("answers "+name+" unanswered", got.Unanswered, unanswered)
+		rc.same("answers "+name+" held up", got.HeldUp, heldUp)
 		for p, q := range map[float64]*float64{
 			0.5: got.P50, 0.9: got.P90, 0.95: got.P95, 0.99: got.P99, 0.999: got.P999, 1: got.Max,
 		} {
 			what, want := fmt.Sprintf("answers %s p%v", name, 100*p), smallest(ms, p)
-			if c.same(what+" is null", q == nil, math.IsInf(want, 1)); q != nil {
-				c.is(what, *q, want)
+			if rc.same(what+" is null", q == nil, math.IsInf(want, 1)); q != nil {
+				rc.is(what, *q, want)
 			}
 		}
 	}
 }
 
 // worstNode recounts which node most of the unanswered operations went through.
-func (c *recount) worstNode(rated []*history.Op) {
+func (rc *recount) worstNode(rated []*history.Op) {
 	var nodes []string
 	for _, o := range rated {
-		if !wasAnswered(o) || c.heldUp[o] {
+		if !wasAnswered(o) || rc.heldUp[o] {
 			nodes = append(nodes, o.Via)
 		}
 	}
@@ -92,8 +92,8 @@ func (c *recount) worstNode(rated []*history.Op) {
 			want = results.NodeUnanswered{Node: median, Unanswered: n}
 		}
 	}
-	if worst := c.s.Answers.WorstNode; worst != nil {
+	if worst := rc.s.Answers.WorstNode; worst != nil {
 		got = *worst
 	}
-	c.same("the node with most unanswered operations", got, want)
+	rc.same("the node with most unanswered operations", got, want)
 }

@@ -8,8 +8,8 @@ import (
 )
 
 // clientCuts returns, by client, the times in which it reached no node while another client did.
-func (c *recount) clientCuts() map[string][]away {
-	nodes, clients := c.info.NodesIn(c.h), c.info.ClientsIn(c.h)
+func (rc *recount) clientCuts() map[string][]away {
+	nodes, clients := rc.info.NodesIn(rc.h), rc.info.ClientsIn(rc.h)
 	sign := map[history.EventKind]int{history.Degraded: 1, history.Restored: -1}
 	cuts := map[[2]string]int{}
 	reachesNode := func(client string) bool {
@@ -18,7 +18,7 @@ func (c *recount) clientCuts() map[string][]away {
 		})
 	}
 	all := map[string][]away{}
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		if sign[e.Kind] == 0 {
 			continue
 		}
@@ -40,29 +40,29 @@ func (c *recount) clientCuts() map[string][]away {
 }
 
 // metClientCut reports whether the operation's client was cut off while it waited, before it was overdue.
-func (c *recount) metClientCut(o *history.Op) bool {
-	return slices.ContainsFunc(c.cutClients[o.Client], func(cut away) bool {
-		overdue := o.Due + max(500*time.Millisecond, 5*c.roundTripAt(-1))
+func (rc *recount) metClientCut(o *history.Op) bool {
+	return slices.ContainsFunc(rc.cutClients[o.Client], func(cut away) bool {
+		overdue := o.Due + max(500*time.Millisecond, 5*rc.roundTripAt(-1))
 		return o.Due < cut.to && cut.from < min(o.Return, overdue)
 	})
 }
 
 // missesNode reports whether the operation says nothing about the service of its node.
-func (c *recount) missesNode(o *history.Op) bool {
-	return c.judgesNodes && (c.passedOn[o] || c.metClientCut(o))
+func (rc *recount) missesNode(o *history.Op) bool {
+	return rc.judgesNodes && (rc.passedOn[o] || rc.metClientCut(o))
 }
 
 // findPassedOn returns the keep-alives that a node answered while it failed other requests. For each, it looks at the
 // requests that became due between the node's answers before and after it.
-func (c *recount) findPassedOn() map[*history.Op]bool {
+func (rc *recount) findPassedOn() map[*history.Op]bool {
 	others, found := map[string][]*history.Op{}, map[*history.Op]bool{}
-	for i := range c.h.Ops {
-		if o := &c.h.Ops[i]; o.Verb != history.KeepAlive && o.Lock == "" && counts(o) && !c.metClientCut(o) {
+	for i := range rc.h.Ops {
+		if o := &rc.h.Ops[i]; o.Verb != history.KeepAlive && o.Lock == "" && counts(o) && !rc.metClientCut(o) {
 			others[o.Via] = append(others[o.Via], o)
 		}
 	}
-	for i := range c.h.Ops {
-		k := &c.h.Ops[i]
+	for i := range rc.h.Ops {
+		k := &rc.h.Ops[i]
 		if k.Verb != history.KeepAlive || !wasAnswered(k) {
 			continue
 		}
@@ -90,8 +90,8 @@ func (c *recount) findPassedOn() map[*history.Op]bool {
 
 // asClientsSaw returns a recount in which all requests count for their nodes. The outages of clients are derived from
 // that.
-func (c *recount) asClientsSaw() *recount {
-	all := *c
+func (rc *recount) asClientsSaw() *recount {
+	all := *rc
 	all.judgesNodes = false
 	return &all
 }

@@ -54,12 +54,12 @@ func sloSteps(marks []sloMark, from, to time.Duration) (steps []sloStep) {
 }
 
 // sloMarks returns the sorted marks of the operations before the fault, and those of the others.
-func (c *recount) sloMarks() (before, since []sloMark) {
-	for _, o := range c.opsForRates() {
-		if c.phase(o) == 0 {
-			before = append(before, sloMark{o.Due, c.isWithinSLO(o)})
+func (rc *recount) sloMarks() (before, since []sloMark) {
+	for _, o := range rc.opsForRates() {
+		if rc.phase(o) == 0 {
+			before = append(before, sloMark{o.Due, rc.isWithinSLO(o)})
 		} else {
-			since = append(since, sloMark{max(o.Due, c.injectedAt), c.isWithinSLO(o)})
+			since = append(since, sloMark{max(o.Due, rc.injectedAt), rc.isWithinSLO(o)})
 		}
 	}
 	byTime := func(a, b sloMark) int { return cmp.Compare(a.at, b.at) }
@@ -69,16 +69,16 @@ func (c *recount) sloMarks() (before, since []sloMark) {
 }
 
 // baseline returns the share that the store reached for 99 % of the healthy time before the fault.
-func (c *recount) baseline(before []sloMark) float64 {
-	outages := c.outagesBeforeFault()
+func (rc *recount) baseline(before []sloMark) float64 {
+	outages := rc.outagesBeforeFault()
 	var steps []sloStep
-	for _, s := range sloSteps(before, c.start, c.injectedAt) {
-		if c.injectedAt-c.start <= time.Second && len(outages) == 0 {
+	for _, s := range sloSteps(before, rc.start, rc.injectedAt) {
+		if rc.injectedAt-rc.start <= time.Second && len(outages) == 0 {
 			steps = []sloStep{s} // the last window has all
 			continue
 		}
-		s.from = max(s.from, c.start+halfWindow)
-		s.to = min(s.to, c.injectedAt-halfWindow)
+		s.from = max(s.from, rc.start+halfWindow)
+		s.to = min(s.to, rc.injectedAt-halfWindow)
 		for _, a := range outages {
 			if s.from < a.from-halfWindow {
 				s.to = min(s.to, a.from-halfWindow)
@@ -105,33 +105,33 @@ func (c *recount) baseline(before []sloMark) float64 {
 }
 
 // windows recounts the time degraded.
-func (c *recount) windows() {
-	d := c.s.Degradation
-	if d == nil || !c.faulty || c.injectedAt >= c.end {
+func (rc *recount) windows() {
+	d := rc.s.Degradation
+	if d == nil || !rc.faulty || rc.injectedAt >= rc.end {
 		return
 	}
-	before, since := c.sloMarks()
-	lowest := c.baseline(before)
-	c.same("the share before the fault is known", d.Lowest != nil, true)
-	c.same("the time degraded is known", d.Degraded != nil, lowest >= 0.5)
+	before, since := rc.sloMarks()
+	lowest := rc.baseline(before)
+	rc.same("the share before the fault is known", d.Lowest != nil, true)
+	rc.same("the time degraded is known", d.Degraded != nil, lowest >= 0.5)
 	if d.Lowest != nil {
-		c.is("the share before the fault, in percent", 100**d.Lowest, 100*lowest)
+		rc.is("the share before the fault, in percent", 100**d.Lowest, 100*lowest)
 	}
 	if d.Degraded == nil {
 		return
 	}
 	isUsual := func(s sloStep) bool { return s.share >= lowest }
-	worse := slices.DeleteFunc(sloSteps(since, c.injectedAt, c.end), isUsual)
+	worse := slices.DeleteFunc(sloSteps(since, rc.injectedAt, rc.end), isUsual)
 	var degraded, lost float64
 	for _, s := range worse {
 		degraded += millis(s.length())
 		lost += (lowest - s.share) * s.length().Seconds()
 	}
-	c.is("degraded_ms", *d.Degraded, degraded)
-	c.is("lost_s", *d.Lost, lost)
-	c.same("a degraded instant", d.From != nil, len(worse) > 0)
+	rc.is("degraded_ms", *d.Degraded, degraded)
+	rc.is("lost_s", *d.Lost, lost)
+	rc.same("a degraded instant", d.From != nil, len(worse) > 0)
 	if d.From != nil && d.To != nil && len(worse) > 0 {
-		c.is("degradation from", *d.From, c.seconds(worse[0].from))
-		c.is("degradation to", *d.To, c.seconds(worse[len(worse)-1].to))
+		rc.is("degradation from", *d.From, rc.seconds(worse[0].from))
+		rc.is("degradation to", *d.To, rc.seconds(worse[len(worse)-1].to))
 	}
 }

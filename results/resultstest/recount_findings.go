@@ -13,105 +13,105 @@ import (
 
 // findings holds what a run is said to have shown against the operations: the longest outage of anybody, the stale
 // reads and late events, and the warning about a record that lacks a part of the load.
-func (c *recount) findings() {
-	f := c.s.Findings
-	if len(c.load) > 0 {
-		c.away(f)
-		c.circumstances(f)
-		c.afterLoad(f.End)
-		c.withWaits(f.WithWaits)
-		c.lockWait()
+func (rc *recount) findings() {
+	f := rc.s.Findings
+	if len(rc.load) > 0 {
+		rc.away(f)
+		rc.circumstances(f)
+		rc.afterLoad(f.End)
+		rc.withWaits(f.WithWaits)
+		rc.lockWait()
 	}
-	c.stoppedMembers(f)
-	c.lateMember()
-	c.countAllowedAnomalies(f)
+	rc.stoppedMembers(f)
+	rc.lateMember()
+	rc.countAllowedAnomalies(f)
 	for _, d := range f.Outages {
-		c.checkTimeWithoutOps(d)
-		c.checkTimeWithoutWrites(d)
-		c.oneCause(d)
+		rc.checkTimeWithoutOps(d)
+		rc.checkTimeWithoutWrites(d)
+		rc.oneCause(d)
 	}
 	if f.Stale != nil {
-		n, early, by := c.staleReads()
-		if c.same("stale reads", f.Stale.N, n); c.info.LocalReads && n > 0 {
-			c.same("stale reads before any fault", f.Stale.Before, early)
+		n, early, by := rc.staleReads()
+		if rc.same("stale reads", f.Stale.N, n); rc.info.LocalReads && n > 0 {
+			rc.same("stale reads before any fault", f.Stale.Before, early)
 			if !by[f.Stale.Member] {
-				c.wrong = append(c.wrong, "no stale read went through "+f.Stale.Member)
+				rc.wrong = append(rc.wrong, "no stale read went through "+f.Stale.Member)
 			}
 		}
-		c.countForgottenKeys(f)
+		rc.countForgottenKeys(f)
 	}
 	if f.Lost != nil && f.Lost.Allowed != results.QuorumLost {
-		c.same("lost writes", f.Lost.N, c.countLostWrites())
+		rc.same("lost writes", f.Lost.N, rc.countLostWrites())
 	}
 	if f.Lost != nil {
-		c.same("lost revocations", f.Lost.Revocations, c.lostRevocations())
+		rc.same("lost revocations", f.Lost.Revocations, rc.lostRevocations())
 	}
 	if f.Lost != nil && f.Lost.At != nil {
-		c.acknowledgedBy(*f.Lost)
+		rc.acknowledgedBy(*f.Lost)
 	}
 	if f.Lost != nil && !f.Lost.Partly {
-		c.same("the writes that were followed", f.Lost.Of, c.countKeyWrites())
+		rc.same("the writes that were followed", f.Lost.Of, rc.countKeyWrites())
 	}
 	if f.Changes != nil {
-		c.same("leader changes", *f.Changes, c.s.Leaders.Changes)
+		rc.same("leader changes", *f.Changes, rc.s.Leaders.Changes)
 	}
 	done, reported := false, map[string]bool{}
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		done = done || e.Begins("done")
 		reported[e.Subject] = reported[e.Subject] || e.Kind == history.Driver
 	}
-	partial := slices.ContainsFunc(c.load, func(o *history.Op) bool { return !reported[o.Client] })
+	partial := slices.ContainsFunc(rc.load, func(o *history.Op) bool { return !reported[o.Client] })
 	hasWarning := slices.Contains(f.WarningKinds, results.WarnInconclusive) ||
 		slices.Contains(f.WarningKinds, results.WarnShortRecord)
 	early := partial || !done && len(f.Violated) > 0
-	if early != hasWarning && c.s.Verdict != results.StatusInconclusive {
-		c.wrong = append(c.wrong,
+	if early != hasWarning && rc.s.Verdict != results.StatusInconclusive {
+		rc.wrong = append(rc.wrong,
 			fmt.Sprintf("the record ends early: %v, and the warnings are %q", early, f.WarningKinds))
 	}
 }
 
 // lockWait recounts the longest wait for a lock.
-func (c *recount) lockWait() {
+func (rc *recount) lockWait() {
 	waits := []time.Duration{0}
-	for _, o := range c.load {
+	for _, o := range rc.load {
 		if waits = append(waits, o.Waited); !strings.Contains(o.Error, "not acquired") {
 			waits[len(waits)-1] -= o.Paused
 		}
 	}
-	c.checkRoundedSum("the longest wait for a lock", c.s.Outages.LockWait, millis(slices.Max(waits)))
+	rc.checkRoundedSum("the longest wait for a lock", rc.s.Outages.LockWait, millis(slices.Max(waits)))
 }
 
 // withWaits recounts the outages of a record in which nobody is said to have waited for a lock.
-func (c *recount) withWaits(said []results.Downtime) {
+func (rc *recount) withWaits(said []results.Downtime) {
 	if said == nil {
 		return
 	}
-	h := *c.h
+	h := *rc.h
 	h.Ops = slices.Clone(h.Ops)
 	for i := range h.Ops {
 		h.Ops[i].Waited = 0
 	}
-	plain := newRecount(&h, c.info)
+	plain := newRecount(&h, rc.info)
 	all := plain.certain(plain.served)
-	c.same("the outages with the waits for locks", len(said), len(all))
+	rc.same("the outages with the waits for locks", len(said), len(all))
 	for _, a := range all {
 		same := func(d results.Downtime) bool {
-			return math.Abs(d.From-c.seconds(a.from))+math.Abs(d.To()-c.seconds(a.to)) < 1e-4
+			return math.Abs(d.From-rc.seconds(a.from))+math.Abs(d.To()-rc.seconds(a.to)) < 1e-4
 		}
-		c.same(fmt.Sprintf("with them, an outage begins at %v s", c.seconds(a.from)), slices.ContainsFunc(said, same), true)
+		rc.same(fmt.Sprintf("with them, an outage begins at %v s", rc.seconds(a.from)), slices.ContainsFunc(said, same), true)
 	}
 }
 
 // countForgottenKeys recounts the reads for which members found nothing of keys that they had held.
-func (c *recount) countForgottenKeys(f results.Findings) {
-	if f.Stale.N == 0 || !c.info.LocalReads {
+func (rc *recount) countForgottenKeys(f results.Findings) {
+	if f.Stale.N == 0 || !rc.info.LocalReads {
 		return
 	}
 	byKey, reads, said := map[string][]history.Op{}, map[string]int{}, map[string]int{}
-	for _, o := range c.h.Ops {
+	for _, o := range rc.h.Ops {
 		byKey[o.Key] = append(byKey[o.Key], o)
 	}
-	for _, o := range c.load {
+	for _, o := range rc.load {
 		if o.Kind != history.Read || o.Outcome != history.OK || o.Value != "" || o.Member == "" || o.Txn != nil || o.Unobserved {
 			continue
 		}
@@ -126,70 +126,70 @@ func (c *recount) countForgottenKeys(f results.Findings) {
 	for _, m := range f.Forgotten {
 		said[m.Member] = m.Reads
 	}
-	c.same("the reads of forgotten keys", fmt.Sprint(said), fmt.Sprint(reads))
+	rc.same("the reads of forgotten keys", fmt.Sprint(said), fmt.Sprint(reads))
 }
 
 // afterLoad recounts the answers next to the end of the load, and when the cluster settled.
-func (c *recount) afterLoad(said *results.LoadEnd) {
+func (rc *recount) afterLoad(said *results.LoadEnd) {
 	if said == nil {
 		return
 	}
-	answers := []time.Duration{c.start, never}
-	for _, o := range c.load {
-		if wasAnswered(o) && !c.isLocalRead(o) {
+	answers := []time.Duration{rc.start, never}
+	for _, o := range rc.load {
+		if wasAnswered(o) && !rc.isLocalRead(o) {
 			answers = append(answers, o.Return)
 		}
 	}
 	slices.Sort(answers)
-	next, _ := slices.BinarySearch(answers, c.end)
+	next, _ := slices.BinarySearch(answers, rc.end)
 	if said.Silent > 0 {
-		c.checkRoundedSum("the silence at the end", said.Silent, millis(c.end-answers[next-1]))
+		rc.checkRoundedSum("the silence at the end", said.Silent, millis(rc.end-answers[next-1]))
 	}
 	if said.Answered > 0 {
-		c.checkRoundedSum("the first answer after the load", 1e3*said.Answered, 1e3*c.seconds(answers[next]))
+		rc.checkRoundedSum("the first answer after the load", 1e3*said.Answered, 1e3*rc.seconds(answers[next]))
 	}
 	for _, m := range said.Back {
 		first := time.Duration(never)
-		for i := range c.h.Ops {
-			o := &c.h.Ops[i]
+		for i := range rc.h.Ops {
+			o := &rc.h.Ops[i]
 			kind := m.Kind == "" || (m.Kind == "reads") == (servedAs(o) == history.Read)
-			showsNode := o.Via == m.Member && o.Verb != history.KeepAlive && (o.Stage == history.Load || !c.info.Fronted)
-			if counts(o) && wasAnswered(o) && kind && showsNode && o.Return >= c.end {
+			showsNode := o.Via == m.Member && o.Verb != history.KeepAlive && (o.Stage == history.Load || !rc.info.Fronted)
+			if counts(o) && wasAnswered(o) && kind && showsNode && o.Return >= rc.end {
 				first = min(first, o.Return)
 			}
 		}
 		if first == never {
-			first = c.start // which is 0 s
+			first = rc.start // which is 0 s
 		}
-		c.checkRoundedSum("the first answer of "+m.Member+" after the load", 1e3*m.At, 1e3*c.seconds(first))
+		rc.checkRoundedSum("the first answer of "+m.Member+" after the load", 1e3*m.At, 1e3*rc.seconds(first))
 	}
 	settled := 0.0
-	if i := slices.IndexFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Settled }); i >= 0 && c.h.Events[i].At > c.end {
-		settled = c.seconds(c.h.Events[i].At)
+	if i := slices.IndexFunc(rc.h.Events, func(e history.Event) bool { return e.Kind == history.Settled }); i >= 0 && rc.h.Events[i].At > rc.end {
+		settled = rc.seconds(rc.h.Events[i].At)
 	}
-	c.checkRoundedSum("when the cluster settled", 1e3*said.Settled, 1e3*settled)
+	rc.checkRoundedSum("when the cluster settled", 1e3*said.Settled, 1e3*settled)
 }
 
 // oneCause wants an outage of all operations to have the same cause in the findings as among the numbers.
-func (c *recount) oneCause(d results.Downtime) {
-	for _, o := range c.s.Unavailability.Outages {
+func (rc *recount) oneCause(d results.Downtime) {
+	for _, o := range rc.s.Unavailability.Outages {
 		if d.Scope == results.OfAll && d.Kind == "" && o.At[0] == d.From && o.Injection != nil && d.Injection != nil {
-			c.same(fmt.Sprintf("the fault of the outage from %v s on", d.From), *d.Injection, *o.Injection)
+			rc.same(fmt.Sprintf("the fault of the outage from %v s on", d.From), *d.Injection, *o.Injection)
 		}
 	}
 }
 
 // checkTimeWithoutOps wants so long a time in a member's outage, in which nothing was sent through it.
-func (c *recount) checkTimeWithoutOps(d results.Downtime) {
+func (rc *recount) checkTimeWithoutOps(d results.Downtime) {
 	if d.Unasked == 0 {
 		return
 	}
 	times := []float64{d.From, d.To()}
-	for i := range c.h.Ops {
-		o := &c.h.Ops[i]
-		kind := o.Kind == history.Write || !c.s.Outages.LocalReads
+	for i := range rc.h.Ops {
+		o := &rc.h.Ops[i]
+		kind := o.Kind == history.Write || !rc.s.Outages.LocalReads
 		asks := o.Via == d.Of || o.Via == "" && !wasAnswered(o) && o.Stage == history.Load
-		if at := c.seconds(turn(o)); counts(o) && !c.missesNode(o) && kind && asks && d.From < at && at < d.To() {
+		if at := rc.seconds(turn(o)); counts(o) && !rc.missesNode(o) && kind && asks && d.From < at && at < d.To() {
 			times = append(times, at)
 		}
 	}
@@ -199,33 +199,33 @@ func (c *recount) checkTimeWithoutOps(d results.Downtime) {
 			return
 		}
 	}
-	c.wrong = append(c.wrong, fmt.Sprintf("%s was asked more often than every %v ms from %v s on", d.Of, d.Unasked, d.From))
+	rc.wrong = append(rc.wrong, fmt.Sprintf("%s was asked more often than every %v ms from %v s on", d.Of, d.Unasked, d.From))
 }
 
 // checkTimeWithoutWrites wants so long a time in the outage, from its beginning or from a write, in which no write went to its member.
-func (c *recount) checkTimeWithoutWrites(d results.Downtime) {
+func (rc *recount) checkTimeWithoutWrites(d results.Downtime) {
 	if d.Unsent == 0 {
 		return
 	}
 	var writes []history.Op
-	for i := range c.h.Ops {
-		if o := &c.h.Ops[i]; o.Via == d.Of && o.Kind == history.Write && !c.passedOn[o] {
+	for i := range rc.h.Ops {
+		if o := &rc.h.Ops[i]; o.Via == d.Of && o.Kind == history.Write && !rc.passedOn[o] {
 			writes = append(writes, *o)
 		}
 	}
 	quiet := func(from float64) bool {
 		to := from + d.Unsent/1e3 - 1e-5
 		return d.From <= from && to <= d.To() &&
-			!slices.ContainsFunc(writes, func(o history.Op) bool { return from < c.seconds(o.Due) && c.seconds(o.Due) < to })
+			!slices.ContainsFunc(writes, func(o history.Op) bool { return from < rc.seconds(o.Due) && rc.seconds(o.Due) < to })
 	}
-	found := quiet(d.From) || slices.ContainsFunc(writes, func(o history.Op) bool { return quiet(c.seconds(o.Due)) })
-	c.same(fmt.Sprintf("no write went to %s for %v ms from %v s on", d.Of, d.Unsent, d.From), true, found)
+	found := quiet(d.From) || slices.ContainsFunc(writes, func(o history.Op) bool { return quiet(rc.seconds(o.Due)) })
+	rc.same(fmt.Sprintf("no write went to %s for %v ms from %v s on", d.Of, d.Unsent, d.From), true, found)
 }
 
 // countKeyWrites counts the acknowledged writes of keys: a transaction is one if the store gave it a revision.
-func (c *recount) countKeyWrites() (n int) {
-	for i := range c.h.Ops {
-		o := &c.h.Ops[i]
+func (rc *recount) countKeyWrites() (n int) {
+	for i := range rc.h.Ops {
+		o := &rc.h.Ops[i]
 		acked := o.Kind == history.Write && o.Outcome == history.OK && o.Stage != history.Probing
 		if acked && o.Verb == history.Data && (o.Txn == nil || o.Revision > 0) {
 			n++
@@ -236,14 +236,14 @@ func (c *recount) countKeyWrites() (n int) {
 
 // away holds the first outage against the longest of all clients, of any client or region, and of the reads or writes of
 // these: it must not be shorter by half a second.
-func (c *recount) away(f results.Findings) {
+func (rc *recount) away(f results.Findings) {
 	who, worst := "", away{}
-	for _, name := range append(append([]string{""}, c.parts("client")...), c.parts("region")...) {
-		mine := func(o *history.Op) bool { return name == "" || c.belongs(o, name) }
+	for _, name := range append(append([]string{""}, rc.parts("client")...), rc.parts("region")...) {
+		mine := func(o *history.Op) bool { return name == "" || rc.belongs(o, name) }
 		reads := func(o *history.Op) bool { return servedAs(o) == history.Read }
 		writes := func(o *history.Op) bool { return !reads(o) }
-		for kind, of := range map[string]func(*history.Op) bool{"": c.served, " reads": reads, " writes": writes} {
-			all, _ := c.findGaps(func(o *history.Op) bool { return mine(o) && of(o) })
+		for kind, of := range map[string]func(*history.Op) bool{"": rc.served, " reads": reads, " writes": writes} {
+			all, _ := rc.findGaps(func(o *history.Op) bool { return mine(o) && of(o) })
 			for _, a := range all {
 				if a.outage && a.length() > worst.length() {
 					who, worst = name+kind, a
@@ -257,82 +257,82 @@ func (c *recount) away(f results.Findings) {
 	}
 	switch {
 	case worst.outage && (named == 0 || millis(worst.length()) > named+500):
-		c.wrong = append(c.wrong, fmt.Sprintf("the longest outage is %v ms, but%s was down for %v, from %v s on", named, who, worst.length(), c.seconds(worst.from)))
+		rc.wrong = append(rc.wrong, fmt.Sprintf("the longest outage is %v ms, but%s was down for %v, from %v s on", named, who, worst.length(), rc.seconds(worst.from)))
 	case named > 1.1*millis(worst.length())+1:
-		c.wrong = append(c.wrong, fmt.Sprintf("the longest outage is %v ms, recounted %v", named, worst.length()))
+		rc.wrong = append(rc.wrong, fmt.Sprintf("the longest outage is %v ms, recounted %v", named, worst.length()))
 	}
-	from, to := c.longestGap(c.served)
-	_, floor := c.findGaps(c.served)
-	if f.Gap != nil && f.Gap.Unclear == "" && to == c.end && 3*(to-from) >= floor {
-		c.wrong = append(c.wrong, fmt.Sprintf("nobody was served in the last %v of the load, and that is said to be no outage", to-from))
+	from, to := rc.longestGap(rc.served)
+	_, floor := rc.findGaps(rc.served)
+	if f.Gap != nil && f.Gap.Unclear == "" && to == rc.end && 3*(to-from) >= floor {
+		rc.wrong = append(rc.wrong, fmt.Sprintf("nobody was served in the last %v of the load, and that is said to be no outage", to-from))
 	}
 }
 
 // stoppedMembers wants the outage of a member to belong to a fault that killed or paused it, where one acted within a
 // second of its beginning, and did nothing else; but to none that acted when the member had failed already, unless
 // that impaired it within a quarter of a second.
-func (c *recount) stoppedMembers(f results.Findings) {
+func (rc *recount) stoppedMembers(f results.Findings) {
 	for _, d := range f.Outages {
-		if d.Kind != "" && !c.info.LocalReads { // it answered others, so it had not been stopped
+		if d.Kind != "" && !rc.info.LocalReads { // it answered others, so it had not been stopped
 			continue
 		}
 		var own []int
-		failing := c.failing(d)
-		if d.Scope == results.OfMember && d.Injection != nil && c.injections[*d.Injection] != nil {
-			late := c.seconds(c.injections[*d.Injection].acted) - failing
-			if late > 1e-5 && (late > 0.25 || !slices.Contains(c.s.Injections[*d.Injection].Impaired, d.Of)) {
-				c.wrong = append(c.wrong, fmt.Sprintf("%s failed at %v s, before injection %d acted", d.Of, failing, *d.Injection))
+		failing := rc.failing(d)
+		if d.Scope == results.OfMember && d.Injection != nil && rc.injections[*d.Injection] != nil {
+			late := rc.seconds(rc.injections[*d.Injection].acted) - failing
+			if late > 1e-5 && (late > 0.25 || !slices.Contains(rc.s.Injections[*d.Injection].Impaired, d.Of)) {
+				rc.wrong = append(rc.wrong, fmt.Sprintf("%s failed at %v s, before injection %d acted", d.Of, failing, *d.Injection))
 			}
 		}
-		for _, e := range c.h.Events {
+		for _, e := range rc.h.Events {
 			i, _ := e.InjectionNumber()
 			held := e.Kind == history.Held && e.Subject == d.Of && (e.State == history.Dead || e.State == history.Paused)
-			if k := c.injections[i]; held && k != nil && i < len(c.s.Injections) && c.s.Injections[i].Action != nil {
-				if after := c.seconds(k.acted) - d.From; -1 <= after && after <= 1 && d.From+after < failing-1e-5 {
+			if k := rc.injections[i]; held && k != nil && i < len(rc.s.Injections) && rc.s.Injections[i].Action != nil {
+				if after := rc.seconds(k.acted) - d.From; -1 <= after && after <= 1 && d.From+after < failing-1e-5 {
 					own = append(own, i)
 				}
 			}
 		}
 		named := d.Typed != nil || d.Injection != nil && slices.Contains(own, *d.Injection)
 		if d.Scope == results.OfMember && len(own) > 0 && !named {
-			c.wrong = append(c.wrong, fmt.Sprintf("the outage of %s from %v s on is of none of the injections %v", d.Of, d.From, own))
+			rc.wrong = append(rc.wrong, fmt.Sprintf("the outage of %s from %v s on is of none of the injections %v", d.Of, d.From, own))
 		}
 	}
 }
 
 // failing returns when the member of the outage first failed in it, in seconds.
-func (c *recount) failing(d results.Downtime) float64 {
+func (rc *recount) failing(d results.Downtime) float64 {
 	first, from := d.To(), d.From-1e-6
-	for i := range c.h.Ops { // d.From is rounded, and an operation may be due less than that before the answer
-		if o := &c.h.Ops[i]; wasAnswered(o) && o.Via == d.Of && c.seconds(o.Return) <= d.From+1e-6 {
-			from = max(from, c.seconds(o.Return))
+	for i := range rc.h.Ops { // d.From is rounded, and an operation may be due less than that before the answer
+		if o := &rc.h.Ops[i]; wasAnswered(o) && o.Via == d.Of && rc.seconds(o.Return) <= d.From+1e-6 {
+			from = max(from, rc.seconds(o.Return))
 		}
 	}
-	for i := range c.h.Ops {
-		o := &c.h.Ops[i]
-		if at := c.seconds(turn(o)); inVain(o) && o.Via == d.Of && !o.Serializable && at >= from {
-			first = min(first, at+o.Queued.Seconds()+0.5, c.seconds(o.Return)) // it was served before it waited
+	for i := range rc.h.Ops {
+		o := &rc.h.Ops[i]
+		if at := rc.seconds(turn(o)); inVain(o) && o.Via == d.Of && !o.Serializable && at >= from {
+			first = min(first, at+o.Queued.Seconds()+0.5, rc.seconds(o.Return)) // it was served before it waited
 		}
 	}
-	for _, s := range c.sick(d.Of) {
-		if s.open || c.seconds(s.to) > d.From {
-			first = min(first, c.seconds(s.from))
+	for _, s := range rc.sick(d.Of) {
+		if s.open || rc.seconds(s.to) > d.From {
+			first = min(first, rc.seconds(s.from))
 		}
 	}
 	return first
 }
 
 // lateMember wants the stream with the latest event to have waited on no member for longer than on the one named.
-func (c *recount) lateMember() {
-	if c.s.Watch == nil || c.s.Watch.Worst.Member == "" {
+func (rc *recount) lateMember() {
+	if rc.s.Watch == nil || rc.s.Watch.Worst.Member == "" {
 		return
 	}
-	w := c.s.Watch.Worst
+	w := rc.s.Watch.Worst
 	end := w.At + w.Late/1e3
 	waited, on := map[string]float64{}, ""
-	for _, n := range c.h.Notices {
+	for _, n := range rc.h.Notices {
 		if n.Stream == w.Stream && n.Kind == history.WatchOpened && n.Member != "" {
-			rest := max(0, end-max(w.At, c.seconds(n.At))) // of the wait, which goes to the new member
+			rest := max(0, end-max(w.At, rc.seconds(n.At))) // of the wait, which goes to the new member
 			waited[on] -= rest
 			waited[n.Member] += rest
 			on = n.Member
@@ -340,43 +340,43 @@ func (c *recount) lateMember() {
 	}
 	for member, s := range waited {
 		if s > waited[w.Member]+0.001 {
-			c.wrong = append(c.wrong, fmt.Sprintf("%s waited longer on %s than on %s", w.Stream, member, w.Member))
+			rc.wrong = append(rc.wrong, fmt.Sprintf("%s waited longer on %s than on %s", w.Stream, member, w.Member))
 		}
 	}
 }
 
 // evidence wants each member that is said to have answered the prober to have done so in time, and a write to be due at the
 // beginning of a time without acknowledged writes.
-func (c *recount) evidence(d results.Downtime) {
+func (rc *recount) evidence(d results.Downtime) {
 	if p := d.Probed; p != nil {
 		first := math.Inf(1)
 		for _, m := range p.Members {
 			answered := false
-			for _, o := range c.h.Ops {
-				if o.Stage == history.Probing && o.Via == m && d.From <= c.seconds(o.Call) && c.seconds(o.Call) < d.To() {
-					if at := c.seconds(o.Return); o.Outcome == history.OK && p.From-1e-5 <= at && at < d.To()-0.499 {
+			for _, o := range rc.h.Ops {
+				if o.Stage == history.Probing && o.Via == m && d.From <= rc.seconds(o.Call) && rc.seconds(o.Call) < d.To() {
+					if at := rc.seconds(o.Return); o.Outcome == history.OK && p.From-1e-5 <= at && at < d.To()-0.499 {
 						answered, first = true, min(first, at)
 					}
 				}
 			}
-			c.same(fmt.Sprintf("%s answers the prober in the outage from %v s on", m, d.From), true, answered)
+			rc.same(fmt.Sprintf("%s answers the prober in the outage from %v s on", m, d.From), true, answered)
 		}
 		for _, m := range p.Failed {
-			c.same(m+" leaves the prober unanswered", true, slices.ContainsFunc(c.h.Ops, func(o history.Op) bool {
-				then := d.From <= c.seconds(o.Call) && c.seconds(o.Call) < d.To()
+			rc.same(m+" leaves the prober unanswered", true, slices.ContainsFunc(rc.h.Ops, func(o history.Op) bool {
+				then := d.From <= rc.seconds(o.Call) && rc.seconds(o.Call) < d.To()
 				return o.Stage == history.Probing && o.Via == m && then && o.Outcome != history.OK
 			}))
 		}
-		c.checkRoundedSum("the prober's first answer", 1e3*p.From, 1e3*first)
+		rc.checkRoundedSum("the prober's first answer", 1e3*p.From, 1e3*first)
 	}
 	if at := d.Unwritten; at != nil {
 		due, acknowledged := false, false
-		for _, o := range c.load {
-			if end := c.seconds(o.Return); servedAs(o) == history.Write {
-				due = due || math.Abs(c.seconds(o.Due)-at[0]) < 1e-5
+		for _, o := range rc.load {
+			if end := rc.seconds(o.Return); servedAs(o) == history.Write {
+				due = due || math.Abs(rc.seconds(o.Due)-at[0]) < 1e-5
 				acknowledged = acknowledged || wasAnswered(o) && at[0] < end && end < at[1]-1e-5
 			}
 		}
-		c.same(fmt.Sprintf("writes are due and not acknowledged from %v s on", at[0]), true, due && !acknowledged)
+		rc.same(fmt.Sprintf("writes are due and not acknowledged from %v s on", at[0]), true, due && !acknowledged)
 	}
 }

@@ -12,18 +12,18 @@ import (
 
 // countLostWrites counts acknowledged writes that the store lost: by its own account or, where it keeps none, by the final
 // reads.
-func (c *recount) countLostWrites() int {
-	if len(c.h.Changes) == 0 {
-		return c.countAckedWrites(c.lacksFinalValue)
+func (rc *recount) countLostWrites() int {
+	if len(rc.h.Changes) == 0 {
+		return rc.countAckedWrites(rc.lacksFinalValue)
 	}
-	return c.countUnloggedWrites()
+	return rc.countUnloggedWrites()
 }
 
 // lostRevocations counts the revocations that were acknowledged before a cluster was made again from an older revision.
-func (c *recount) lostRevocations() int {
+func (rc *recount) lostRevocations() int {
 	lost := map[*history.Op]bool{}
-	for _, e := range c.h.Events {
-		for _, o := range c.load {
+	for _, e := range rc.h.Events {
+		for _, o := range rc.load {
 			revoked := o.Verb == history.Revoke && o.Outcome == history.OK
 			if e.Kind == history.Salvaged && revoked && e.At >= o.Return && e.Salvaged() < o.Store {
 				lost[o] = true
@@ -35,11 +35,11 @@ func (c *recount) lostRevocations() int {
 
 // acknowledgedBy wants each lost key to have a write that one of the members acknowledged in the time, and that the store
 // does not have.
-func (c *recount) acknowledgedBy(l results.LostWrites) {
+func (rc *recount) acknowledgedBy(l results.LostWrites) {
 	for _, key := range l.Keys {
-		c.same("a lost write of "+key+" is where and when it is said to be", true, c.countAckedWrites(func(o *history.Op) bool {
-			then := l.At[0]-1e-6 <= c.seconds(o.Return) && c.seconds(o.Return) <= l.At[1]+1e-6
-			return o.Key == key && then && slices.Contains(l.By, o.Member) && (len(c.h.Changes) > 0 || c.lacksFinalValue(o))
+		rc.same("a lost write of "+key+" is where and when it is said to be", true, rc.countAckedWrites(func(o *history.Op) bool {
+			then := l.At[0]-1e-6 <= rc.seconds(o.Return) && rc.seconds(o.Return) <= l.At[1]+1e-6
+			return o.Key == key && then && slices.Contains(l.By, o.Member) && (len(rc.h.Changes) > 0 || rc.lacksFinalValue(o))
 		}) > 0)
 	}
 }
@@ -48,17 +48,17 @@ func (c *recount) acknowledgedBy(l results.LostWrites) {
 // every write that the answer may be of had been acknowledged before that one was called. Keys that
 // transactions write, and serializable reads beside them, are those of another workload, whose check counts none.
 // It also returns how many of them came before any fault, and their members.
-func (c *recount) staleReads() (n, early int, by map[string]bool) {
+func (rc *recount) staleReads() (n, early int, by map[string]bool) {
 	by = map[string]bool{}
 	writes := map[string][]*history.Op{}
-	for i := range c.h.Ops {
-		if o := &c.h.Ops[i]; o.Kind == history.Write && o.Outcome != history.Failed && o.Stage != history.Probing {
+	for i := range rc.h.Ops {
+		if o := &rc.h.Ops[i]; o.Kind == history.Write && o.Outcome != history.Failed && o.Stage != history.Probing {
 			writes[o.Key] = append(writes[o.Key], o)
 		}
 	}
 	transactions := false
-	for i := range c.h.Ops {
-		if txn := c.h.Ops[i].Txn; txn != nil {
+	for i := range rc.h.Ops {
+		if txn := rc.h.Ops[i].Txn; txn != nil {
 			transactions = true
 			for _, a := range slices.Concat(txn.Then, txn.Else) {
 				maps.DeleteFunc(writes, func(key string, _ []*history.Op) bool {
@@ -67,7 +67,7 @@ func (c *recount) staleReads() (n, early int, by map[string]bool) {
 			}
 		}
 	}
-	for _, read := range c.load {
+	for _, read := range rc.load {
 		if read.Kind != history.Read || read.Outcome != history.OK || read.Unobserved || read.Txn != nil {
 			continue
 		}
@@ -83,7 +83,7 @@ func (c *recount) staleReads() (n, early int, by map[string]bool) {
 		if known && !(transactions && read.Serializable) && slices.ContainsFunc(writes[read.Key], func(w *history.Op) bool {
 			return w.Outcome == history.OK && w.Return < read.Call && written < w.Call
 		}) {
-			if n, by[read.Member] = n+1, true; c.faulty && read.Return < c.injectedAt {
+			if n, by[read.Member] = n+1, true; rc.faulty && read.Return < rc.injectedAt {
 				early++
 			}
 		}
@@ -92,9 +92,9 @@ func (c *recount) staleReads() (n, early int, by map[string]bool) {
 }
 
 // countAckedWrites counts the acknowledged writes of all stages but probes that fit.
-func (c *recount) countAckedWrites(fits func(*history.Op) bool) (n int) {
-	for i := range c.h.Ops {
-		if o := &c.h.Ops[i]; acknowledgedWrite(o) && o.Stage != history.Probing && fits(o) {
+func (rc *recount) countAckedWrites(fits func(*history.Op) bool) (n int) {
+	for i := range rc.h.Ops {
+		if o := &rc.h.Ops[i]; acknowledgedWrite(o) && o.Stage != history.Probing && fits(o) {
 			n++
 		}
 	}
@@ -102,10 +102,10 @@ func (c *recount) countAckedWrites(fits func(*history.Op) bool) (n int) {
 }
 
 // lastAnswers returns what each member answered last when its key was read in the end.
-func (c *recount) lastAnswers(key string) map[string]string {
+func (rc *recount) lastAnswers(key string) map[string]string {
 	by := map[string]string{}
-	for i := range c.h.Ops {
-		if o := &c.h.Ops[i]; o.Stage == history.Final && o.Kind == history.Read && o.Outcome == history.OK && o.Key == key {
+	for i := range rc.h.Ops {
+		if o := &rc.h.Ops[i]; o.Stage == history.Final && o.Kind == history.Read && o.Outcome == history.OK && o.Key == key {
 			by[o.Client] = o.Value
 		}
 	}
@@ -114,19 +114,19 @@ func (c *recount) lastAnswers(key string) map[string]string {
 
 // lacksFinalValue reports whether a member has nothing in the end that no deletion explains, or what had been written before
 // the write was called.
-func (c *recount) lacksFinalValue(w *history.Op) bool {
-	for _, value := range c.lastAnswers(w.Key) {
+func (rc *recount) lacksFinalValue(w *history.Op) bool {
+	for _, value := range rc.lastAnswers(w.Key) {
 		deletes := func(o history.Op) bool {
 			return o.Key == w.Key && o.Delete && (o.Outcome == history.Unknown || o.Outcome == history.OK && o.Return >= w.Call)
 		}
 		if value == "" {
-			if !slices.ContainsFunc(c.h.Ops, deletes) {
+			if !slices.ContainsFunc(rc.h.Ops, deletes) {
 				return true
 			}
 			continue
 		}
-		for i := range c.h.Ops {
-			o := &c.h.Ops[i]
+		for i := range rc.h.Ops {
+			o := &rc.h.Ops[i]
 			if o.Key == w.Key && o.Value == value && acknowledgedWrite(o) && o.Return < w.Call {
 				return true
 			}

@@ -8,12 +8,12 @@ import (
 )
 
 // noLeader returns for how many milliseconds of the time nobody led, or only a member that had been deposed.
-func (c *recount) noLeader(from, to time.Duration) (ms float64) {
+func (rc *recount) noLeader(from, to time.Duration) (ms float64) {
 	since := to
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		switch {
-		case e.Kind != history.Leads || c.info.Leaderless && !c.info.LocalReads:
-		case e.Subject == "" || !c.info.Leaderless && c.isDeposed(e):
+		case e.Kind != history.Leads || rc.info.Leaderless && !rc.info.LocalReads:
+		case e.Subject == "" || !rc.info.Leaderless && rc.isDeposed(e):
 			since = min(since, e.At)
 		default:
 			ms, since = ms+millis(max(0, min(e.At, to)-max(since, from))), to
@@ -23,27 +23,27 @@ func (c *recount) noLeader(from, to time.Duration) (ms float64) {
 }
 
 // unable returns those times of lacking that last half a second or more.
-func (c *recount) unable(from, to time.Duration, some ...string) []away {
-	return slices.DeleteFunc(c.lacking(from, to, some...), func(a away) bool { return a.length() < 500*time.Millisecond })
+func (rc *recount) unable(from, to time.Duration, some ...string) []away {
+	return slices.DeleteFunc(rc.lacking(from, to, some...), func(a away) bool { return a.length() < 500*time.Millisecond })
 }
 
 // lacking returns the times in which there was no leader, or no majority as noMajority has it; and those in
 // which the one member had no status, in a store without leaders or after a kill.
-func (c *recount) lacking(from, to time.Duration, some ...string) (all []away) {
+func (rc *recount) lacking(from, to time.Duration, some ...string) (all []away) {
 	var sick []away
 	if len(some) == 1 {
-		sick = c.sick(some[0])
+		sick = rc.sick(some[0])
 	}
-	if !c.info.Leaderless || !c.info.LocalReads {
+	if !rc.info.Leaderless || !rc.info.LocalReads {
 		sick = slices.DeleteFunc(slices.Clone(sick), func(a away) bool {
-			return c.info.Fronted || !slices.ContainsFunc(c.h.Events, func(e history.Event) bool {
+			return rc.info.Fronted || !slices.ContainsFunc(rc.h.Events, func(e history.Event) bool {
 				then := e.At+100*time.Millisecond >= a.from && e.At < a.to
 				return then && e.Subject == some[0] && e.Kind == history.Held && e.State == history.Dead
 			})
 		})
 	}
 	edges := []time.Duration{from, to}
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		if (e.Kind == history.Leads || e.Kind == history.Down || changes(e)) && from < e.At && e.At < to {
 			edges = append(edges, e.At)
 		}
@@ -52,9 +52,9 @@ func (c *recount) lacking(from, to time.Duration, some ...string) (all []away) {
 	edges = slices.Compact(edges)
 	for i, at := range edges[1:] { // between which nothing changes
 		silent := slices.ContainsFunc(sick, func(a away) bool { return a.from <= edges[i] && at <= a.to })
-		silent = silent || len(some) == 1 && c.leaderPaused(edges[i])
+		silent = silent || len(some) == 1 && rc.leaderPaused(edges[i])
 		switch last := len(all) - 1; {
-		case !silent && c.noLeader(edges[i], at)+c.noMajority(edges[i], at, some...) == 0:
+		case !silent && rc.noLeader(edges[i], at)+rc.noMajority(edges[i], at, some...) == 0:
 		case last >= 0 && all[last].to == edges[i]:
 			all[last].to = at
 		default:
@@ -65,9 +65,9 @@ func (c *recount) lacking(from, to time.Duration, some ...string) (all []away) {
 }
 
 // leaderPaused reports whether the member that was last seen to lead by then was paused or dead.
-func (c *recount) leaderPaused(at time.Duration) bool {
+func (rc *recount) leaderPaused(at time.Duration) bool {
 	leader, holds := "", map[string]int{}
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		stops := e.State == history.Dead || e.State == history.Paused
 		switch {
 		case e.At > at:
@@ -79,7 +79,7 @@ func (c *recount) leaderPaused(at time.Duration) bool {
 			holds[e.Subject]--
 		}
 	}
-	return !c.info.Leaderless && holds[leader] > 0
+	return !rc.info.Leaderless && holds[leader] > 0
 }
 
 // changes reports whether the event may change who has a majority.
@@ -97,14 +97,14 @@ func together(all []away) (ms float64) {
 
 // noMajority returns for how many milliseconds of the time no member ran that exchanged packets with a majority that ran;
 // none of those named, if any is, which must also reach a client. Where members answer reads alone, each is its own majority.
-func (c *recount) noMajority(from, to time.Duration, some ...string) (ms float64) {
-	members, clients := c.info.NodesIn(c.h), c.info.ClientsIn(c.h)
+func (rc *recount) noMajority(from, to time.Duration, some ...string) (ms float64) {
+	members, clients := rc.info.NodesIn(rc.h), rc.info.ClientsIn(rc.h)
 	if len(some) == 0 {
 		some, clients = members, nil
-	} else if c.info.LocalReads {
+	} else if rc.info.LocalReads {
 		members = some
 	}
-	past := slices.DeleteFunc(slices.Clone(c.h.Events), func(e history.Event) bool { return !changes(e) })
+	past := slices.DeleteFunc(slices.Clone(rc.h.Events), func(e history.Event) bool { return !changes(e) })
 	for i, e := range past {
 		next := to
 		if i+1 < len(past) {
@@ -150,10 +150,10 @@ func hasMajority(some, members, clients []string, past []history.Event) bool {
 }
 
 // leaderlessMillis returns for how many milliseconds between the outages of all clients there was no leader or no majority.
-func (c *recount) leaderlessMillis() (ms float64) {
-	from := c.start
-	for _, a := range append(c.certain(c.served), away{from: c.end}) {
-		ms, from = ms+together(c.unable(from, a.from)), a.to
+func (rc *recount) leaderlessMillis() (ms float64) {
+	from := rc.start
+	for _, a := range append(rc.certain(rc.served), away{from: rc.end}) {
+		ms, from = ms+together(rc.unable(from, a.from)), a.to
 	}
 	return ms
 }

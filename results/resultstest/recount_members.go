@@ -8,9 +8,9 @@ import (
 )
 
 // findMemberGaps is felt for operations through a member.
-func (c *recount) findMemberGaps(ops []*history.Op) (all []away, floor time.Duration) {
-	m := &questioned{ops: ops, sick: c.sick(ops[0].Via)}
-	m.explained = func(a away) time.Duration { return c.explainedSilence(a, ops[0].Via) }
+func (rc *recount) findMemberGaps(ops []*history.Op) (all []away, floor time.Duration) {
+	m := &questioned{ops: ops, sick: rc.sick(ops[0].Via)}
+	m.explained = func(a away) time.Duration { return rc.explainedSilence(a, ops[0].Via) }
 	mine := map[*history.Op]bool{}
 	for _, o := range ops {
 		mine[o] = true
@@ -18,9 +18,9 @@ func (c *recount) findMemberGaps(ops []*history.Op) (all []away, floor time.Dura
 			m.answers = append(m.answers, o.Return)
 		}
 	}
-	for i := range c.h.Ops {
-		o := &c.h.Ops[i]
-		if c.missesNode(o) {
+	for i := range rc.h.Ops {
+		o := &rc.h.Ops[i]
+		if rc.missesNode(o) {
 			continue
 		}
 		sent := o.Kind == history.Read || o.Outcome == history.Unknown
@@ -34,34 +34,34 @@ func (c *recount) findMemberGaps(ops []*history.Op) (all []away, floor time.Dura
 	slices.Sort(m.answers)
 	slices.Sort(m.others)
 	slices.SortStableFunc(m.ops, func(a, b *history.Op) int { return int(turn(a) - turn(b)) })
-	first, asked := c.end, c.end
+	first, asked := rc.end, rc.end
 	for _, at := range m.answers {
-		if at >= c.start {
+		if at >= rc.start {
 			first = min(first, at)
 		}
 	}
 	for _, o := range ops {
-		if turn(o) >= c.start {
+		if turn(o) >= rc.start {
 			asked = min(asked, turn(o))
 		}
 	}
-	if asked == c.end {
+	if asked == rc.end {
 		return nil, 0
 	}
 	floor = 500 * time.Millisecond
-	for _, a := range m.between(first, c.calm(), 0) {
+	for _, a := range m.between(first, rc.calm(), 0) {
 		floor = max(floor, min(3*a.length(), 2*time.Second))
 	}
-	m.ten = 10 * (c.end - c.start) / time.Duration(m.due(c.start, c.end))
-	if n := m.due(first, c.calm()); n >= 20 {
-		m.ten = 10 * (c.calm() - first) / time.Duration(n)
+	m.ten = 10 * (rc.end - rc.start) / time.Duration(m.due(rc.start, rc.end))
+	if n := m.due(first, rc.calm()); n >= 20 {
+		m.ten = 10 * (rc.calm() - first) / time.Duration(n)
 	}
-	return m.between(c.countingStart(first, asked), c.end, floor), floor
+	return m.between(rc.countingStart(first, asked), rc.end, floor), floor
 }
 
 // sick returns when the member did not answer when asked for its status.
-func (c *recount) sick(member string) (all []away) {
-	for _, e := range c.h.Events {
+func (rc *recount) sick(member string) (all []away) {
+	for _, e := range rc.h.Events {
 		switch n := len(all); {
 		case e.Subject != member:
 		case e.Kind == history.Down && (n == 0 || !all[n-1].open):
@@ -85,8 +85,8 @@ type questioned struct {
 }
 
 // due returns how many operations became due from the one instant until before the other.
-func (m *questioned) due(from, to time.Duration) (n int) {
-	for _, o := range m.ops {
+func (q *questioned) due(from, to time.Duration) (n int) {
+	for _, o := range q.ops {
 		if turn(o) >= from && turn(o) < to {
 			n++
 		}
@@ -95,9 +95,9 @@ func (m *questioned) due(from, to time.Duration) (n int) {
 }
 
 // between returns the times between two answers that count, and which are outages.
-func (m *questioned) between(from, to, floor time.Duration) (all []away) {
+func (q *questioned) between(from, to, floor time.Duration) (all []away) {
 	edges := []time.Duration{from}
-	for _, at := range m.answers {
+	for _, at := range q.answers {
 		if at >= from && at < to {
 			edges = append(edges, at)
 		}
@@ -107,12 +107,12 @@ func (m *questioned) between(from, to, floor time.Duration) (all []away) {
 	for i := range edges[1:] {
 		a := away{from: edges[i], to: edges[i+1], open: i+2 == len(edges)}
 		var due []*history.Op
-		for ; next < len(m.ops) && turn(m.ops[next]) < a.to; next++ {
-			if turn(m.ops[next]) >= a.from {
-				due = append(due, m.ops[next])
+		for ; next < len(q.ops) && turn(q.ops[next]) < a.to; next++ {
+			if turn(q.ops[next]) >= a.from {
+				due = append(due, q.ops[next])
 			}
 		}
-		if a.length() > 0 && m.fails(&a, due, floor) {
+		if a.length() > 0 && q.fails(&a, due, floor) {
 			all = append(all, a)
 		}
 	}
@@ -133,7 +133,7 @@ func silentIn(s, a away) bool {
 }
 
 // fails judges the time between two answers; false where nothing was asked in it.
-func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool {
+func (q *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool {
 	failed, sick := 0, false
 	first, last, back := a.to, a.from, a.from
 	for _, o := range due {
@@ -142,7 +142,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 			first, last = min(first, turn(o)), max(last, o.Return)
 		}
 	}
-	for _, s := range m.sick {
+	for _, s := range q.sick {
 		if silentIn(s, *a) {
 			sick, first, back = true, min(first, s.from), max(back, s.to)
 		}
@@ -154,7 +154,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 		return len(due) > 0
 	}
 	whole := *a
-	for _, at := range m.others {
+	for _, at := range q.others {
 		if at < first {
 			a.from = max(a.from, at)
 		}
@@ -162,7 +162,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 			a.to, a.open = at, false
 		}
 	}
-	for _, at := range m.nameless {
+	for _, at := range q.nameless {
 		if at >= a.from {
 			first = min(first, at)
 		}
@@ -170,7 +170,7 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 	if a.from < first-time.Second {
 		a.from = first
 	}
-	asked := slices.ContainsFunc(m.ops, func(o *history.Op) bool { return turn(o) >= back && turn(o) < min(back+time.Second, a.to) })
+	asked := slices.ContainsFunc(q.ops, func(o *history.Op) bool { return turn(o) >= back && turn(o) < min(back+time.Second, a.to) })
 	if back > last && back < a.to && !asked {
 		a.to, a.open = back, false
 	}
@@ -180,11 +180,11 @@ func (m *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 	if late := whole.to - a.to; late >= time.Second {
 		a.later = late
 	}
-	sick = slices.ContainsFunc(m.sick, func(s away) bool { return silentIn(s, *a) })
+	sick = slices.ContainsFunc(q.sick, func(s away) bool { return silentIn(s, *a) })
 	isLost := func(o *history.Op) bool { return !wasAnswered(o) }
 	if floor > 0 && a.length() >= floor &&
-		(sick || slices.ContainsFunc(due, isLost) || a.length() >= m.explained(*a)) {
-		a.outage = failed >= 5 || failed >= 3 && a.length() >= m.ten || sick
+		(sick || slices.ContainsFunc(due, isLost) || a.length() >= q.explained(*a)) {
+		a.outage = failed >= 5 || failed >= 3 && a.length() >= q.ten || sick
 		a.possibly = !a.outage
 	}
 	return true

@@ -8,8 +8,8 @@ import (
 )
 
 // hitMinority reports whether most members of the wanted operations' clients answered such operations during the gap.
-func (c *recount) hitMinority(a away, wanted func(*history.Op) bool) bool {
-	if c.info.InFlight > 0 {
+func (rc *recount) hitMinority(a away, wanted func(*history.Op) bool) bool {
+	if rc.info.InFlight > 0 {
 		return false
 	}
 	inGroup := func(o *history.Op) bool {
@@ -17,14 +17,14 @@ func (c *recount) hitMinority(a away, wanted func(*history.Op) bool) bool {
 			wanted(&history.Op{Client: o.Client, Kind: history.Write})
 	}
 	var ops []*history.Op
-	for _, o := range c.load {
+	for _, o := range rc.load {
 		if counts(o) && inGroup(o) {
 			ops = append(ops, asFelt(o))
 		}
 	}
 	during := func(o *history.Op) bool { return a.from <= turn(o) && turn(o) < a.to }
 	namesMember := func(o *history.Op) bool { return o.Via != "" && o.Lock == "" }
-	patience := max(time.Second/2, c.explainedSilence(a, c.info.NodesIn(c.h)...))
+	patience := max(time.Second/2, rc.explainedSilence(a, rc.info.NodesIn(rc.h)...))
 	failed := map[string]bool{}   // by client
 	triedAny := map[string]bool{} // by client
 	for _, o := range ops {
@@ -52,7 +52,7 @@ func (c *recount) hitMinority(a away, wanted func(*history.Op) bool) bool {
 		answered := slices.ContainsFunc(its, wanted) && !slices.ContainsFunc(its, ofFailedClient)
 		for _, kind := range []history.Kind{history.Read, history.Write} {
 			if answered && wanted(&history.Op{Client: its[0].Client, Kind: kind}) {
-				answered = !c.mayHaveBeenDown(member, kind, a)
+				answered = !rc.mayHaveBeenDown(member, kind, a)
 			}
 		}
 		if answered {
@@ -62,8 +62,8 @@ func (c *recount) hitMinority(a away, wanted func(*history.Op) bool) bool {
 	return answering > len(byMember)/2
 }
 
-func (c *recount) mayHaveBeenDown(member string, kind history.Kind, in away) bool {
-	all, _ := c.asClientsSaw().findGaps(func(o *history.Op) bool { return o.Via == member && servedAs(o) == kind })
+func (rc *recount) mayHaveBeenDown(member string, kind history.Kind, in away) bool {
+	all, _ := rc.asClientsSaw().findGaps(func(o *history.Op) bool { return o.Via == member && servedAs(o) == kind })
 	return slices.ContainsFunc(all, func(a away) bool {
 		return (a.outage || a.possibly) && a.from < in.to && in.from < a.to
 	})

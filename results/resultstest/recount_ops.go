@@ -7,15 +7,15 @@ import (
 )
 
 // parts returns the names of the clients, the members that they use, or the regions.
-func (c *recount) parts(kind string) (names []string) {
+func (rc *recount) parts(kind string) (names []string) {
 	switch kind {
 	case "client":
-		return c.info.Clients
+		return rc.info.Clients
 	case "member":
-		return c.info.Used
+		return rc.info.Used
 	}
-	for _, client := range c.info.Clients {
-		if r := c.info.Regions[client]; r != "" && !slices.Contains(names, r) {
+	for _, client := range rc.info.Clients {
+		if r := rc.info.Regions[client]; r != "" && !slices.Contains(names, r) {
 			names = append(names, r)
 		}
 	}
@@ -30,13 +30,13 @@ func acknowledgedWrite(o *history.Op) bool {
 
 // countUnloggedWrites counts acknowledged writes of which the store's own account has nothing: by their value or, where they
 // have none or several, by their revision.
-func (c *recount) countUnloggedWrites() (n int) {
+func (rc *recount) countUnloggedWrites() (n int) {
 	there, at := map[string]bool{}, map[int64]bool{0: true} // what changed nothing is at revision 0
-	for _, x := range c.h.Changes {
+	for _, x := range rc.h.Changes {
 		there[x.Key+" "+x.Value], at[x.Revision] = true, true
 	}
-	for i := range c.h.Ops {
-		o := &c.h.Ops[i]
+	for i := range rc.h.Ops {
+		o := &rc.h.Ops[i]
 		has := there[o.Key+" "+history.Abridge(o.Value)]
 		if o.Txn != nil || o.Delete || o.Verb != history.Data {
 			has = at[o.Revision]

@@ -30,31 +30,31 @@ type step struct {
 }
 
 // findGaps finds all such times of the wanted operations, and how long one must be to be an outage.
-func (c *recount) findGaps(wanted func(*history.Op) bool) (all []away, floor time.Duration) {
+func (rc *recount) findGaps(wanted func(*history.Op) bool) (all []away, floor time.Duration) {
 	var load, member []*history.Op
 	var anywhere history.Op // the operation, as if sent through no member
-	for i := range c.h.Ops {
-		o := &c.h.Ops[i]
+	for i := range rc.h.Ops {
+		o := &rc.h.Ops[i]
 		if !counts(o) || !wanted(o) {
 			continue
 		}
 		anywhere = *o
 		anywhere.Via = ""
 		if !wanted(&anywhere) {
-			if !c.missesNode(o) {
+			if !rc.missesNode(o) {
 				member = append(member, o)
 			}
-		} else if o.Stage == history.Load && !c.misrouted[o] {
+		} else if o.Stage == history.Load && !rc.misrouted[o] {
 			load = append(load, asFelt(o))
 		}
 	}
 	if len(member) > 0 {
-		return c.findMemberGaps(member)
+		return rc.findMemberGaps(member)
 	}
-	clients := c.clientsOf(wanted)
-	cuts := c.servedAnswers(clients)
-	all, floor = c.findPartGaps(load, cuts)
-	someWereServed := func(a away) bool { return c.hitMinority(a, wanted) || c.sparedSome(a, clients) }
+	clients := rc.clientsOf(wanted)
+	cuts := rc.servedAnswers(clients)
+	all, floor = rc.findPartGaps(load, cuts)
+	someWereServed := func(a away) bool { return rc.hitMinority(a, wanted) || rc.sparedSome(a, clients) }
 	for i, a := range all {
 		all[i].outage = a.outage && !someWereServed(a)
 	}
@@ -64,7 +64,7 @@ func (c *recount) findGaps(wanted func(*history.Op) bool) (all []away, floor tim
 				return true
 			}
 		}
-		return someWereServed(between) || c.recoveredUntilFault(between, load)
+		return someWereServed(between) || rc.recoveredUntilFault(between, load)
 	}), floor
 }
 
@@ -96,15 +96,15 @@ func turn(o *history.Op) time.Duration { return o.Due + o.Waited }
 
 // findPartGaps is felt for a part of the load. It goes by the sum of all steps so far, not by a count that begins again.
 // No time lasts beyond the answers at the instants in cuts.
-func (c *recount) findPartGaps(ops []*history.Op, cuts map[time.Duration]bool) (all []away, floor time.Duration) {
+func (rc *recount) findPartGaps(ops []*history.Op, cuts map[time.Duration]bool) (all []away, floor time.Duration) {
 	var steps []step
-	first := c.end
+	first := rc.end
 	for _, o := range ops {
-		if turn(o) < c.end {
+		if turn(o) < rc.end {
 			steps = append(steps, step{turn(o), 1})
 		}
-		if wasAnswered(o) && o.Return <= c.end {
-			if steps = append(steps, step{o.Return, -2}); o.Return > c.start {
+		if wasAnswered(o) && o.Return <= rc.end {
+			if steps = append(steps, step{o.Return, -2}); o.Return > rc.start {
 				first = min(first, o.Return)
 			}
 		}
@@ -112,25 +112,25 @@ func (c *recount) findPartGaps(ops []*history.Op, cuts map[time.Duration]bool) (
 	sort.SliceStable(steps, func(i, j int) bool {
 		return steps[i].at < steps[j].at || steps[i].at == steps[j].at && steps[i].by < steps[j].by
 	})
-	for len(steps) > 0 && steps[0].at < c.start {
+	for len(steps) > 0 && steps[0].at < rc.start {
 		steps = steps[1:]
 	}
 	if len(steps) > 0 {
-		for from := c.countingStart(first, steps[0].at); len(steps) > 0 && steps[0].at < from; {
+		for from := rc.countingStart(first, steps[0].at); len(steps) > 0 && steps[0].at < from; {
 			steps = steps[1:]
 		}
 	}
-	floor = c.floor(steps, first, c.calm())
+	floor = rc.floor(steps, first, rc.calm())
 	from := 0
 	for i, s := range steps {
 		isLastAnswer := s.by < 0 && (i+1 == len(steps) || steps[i+1] != s)
 		if (isLastAnswer && cuts[s.at]) || i+1 == len(steps) {
-			all, from = append(all, times(steps[from:i+1], c.end)...), i+1
+			all, from = append(all, times(steps[from:i+1], rc.end)...), i+1
 		}
 	}
 	for i := range all {
 		if all[i].length() >= floor {
-			c.isOutage(&all[i], ops)
+			rc.isOutage(&all[i], ops)
 		}
 	}
 	return all, floor
@@ -138,28 +138,28 @@ func (c *recount) findPartGaps(ops []*history.Op, cuts map[time.Duration]bool) (
 
 // countingStart returns from when on times count whose first operation is due at the instant: clients may take a second to
 // connect.
-func (c *recount) countingStart(first, due time.Duration) time.Duration {
-	if from := min(first, c.fault()); from < c.end && from-due <= time.Second {
+func (rc *recount) countingStart(first, due time.Duration) time.Duration {
+	if from := min(first, rc.fault()); from < rc.end && from-due <= time.Second {
 		return from
 	}
-	return c.start
+	return rc.start
 }
 
 // fault returns when the first injection acted; the end where none did.
-func (c *recount) fault() time.Duration {
-	at := c.end
-	for _, k := range c.injections {
+func (rc *recount) fault() time.Duration {
+	at := rc.end
+	for _, k := range rc.injections {
 		at = min(at, k.acted)
 	}
 	return at
 }
 
 // calm returns until when it is seen what is usual.
-func (c *recount) calm() time.Duration { return min(c.fault(), c.start+(c.end-c.start)/3) }
+func (rc *recount) calm() time.Duration { return min(rc.fault(), rc.start+(rc.end-rc.start)/3) }
 
 // isOutage says whether a time that is long enough was an outage: enough operations were due, and they were lost or met
 // silence.
-func (c *recount) isOutage(a *away, ops []*history.Op) {
+func (rc *recount) isOutage(a *away, ops []*history.Op) {
 	due, lost := 0, 0
 	answers := []time.Duration{a.from, a.to}
 	for _, o := range ops {
@@ -178,8 +178,8 @@ func (c *recount) isOutage(a *away, ops []*history.Op) {
 	for i := range answers[1:] {
 		silence = max(silence, answers[i+1]-answers[i])
 	}
-	silent := silence >= 500*time.Millisecond && silence >= c.explainedSilence(*a, c.info.NodesIn(c.h)...)
-	if due >= 10 || c.info.InFlight > 0 {
+	silent := silence >= 500*time.Millisecond && silence >= rc.explainedSilence(*a, rc.info.NodesIn(rc.h)...)
+	if due >= 10 || rc.info.InFlight > 0 {
 		a.outage = silent || lost >= due-lost
 	} else if silent || lost >= due-lost {
 		a.possibly = due >= 3 && len(answers) == 2
@@ -187,9 +187,9 @@ func (c *recount) isOutage(a *away, ops []*history.Op) {
 }
 
 // idle reports whether the injection was seen to act on no member and no link.
-func (c *recount) idle(injection int) bool {
+func (rc *recount) idle(injection int) bool {
 	acted, seen := false, false
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		if n, ok := e.InjectionNumber(); ok && n == injection &&
 			(e.Kind == history.Held || e.Kind == history.Degraded) {
 			acted, seen = acted || e.Kind == history.Held || len(e.Overlay) > 0, true
@@ -225,7 +225,7 @@ func times(steps []step, end time.Duration) (all []away) {
 	return all
 }
 
-func (c *recount) floor(steps []step, first, until time.Duration) time.Duration {
+func (rc *recount) floor(steps []step, first, until time.Duration) time.Duration {
 	var calm []step
 	due, calmly := 0, 0
 	for _, s := range steps {
@@ -239,7 +239,7 @@ func (c *recount) floor(steps []step, first, until time.Duration) time.Duration 
 		}
 	}
 	if calmly < 20 {
-		return max(500*time.Millisecond, 10*(c.end-c.start)/time.Duration(max(1, due)))
+		return max(500*time.Millisecond, 10*(rc.end-rc.start)/time.Duration(max(1, due)))
 	}
 	floor := max(500*time.Millisecond, 10*(until-first)/time.Duration(calmly))
 	for _, a := range times(calm, until) {
@@ -250,13 +250,13 @@ func (c *recount) floor(steps []step, first, until time.Duration) time.Duration 
 
 // servedTo finds the operations that say whether a part was served, or all ("") were: where members answer reads
 // by themselves, its writes, if the load had any.
-func (c *recount) servedTo(part string) func(*history.Op) bool {
-	mine := func(o *history.Op) bool { return part == "" || c.belongs(o, part) }
+func (rc *recount) servedTo(part string) func(*history.Op) bool {
+	mine := func(o *history.Op) bool { return part == "" || rc.belongs(o, part) }
 	written := func(o *history.Op) bool { return o.Kind == history.Write && mine(o) }
-	if !c.info.LocalReads {
+	if !rc.info.LocalReads {
 		return mine
 	}
-	if all, _ := c.findGaps(written); len(all) > 0 {
+	if all, _ := rc.findGaps(written); len(all) > 0 {
 		return written
 	}
 	return mine
@@ -273,61 +273,61 @@ func longest(all []away) (a away) {
 }
 
 // longestGap returns the longest such time of the operations, outage or not.
-func (c *recount) longestGap(wanted func(*history.Op) bool) (from, to time.Duration) {
-	all, _ := c.findGaps(wanted)
+func (rc *recount) longestGap(wanted func(*history.Op) bool) (from, to time.Duration) {
+	all, _ := rc.findGaps(wanted)
 	if len(all) == 0 { // nothing was asked for
-		return c.start, c.start
+		return rc.start, rc.start
 	}
 	a := longest(all)
 	return a.from, a.to
 }
 
 // outages recounts the outages of all, of reads and writes, and of every part.
-func (c *recount) outages() {
-	if len(c.load) == 0 {
+func (rc *recount) outages() {
+	if len(rc.load) == 0 {
 		return
 	}
-	total := c.s.Unavailability.Total()
-	c.gap("unavailability", &total, c.served)
-	c.late()
+	total := rc.s.Unavailability.Total()
+	rc.gap("unavailability", &total, rc.served)
+	rc.late()
 	kinds := func(of string, reads, writes *results.Gap, wanted func(*history.Op) bool) {
 		for kind, g := range map[history.Kind]*results.Gap{history.Read: reads, history.Write: writes} {
-			c.gap(of+kind.String()+"s", g, func(o *history.Op) bool { return servedAs(o) == kind && wanted(o) })
+			rc.gap(of+kind.String()+"s", g, func(o *history.Op) bool { return servedAs(o) == kind && wanted(o) })
 		}
 	}
-	o := c.s.Outages
+	o := rc.s.Outages
 	kinds("all ", o.Reads, o.Writes, everything)
 	seen := map[string]bool{}
 	for _, part := range slices.Concat(o.Clients, o.Members, o.Regions) {
 		seen[part.Name] = true
-		mine := func(o *history.Op) bool { return c.belongs(o, part.Name) }
-		c.gap(part.Name, &part.Gap, c.servedTo(part.Name))
+		mine := func(o *history.Op) bool { return rc.belongs(o, part.Name) }
+		rc.gap(part.Name, &part.Gap, rc.servedTo(part.Name))
 		kinds(part.Name+" ", part.Reads, part.Writes, mine)
 	}
-	for _, o := range c.load {
+	for _, o := range rc.load {
 		if !seen[o.Client] || o.Via != "" && !seen[o.Via] {
-			c.same("the parts have "+o.Client+" and "+o.Via, false, true)
+			rc.same("the parts have "+o.Client+" and "+o.Via, false, true)
 			return
 		}
 	}
 }
 
-func (c *recount) gap(what string, g *results.Gap, wanted func(*history.Op) bool) {
-	all, floor := c.findGaps(wanted)
+func (rc *recount) gap(what string, g *results.Gap, wanted func(*history.Op) bool) {
+	all, floor := rc.findGaps(wanted)
 	if g == nil || len(all) == 0 {
-		c.same(what+" was asked for", g != nil && g.Usual != nil, len(all) > 0)
+		rc.same(what+" was asked for", g != nil && g.Usual != nil, len(all) > 0)
 		return
 	}
 	a := longest(all)
-	c.is("the longest gap of "+what, g.Length, millis(a.length()))
-	c.is("the beginning of the gap of "+what, g.At[0], c.seconds(a.from))
-	c.is("the end of the gap of "+what, g.At[1], c.seconds(a.to))
-	c.same("the gap of "+what+" lasted", g.Lasted, a.open)
+	rc.is("the longest gap of "+what, g.Length, millis(a.length()))
+	rc.is("the beginning of the gap of "+what, g.At[0], rc.seconds(a.from))
+	rc.is("the end of the gap of "+what, g.At[1], rc.seconds(a.to))
+	rc.same("the gap of "+what+" lasted", g.Lasted, a.open)
 	if g.Usual == nil {
-		c.wrong = append(c.wrong, what+" has no shortest outage")
+		rc.wrong = append(rc.wrong, what+" has no shortest outage")
 		return
 	}
-	c.is("the shortest outage of "+what, *g.Usual, millis(floor))
+	rc.is("the shortest outage of "+what, *g.Usual, millis(floor))
 	var down time.Duration
 	n := 0
 	maybe := 0
@@ -339,20 +339,20 @@ func (c *recount) gap(what string, g *results.Gap, wanted func(*history.Op) bool
 			maybe++
 		}
 	}
-	c.same("the number of possible outages of "+what, len(g.Possible), maybe)
-	c.is("the outages together of "+what, g.Down, millis(down))
-	c.same("the number of outages of "+what, len(g.Outages), n)
+	rc.same("the number of possible outages of "+what, len(g.Possible), maybe)
+	rc.is("the outages together of "+what, g.Down, millis(down))
+	rc.same("the number of outages of "+what, len(g.Outages), n)
 }
 
 // late recounts the median latency after the last outage, while a fault lasted, where at most one answer in twenty
 // took less than an outage does. Waiting for a lock is no part of it.
-func (c *recount) late() {
-	d := c.s.Degradation
-	if d == nil || !c.faulty {
+func (rc *recount) late() {
+	d := rc.s.Degradation
+	if d == nil || !rc.faulty {
 		return
 	}
-	all, floor := c.findGaps(c.served)
-	from := c.injectedAt
+	all, floor := rc.findGaps(rc.served)
+	from := rc.injectedAt
 	for _, a := range all {
 		if a.outage {
 			from = max(from, a.to)
@@ -360,27 +360,27 @@ func (c *recount) late() {
 	}
 	var ms []float64
 	quick := 0
-	for _, o := range c.load {
-		acknowledged := o.Outcome == history.OK && !c.heldUp[o]
-		if took := o.Return - o.Due - o.Waited; acknowledged && o.Due >= from && o.Due < min(c.healed, c.end) {
+	for _, o := range rc.load {
+		acknowledged := o.Outcome == history.OK && !rc.heldUp[o]
+		if took := o.Return - o.Due - o.Waited; acknowledged && o.Due >= from && o.Due < min(rc.healed, rc.end) {
 			if ms = append(ms, millis(took)); took < floor {
 				quick++
 			}
 		}
 	}
 	late := len(ms) >= 20 && 20*quick <= len(ms)
-	if c.same("answers were late", d.Late != nil, late); late && d.Late != nil {
-		c.is("late_ms", *d.Late, smallest(ms, 0.5))
+	if rc.same("answers were late", d.Late != nil, late); late && d.Late != nil {
+		rc.is("late_ms", *d.Late, smallest(ms, 0.5))
 	}
 }
 
 // part returns the longest gap between two instants: what began before since counts from then on.
-func (c *recount) between(since, to time.Duration) (ms float64) {
-	all, _ := c.findGaps(c.served)
+func (rc *recount) between(since, to time.Duration) (ms float64) {
+	all, _ := rc.findGaps(rc.served)
 	for _, a := range all {
 		if a.to > since && a.from < to {
 			from := a.from
-			if since > c.injectedAt {
+			if since > rc.injectedAt {
 				from = max(from, since)
 			}
 			ms = math.Max(ms, millis(min(a.to, to)-from))

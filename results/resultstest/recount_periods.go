@@ -15,12 +15,12 @@ import (
 
 // periods recounts the share of unanswered operations in the worst gap between faults, and under the worst fault, for
 // the whole load and for each client and kind.
-func (c *recount) periods() {
-	if len(c.injections) < 2 {
+func (rc *recount) periods() {
+	if len(rc.injections) < 2 {
 		return
 	}
-	gaps, rated := c.gapsBetweenEntries(), c.opsForRates()
-	for _, slice := range append([]results.Slice{{}}, c.s.Slices...) {
+	gaps, rated := rc.gapsBetweenEntries(), rc.opsForRates()
+	for _, slice := range append([]results.Slice{{}}, rc.s.Slices...) {
 		if slice.Label != "" && slice.Label != results.ByClient {
 			continue
 		}
@@ -28,32 +28,32 @@ func (c *recount) periods() {
 			return (slice.Name != "" && o.Client != slice.Name) || (slice.Kind != "" && o.Kind.String() != slice.Kind)
 		})
 		selector := measure.SelectorOf(slice).String()
-		during, after := c.storedUnanswered(selector)
+		during, after := rc.storedUnanswered(selector)
 
-		want := c.percentUnanswered(ops, c.part("after"))
+		want := rc.percentUnanswered(ops, rc.part("after"))
 		got := max(want, after)
 		for _, gap := range gaps {
 			within := func(o *history.Op) bool { return gap.from < o.Due && o.Return < gap.to }
-			want = max(want, c.percentUnanswered(ops, within))
+			want = max(want, rc.percentUnanswered(ops, within))
 		}
-		c.is("the worst unanswered"+selector+" after a fault", got, want)
+		rc.is("the worst unanswered"+selector+" after a fault", got, want)
 
 		// A fault also counts together with its outages and its node's return, which can only raise the value.
-		got = max(during, c.percentUnanswered(ops, c.part("during")))
-		if least := c.worstUnderFault(ops); got < least-1e-6 {
-			c.wrong = append(c.wrong, fmt.Sprintf("the worst unanswered%s under a fault is %v, recounted at least %v",
+		got = max(during, rc.percentUnanswered(ops, rc.part("during")))
+		if least := rc.worstUnderFault(ops); got < least-1e-6 {
+			rc.wrong = append(rc.wrong, fmt.Sprintf("the worst unanswered%s under a fault is %v, recounted at least %v",
 				selector, got, least))
 		}
 	}
 }
 
 // gapsBetweenEntries returns the times from a heal to the next injection in which no entry has begun and not ended.
-func (c *recount) gapsBetweenEntries() (gaps []away) {
-	for _, k := range c.injections {
+func (rc *recount) gapsBetweenEntries() (gaps []away) {
+	for _, k := range rc.injections {
 		next := never
 		begun, unfinished := map[int]bool{}, map[int]bool{}
-		for i, other := range c.injections {
-			entry := c.info.Planned[i].Entry
+		for i, other := range rc.injections {
+			entry := rc.info.Planned[i].Entry
 			if other.acted > k.healed {
 				next = min(next, other.acted)
 			}
@@ -70,34 +70,34 @@ func (c *recount) gapsBetweenEntries() (gaps []away) {
 
 // worstUnderFault returns the highest percentage of unanswered operations under one injection. It skips intermittent
 // faults.
-func (c *recount) worstUnderFault(ops []*history.Op) (percent float64) {
-	for i, k := range c.injections {
-		isOfQueue := func(p summary.Planned) bool { return p.Continues && p.Queue == c.info.Planned[i].Queue }
-		overlaps := func(o *history.Op) bool { return o.Due <= c.until(k) && o.Return >= k.acted }
+func (rc *recount) worstUnderFault(ops []*history.Op) (percent float64) {
+	for i, k := range rc.injections {
+		isOfQueue := func(p summary.Planned) bool { return p.Continues && p.Queue == rc.info.Planned[i].Queue }
+		overlaps := func(o *history.Op) bool { return o.Due <= rc.until(k) && o.Return >= k.acted }
 		hungBefore := func(o *history.Op) bool { return overlaps(o) && o.Due < k.acted-50*time.Millisecond }
-		if slices.ContainsFunc(c.info.Planned, isOfQueue) {
+		if slices.ContainsFunc(rc.info.Planned, isOfQueue) {
 			continue
 		}
-		if k.acted == c.injectedAt {
-			percent = max(percent, c.percentUnanswered(ops, overlaps))
+		if k.acted == rc.injectedAt {
+			percent = max(percent, rc.percentUnanswered(ops, overlaps))
 			continue
 		}
 		// A later fault may lack those that were in flight. The lower bound has only the answered ones.
-		counted := func(o *history.Op) bool { return overlaps(o) && (!hungBefore(o) || c.wasAnswered(o)) }
-		percent = max(percent, c.percentUnanswered(ops, counted))
+		counted := func(o *history.Op) bool { return overlaps(o) && (!hungBefore(o) || rc.wasAnswered(o)) }
+		percent = max(percent, rc.percentUnanswered(ops, counted))
 	}
 	return percent
 }
 
 // percentUnanswered returns 0 if no operation is wanted.
-func (c *recount) percentUnanswered(ops []*history.Op, wanted func(*history.Op) bool) float64 {
+func (rc *recount) percentUnanswered(ops []*history.Op, wanted func(*history.Op) bool) float64 {
 	var sent, unanswered float64
 	for _, o := range ops {
 		if !wanted(o) {
 			continue
 		}
 		sent++
-		if !c.wasAnswered(o) {
+		if !rc.wasAnswered(o) {
 			unanswered++
 		}
 	}
@@ -105,14 +105,14 @@ func (c *recount) percentUnanswered(ops []*history.Op, wanted func(*history.Op) 
 }
 
 // storedUnanswered returns the summary's worst percentages of a slice. Each is 0 if it has none.
-func (c *recount) storedUnanswered(selector string) (during, after float64) {
+func (rc *recount) storedUnanswered(selector string) (during, after float64) {
 	value := func(values results.SliceValues) float64 {
 		if v := values[selector]["errors_%"]; v != nil {
 			return *v
 		}
 		return 0
 	}
-	for _, k := range c.s.Injections {
+	for _, k := range rc.s.Injections {
 		during = max(during, value(k.Worst.During), value(k.Worst.WithReturn))
 		after = max(after, value(k.Worst.After))
 	}

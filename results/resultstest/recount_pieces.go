@@ -34,18 +34,18 @@ func joinPieces(all []away, ops []*history.Op, keepsApart func(between away) boo
 
 // recoveredUntilFault reports whether at least half of the operations of that time were answered, and a fault began in
 // it, or within half a second after it, while no other was active. Faults of less than half a second do not count.
-func (c *recount) recoveredUntilFault(between away, ops []*history.Op) bool {
+func (rc *recount) recoveredUntilFault(between away, ops []*history.Op) bool {
 	pattern := answerPattern(ops, between.from, between.to)
 	if strings.Count(pattern, "-") > strings.Count(pattern, "+") {
 		return false
 	}
-	faults := slices.DeleteFunc(slices.Collect(maps.Values(c.injections)), func(k *recountedInjection) bool {
-		return c.until(k)-k.acted < time.Second/2
+	faults := slices.DeleteFunc(slices.Collect(maps.Values(rc.injections)), func(k *recountedInjection) bool {
+		return rc.until(k)-k.acted < time.Second/2
 	})
 	for _, k := range faults {
 		isNew := between.from <= k.acted && k.acted <= between.to+time.Second/2
 		for _, other := range faults {
-			if other.acted < k.acted && k.acted <= c.until(other) {
+			if other.acted < k.acted && k.acted <= rc.until(other) {
 				isNew = false
 			}
 		}

@@ -10,11 +10,11 @@ import (
 // recovered returns the longest outage after the injection, or the one without an end, and how long it took, at least,
 // from when the injection acted or was healed; where there was none, the longest gap, and its length. It is for runs
 // with one injection.
-func (c *recount) recovered(k *recountedInjection) (a away, took time.Duration, outage bool) {
-	all, floor := c.findGaps(c.served)
+func (rc *recount) recovered(k *recountedInjection) (a away, took time.Duration, outage bool) {
+	all, floor := rc.findGaps(rc.served)
 	since := func(a away) time.Duration {
-		at, _ := c.cause(k, a, floor)
-		if a.outage && c.inPause(k, a) {
+		at, _ := rc.cause(k, a, floor)
+		if a.outage && rc.inPause(k, a) {
 			return k.acted
 		}
 		if at < a.from-floor || at > a.from+floor/2 {
@@ -47,75 +47,75 @@ func (c *recount) recovered(k *recountedInjection) (a away, took time.Duration, 
 }
 
 // inPause reports whether the injection took the leader or the majority in a pause of the load, and lasted until the outage that followed.
-func (c *recount) inPause(k *recountedInjection, a away) bool {
+func (rc *recount) inPause(k *recountedInjection, a away) bool {
 	last := never
-	for _, o := range c.load {
-		if at := turn(o); c.served(o) && !o.Serializable && at < a.from && (last == never || at > last) {
+	for _, o := range rc.load {
+		if at := turn(o); rc.served(o) && !o.Serializable && at < a.from && (last == never || at > last) {
 			last = at
 		}
 	}
-	paused := c.info.InFlight == 0 && last < k.acted && last <= a.from-time.Second
-	return paused && (c.s.Injections[0].TookLeader || c.s.Injections[0].TookMajority) &&
+	paused := rc.info.InFlight == 0 && last < k.acted && last <= a.from-time.Second
+	return paused && (rc.s.Injections[0].TookLeader || rc.s.Injections[0].TookMajority) &&
 		k.acted < a.from && a.from < k.healed
 }
 
 // cause returns when the injection acted, or was healed if the outage belongs to that. It is for runs with one
 // injection.
-func (c *recount) cause(k *recountedInjection, a away, floor time.Duration) (at time.Duration, heal bool) {
-	if k.healed < c.end && a.from >= k.healed-floor/2 && a.from-k.acted > floor/2 {
+func (rc *recount) cause(k *recountedInjection, a away, floor time.Duration) (at time.Duration, heal bool) {
+	if k.healed < rc.end && a.from >= k.healed-floor/2 && a.from-k.acted > floor/2 {
 		return k.healed, true
 	}
 	return k.acted, false
 }
 
 // cutShort reports whether the load ended in a wait that may have become an outage of the injection.
-func (c *recount) cutShort(k *recountedInjection, a away) bool {
-	_, floor := c.findGaps(c.served)
-	at, _ := c.cause(k, a, floor)
+func (rc *recount) cutShort(k *recountedInjection, a away) bool {
+	_, floor := rc.findGaps(rc.served)
+	at, _ := rc.cause(k, a, floor)
 	return a.open && 3*a.length() >= floor && a.from-at <= floor
 }
 
 // recoveries recounts how long service took to come back from the injection of a run with one.
-func (c *recount) recoveries() {
-	u := c.s.Unavailability
+func (rc *recount) recoveries() {
+	u := rc.s.Unavailability
 	for i, r := range u.Recoveries {
 		if r.Took == nil {
 			continue
 		}
-		c.same(fmt.Sprintf("injection %d is censored", i+1), u.Censored[i], r.Kind == results.NotRecovered)
-		c.same(fmt.Sprintf("injection %d has a time to recover", i+1), u.TTR[i] != nil, !u.Censored[i])
+		rc.same(fmt.Sprintf("injection %d is censored", i+1), u.Censored[i], r.Kind == results.NotRecovered)
+		rc.same(fmt.Sprintf("injection %d has a time to recover", i+1), u.TTR[i] != nil, !u.Censored[i])
 		if u.TTR[i] != nil {
-			c.is(fmt.Sprintf("the time to recover from injection %d", i+1), *u.TTR[i], *r.Took)
+			rc.is(fmt.Sprintf("the time to recover from injection %d", i+1), *u.TTR[i], *r.Took)
 		}
 	}
-	k := c.injections[0]
-	if len(c.load) == 0 || len(u.Recoveries) != 1 || k == nil {
+	k := rc.injections[0]
+	if len(rc.load) == 0 || len(u.Recoveries) != 1 || k == nil {
 		return
 	}
-	a, took, outage := c.recovered(k)
+	a, took, outage := rc.recovered(k)
 	back := u.Recoveries[0]
 	if back.Took == nil {
-		c.same("nothing was felt of the injection", a.length(), time.Duration(0))
+		rc.same("nothing was felt of the injection", a.length(), time.Duration(0))
 		return
 	}
-	c.is("the time to recover", *back.Took, millis(took))
+	rc.is("the time to recover", *back.Took, millis(took))
 	switch {
-	case a.open && outage, c.cutShort(k, a):
-		c.same("the recovery", back.Kind, results.NotRecovered)
+	case a.open && outage, rc.cutShort(k, a):
+		rc.same("the recovery", back.Kind, results.NotRecovered)
 	case outage:
-		c.same("the recovery is of an outage", back.Kind != results.RecoveredNoOutage && back.Kind != results.NotRecovered, true)
+		rc.same("the recovery is of an outage", back.Kind != results.RecoveredNoOutage && back.Kind != results.NotRecovered, true)
 	default:
-		c.same("the recovery", back.Kind, results.RecoveredNoOutage)
+		rc.same("the recovery", back.Kind, results.RecoveredNoOutage)
 	}
 	if back.AfterHeal != nil {
-		c.is("service after the heal", *back.AfterHeal, millis(c.afterHeal(a, k)))
+		rc.is("service after the heal", *back.AfterHeal, millis(rc.afterHeal(a, k)))
 	}
 }
 
 // afterHeal returns how long after the heal service came back. An outage that began more than the length of the
 // shortest one later counts by itself.
-func (c *recount) afterHeal(a away, k *recountedInjection) time.Duration {
-	if _, floor := c.findGaps(c.served); a.from-k.healed > floor {
+func (rc *recount) afterHeal(a away, k *recountedInjection) time.Duration {
+	if _, floor := rc.findGaps(rc.served); a.from-k.healed > floor {
 		return a.length()
 	}
 	return a.to - k.healed

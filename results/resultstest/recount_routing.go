@@ -9,23 +9,23 @@ import (
 )
 
 // findMisrouted returns the operations that went through a failing member while most members served their client.
-func (c *recount) findMisrouted() map[*history.Op]bool {
+func (rc *recount) findMisrouted() map[*history.Op]bool {
 	misrouted := map[*history.Op]bool{}
-	if c.info.InFlight > 0 {
+	if rc.info.InFlight > 0 {
 		return misrouted
 	}
-	failing := c.failingTimes()
+	failing := rc.failingTimes()
 	var everyMember []string
-	for _, o := range c.load {
+	for _, o := range rc.load {
 		if counts(o) && !slices.Contains(everyMember, soleMember(o)) {
 			everyMember = append(everyMember, soleMember(o))
 		}
 	}
-	for _, client := range c.info.ClientsIn(c.h) {
+	for _, client := range rc.info.ClientsIn(rc.h) {
 		routes := clientRoutes{
 			failing: failing, everyMember: everyMember, members: map[string]bool{}, via: map[*history.Op]string{},
 		}
-		for _, o := range c.load {
+		for _, o := range rc.load {
 			if o.Client == client && counts(o) {
 				routes.ops = append(routes.ops, o)
 			}
@@ -61,12 +61,12 @@ type memberKind struct {
 }
 
 // failingTimes returns the certain and possible outages of each member's reads and writes.
-func (c *recount) failingTimes() map[memberKind][]away {
+func (rc *recount) failingTimes() map[memberKind][]away {
 	failing := map[memberKind][]away{}
-	for _, o := range c.load {
+	for _, o := range rc.load {
 		key := memberKind{o.Via, servedAs(o)}
 		if _, known := failing[key]; !known && soleMember(o) != "" {
-			all, _ := c.findGaps(func(x *history.Op) bool { return x.Via == key.member && servedAs(x) == key.kind })
+			all, _ := rc.findGaps(func(x *history.Op) bool { return x.Via == key.member && servedAs(x) == key.kind })
 			failing[key] = slices.DeleteFunc(all, func(a away) bool { return !a.outage && !a.possibly })
 		}
 	}

@@ -26,18 +26,18 @@ func RecountOutages(h *history.History, info summary.Info, s results.Summary) []
 	return c.wrong
 }
 
-func (c *recount) selectedOutage(slice results.Slice) {
+func (rc *recount) selectedOutage(slice results.Slice) {
 	name := "outage" + measure.SelectorOf(slice).String()
 	m, err := measure.Find(name)
 	if err != nil {
-		c.wrong = append(c.wrong, err.Error())
+		rc.wrong = append(rc.wrong, err.Error())
 		return
 	}
-	got := m.Read(measure.From(c.s)).Value
-	whole := c.stretchesOf(slice.Name, slice.Kind)
+	got := m.Read(measure.From(rc.s)).Value
+	whole := rc.stretchesOf(slice.Name, slice.Kind)
 	own := slices.DeleteFunc(slices.Clone(whole), func(a away) bool { return !a.outage })
 	counted := slices.Clone(own)
-	for _, a := range c.narrowerOutages(slice) {
+	for _, a := range rc.narrowerOutages(slice) {
 		isSame := func(w away) bool {
 			outside := a.length() - max(0, min(a.to, w.to)-max(a.from, w.from))
 			return outside < a.floor && a.length()-w.length() < time.Second/2
@@ -49,36 +49,36 @@ func (c *recount) selectedOutage(slice results.Slice) {
 	switch {
 	case len(whole) == 0: // nothing was due
 	case slices.ContainsFunc(counted, func(a away) bool { return a.open }):
-		c.same(fmt.Sprintf("that %s (%v) has no end", name, got), math.IsInf(got, 1), true)
-	case len(counted) == 0 && c.isListedWithin(got, longest(whole)): // the rest of the gap shows nothing
+		rc.same(fmt.Sprintf("that %s (%v) has no end", name, got), math.IsInf(got, 1), true)
+	case len(counted) == 0 && rc.isListedWithin(got, longest(whole)): // the rest of the gap shows nothing
 	case len(counted) == 0:
-		c.is(name, got, millis(longest(whole).length()))
+		rc.is(name, got, millis(longest(whole).length()))
 	default:
-		c.is(name, got, millis(longest(counted).length()))
+		rc.is(name, got, millis(longest(counted).length()))
 	}
 }
 
 // isListedWithin reports whether a listed outage of that length overlaps the gap, and is shorter.
-func (c *recount) isListedWithin(ms float64, gap away) bool {
-	at := [2]float64{c.seconds(gap.from), c.seconds(gap.to)}
-	return ms < millis(gap.length()) && slices.ContainsFunc(c.s.Findings.Outages, func(d results.Downtime) bool {
+func (rc *recount) isListedWithin(ms float64, gap away) bool {
+	at := [2]float64{rc.seconds(gap.from), rc.seconds(gap.to)}
+	return ms < millis(gap.length()) && slices.ContainsFunc(rc.s.Findings.Outages, func(d results.Downtime) bool {
 		return math.Abs(d.Length-ms) < 0.01 && results.Overlap(at, d.Span()) > 0
 	})
 }
 
 // narrowerOutages returns the outages of the clients and regions within the slice, and of their reads and writes.
-func (c *recount) narrowerOutages(slice results.Slice) (all []away) {
-	for _, part := range slices.Concat(c.parts("client"), c.parts("region")) {
-		if slice.Name != "" && part != slice.Name && c.info.Regions[part] != slice.Name {
+func (rc *recount) narrowerOutages(slice results.Slice) (all []away) {
+	for _, part := range slices.Concat(rc.parts("client"), rc.parts("region")) {
+		if slice.Name != "" && part != slice.Name && rc.info.Regions[part] != slice.Name {
 			continue
 		}
 		if slice.Kind == "" {
-			all = slices.Concat(all, c.stretchesOf(part, ""), c.stretchesOf(part, "read"), c.stretchesOf(part, "write"))
+			all = slices.Concat(all, rc.stretchesOf(part, ""), rc.stretchesOf(part, "read"), rc.stretchesOf(part, "write"))
 			continue
 		}
-		ofKind := c.stretchesOf(part, slice.Kind)
+		ofKind := rc.stretchesOf(part, slice.Kind)
 		gap, within := longest(ofKind), time.Duration(0)
-		for _, a := range c.stretchesOf(part, "") {
+		for _, a := range rc.stretchesOf(part, "") {
 			if a.outage {
 				within += max(0, min(a.to, gap.to)-max(a.from, gap.from))
 				gap.floor = a.floor
@@ -91,19 +91,19 @@ func (c *recount) narrowerOutages(slice results.Slice) (all []away) {
 }
 
 // stretchesOf returns the stretches of a client, a region or, with "", all. kind is "read", "write", or "" for both.
-func (c *recount) stretchesOf(part, kind string) []away {
+func (rc *recount) stretchesOf(part, kind string) []away {
 	key := strings.TrimSpace(part + " " + kind)
-	if all, known := c.partStretches[key]; known {
+	if all, known := rc.partStretches[key]; known {
 		return all
 	}
-	wanted := c.servedTo(part)
+	wanted := rc.servedTo(part)
 	if kind != "" {
-		wanted = func(o *history.Op) bool { return servedAs(o).String() == kind && (part == "" || c.belongs(o, part)) }
+		wanted = func(o *history.Op) bool { return servedAs(o).String() == kind && (part == "" || rc.belongs(o, part)) }
 	}
-	all, floor := c.findGaps(wanted)
+	all, floor := rc.findGaps(wanted)
 	for i := range all {
 		all[i].floor = floor
 	}
-	c.partStretches[key] = all
+	rc.partStretches[key] = all
 	return all
 }

@@ -22,25 +22,25 @@ func (g *groupClient) isDown(from, to time.Duration) bool {
 }
 
 // clientsOf returns the clients of the wanted operations, or nil if there is only one.
-func (c *recount) clientsOf(wanted func(*history.Op) bool) (all []*groupClient) {
+func (rc *recount) clientsOf(wanted func(*history.Op) bool) (all []*groupClient) {
 	byName, regions := map[string]*groupClient{}, map[string]bool{}
 	var kinds []history.Kind
-	for _, o := range c.load {
+	for _, o := range rc.load {
 		own := slices.DeleteFunc([]history.Kind{history.Read, history.Write}, func(k history.Kind) bool {
 			return !wanted(&history.Op{Client: o.Client, Kind: k})
 		})
 		if len(own) == 0 || !counts(o) {
 			continue
 		}
-		kinds, regions[c.info.Regions[o.Client]] = own, true
+		kinds, regions[rc.info.Regions[o.Client]] = own, true
 		g := cmp.Or(byName[o.Client], &groupClient{})
 		byName[o.Client] = g
-		if !c.misrouted[o] {
+		if !rc.misrouted[o] {
 			g.sent++
 		}
 		if felt := asFelt(o); wanted(o) {
-			g.ops, g.asked = append(g.ops, felt), g.asked || !c.misrouted[o]
-			if !c.misrouted[o] && (!wasAnswered(o) || felt.Return-turn(felt) >= time.Second/2) {
+			g.ops, g.asked = append(g.ops, felt), g.asked || !rc.misrouted[o]
+			if !rc.misrouted[o] && (!wasAnswered(o) || felt.Return-turn(felt) >= time.Second/2) {
 				g.failed = append(g.failed, felt)
 			}
 		}
@@ -50,9 +50,9 @@ func (c *recount) clientsOf(wanted func(*history.Op) bool) (all []*groupClient) 
 	}
 	for name, g := range byName {
 		slices.SortStableFunc(g.ops, func(a, b *history.Op) int { return cmp.Compare(turn(a), turn(b)) })
-		g.outages = c.outagesOfKinds(name, kinds)
-		if region := c.info.Regions[name]; region != "" && len(regions) > 1 {
-			g.outages = append(g.outages, c.outagesOfKinds(region, kinds)...)
+		g.outages = rc.outagesOfKinds(name, kinds)
+		if region := rc.info.Regions[name]; region != "" && len(regions) > 1 {
+			g.outages = append(g.outages, rc.outagesOfKinds(region, kinds)...)
 		}
 		all = append(all, g)
 	}
@@ -66,33 +66,33 @@ type partOfKind struct {
 	isKind bool
 }
 
-func (c *recount) outagesOfKinds(part string, kinds []history.Kind) (all []away) {
-	if len(kinds) > 1 || !c.info.LocalReads {
-		all = slices.Clone(c.outagesOf(partOfKind{name: part}))
+func (rc *recount) outagesOfKinds(part string, kinds []history.Kind) (all []away) {
+	if len(kinds) > 1 || !rc.info.LocalReads {
+		all = slices.Clone(rc.outagesOf(partOfKind{name: part}))
 	}
 	if len(kinds) == 1 {
-		all = append(all, c.outagesOf(partOfKind{part, kinds[0], true})...)
+		all = append(all, rc.outagesOf(partOfKind{part, kinds[0], true})...)
 	}
 	return all
 }
 
-func (c *recount) outagesOf(p partOfKind) []away {
-	if _, known := c.ownOutages[p]; !known {
-		wanted := func(o *history.Op) bool { return c.belongs(o, p.name) && servedAs(o) == p.kind }
+func (rc *recount) outagesOf(p partOfKind) []away {
+	if _, known := rc.ownOutages[p]; !known {
+		wanted := func(o *history.Op) bool { return rc.belongs(o, p.name) && servedAs(o) == p.kind }
 		if !p.isKind {
-			wanted = c.servedTo(p.name)
+			wanted = rc.servedTo(p.name)
 		}
-		all, _ := c.findGaps(wanted)
-		c.ownOutages[p] = slices.DeleteFunc(all, func(a away) bool { return !a.outage })
+		all, _ := rc.findGaps(wanted)
+		rc.ownOutages[p] = slices.DeleteFunc(all, func(a away) bool { return !a.outage })
 	}
-	return c.ownOutages[p]
+	return rc.ownOutages[p]
 }
 
 // failuresIn counts the client's operations of that time that were lost, or slower than the links explain.
-func (c *recount) failuresIn(g *groupClient, a away) (n int) {
+func (rc *recount) failuresIn(g *groupClient, a away) (n int) {
 	for _, o := range g.failed {
 		if a.from <= turn(o) && turn(o) < a.to &&
-			(!wasAnswered(o) || o.Return-turn(o) >= c.explainedSilence(a, c.info.NodesIn(c.h)...)) {
+			(!wasAnswered(o) || o.Return-turn(o) >= rc.explainedSilence(a, rc.info.NodesIn(rc.h)...)) {
 			n++
 		}
 	}
@@ -100,7 +100,7 @@ func (c *recount) failuresIn(g *groupClient, a away) (n int) {
 }
 
 // servedAnswers returns when served clients got answers while half of the clients, or of their load, were down.
-func (c *recount) servedAnswers(clients []*groupClient) map[time.Duration]bool {
+func (rc *recount) servedAnswers(clients []*groupClient) map[time.Duration]bool {
 	halfAreDown := func(at time.Duration) bool {
 		var balance, load int
 		for _, g := range clients {
@@ -125,15 +125,15 @@ func (c *recount) servedAnswers(clients []*groupClient) map[time.Duration]bool {
 			if i+9 < len(g.ops) {
 				nextTen.to = turn(g.ops[i+9]) + 1
 			}
-			answers[o.Return] = answers[o.Return] || c.failuresIn(g, nextTen) <= 1
+			answers[o.Return] = answers[o.Return] || rc.failuresIn(g, nextTen) <= 1
 		}
 	}
 	return answers
 }
 
 // sparedSome reports whether some clients had an outage in the gap, and all others missed no answer.
-func (c *recount) sparedSome(a away, clients []*groupClient) bool {
+func (rc *recount) sparedSome(a away, clients []*groupClient) bool {
 	others := slices.DeleteFunc(slices.Clone(clients), func(g *groupClient) bool { return g.isDown(a.from, a.to) })
 	return len(others) < len(clients) && slices.ContainsFunc(others, func(g *groupClient) bool { return g.asked }) &&
-		!slices.ContainsFunc(others, func(g *groupClient) bool { return c.failuresIn(g, a) > 0 })
+		!slices.ContainsFunc(others, func(g *groupClient) bool { return rc.failuresIn(g, a) > 0 })
 }

@@ -13,14 +13,14 @@ var delayAndJitter = regexp.MustCompile(`^(\d[^ ,]*)(?: ±([^ ,]+))?`)
 
 // explainedSilence returns how long a silence may last in the time because of the links alone. That is five of the
 // longest round trips, unless each of the members was unable to serve at some point.
-func (c *recount) explainedSilence(a away, members ...string) time.Duration {
-	longest := c.roundTripAt(a.from)
-	for _, e := range c.h.Events {
+func (rc *recount) explainedSilence(a away, members ...string) time.Duration {
+	longest := rc.roundTripAt(a.from)
+	for _, e := range rc.h.Events {
 		if len(e.Overlay) > 0 && a.from < e.At && e.At < a.to {
-			longest = max(longest, c.roundTripAt(e.At))
+			longest = max(longest, rc.roundTripAt(e.At))
 		}
 	}
-	wasAble := func(member string) bool { return len(c.lacking(a.from, a.to, member)) == 0 }
+	wasAble := func(member string) bool { return len(rc.lacking(a.from, a.to, member)) == 0 }
 	if 5*longest < 500*time.Millisecond || !slices.ContainsFunc(members, wasAble) {
 		return 0
 	}
@@ -28,14 +28,14 @@ func (c *recount) explainedSilence(a away, members ...string) time.Duration {
 }
 
 // roundTripAt returns the longest round trip of any link at the instant, among those within the operation timeout.
-func (c *recount) roundTripAt(at time.Duration) (longest time.Duration) {
+func (rc *recount) roundTripAt(at time.Duration) (longest time.Duration) {
 	trips := map[link.Path]time.Duration{}
 	add := func(a, b string, d time.Duration) { trips[link.Path{From: min(a, b), To: max(a, b)}] += d }
-	for p, shape := range c.info.Links {
+	for p, shape := range rc.info.Links {
 		add(p.From, p.To, shape.Delay+shape.Jitter)
 	}
 	sign := map[history.EventKind]time.Duration{history.Degraded: 1, history.Restored: -1}
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		for _, l := range e.Overlay {
 			if m := delayAndJitter.FindStringSubmatch(l.Shape); m != nil && e.At <= at {
 				delay, _ := time.ParseDuration(m[1])
@@ -45,7 +45,7 @@ func (c *recount) roundTripAt(at time.Duration) (longest time.Duration) {
 		}
 	}
 	for _, trip := range trips {
-		if trip < c.info.OpTimeout || c.info.OpTimeout == 0 {
+		if trip < rc.info.OpTimeout || rc.info.OpTimeout == 0 {
 			longest = max(longest, trip)
 		}
 	}

@@ -11,15 +11,15 @@ import (
 
 // lateness returns how late events of the phase came, sorted, in milliseconds: the write of an event is found by
 // its value, which is unique, and that of a deletion, which has none, by its revision.
-func (c *recount) lateness(phase string) (ms []float64) {
-	for _, e := range c.h.Events {
+func (rc *recount) lateness(phase string) (ms []float64) {
+	for _, e := range rc.h.Events {
 		if e.Kind == history.Salvaged {
 			return nil // revisions were given out twice
 		}
 	}
 	written, deleted := map[string]time.Duration{}, map[int64]time.Duration{}
-	for i := range c.h.Ops {
-		o := &c.h.Ops[i]
+	for i := range rc.h.Ops {
+		o := &rc.h.Ops[i]
 		if o.Stage != history.Load || o.Kind != history.Write || o.Outcome != history.OK || o.Revision == 0 {
 			continue
 		}
@@ -35,7 +35,7 @@ func (c *recount) lateness(phase string) (ms []float64) {
 		}
 	}
 	opened := map[string]time.Duration{}
-	for _, n := range c.h.Notices {
+	for _, n := range rc.h.Notices {
 		if _, seen := opened[n.Stream]; !seen {
 			opened[n.Stream] = n.At
 		}
@@ -43,11 +43,11 @@ func (c *recount) lateness(phase string) (ms []float64) {
 			at, ok := written[x.Key+"="+x.Value]
 			if x.Deleted {
 				if at, ok = deleted[x.Revision]; !ok {
-					at, ok = c.revocation(x)
+					at, ok = rc.revocation(x)
 				}
 			}
 			got := max(at, n.At)
-			if ok && at >= opened[n.Stream] && c.part(phase)(&history.Op{Due: at, Return: got}) {
+			if ok && at >= opened[n.Stream] && rc.part(phase)(&history.Op{Due: at, Return: got}) {
 				ms = append(ms, millis(got-at))
 			}
 		}
@@ -57,10 +57,10 @@ func (c *recount) lateness(phase string) (ms []float64) {
 }
 
 // revocation returns when the revocation was acknowledged that made the deletion.
-func (c *recount) revocation(x history.Change) (at time.Duration, found bool) {
-	for _, o := range c.load {
+func (rc *recount) revocation(x history.Change) (at time.Duration, found bool) {
+	for _, o := range rc.load {
 		its := func(put *history.Op) bool { return put.Key == x.Key && put.Lease == o.Lease }
-		if o.Verb == history.Revoke && o.Outcome == history.OK && o.Store == x.Revision && slices.ContainsFunc(c.load, its) {
+		if o.Verb == history.Revoke && o.Outcome == history.OK && o.Store == x.Revision && slices.ContainsFunc(rc.load, its) {
 			return o.Return, true
 		}
 	}
@@ -68,25 +68,25 @@ func (c *recount) revocation(x history.Change) (at time.Duration, found bool) {
 }
 
 // watchers recounts how late watch streams had their events.
-func (c *recount) watchers() {
-	w, all := c.s.Watch, c.lateness("all")
+func (rc *recount) watchers() {
+	w, all := rc.s.Watch, rc.lateness("all")
 	if w == nil {
-		c.same("events that came late", 0, len(all))
+		rc.same("events that came late", 0, len(all))
 		return
 	}
-	c.same("events that came", w.Late.All.N-w.Missing, len(all))
+	rc.same("events that came", w.Late.All.N-w.Missing, len(all))
 	if w.Missing > 0 || len(all) == 0 {
 		return // they are as late as their streams lasted
 	}
-	c.is("the latest event", w.Worst.Late, all[len(all)-1])
+	rc.is("the latest event", w.Worst.Late, all[len(all)-1])
 	for name, q := range map[string]*results.Quantiles{"all": w.Late.All, "before": w.Late.Before, "during": w.Late.During, "after": w.Late.After} {
-		ms := c.lateness(name)
-		if c.same("late "+name+" is there", q != nil, len(ms) > 0); q == nil || len(ms) == 0 {
+		ms := rc.lateness(name)
+		if rc.same("late "+name+" is there", q != nil, len(ms) > 0); q == nil || len(ms) == 0 {
 			continue
 		}
-		c.same("late "+name+" n", q.N, len(ms))
+		rc.same("late "+name+" n", q.N, len(ms))
 		for p, got := range map[float64]float64{0.5: q.P50, 0.9: q.P90, 0.99: q.P99, 0.999: q.P999, 1: q.Max} {
-			c.is("late "+name, got, smallest(ms, p))
+			rc.is("late "+name, got, smallest(ms, p))
 		}
 	}
 }
@@ -94,10 +94,10 @@ func (c *recount) watchers() {
 // noticed recounts what watch streams noticed of the only time that the cluster was made again, by the values of events
 // and not by positions: a stream is unaware if it got a value that the store's account lacks and was never canceled,
 // and has missed those of the account that are not above its last lost one and that it did not get.
-func (c *recount) noticed() {
-	w := c.s.Findings.Watchers
+func (rc *recount) noticed() {
+	w := rc.s.Findings.Watchers
 	var anew []int64
-	for _, e := range c.h.Events {
+	for _, e := range rc.h.Events {
 		if e.Kind == history.Salvaged {
 			anew = append(anew, e.Salvaged())
 		}
@@ -110,11 +110,11 @@ func (c *recount) noticed() {
 		revision   int64
 	}
 	kept := map[event]bool{}
-	for _, x := range c.h.Changes {
+	for _, x := range rc.h.Changes {
 		kept[event{x.Key, x.Value, x.Revision}] = true
 	}
 	told, lost, keys := map[string]bool{}, map[string]int64{}, map[string]string{}
-	for _, n := range c.h.Notices {
+	for _, n := range rc.h.Notices {
 		if n.Compacted > 0 {
 			told[n.Stream] = true
 		}
@@ -141,22 +141,22 @@ func (c *recount) noticed() {
 	}
 	// Streams that began between the snapshot and the loss may be unaware without any event, and those that begin
 	// after it may ask for a revision of before.
-	c.same("no more streams were told than canceled", w.Told <= len(told), true)
-	c.same("streams that got lost events are unaware", w.Unaware >= unaware, true)
+	rc.same("no more streams were told than canceled", w.Told <= len(told), true)
+	rc.same("streams that got lost events are unaware", w.Unaware >= unaware, true)
 	if w.Unaware == unaware {
-		c.same("events that streams missed", w.Missed, missed)
+		rc.same("events that streams missed", w.Missed, missed)
 	}
 }
 
 // sessions recounts those that ended although their client lived: at least all that the client gave up, and none
 // that it revoked in time.
-func (c *recount) sessions() {
-	l := c.s.Findings.Leases
+func (rc *recount) sessions() {
+	l := rc.s.Findings.Leases
 	granted, lapsed, lasted := map[int64]bool{}, 0, 0
-	for _, o := range c.h.Ops {
+	for _, o := range rc.h.Ops {
 		granted[o.Lease] = granted[o.Lease] || o.Verb == history.Grant && o.Key != "" && o.Outcome == history.OK
 	}
-	for _, o := range c.h.Ops {
+	for _, o := range rc.h.Ops {
 		switch {
 		case o.Verb != history.Revoke || !granted[o.Lease]:
 		case o.Lapsed > 0:
@@ -165,8 +165,8 @@ func (c *recount) sessions() {
 			lasted++
 		}
 	}
-	restored := slices.ContainsFunc(c.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
+	restored := slices.ContainsFunc(rc.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged })
 	if l != nil && lapsed+lasted > 0 && !restored {
-		c.same("sessions that ended are between those that lapsed and all", lapsed <= l.N && l.N <= l.Of-lasted, true)
+		rc.same("sessions that ended are between those that lapsed and all", lapsed <= l.N && l.N <= l.Of-lasted, true)
 	}
 }

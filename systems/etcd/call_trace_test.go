@@ -84,12 +84,12 @@ type goingAway struct {
 	hasRefused bool
 }
 
-func (l *goingAway) Accept() (net.Conn, error) {
-	c, err := l.Listener.Accept()
-	if err != nil || l.hasRefused {
+func (a *goingAway) Accept() (net.Conn, error) {
+	c, err := a.Listener.Accept()
+	if err != nil || a.hasRefused {
 		return c, err
 	}
-	l.hasRefused = true
+	a.hasRefused = true
 	defer c.Close()
 	// After an error, the client does not get its answer, and the test fails.
 	_, _ = io.CopyN(io.Discard, c, int64(len(http2.ClientPreface)))
@@ -98,7 +98,7 @@ func (l *goingAway) Accept() (net.Conn, error) {
 	for {
 		f, err := frames.ReadFrame()
 		if err != nil { // the client has closed the connection
-			return l.Listener.Accept()
+			return a.Listener.Accept()
 		}
 		if f.Header().Type == http2.FrameData {
 			_ = frames.WriteGoAway(0, http2.ErrCodeNo, nil)

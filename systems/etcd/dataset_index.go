@@ -60,11 +60,11 @@ func (e *etcd) IndexDataset(ctx context.Context, file string) (admin.DatasetInde
 }
 
 // rangeFor returns the range that takes the next key. The ranges leave no gap, except where the load has its keys.
-func (x *datasetIndex) rangeFor(key string) *datasetRange {
+func (i *datasetIndex) rangeFor(key string) *datasetRange {
 	from := key
-	if len(x.ranges) > 0 {
-		last := &x.ranges[len(x.ranges)-1]
-		prefix := x.etcd.dataset().Prefix
+	if len(i.ranges) > 0 {
+		last := &i.ranges[len(i.ranges)-1]
+		prefix := i.etcd.dataset().Prefix
 		switch {
 		case last.to <= prefix && prefix <= key:
 		case last.bytes < maxRangeBytes:
@@ -73,8 +73,8 @@ func (x *datasetIndex) rangeFor(key string) *datasetRange {
 			from = last.to
 		}
 	}
-	x.ranges = append(x.ranges, datasetRange{from: from, hashes: map[uint64]uint64{}})
-	return &x.ranges[len(x.ranges)-1]
+	i.ranges = append(i.ranges, datasetRange{from: from, hashes: map[uint64]uint64{}})
+	return &i.ranges[len(i.ranges)-1]
 }
 
 func hashEntry(kv *mvccpb.KeyValue) uint64 {
@@ -83,19 +83,19 @@ func hashEntry(kv *mvccpb.KeyValue) uint64 {
 }
 
 // Compare implements admin.DatasetIndex.
-func (x *datasetIndex) Compare(ctx context.Context, m reckon.Member, dial reckon.Dial) (history.InitialData, error) {
+func (i *datasetIndex) Compare(ctx context.Context, m reckon.Member, dial reckon.Dial) (history.InitialData, error) {
 	var d history.InitialData
-	c, err := x.etcd.conn(m, dial)
+	c, err := i.etcd.conn(m, dial)
 	if err != nil {
 		return d, err
 	}
-	for _, r := range x.ranges {
+	for _, r := range i.ranges {
 		request := &pb.RangeRequest{Key: []byte(r.from), RangeEnd: []byte(r.to), Serializable: true}
 		resp, err := pb.NewKVClient(c).Range(ctx, request)
 		if err != nil {
 			return d, err
 		}
-		r.compare(resp.Kvs, x.etcd.dataset().Revision, &d)
+		r.compare(resp.Kvs, i.etcd.dataset().Revision, &d)
 	}
 	return d, nil
 }

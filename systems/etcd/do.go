@@ -29,20 +29,20 @@ type sightings struct {
 // pastReadLag is how many revisions a historical read lies behind the newest that the client saw.
 const pastReadLag = 50
 
-func (m *sightings) record(key, value string, modified, store int64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.keys == nil {
-		m.keys = map[string]history.Sighting{}
+func (s *sightings) record(key, value string, modified, store int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.keys == nil {
+		s.keys = map[string]history.Sighting{}
 	}
-	m.keys[key] = history.Sighting{Modified: modified, Value: value}
-	m.newest.Store(max(m.newest.Load(), store))
+	s.keys[key] = history.Sighting{Modified: modified, Value: value}
+	s.newest.Store(max(s.newest.Load(), store))
 }
 
-func (m *sightings) lookUp(key string) history.Sighting {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.keys[key]
+func (s *sightings) lookUp(key string) history.Sighting {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.keys[key]
 }
 
 // transact carries out a transaction, or a range.

@@ -65,8 +65,8 @@ func (*externalCluster) Command(reckon.Member, []reckon.Member) reckon.Command {
 var _ reckon.Describer[reckon.SystemInfo] = (*externalCluster)(nil)
 
 // Info has only those of etcd's facts that do not depend on how the nodes were started.
-func (v *externalCluster) Info() reckon.SystemInfo {
-	own := v.etcd.Info()
+func (c *externalCluster) Info() reckon.SystemInfo {
+	own := c.etcd.Info()
 	return reckon.SystemInfo{
 		Serving: own.Serving, Revisions: own.Revisions, Features: own.Features, MaxRequestBytes: defaultMaxRequestBytes,
 	}
@@ -74,11 +74,11 @@ func (v *externalCluster) Info() reckon.SystemInfo {
 
 var _ reckon.Validator = (*externalCluster)(nil)
 
-func (v *externalCluster) Validate(_ reckon.Setting) error { return v.etcd.keepalive.validate() }
+func (c *externalCluster) Validate(_ reckon.Setting) error { return c.etcd.keepalive.validate() }
 
 // Enter sets the key prefix and the user.
-func (v *externalCluster) Enter(a external.Access, lost func(error)) error {
-	return v.etcd.users.guest.enter(a, lost)
+func (c *externalCluster) Enter(a external.Access, lost func(error)) error {
+	return c.etcd.users.guest.enter(a, lost)
 }
 
 // Visit measures the usual write latency with probeWrites writes, or with as many as fit into probeDuration.
@@ -89,25 +89,25 @@ const (
 
 // Visit checks that the user may read and write under the prefix, and that the prefix is empty. It returns the median
 // write latency.
-func (v *externalCluster) Visit(
+func (c *externalCluster) Visit(
 	ctx context.Context, members []reckon.Member, dial reckon.Dial,
 ) (median time.Duration, err error) {
-	g := v.etcd.users.guest
-	if v.client, err = newEtcdClient(members, dial, v.etcd.tls, v.etcd.users.dialOptions(clientUser)); err != nil {
+	g := c.etcd.users.guest
+	if c.client, err = newEtcdClient(members, dial, c.etcd.tls, c.etcd.users.dialOptions(clientUser)); err != nil {
 		return 0, fmt.Errorf("make an etcd client: %w", err)
 	}
-	g.leases.startRenewing(v.client)
+	g.leases.startRenewing(c.client)
 	defer func() {
 		if err == nil {
 			return
 		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaseRequestTimeout)
 		defer cancel()
-		v.registration.leave(ctx)
-		_ = g.leases.revokeAll(ctx, v.client) // leases that are not revoked expire
-		v.client.Close()
+		c.registration.leave(ctx)
+		_ = g.leases.revokeAll(ctx, c.client) // leases that are not revoked expire
+		c.client.Close()
 	}()
-	existing, err := v.client.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithCountOnly())
+	existing, err := c.client.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithCountOnly())
 	if err != nil {
 		return 0, g.explainRefusal("read", err)
 	}
@@ -115,24 +115,24 @@ func (v *externalCluster) Visit(
 		return 0, fmt.Errorf("--prefix %s: it already holds %d keys; choose an unused prefix",
 			g.access.Prefix, existing.Count)
 	}
-	if err := v.checkRemoval(ctx); err != nil {
+	if err := c.checkRemoval(ctx); err != nil {
 		return 0, err
 	}
-	if err := v.claimPrefix(ctx); err != nil {
+	if err := c.claimPrefix(ctx); err != nil {
 		return 0, err
 	}
 	// If the user may not register the run, only its leases clean up after it.
-	_ = v.registration.register(ctx, v, members, dial)
+	_ = c.registration.register(ctx, c, members, dial)
 	var latencies []time.Duration
 	begun := time.Now()
 	for len(latencies) == 0 || (len(latencies) < probeWrites && time.Since(begun) < probeDuration) {
 		start := time.Now()
-		if _, err := v.client.Put(ctx, history.ServingKey, "visit"); err != nil {
+		if _, err := c.client.Put(ctx, history.ServingKey, "visit"); err != nil {
 			return 0, g.explainRefusal("write", err)
 		}
 		latencies = append(latencies, time.Since(start))
 	}
-	if _, err := v.client.Delete(ctx, history.ServingKey); err != nil {
+	if _, err := c.client.Delete(ctx, history.ServingKey); err != nil {
 		return 0, g.explainRefusal("write", err)
 	}
 	slices.Sort(latencies)
@@ -143,10 +143,10 @@ func (v *externalCluster) Visit(
 const ownerKey = "reckon/owner"
 
 // claimPrefix returns an error if another run, which began at the same time, found the prefix empty too and was faster.
-func (v *externalCluster) claimPrefix(ctx context.Context) error {
-	g := v.etcd.users.guest
+func (c *externalCluster) claimPrefix(ctx context.Context) error {
+	g := c.etcd.users.guest
 	unclaimed := clientv3.Compare(clientv3.CreateRevision(ownerKey), "=", 0)
-	resp, err := v.client.Txn(ctx).If(unclaimed).Then(clientv3.OpPut(ownerKey, "")).Commit()
+	resp, err := c.client.Txn(ctx).If(unclaimed).Then(clientv3.OpPut(ownerKey, "")).Commit()
 	if err != nil {
 		return g.explainRefusal("write", err)
 	}
@@ -158,10 +158,10 @@ func (v *externalCluster) claimPrefix(ctx context.Context) error {
 
 // checkRemoval returns an error if the run could not remove its keys again. kine, for one, accepts writes, but neither
 // deletes keys nor revokes leases. The key and the lease that it tries do not exist, so it changes nothing.
-func (v *externalCluster) checkRemoval(ctx context.Context) error {
-	_, err := v.client.Delete(ctx, history.ServingKey)
+func (c *externalCluster) checkRemoval(ctx context.Context) error {
+	_, err := c.client.Delete(ctx, history.ServingKey)
 	if err == nil {
-		_, err = v.client.Revoke(ctx, 1) // the load's first lease, above this run's random base
+		_, err = c.client.Revoke(ctx, 1) // the load's first lease, above this run's random base
 	}
 	switch code := status.Code(err); {
 	case err == nil || errors.Is(err, rpctypes.ErrLeaseNotFound):
@@ -170,7 +170,7 @@ func (v *externalCluster) checkRemoval(ctx context.Context) error {
 		return fmt.Errorf("the server has only a part of etcd's API, so the run could not remove its keys: %s",
 			messageOf(err))
 	}
-	return v.etcd.users.guest.explainRefusal("write", err)
+	return c.etcd.users.guest.explainRefusal("write", err)
 }
 
 // explainRefusal turns the error of one of Visit's requests into a message for the user.
@@ -218,17 +218,17 @@ func messageOf(err error) string {
 
 // Leave revokes the run's leases, which deletes their keys. It revokes them one by one, because a single lease with
 // very many keys would block all clients. Keys that others wrote under the prefix stay.
-func (v *externalCluster) Leave(ctx context.Context) error {
-	if v.client == nil || v.etcd.users.guest.leases.stop == nil {
+func (c *externalCluster) Leave(ctx context.Context) error {
+	if c.client == nil || c.etcd.users.guest.leases.stop == nil {
 		return nil // nothing was written
 	}
-	defer v.client.Close()
-	revokeErr := v.etcd.users.guest.leases.revokeAll(ctx, v.client)
-	defer v.registration.leave(ctx)
+	defer c.client.Close()
+	revokeErr := c.etcd.users.guest.leases.revokeAll(ctx, c.client)
+	defer c.registration.leave(ctx)
 	if revokeErr != nil && !errors.Is(revokeErr, external.ErrKeysGone) {
 		return revokeErr
 	}
-	left, err := v.client.Get(ctx, "", clientv3.WithPrefix()) // with WithKeysOnly, etcd 3.7 omits the leases
+	left, err := c.client.Get(ctx, "", clientv3.WithPrefix()) // with WithKeysOnly, etcd 3.7 omits the leases
 	if err != nil {
 		return cmp.Or(revokeErr, err)
 	}
@@ -239,23 +239,23 @@ func (v *externalCluster) Leave(ctx context.Context) error {
 			continue
 		}
 		// The load was granted this lease, but never got the response.
-		_, err := v.client.Revoke(ctx, clientv3.LeaseID(kv.Lease))
+		_, err := c.client.Revoke(ctx, clientv3.LeaseID(kv.Lease))
 		if err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) {
 			return cmp.Or(revokeErr, err)
 		}
 	}
 	if others > 0 {
 		err = fmt.Errorf("%d keys below %s do not belong to the run, and were not deleted",
-			others, v.etcd.users.guest.access.Prefix)
+			others, c.etcd.users.guest.access.Prefix)
 	}
 	return cmp.Or(revokeErr, err)
 }
 
 // Vitals asks for the member's status.
-func (v *externalCluster) Vitals(ctx context.Context, m reckon.Member, dial reckon.Dial) (external.Vitals, error) {
-	st, err := v.etcd.status(ctx, m, dial)
+func (c *externalCluster) Vitals(ctx context.Context, m reckon.Member, dial reckon.Dial) (external.Vitals, error) {
+	st, err := c.etcd.status(ctx, m, dial)
 	if err != nil {
-		return external.Vitals{}, cmp.Or(v.etcd.users.guest.explainAccessError(err), err)
+		return external.Vitals{}, cmp.Or(c.etcd.users.guest.explainAccessError(err), err)
 	}
 	out := external.Vitals{
 		Status: statusOf(st), Leads: st.Leader, ID: st.Header.MemberId,

@@ -15,7 +15,7 @@ var _ external.System = (*externalCluster)(nil)
 
 // LimitWrites makes every put depend on admit, also in a transaction. Reads, deletions and leases are not limited, so
 // the run can always remove its keys.
-func (v *externalCluster) LimitWrites(admit external.AdmitWrite) { v.etcd.users.guest.admit = admit }
+func (c *externalCluster) LimitWrites(admit external.AdmitWrite) { c.etcd.users.guest.admit = admit }
 
 // sendIfAdmitted calls send, unless the request has a put that is refused.
 func (g *guest) sendIfAdmitted(ctx context.Context, request any, send func() error) error {

@@ -15,14 +15,14 @@ func (*externalCluster) DefaultQuota() int64 { return defaultQuotaBytes }
 
 // Addresses returns the client URLs by member ID. etcd's gRPC proxy lists itself with ID 0, which yields
 // external.ErrProxy.
-func (v *externalCluster) Addresses(
+func (c *externalCluster) Addresses(
 	ctx context.Context, through reckon.Member, dial reckon.Dial,
 ) (map[uint64][]string, error) {
-	c, err := v.etcd.conn(through, dial)
+	conn, err := c.etcd.conn(through, dial)
 	if err != nil {
 		return nil, err
 	}
-	list, err := pb.NewClusterClient(c).MemberList(ctx, &pb.MemberListRequest{Linearizable: true})
+	list, err := pb.NewClusterClient(conn).MemberList(ctx, &pb.MemberListRequest{Linearizable: true})
 	if err != nil {
 		return nil, fmt.Errorf("ask %s for the members: %w", through.Name, err)
 	}
@@ -37,25 +37,25 @@ func (v *externalCluster) Addresses(
 }
 
 // Names returns the names of all members by ID.
-func (v *externalCluster) Names(ctx context.Context, through reckon.Member, dial reckon.Dial) (map[uint64]string, error) {
-	all, _, err := v.etcd.Members(ctx, through, dial)
+func (c *externalCluster) Names(ctx context.Context, through reckon.Member, dial reckon.Dial) (map[uint64]string, error) {
+	all, _, err := c.etcd.Members(ctx, through, dial)
 	return all, err
 }
 
 // Answering returns the IDs of the members that respond at the address. It opens that many connections in turn, because
 // a load balancer picks a member for each.
-func (v *externalCluster) Answering(
+func (c *externalCluster) Answering(
 	ctx context.Context, m reckon.Member, dial reckon.Dial, connections int,
 ) (map[uint64]bool, error) {
 	ids := map[uint64]bool{}
 	for range connections {
 		var own memberConns
-		c, err := own.connTo(m, dial, v.etcd.tls, v.etcd.users.dialOptions(rootUser)...)
+		conn, err := own.connTo(m, dial, c.etcd.tls, c.etcd.users.dialOptions(rootUser)...)
 		if err != nil {
 			return ids, err
 		}
-		st, err := askStatus(ctx, m, c, nil)
-		c.Close()
+		st, err := askStatus(ctx, m, conn, nil)
+		conn.Close()
 		if err != nil {
 			return ids, err
 		}

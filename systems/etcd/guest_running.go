@@ -69,54 +69,54 @@ func runName(prefix string) string {
 
 // register writes this run's heartbeat key and reads those of other runs. An error means that the user lacks
 // permission, and then nothing is cleaned up.
-func (t *runRegistration) register(
+func (r *runRegistration) register(
 	ctx context.Context, v *externalCluster, members []reckon.Member, dial reckon.Dial,
 ) (err error) {
 	access := v.etcd.users.guest.access
-	if t.run = runName(access.Prefix); t.run == "" {
+	if r.run = runName(access.Prefix); r.run == "" {
 		return nil
 	}
 	access.Prefix = defaultPrefix
-	t.home = &guest{}
-	if err := t.home.enter(access, func(error) {}); err != nil {
+	r.home = &guest{}
+	if err := r.home.enter(access, func(error) {}); err != nil {
 		return err
 	}
-	if t.client, err = newEtcdClient(members, dial, v.etcd.tls, t.home.options()); err != nil {
+	if r.client, err = newEtcdClient(members, dial, v.etcd.tls, r.home.options()); err != nil {
 		return err
 	}
-	all, err := t.client.Get(ctx, heartbeatPrefix, clientv3.WithPrefix())
+	all, err := r.client.Get(ctx, heartbeatPrefix, clientv3.WithPrefix())
 	if err != nil {
 		return err
 	}
-	t.registeredAt, t.others = time.Now(), map[string]heartbeat{}
+	r.registeredAt, r.others = time.Now(), map[string]heartbeat{}
 	for _, kv := range all.Kvs {
 		run := strings.TrimPrefix(string(kv.Key), heartbeatPrefix)
-		t.others[run] = heartbeat{kv.ModRevision, timestampAge(string(kv.Value))}
+		r.others[run] = heartbeat{kv.ModRevision, timestampAge(string(kv.Value))}
 	}
-	granted, err := t.client.Grant(ctx, 2*guestLeaseTTL) // so that it outlives the run's other keys
+	granted, err := r.client.Grant(ctx, 2*guestLeaseTTL) // so that it outlives the run's other keys
 	if err != nil {
 		return err
 	}
-	t.lease = granted.ID
-	if err := t.renew(ctx); err != nil {
+	r.lease = granted.ID
+	if err := r.renew(ctx); err != nil {
 		return err
 	}
 	renewing, stop := context.WithCancel(context.Background())
-	t.stop = stop
+	r.stop = stop
 	// Errors are ignored, because the cluster may be unavailable for a while.
-	t.renewed.Go(func() { clock.Every(renewing, heartbeatInterval, func() { _ = t.renew(renewing) }) })
+	r.renewed.Go(func() { clock.Every(renewing, heartbeatInterval, func() { _ = r.renew(renewing) }) })
 	return nil
 }
 
 // renew rewrites the run's heartbeat key and keeps its lease alive.
-func (t *runRegistration) renew(ctx context.Context) error {
+func (r *runRegistration) renew(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, leaseRequestTimeout)
 	defer cancel()
-	if _, err := t.client.Put(ctx, heartbeatPrefix+t.run, bootTimestamp(), clientv3.WithLease(t.lease)); err != nil {
+	if _, err := r.client.Put(ctx, heartbeatPrefix+r.run, bootTimestamp(), clientv3.WithLease(r.lease)); err != nil {
 		return err
 	}
-	return keepAlive(ctx, pb.NewLeaseClient(t.client.ActiveConnection()),
-		&reckon.Op{Verb: history.KeepAlive, Lease: int64(t.lease)})
+	return keepAlive(ctx, pb.NewLeaseClient(r.client.ActiveConnection()),
+		&reckon.Op{Verb: history.KeepAlive, Lease: int64(r.lease)})
 }
 
 // bootTimestamp returns the machine's boot ID and its monotonic clock in seconds, or "" if either is unavailable.
@@ -143,42 +143,42 @@ func timestampAge(timestamp string) time.Duration {
 }
 
 // runIsOver reports whether the other run's key is unchanged since this run registered, and older than a lease's TTL.
-func (s heartbeat) runIsOver(revision int64, since time.Duration) bool {
-	return revision == s.revision && since >= heartbeatTimeout && s.idle+since > guestLeaseTTL*time.Second
+func (h heartbeat) runIsOver(revision int64, since time.Duration) bool {
+	return revision == h.revision && since >= heartbeatTimeout && h.idle+since > guestLeaseTTL*time.Second
 }
 
 // leave removes this run's heartbeat key, and the keys of runs that are over.
-func (t *runRegistration) leave(ctx context.Context) {
-	if t.client == nil {
+func (r *runRegistration) leave(ctx context.Context) {
+	if r.client == nil {
 		return
 	}
-	defer t.client.Close()
-	if t.stop != nil {
-		t.stop()
-		t.renewed.Wait()
+	defer r.client.Close()
+	if r.stop != nil {
+		r.stop()
+		r.renewed.Wait()
 	}
-	if t.lease != 0 { // the user may be allowed leases, but no writes
-		_, _ = t.client.Revoke(ctx, t.lease) // otherwise it expires
+	if r.lease != 0 { // the user may be allowed leases, but no writes
+		_, _ = r.client.Revoke(ctx, r.lease) // otherwise it expires
 	}
-	if t.stop == nil {
+	if r.stop == nil {
 		return // the run was never registered
 	}
-	all, err := t.client.Get(ctx, heartbeatPrefix, clientv3.WithPrefix())
+	all, err := r.client.Get(ctx, heartbeatPrefix, clientv3.WithPrefix())
 	if err != nil {
 		return // the next run cleans up
 	}
 	for _, kv := range all.Kvs {
 		run := strings.TrimPrefix(string(kv.Key), heartbeatPrefix)
-		if was, ok := t.others[run]; ok && was.runIsOver(kv.ModRevision, time.Since(t.registeredAt)) {
-			t.sweep(ctx, run, clientv3.LeaseID(kv.Lease))
+		if was, ok := r.others[run]; ok && was.runIsOver(kv.ModRevision, time.Since(r.registeredAt)) {
+			r.sweep(ctx, run, clientv3.LeaseID(kv.Lease))
 		}
 	}
 }
 
 // sweep revokes the leases of the run's keys. A key without a lease is not the run's. Nor is one below a
 // randomPart: it belongs to a run whose directory has this run's name.
-func (t *runRegistration) sweep(ctx context.Context, run string, heartbeatLease clientv3.LeaseID) {
-	left, err := t.client.Get(ctx, run+"/", clientv3.WithPrefix()) // with WithKeysOnly, etcd 3.7 omits the leases
+func (r *runRegistration) sweep(ctx context.Context, run string, heartbeatLease clientv3.LeaseID) {
+	left, err := r.client.Get(ctx, run+"/", clientv3.WithPrefix()) // with WithKeysOnly, etcd 3.7 omits the leases
 	if err != nil {
 		return
 	}
@@ -191,16 +191,16 @@ func (t *runRegistration) sweep(ctx context.Context, run string, heartbeatLease 
 	}
 	removed := 0
 	for lease, n := range keys {
-		if _, err := t.client.Revoke(ctx, lease); err == nil {
+		if _, err := r.client.Revoke(ctx, lease); err == nil {
 			removed += n
 		}
 	}
-	_, _ = t.client.Revoke(ctx, heartbeatLease) // otherwise it expires
+	_, _ = r.client.Revoke(ctx, heartbeatLease) // otherwise it expires
 	if removed > 0 {
-		t.swept = append(t.swept, fmt.Sprintf("removed %d keys below %s%s/, which a run had left that did not "+
+		r.swept = append(r.swept, fmt.Sprintf("removed %d keys below %s%s/, which a run had left that did not "+
 			"end by itself", removed, defaultPrefix, run))
 	}
 }
 
 // Swept returns a message for each other run whose keys Leave removed.
-func (v *externalCluster) Swept() []string { return v.registration.swept }
+func (c *externalCluster) Swept() []string { return c.registration.swept }

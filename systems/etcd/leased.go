@@ -74,16 +74,16 @@ type leases struct {
 // A contextMutex is a mutex whose lock gives up when the context ends.
 type contextMutex chan struct{}
 
-func (t contextMutex) lock(ctx context.Context) error {
+func (m contextMutex) lock(ctx context.Context) error {
 	select {
-	case t <- struct{}{}:
+	case m <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-func (t contextMutex) unlock() { <-t }
+func (m contextMutex) unlock() { <-m }
 
 // trackResponse tracks the leases that are granted and revoked through the guest.
 func (l *leases) trackResponse(request, reply any) {

@@ -10,9 +10,9 @@ import (
 var _ world.Simulable = (*memory)(nil)
 
 // Simulate returns the one server of memory and memory-liar.
-func (s *memory) Simulate(reckon.Setting, *invariant.Checker) (node.System, error) {
-	if s.lies != nil {
-		return world.MemorySystem(s.lies.rate), nil
+func (m *memory) Simulate(reckon.Setting, *invariant.Checker) (node.System, error) {
+	if m.lies != nil {
+		return world.MemorySystem(m.lies.rate), nil
 	}
 	return world.MemorySystem(0), nil
 }

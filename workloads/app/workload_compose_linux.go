@@ -44,14 +44,14 @@ func (f *composeFile) wrap(err error) error {
 }
 
 // project returns the Compose project. It loads the files on first use and caches the result.
-func (a *workload) project() (_ *compose.Project, err error) {
-	f := &a.compose
+func (w *workload) project() (_ *compose.Project, err error) {
+	f := &w.compose
 	if f.loaded != nil {
 		return f.loaded, nil
 	}
 	config := compose.Config{
 		Files: f.paths, Etcd: f.etcd, Services: f.selected, Inspect: f.inspect,
-		HasApp: a.command != "", HasSetup: a.setup != "", Privileged: a.privileged,
+		HasApp: w.command != "", HasSetup: w.setup != "", Privileged: w.privileged,
 	}
 	if f.loaded, err = compose.Load(context.Background(), config); err != nil {
 		f.loaded = nil
@@ -73,26 +73,26 @@ func (f *composeFile) inspect(ctx context.Context, image string) (rootfs.ImageCo
 }
 
 // HostCounts returns how many members and client hosts the Compose file needs; 0 where any number will do.
-func (a *workload) HostCounts() (nodes, clients int, err error) {
-	if !a.compose.isSet() {
+func (w *workload) HostCounts() (nodes, clients int, err error) {
+	if !w.compose.isSet() {
 		return 0, 0, nil
 	}
-	p, err := a.project()
+	p, err := w.project()
 	if err != nil {
 		return 0, 0, err
 	}
 	if len(p.Etcd) > 1 {
 		nodes = len(p.Etcd)
 	}
-	return nodes, a.hostsNeeded(p), nil
+	return nodes, w.hostsNeeded(p), nil
 }
 
 // StoreServices returns the services that the cluster replaces. HostCounts reports a file that cannot be loaded.
-func (a *workload) StoreServices() (all []plan.StoreService) {
-	if !a.compose.isSet() {
+func (w *workload) StoreServices() (all []plan.StoreService) {
+	if !w.compose.isSet() {
 		return nil
 	}
-	p, err := a.project()
+	p, err := w.project()
 	if err != nil {
 		return nil
 	}
@@ -105,8 +105,8 @@ func (a *workload) StoreServices() (all []plan.StoreService) {
 }
 
 // unpackImages returns the root directory of each image of the Compose file.
-func (a *workload) unpackImages(ctx context.Context, progress io.Writer) (map[string]string, error) {
-	p, err := a.project()
+func (w *workload) unpackImages(ctx context.Context, progress io.Writer) (map[string]string, error) {
+	p, err := w.project()
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +114,7 @@ func (a *workload) unpackImages(ctx context.Context, progress io.Writer) (map[st
 	for _, s := range p.Services {
 		image, err := rootfs.OpenImage(ctx, s.Image, progress)
 		if err != nil {
-			return nil, a.compose.wrap(fmt.Errorf("image %s: %w", s.Image, err))
+			return nil, w.compose.wrap(fmt.Errorf("image %s: %w", s.Image, err))
 		}
 		roots[s.Image] = image.Root
 	}
@@ -124,27 +124,27 @@ func (a *workload) unpackImages(ctx context.Context, progress io.Writer) (map[st
 var _ reckon.Noter = (*workload)(nil)
 
 // Notes lists the settings of the Compose file that the run ignores.
-func (a *workload) Notes() []string {
-	if a.compose.loaded == nil {
+func (w *workload) Notes() []string {
+	if w.compose.loaded == nil {
 		return nil
 	}
-	return a.compose.loaded.Notes
+	return w.compose.loaded.Notes
 }
 
 // ConfigAdvice lists the settings of the file's etcd, for a run that applies none because they include no tuning.
-func (a *workload) ConfigAdvice() []string {
-	if a.compose.loaded == nil {
+func (w *workload) ConfigAdvice() []string {
+	if w.compose.loaded == nil {
 		return nil
 	}
-	return a.compose.loaded.ConfigAdvice
+	return w.compose.loaded.ConfigAdvice
 }
 
 // ServiceTable returns a row for each service of the Compose file: its name, its hosts and its probe.
-func (a *workload) ServiceTable(s reckon.Setting) (rows [][]string) {
-	if !a.compose.isSet() {
+func (w *workload) ServiceTable(s reckon.Setting) (rows [][]string) {
+	if !w.compose.isSet() {
 		return nil
 	}
-	c, err := a.planCompose(s)
+	c, err := w.planCompose(s)
 	if err != nil {
 		return nil // Validate has reported it
 	}

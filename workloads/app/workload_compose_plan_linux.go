@@ -12,54 +12,54 @@ import (
 )
 
 // planCompose builds the application from the Compose file and the flags that add to it.
-func (a *workload) planCompose(s reckon.Setting) (c containerPlan, err error) {
-	if a.hasOwnRoot() {
+func (w *workload) planCompose(s reckon.Setting) (c containerPlan, err error) {
+	if w.hasOwnRoot() {
 		return c, errors.New("--compose names the images; leave --app-image and --app-root out, or add a service for yours")
 	}
 	if strings.HasPrefix(s.Endpoints[0], "https:") {
 		return c, errors.New("--compose: its services expect etcd without TLS; leave --tls out")
 	}
-	if c.Project, err = a.project(); err != nil {
+	if c.Project, err = w.project(); err != nil {
 		return c, err
 	}
-	if c.placement, err = a.place(c.Project, s); err != nil {
-		return c, a.compose.wrap(err)
+	if c.placement, err = w.place(c.Project, s); err != nil {
+		return c, w.compose.wrap(err)
 	}
-	probed, err := a.probedServices(c.Project)
+	probed, err := w.probedServices(c.Project)
 	if err != nil {
 		return c, err
 	}
 	inContainer := func(c *reckon.Command) error { c.Path = c.Args[0]; return nil } // it is looked up at its start
 	for _, config := range c.Services {
-		service := a.composedService(config, c.placement.Hosts[config.Name])
+		service := w.composedService(config, c.placement.Hosts[config.Name])
 		if group, ok := probed[config.Name]; ok {
 			service.Group, service.MayFinish = group, false
-			if err := a.addProbes(&service, inContainer); err != nil {
+			if err := w.addProbes(&service, inContainer); err != nil {
 				return c, err
 			}
 		}
 		c.services = append(c.services, service)
 	}
-	err = a.addLocalServices(&c)
+	err = w.addLocalServices(&c)
 	return c, err
 }
 
 // hostsNeeded returns the least number of client hosts for the services, --app and --app-setup.
-func (a *workload) hostsNeeded(p *compose.Project) int {
-	if a.command != "" || a.setup != "" {
+func (w *workload) hostsNeeded(p *compose.Project) int {
+	if w.command != "" || w.setup != "" {
 		return p.Instances() + 1
 	}
 	return p.Instances()
 }
 
 // place assigns the client hosts. Instances of --app get the first ones, as they do without a Compose file.
-func (a *workload) place(p *compose.Project, s reckon.Setting) (*compose.Placement, error) {
-	s, _ = a.splitClients(s)
-	if n := a.hostsNeeded(p); n > len(s.Clients) {
+func (w *workload) place(p *compose.Project, s reckon.Setting) (*compose.Placement, error) {
+	s, _ = w.splitClients(s)
+	if n := w.hostsNeeded(p); n > len(s.Clients) {
 		return nil, fmt.Errorf("it needs %d client hosts, and there are %d; leave --number-clients out", n, len(s.Clients))
 	}
-	hosts, local := s.Clients, s.Clients[p.Instances():a.hostsNeeded(p)]
-	if spare := len(s.Clients) - p.Instances(); a.command != "" {
+	hosts, local := s.Clients, s.Clients[p.Instances():w.hostsNeeded(p)]
+	if spare := len(s.Clients) - p.Instances(); w.command != "" {
 		local, hosts = s.Clients[:spare], s.Clients[spare:]
 	}
 	placement, err := p.Place(s.Nodes, hosts)
@@ -71,7 +71,7 @@ func (a *workload) place(p *compose.Project, s reckon.Setting) (*compose.Placeme
 }
 
 // addLocalServices adds --app-setup and then --app. Each starts when all services before it are ready.
-func (a *workload) addLocalServices(c *containerPlan) error {
+func (w *workload) addLocalServices(c *containerPlan) error {
 	add := func(s Service) {
 		for c.Has(s.Name) {
 			s.Name = "local-" + s.Name
@@ -81,40 +81,40 @@ func (a *workload) addLocalServices(c *containerPlan) error {
 		}
 		c.services = append(c.services, s)
 	}
-	if a.setup != "" {
-		setup, err := a.setupService(c.placement.Local)
+	if w.setup != "" {
+		setup, err := w.setupService(c.placement.Local)
 		if err != nil {
 			return err
 		}
 		add(setup)
 	}
-	if a.command == "" {
+	if w.command == "" {
 		return nil
 	}
-	service, err := a.appService(c.placement.Local)
-	if err == nil && len(a.compose.probed) == 0 {
-		err = a.addProbes(&service, a.locate)
+	service, err := w.appService(c.placement.Local)
+	if err == nil && len(w.compose.probed) == 0 {
+		err = w.addProbes(&service, w.locate)
 	}
 	add(service)
 	return err
 }
 
 // probedServices returns the Compose services that get the probes and the view. See parseGroups.
-func (a *workload) probedServices(p *compose.Project) (map[string]string, error) {
+func (w *workload) probedServices(p *compose.Project) (map[string]string, error) {
 	var all []string
 	for _, s := range p.Services {
 		if !s.Job {
 			all = append(all, s.Name)
 		}
 	}
-	probed, err := parseGroups(a.compose.probed, all)
-	hasProbe := a.probe != "" || a.leader != "" || a.view != ""
+	probed, err := parseGroups(w.compose.probed, all)
+	hasProbe := w.probe != "" || w.leader != "" || w.view != ""
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("--compose-probed: %w", err)
 	case len(probed) > 0 && !hasProbe:
 		return nil, errors.New("--compose-probed only applies with --app-probe, --app-leader or --app-view")
-	case len(probed) > 0 || !hasProbe || a.command != "":
+	case len(probed) > 0 || !hasProbe || w.command != "":
 		return probed, nil
 	case len(all) > 1:
 		return nil, fmt.Errorf("name the service to probe with --compose-probed (%s); "+
@@ -145,12 +145,12 @@ func parseGroups(entries, services []string) (map[string]string, error) {
 	return groups, nil
 }
 
-func (a *workload) composedService(s compose.Service, hosts []string) Service {
+func (w *workload) composedService(s compose.Service, hosts []string) Service {
 	service := Service{
 		Name: s.Name, Hosts: hosts, Verbatim: true, Job: s.Job, DependsOn: s.ReadyAfter, StartAfter: s.StartAfter,
 		MayFinish: s.MayFinish(), DockerRestarts: s.Restart != compose.Never,
 	}
-	switch always := s.Restart == compose.Always || a.restart; {
+	switch always := s.Restart == compose.Always || w.restart; {
 	case always && !s.Job:
 		service.Restart = Always
 	case always || s.Restart == compose.OnFailure:
@@ -159,10 +159,10 @@ func (a *workload) composedService(s compose.Service, hosts []string) Service {
 	if h := s.Healthcheck; h != nil && !s.Job {
 		service.Serving = &Probe{
 			Command: reckon.Command{Path: h.Args[0], Args: h.Args}, Text: h.Text,
-			Interval: a.interval, Timeout: h.Timeout, Serial: true,
+			Interval: w.interval, Timeout: h.Timeout, Serial: true,
 		}
-		if a.flags.Changed("app-probe-timeout") {
-			service.Serving.Timeout = a.timeout
+		if w.flags.Changed("app-probe-timeout") {
+			service.Serving.Timeout = w.timeout
 		}
 	}
 	return service

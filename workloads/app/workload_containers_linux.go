@@ -29,7 +29,7 @@ const onlyRootHint = "Containers cannot change their user here, as that needs ne
 	"and /etc/subgid. If this one tries to, run reckon with sudo, or set user: for the service."
 
 // launchInContainers makes the containers, and starts the services in them.
-func (a *workload) launchInContainers(ctx context.Context, env worker.Env, c containerPlan) (worker.Group, error) {
+func (w *workload) launchInContainers(ctx context.Context, env worker.Env, c containerPlan) (worker.Group, error) {
 	if len(c.Etcd) == 1 {
 		c.placement.Leader = env.Leader()
 	}
@@ -46,10 +46,10 @@ func (a *workload) launchInContainers(ctx context.Context, env worker.Env, c con
 	if err != nil {
 		return nil, reckon.InputError{Err: err}
 	}
-	if err := a.createContainers(containers, c, env.Certificates); err != nil {
+	if err := w.createContainers(containers, c, env.Certificates); err != nil {
 		return nil, reckon.InputError{Err: errors.Join(err, containers.Close())}
 	}
-	running, err := a.launch(ctx, env, c.services)
+	running, err := w.launch(ctx, env, c.services)
 	if errors.As(err, new(reckon.InputError)) && len(c.Services) > 0 && !host.HasOtherUsers() {
 		err = reckon.InputError{Err: fmt.Errorf("%w\n%s", err, onlyRootHint)}
 	}
@@ -57,21 +57,21 @@ func (a *workload) launchInContainers(ctx context.Context, env worker.Env, c con
 }
 
 // createContainers sets the Containers of the plan's services.
-func (a *workload) createContainers(containers *compose.Containers, c containerPlan, tls certificate.Store) error {
+func (w *workload) createContainers(containers *compose.Containers, c containerPlan, tls certificate.Store) error {
 	for i, s := range c.Services {
 		for replica, client := range c.services[i].Hosts {
-			command, err := containers.Create(s, replica, a.filesOf(s))
+			command, err := containers.Create(s, replica, w.filesOf(s))
 			if err == nil && tls != "" && !c.services[i].Verbatim {
 				err = shareCertificates(command, tls, client)
 			}
 			if err != nil {
 				return fmt.Errorf("service %s: %w", s.Name, err)
 			}
-			command.Container.Privileged = a.privileged
+			command.Container.Privileged = w.privileged
 			c.services[i].Containers = append(c.services[i].Containers, command)
 		}
 	}
-	if a.hasOwnRoot() && a.setup != "" { // it runs in the container of the first instance
+	if w.hasOwnRoot() && w.setup != "" { // it runs in the container of the first instance
 		setup, command := &c.services[1], c.services[0].Containers[0]
 		command.Path, command.Args = setup.Command.Args[0], setup.Command.Args
 		command.Env = slices.Concat(command.Env, setup.Command.Env)
@@ -89,11 +89,11 @@ func shareCertificates(c reckon.Command, tls certificate.Store, client string) e
 }
 
 // filesOf returns the root file system of the service.
-func (a *workload) filesOf(s compose.Service) rootfs.FS {
-	if a.hasOwnRoot() {
-		return a.files
+func (w *workload) filesOf(s compose.Service) rootfs.FS {
+	if w.hasOwnRoot() {
+		return w.files
 	}
-	return rootfs.Unpacked(a.compose.roots[s.Image])
+	return rootfs.Unpacked(w.compose.roots[s.Image])
 }
 
 // containedApp discards the containers when the application stops.

@@ -41,9 +41,9 @@ func (f *drillFlag) Set(text string) error {
 
 // splitClients returns the setting of the instances, and that of the light load. In a drill's scenario the load has the
 // last client host to itself, so that etcd's revision goes on growing while an instance is cut off.
-func (a *workload) splitClients(s reckon.Setting) (instances, load reckon.Setting) {
+func (w *workload) splitClients(s reckon.Setting) (instances, load reckon.Setting) {
 	instances, load = s, s
-	if last := len(s.Clients) - 1; a.rules.drill.mode == apprecord.Scenario && last > 0 {
+	if last := len(s.Clients) - 1; w.rules.drill.mode == apprecord.Scenario && last > 0 {
 		instances.Clients, load.Clients = s.Clients[:last], s.Clients[last:]
 	}
 	return instances, load

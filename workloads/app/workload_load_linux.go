@@ -12,32 +12,32 @@ import (
 const appLoadPrefix = "reckon-app/"
 
 // Ops returns the light load.
-func (a *workload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	_, load := a.splitClients(s)
+func (w *workload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
+	_, load := w.splitClients(s)
 	if client -= len(s.Clients) - len(load.Clients); client < 0 {
 		return func(func(reckon.Op) bool) {}
 	}
 	load.Spikes = nil // they raise only --rate
-	return withAppPrefix(a.Uniform.Ops(load, client, rng))
+	return withAppPrefix(w.Uniform.Ops(load, client, rng))
 }
 
 var _ reckon.Preloader = (*workload)(nil)
 
 // Preload writes every key of the light load.
-func (a *workload) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
-	return withAppPrefix(a.Uniform.Preload(s, client, attempt))
+func (w *workload) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
+	return withAppPrefix(w.Uniform.Preload(s, client, attempt))
 }
 
 var _ reckon.FinalReader = (*workload)(nil)
 
 // Final reads every key of the light load.
-func (a *workload) Final(s reckon.Setting) iter.Seq[reckon.Op] {
-	return withAppPrefix(a.Uniform.Final(s))
+func (w *workload) Final(s reckon.Setting) iter.Seq[reckon.Op] {
+	return withAppPrefix(w.Uniform.Final(s))
 }
 
 // loadChecks returns the checks of the light load. They own its keys, and not those of the workload uniform.
-func (a *workload) loadChecks(s reckon.Setting) []reckon.Check {
-	all := a.Uniform.Checks(s)
+func (w *workload) loadChecks(s reckon.Setting) []reckon.Check {
+	all := w.Uniform.Checks(s)
 	for i := range all {
 		if all[i].OwnsKey != nil {
 			all[i].OwnsKey = func(key string) bool { return strings.HasPrefix(key, appLoadPrefix) }

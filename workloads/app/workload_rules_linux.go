@@ -27,7 +27,7 @@ type appRules struct {
 var _ apprecord.Observed = (*workload)(nil)
 
 // ObserveAt sets where the application is observed.
-func (a *workload) ObserveAt(s apprecord.Source) { a.rules.source = s }
+func (w *workload) ObserveAt(s apprecord.Source) { w.rules.source = s }
 
 // IsOwnKey reports whether the key is one of the light load.
 func (*workload) IsOwnKey(key string) bool { return strings.HasPrefix(key, appLoadPrefix) }

@@ -9,20 +9,20 @@ import (
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
-func (a *workload) bindView(fs *pflag.FlagSet) {
-	fs.StringVar(&a.view, "app-view", "", "a command that prints what an instance believes, such as 'cat out.conf'; "+
+func (w *workload) bindView(fs *pflag.FlagSet) {
+	fs.StringVar(&w.view, "app-view", "", "a command that prints what an instance believes, such as 'cat out.conf'; "+
 		"after --app-change, a restart of the instance must not change that")
-	fs.StringVar(&a.change, "app-change", "",
+	fs.StringVar(&w.change, "app-change", "",
 		"a command that changes or deletes keys of the application; a drill runs it while an instance is cut off")
 }
 
 // addView sets the service's View from --app-view.
-func (a *workload) addView(s *Service, locate func(*reckon.Command) error) error {
-	if a.view == "" {
+func (w *workload) addView(s *Service, locate func(*reckon.Command) error) error {
+	if w.view == "" {
 		return nil
 	}
-	c, err := parseCommand("--app-view", a.view, locate)
-	if !slices.Contains(a.rules.ignored, string(apprecord.View)) {
+	c, err := parseCommand("--app-view", w.view, locate)
+	if !slices.Contains(w.rules.ignored, string(apprecord.View)) {
 		s.View = &c
 	}
 	return err
@@ -30,11 +30,11 @@ func (a *workload) addView(s *Service, locate func(*reckon.Command) error) error
 
 // changeCommand returns the command of --app-change, or nil. Its program is the machine's, even if the instances run in
 // containers.
-func (a *workload) changeCommand() (*reckon.Command, error) {
-	if a.change == "" {
+func (w *workload) changeCommand() (*reckon.Command, error) {
+	if w.change == "" {
 		return nil, nil
 	}
 	withoutRoot := &workload{}
-	c, err := parseCommand("--app-change", a.change, withoutRoot.locate)
+	c, err := parseCommand("--app-change", w.change, withoutRoot.locate)
 	return &c, err
 }

@@ -72,7 +72,7 @@ type statusError struct {
 	retryAfter time.Duration // from the header of a 429 or 5xx; 0 without one
 }
 
-func (r *statusError) Error() string { return fmt.Sprintf("%d %s: %s", r.Code, r.Reason, r.Message) }
+func (e *statusError) Error() string { return fmt.Sprintf("%d %s: %s", e.Code, e.Reason, e.Message) }
 
 // The reasons of error responses that decide what a client does next.
 const (

@@ -51,12 +51,12 @@ func (f Flag) String() string {
 // configDir is the directory of the files that the components of a run share.
 type configDir string
 
-func (f configDir) path(name string) string { return filepath.Join(string(f), name) }
+func (d configDir) path(name string) string { return filepath.Join(string(d), name) }
 
 // kubeconfig returns the path of the component's kubeconfig file, which names its user and the API server on the
 // member's host.
-func (f configDir) kubeconfig(component string, m reckon.Member) string {
-	return f.path(component + "-" + m.Name + ".yaml")
+func (d configDir) kubeconfig(component string, m reckon.Member) string {
+	return d.path(component + "-" + m.Name + ".yaml")
 }
 
 // etcdAccess says how an API server connects to etcd.
@@ -67,23 +67,23 @@ type etcdAccess struct {
 
 // apiServerCommand returns the command line of the member's API server. Apart from addresses and credentials, the flags
 // are kubeadm's. Compaction is off, because the store's history is the record of the run.
-func (f configDir) apiServerCommand(m reckon.Member, s etcdAccess, userFlags []Flag) []string {
+func (d configDir) apiServerCommand(m reckon.Member, s etcdAccess, userFlags []Flag) []string {
 	flags := []Flag{
 		{"", "etcd-servers", strings.Join(s.endpoints, ",")},
 		{"", "etcd-compaction-interval", "0"},
 		{"", "advertise-address", m.Addr.String()},
 		{"", "bind-address", m.Addr.String()},
 		{"", "secure-port", fmt.Sprint(apiServerPort)},
-		{"", "cert-dir", f.path("certificates-" + m.Name)},
-		{"", "token-auth-file", f.path("tokens.csv")},
+		{"", "cert-dir", d.path("certificates-" + m.Name)},
+		{"", "token-auth-file", d.path("tokens.csv")},
 		{"", "authorization-mode", "Node,RBAC"},
 		{"", "enable-admission-plugins", "NodeRestriction"},
 		{"", "allow-privileged", "true"},
 		{"", "enable-bootstrap-token-auth", "true"},
 		{"", "service-cluster-ip-range", "10.96.0.0/12"},
 		{"", "service-account-issuer", "https://kubernetes.default.svc.cluster.local"},
-		{"", "service-account-key-file", f.path("accounts.pub")},
-		{"", "service-account-signing-key-file", f.path("accounts.key")},
+		{"", "service-account-key-file", d.path("accounts.pub")},
+		{"", "service-account-signing-key-file", d.path("accounts.key")},
 	}
 	if s.ca != "" {
 		flags = append(flags,
@@ -93,23 +93,23 @@ func (f configDir) apiServerCommand(m reckon.Member, s etcdAccess, userFlags []F
 }
 
 // clientFlags returns the flags of a component that is a client of the API server beside the member.
-func (f configDir) clientFlags(component string, m reckon.Member) []Flag {
+func (d configDir) clientFlags(component string, m reckon.Member) []Flag {
 	return []Flag{
-		{"", "kubeconfig", f.kubeconfig(component, m)},
+		{"", "kubeconfig", d.kubeconfig(component, m)},
 		{"", "bind-address", m.Addr.String()},
 		{"", "leader-elect", "true"},
 	}
 }
 
-func (f configDir) controllerCommand(m reckon.Member, userFlags []Flag) []string {
-	return commandLine(controller, append(f.clientFlags(controller, m),
-		Flag{"", "service-account-private-key-file", f.path("accounts.key")},
+func (d configDir) controllerCommand(m reckon.Member, userFlags []Flag) []string {
+	return commandLine(controller, append(d.clientFlags(controller, m),
+		Flag{"", "service-account-private-key-file", d.path("accounts.key")},
 		Flag{"", "controllers", "*,bootstrapsigner,tokencleaner"},
 		Flag{"", "use-service-account-credentials", "true"}), userFlags)
 }
 
-func (f configDir) schedulerCommand(m reckon.Member, userFlags []Flag) []string {
-	return commandLine(scheduler, f.clientFlags(scheduler, m), userFlags)
+func (d configDir) schedulerCommand(m reckon.Member, userFlags []Flag) []string {
+	return commandLine(scheduler, d.clientFlags(scheduler, m), userFlags)
 }
 
 // shareLabel is the label that divides the nodes among the kwok processes.
@@ -120,9 +120,9 @@ const kwokLeaseFlag = "node-lease-duration-seconds"
 
 // kwokCommand returns the command of the process that reports the status of one share of the nodes, and of their pods.
 // Each node's lease is renewed by a heartbeat.
-func (f configDir) kwokCommand(m reckon.Member, userFlags []Flag) []string {
+func (d configDir) kwokCommand(m reckon.Member, userFlags []Flag) []string {
 	return commandLine(kwok, []Flag{
-		{"", "kubeconfig", f.kubeconfig(kwok, m)}, {"", "config", f.path("stages.yaml")},
+		{"", "kubeconfig", d.kubeconfig(kwok, m)}, {"", "config", d.path("stages.yaml")},
 		{"", "manage-all-nodes", "false"}, {"", "manage-nodes-with-label-selector", shareLabel + "=" + m.Name},
 		{"", kwokLeaseFlag, "0"},
 	}, userFlags)

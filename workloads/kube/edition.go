@@ -128,30 +128,30 @@ func versionOf(ctx context.Context, path string, flags ...string) (string, error
 type Flags []Flag
 
 func (*Flags) Type() string            { return "component:name=value" }
-func (l *Flags) String() string        { return strings.Join(l.GetSlice(), " ") }
-func (l *Flags) Append(s string) error { return l.Set(s) }
+func (f *Flags) String() string        { return strings.Join(f.GetSlice(), " ") }
+func (f *Flags) Append(s string) error { return f.Set(s) }
 
-func (l *Flags) Set(s string) error {
-	f, err := parseFlag(s)
+func (f *Flags) Set(s string) error {
+	flag, err := parseFlag(s)
 	if err == nil {
-		*l = append(*l, f)
+		*f = append(*f, flag)
 	}
 	return err
 }
 
-func (l *Flags) Replace(all []string) error {
-	*l = nil
+func (f *Flags) Replace(all []string) error {
+	*f = nil
 	for _, s := range all {
-		if err := l.Set(s); err != nil {
+		if err := f.Set(s); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (l *Flags) GetSlice() (all []string) {
-	for _, f := range *l {
-		all = append(all, f.String())
+func (f *Flags) GetSlice() (all []string) {
+	for _, flag := range *f {
+		all = append(all, flag.String())
 	}
 	return all
 }

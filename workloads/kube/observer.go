@@ -54,8 +54,8 @@ type condition struct {
 }
 
 // hasCondition reports whether the object has the condition. An empty reason matches any.
-func (t *observedObject) hasCondition(kind, status, reason string) bool {
-	for _, c := range t.Status.Conditions {
+func (o *observedObject) hasCondition(kind, status, reason string) bool {
+	for _, c := range o.Status.Conditions {
 		if c.Type == kind {
 			return c.Status == status && (reason == "" || c.Reason == reason)
 		}

@@ -126,7 +126,7 @@ func (p *Plane) awaitServers(ctx context.Context) error {
 }
 
 // write writes the service account key pair, the token file, kwok's stages and the kubeconfig files.
-func (f configDir) write(members []reckon.Member, nodes int) error {
+func (d configDir) write(members []reckon.Member, nodes int) error {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		return err
@@ -144,11 +144,11 @@ func (f configDir) write(members []reckon.Member, nodes int) error {
 	users := map[string]string{controller: controllerUser, scheduler: schedulerUser, kwok: kwokUser}
 	for _, m := range members {
 		for component, user := range users {
-			all[filepath.Base(f.kubeconfig(component, m))] = fmt.Appendf(nil, kubeconfig, serverURL(m), user)
+			all[filepath.Base(d.kubeconfig(component, m))] = fmt.Appendf(nil, kubeconfig, serverURL(m), user)
 		}
 	}
 	for name, content := range all {
-		if err := os.WriteFile(f.path(name), content, 0o600); err != nil {
+		if err := os.WriteFile(d.path(name), content, 0o600); err != nil {
 			return err
 		}
 	}

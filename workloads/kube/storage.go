@@ -15,43 +15,43 @@ import (
 const protobufType, jsonType = "application/vnd.kubernetes.protobuf", "application/json"
 
 // values returns all values that were given for the component's flag, in order.
-func (l Flags) values(component, name string) (all []string) {
-	for _, f := range l {
+func (f Flags) values(component, name string) (all []string) {
+	for _, flag := range f {
 		// Kubernetes' programs accept underscores for dashes.
-		if f.Component == component && strings.ReplaceAll(f.Name, "_", "-") == name {
-			all = append(all, f.Value)
+		if flag.Component == component && strings.ReplaceAll(flag.Name, "_", "-") == name {
+			all = append(all, flag.Value)
 		}
 	}
 	return all
 }
 
 // value returns the last value of the component's flag, or else the default.
-func (l Flags) value(component, name, byDefault string) string {
-	if all := l.values(component, name); len(all) > 0 {
+func (f Flags) value(component, name, byDefault string) string {
+	if all := f.values(component, name); len(all) > 0 {
 		return all[len(all)-1]
 	}
 	return byDefault
 }
 
 // EtcdPrefix returns what all keys of the API servers begin with. It ends with a slash.
-func (l Flags) EtcdPrefix() string {
-	return strings.TrimSuffix(path.Join("/", l.value(APIServer, "etcd-prefix", "/registry")), "/") + "/"
+func (f Flags) EtcdPrefix() string {
+	return strings.TrimSuffix(path.Join("/", f.value(APIServer, "etcd-prefix", "/registry")), "/") + "/"
 }
 
 // CheckStorage returns an error for flags under which reckon could not read the load's ConfigMaps from etcd.
-func (l Flags) CheckStorage() error {
-	media := cmp.Or(l.value(APIServer, "storage-media-type", ""), protobufType)
+func (f Flags) CheckStorage() error {
+	media := cmp.Or(f.value(APIServer, "storage-media-type", ""), protobufType)
 	if media != protobufType && media != jsonType {
 		return fmt.Errorf("--kube-flag apiserver:storage-media-type=%s: reckon cannot decode that in etcd; use %s or %s",
 			media, protobufType, jsonType)
 	}
-	for override := range strings.SplitSeq(strings.Join(l.values(APIServer, "etcd-servers-overrides"), ","), ",") {
+	for override := range strings.SplitSeq(strings.Join(f.values(APIServer, "etcd-servers-overrides"), ","), ",") {
 		if strings.HasPrefix(override, "/configmaps#") {
 			return fmt.Errorf("--kube-flag apiserver:etcd-servers-overrides=%s: reckon checks ConfigMaps in the run's "+
 				"own etcd; override only other resources", override)
 		}
 	}
-	file := l.value(APIServer, "encryption-provider-config", "")
+	file := f.value(APIServer, "encryption-provider-config", "")
 	if file == "" {
 		return nil
 	}

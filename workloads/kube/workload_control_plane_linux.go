@@ -80,44 +80,44 @@ func newControlPlane(fs *pflag.FlagSet) *controlPlane {
 var _ reckon.Validator = (*controlPlane)(nil)
 
 // Validate returns an error for a load that cannot be sent.
-func (k *controlPlane) Validate(s reckon.Setting) error {
-	k.members = len(s.Nodes)
-	switch _, err := url.ParseRequestURI(k.Liveness); {
-	case err != nil || !strings.HasPrefix(k.Liveness, "/"):
-		return fmt.Errorf("--apiserver-liveness %q: want a path, such as /livez?exclude=etcd", k.Liveness)
-	case !(k.rate > 0 && k.rate <= 1e4):
-		return fmt.Errorf("--rate %v: must be above 0 and at most 10,000", k.rate)
-	case k.objects < 1 || k.objects > 9_999:
-		return fmt.Errorf("--objects %d: must be from 1 to 9,999", k.objects)
-	case k.Nodes < 1 || k.Nodes > 1_000:
-		return fmt.Errorf("--kube-nodes %d: must be from 1 to 1,000", k.Nodes)
-	case k.Pods < 1 || k.Pods > 100*k.Nodes:
-		return fmt.Errorf("--kube-pods %d: must be from 1 to %d, 100 for each node", k.Pods, 100*k.Nodes)
+func (p *controlPlane) Validate(s reckon.Setting) error {
+	p.members = len(s.Nodes)
+	switch _, err := url.ParseRequestURI(p.Liveness); {
+	case err != nil || !strings.HasPrefix(p.Liveness, "/"):
+		return fmt.Errorf("--apiserver-liveness %q: want a path, such as /livez?exclude=etcd", p.Liveness)
+	case !(p.rate > 0 && p.rate <= 1e4):
+		return fmt.Errorf("--rate %v: must be above 0 and at most 10,000", p.rate)
+	case p.objects < 1 || p.objects > 9_999:
+		return fmt.Errorf("--objects %d: must be from 1 to 9,999", p.objects)
+	case p.Nodes < 1 || p.Nodes > 1_000:
+		return fmt.Errorf("--kube-nodes %d: must be from 1 to 1,000", p.Nodes)
+	case p.Pods < 1 || p.Pods > 100*p.Nodes:
+		return fmt.Errorf("--kube-pods %d: must be from 1 to %d, 100 for each node", p.Pods, 100*p.Nodes)
 	case s.Recorded:
 		return nil
 	}
-	return k.Flags.CheckStorage()
+	return p.Flags.CheckStorage()
 }
 
 // Prepare finds or builds the components.
-func (k *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
-	if err := Fits(k.members, proc.FreeHeap()); err != nil {
+func (p *controlPlane) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepared, error) {
+	if err := Fits(p.members, proc.FreeHeap()); err != nil {
 		return nil, err
 	}
-	return k.edition.Prepare(ctx, k.Flags, progress)
+	return p.edition.Prepare(ctx, p.Flags, progress)
 }
 
 // TargetFor returns the name of the API server on the member's host if faults target API servers instead of members.
 // Otherwise it returns "".
-func (k *controlPlane) TargetFor(member string) string {
-	if k.scope != scopeAPIServer {
+func (p *controlPlane) TargetFor(member string) string {
+	if p.scope != scopeAPIServer {
 		return ""
 	}
 	return Named(APIServer, member)
 }
 
 // Use makes Launch run the prepared components.
-func (k *controlPlane) Use(p reckon.Prepared) { k.Programs = p.Path }
+func (p *controlPlane) Use(prepared reckon.Prepared) { p.Programs = prepared.Path }
 
 // One in createEvery arrivals creates an object. Half of the others update one, and half read one.
 const createEvery = 10
@@ -128,20 +128,20 @@ func objectKey(n int) string { return Prefix + strconv.Itoa(n) }
 func objectValue(n int) string { return workloads.UniqueValue(n, 20) }
 
 // preloadValues returns how many unique values are reserved for the preload.
-func (k *controlPlane) preloadValues() int { return reckon.PreloadAttempts * k.objects }
+func (p *controlPlane) preloadValues() int { return reckon.PreloadAttempts * p.objects }
 
 // Ops creates, updates and reads objects, evenly spaced.
-func (k *controlPlane) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
-	p := workloads.NewPace(s, k.rate)
+func (p *controlPlane) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
+	pace := workloads.NewPace(s, p.rate)
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
-			op := reckon.Op{Stage: history.Load, Due: p.Due(n), Key: objectKey(rng.IntN(k.objects))}
+			op := reckon.Op{Stage: history.Load, Due: pace.Due(n), Key: objectKey(rng.IntN(p.objects))}
 			write := rng.IntN(2) == 0
 			if n%createEvery == createEvery-1 {
-				op.Key, write = objectKey(k.objects+n/createEvery), true
+				op.Key, write = objectKey(p.objects+n/createEvery), true
 			}
 			if write {
-				op.Kind, op.Value = history.Write, objectValue(k.preloadValues()+n)
+				op.Kind, op.Value = history.Write, objectValue(p.preloadValues()+n)
 			}
 			if !yield(op) {
 				return
@@ -153,11 +153,11 @@ func (k *controlPlane) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 var _ reckon.Preloader = (*controlPlane)(nil)
 
 // Preload creates the objects that are there from the beginning.
-func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
+func (p *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for n := client; n < k.objects; n += len(s.Clients) {
+		for n := client; n < p.objects; n += len(s.Clients) {
 			op := reckon.Op{
-				Stage: history.Preload, Kind: history.Write, Key: objectKey(n), Value: objectValue(attempt*k.objects + n),
+				Stage: history.Preload, Kind: history.Write, Key: objectKey(n), Value: objectValue(attempt*p.objects + n),
 			}
 			if !yield(op) {
 				return
@@ -169,11 +169,11 @@ func (k *controlPlane) Preload(s reckon.Setting, client, attempt int) iter.Seq[r
 var _ reckon.FinalReader = (*controlPlane)(nil)
 
 // Final reads every object, including those that the load tried to create.
-func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
+func (p *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		p := workloads.NewPace(s, k.rate)
-		createdAt := func(n int) time.Duration { return p.Due((n-k.objects)*createEvery + createEvery - 1) }
-		for n := 0; n < k.objects || createdAt(n) < s.Duration; n++ {
+		pace := workloads.NewPace(s, p.rate)
+		createdAt := func(n int) time.Duration { return pace.Due((n-p.objects)*createEvery + createEvery - 1) }
+		for n := 0; n < p.objects || createdAt(n) < s.Duration; n++ {
 			if !yield(reckon.Op{Stage: history.Final, Kind: history.Read, Key: objectKey(n)}) {
 				return
 			}
@@ -184,13 +184,13 @@ func (k *controlPlane) Final(s reckon.Setting) iter.Seq[reckon.Op] {
 var _ reckon.WatchStarter = (*controlPlane)(nil)
 
 // Watches returns an informer for each client.
-func (k *controlPlane) Watches(_ reckon.Setting, client int) []reckon.Watch {
+func (p *controlPlane) Watches(_ reckon.Setting, client int) []reckon.Watch {
 	return []reckon.Watch{{Key: Prefix, Prefix: true, First: client}}
 }
 
 // Checks verify the guarantees of Kubernetes: an acknowledged object exists at the end, reads are current, and a watch
 // delivers every change once and in order.
-func (k *controlPlane) Checks(s reckon.Setting) []reckon.Check {
+func (p *controlPlane) Checks(s reckon.Setting) []reckon.Check {
 	durable := workloads.HistoryCheck("durable", ifDecoded(check.DurableInOrder))
 	durable.Packed, durable.ByKey = true, true
 	replicas := workloads.ReplicasCheck(s)
@@ -217,8 +217,8 @@ func ifDecoded(run func(*reckon.History) check.Result) func(*reckon.History) che
 }
 
 // ConvertChange translates a change in etcd to the change that clients of the API servers see.
-func (k *controlPlane) ConvertChange(c history.Change, stored string) (history.Change, bool) {
-	return ConvertChange(k.Flags.EtcdPrefix(), c, stored)
+func (p *controlPlane) ConvertChange(c history.Change, stored string) (history.Change, bool) {
+	return ConvertChange(p.Flags.EtcdPrefix(), c, stored)
 }
 
 // DialFront returns a client of the API servers on the members' hosts.
@@ -229,8 +229,8 @@ func (*controlPlane) DialFront(_ context.Context, members []reckon.Member, dial 
 var _ worker.Launcher = (*controlPlane)(nil)
 
 // Launch starts the control plane.
-func (k *controlPlane) Launch(ctx context.Context, env worker.Env) (worker.Group, error) {
-	c := k.Config
-	c.AllMembers, c.WholeHost = k.etcd == allMembers, k.scope == scopeHost
+func (p *controlPlane) Launch(ctx context.Context, env worker.Env) (worker.Group, error) {
+	c := p.Config
+	c.AllMembers, c.WholeHost = p.etcd == allMembers, p.scope == scopeHost
 	return Launch(ctx, c, env)
 }

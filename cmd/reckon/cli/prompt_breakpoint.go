@@ -61,26 +61,26 @@ func ParseBreakpoint(s string) (p Breakpoint, err error) {
 }
 
 // Find returns the point's time since the run's epoch.
-func (p Breakpoint) Find(h *history.History, checks []check.Result) (time.Duration, error) {
-	switch p.Event {
+func (b Breakpoint) Find(h *history.History, checks []check.Result) (time.Duration, error) {
+	switch b.Event {
 	case "":
 		i := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Begins("load") })
 		if i < 0 {
-			return 0, fmt.Errorf("the run had no load, so it cannot stop %v after its beginning", p.At)
+			return 0, fmt.Errorf("the run had no load, so it cannot stop %v after its beginning", b.At)
 		}
-		return h.Events[i].At + p.At, nil
+		return h.Events[i].At + b.At, nil
 	case WhereInvalid:
 		return violationTime(checks)
 	}
-	left := p.Which
+	left := b.Which
 	for _, e := range h.Events {
-		if e.Kind == p.Event {
+		if e.Kind == b.Event {
 			if left--; left == 0 {
 				return e.At, nil
 			}
 		}
 	}
-	return 0, fmt.Errorf("the run has %d events %q, not %d", p.Which-left, p.Event, p.Which)
+	return 0, fmt.Errorf("the run has %d events %q, not %d", b.Which-left, b.Event, b.Which)
 }
 
 // violationTime returns when the violation of the first invalid check became visible, which is when the last operation of

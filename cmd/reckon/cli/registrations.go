@@ -46,12 +46,12 @@ func registrationsOf[T any](c *reckon.Catalogue[T]) (all []Registration) {
 	return all
 }
 
-// In reports whether w is one of the arguments, which may be comma lists.
-func (w Registration) In(args []string) bool {
+// In reports whether r is one of the arguments, which may be comma lists.
+func (r Registration) In(args []string) bool {
 	for _, list := range args {
 		for name := range strings.SplitSeq(list, ",") {
 			name, _, _ := strings.Cut(name, "@")
-			if name == w.Name || slices.Contains(w.Aliases, name) {
+			if name == r.Name || slices.Contains(r.Aliases, name) {
 				return true
 			}
 		}

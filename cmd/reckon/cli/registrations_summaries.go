@@ -41,25 +41,25 @@ var summaries = map[string]map[string]string{
 }
 
 // Group returns the group of a fault, and the zero Group for other kinds.
-func (w Registration) Group() trait.Group {
-	if w.Kind != "fault" {
+func (r Registration) Group() trait.Group {
+	if r.Kind != "fault" {
 		return trait.Group{}
 	}
-	return trait.GroupOf(w.Name)
+	return trait.GroupOf(r.Name)
 }
 
 // Summary returns a description that fits on one line.
-func (w Registration) Summary() string {
-	if summary := trait.Summary(w.Name); summary != "" && w.Kind == "fault" {
+func (r Registration) Summary() string {
+	if summary := trait.Summary(r.Name); summary != "" && r.Kind == "fault" {
 		return summary
 	}
-	if summary := summaries[w.Kind][w.Name]; summary != "" {
+	if summary := summaries[r.Kind][r.Name]; summary != "" {
 		return summary
 	}
 	const maxLength = 54
-	if len(w.Doc) <= maxLength {
-		return w.Doc
+	if len(r.Doc) <= maxLength {
+		return r.Doc
 	}
-	end := strings.LastIndexByte(w.Doc[:maxLength-3], ' ')
-	return w.Doc[:max(end, 0)] + " ..."
+	end := strings.LastIndexByte(r.Doc[:maxLength-3], ' ')
+	return r.Doc[:max(end, 0)] + " ..."
 }

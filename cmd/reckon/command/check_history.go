@@ -26,26 +26,26 @@ type historyCheck struct {
 }
 
 // bind declares the flags of the check.
-func (f *historyCheck) bind(fs *pflag.FlagSet) {
+func (c *historyCheck) bind(fs *pflag.FlagSet) {
 	names, _ := foreign.Formats()
-	fs.StringVar(&f.file, "history", "", "judge this file, which another program recorded, "+
+	fs.StringVar(&c.file, "history", "", "judge this file, which another program recorded, "+
 		"also if compressed with gzip; or the directory of a Jepsen test, or of a report of etcd-robustness")
-	flags.ChoiceVar(fs, &f.format, "format", "jepsen-edn", append(names, robustnessFormat), "how it is written")
+	flags.ChoiceVar(fs, &c.format, "format", "jepsen-edn", append(names, robustnessFormat), "how it is written")
 	models, _ := foreign.Models()
-	flags.ChoiceVar(fs, &f.promise.Model, "model", "cas-register", models,
+	flags.ChoiceVar(fs, &c.promise.Model, "model", "cas-register", models,
 		"what the store is to behave like, each key by itself")
-	fs.StringVar(&f.promise.Initial, "initial", "",
+	fs.StringVar(&c.promise.Initial, "initial", "",
 		"the value of a register, a key or a counter before the history begins (default none, or 0)")
-	fs.StringVar(&f.promise.Total, "total", "",
+	fs.StringVar(&c.promise.Total, "total", "",
 		"what all accounts of a bank have together (default what the first read says)")
-	fs.BoolVar(&f.promise.Overdrafts, "negative-balances", false, "an account of a bank may have less than nothing")
-	fs.BoolVar(&f.promise.Linearizable, "linearizable", false,
+	fs.BoolVar(&c.promise.Overdrafts, "negative-balances", false, "an account of a bank may have less than nothing")
+	fs.BoolVar(&c.promise.Linearizable, "linearizable", false,
 		"a read of a set or a bank must not miss an element, or a transfer, from before it")
-	flags.SecondsVar(fs, &f.limit, "limit", time.Minute, "how long the search for an order may take")
+	flags.SecondsVar(fs, &c.limit, "limit", time.Minute, "how long the search for an order may take")
 }
 
 // formats describes the formats that can be read, a line each.
-func (f *historyCheck) formats() string {
+func (c *historyCheck) formats() string {
 	var b strings.Builder
 	names, docs := foreign.Formats()
 	for i, name := range names {
@@ -65,10 +65,10 @@ const robustnessFormat = "etcd-robustness"
 
 // checkRobustness judges the operations of etcd's robustness tests: those of a file, or of all clients of a
 // report's directory.
-func (f *historyCheck) checkRobustness(w io.Writer) error {
-	paths := files.Glob(f.file, "client-*/operations.json")
+func (c *historyCheck) checkRobustness(w io.Writer) error {
+	paths := files.Glob(c.file, "client-*/operations.json")
 	if len(paths) == 0 {
-		paths = []string{f.file}
+		paths = []string{c.file}
 	}
 	var h history.History
 	for _, path := range paths {
@@ -89,44 +89,44 @@ func (f *historyCheck) checkRobustness(w io.Writer) error {
 
 // validate returns an error for arguments and flags that cannot be combined with --history. recorded is whether a flag
 // was given that only applies to recorded runs.
-func (f *historyCheck) validate(args []string, recorded bool) error {
+func (c *historyCheck) validate(args []string, recorded bool) error {
 	switch {
 	case len(args) > 0:
 		return fmt.Errorf("check --history FILE cannot be combined with a run's directory: %s", args[0])
 	case recorded:
 		return fmt.Errorf("--certificate and --stream only apply to reckon's own runs, not to --history")
-	case f.limit < time.Second:
-		return fmt.Errorf("--limit %v: must be at least 1s", f.limit)
+	case c.limit < time.Second:
+		return fmt.Errorf("--limit %v: must be at least 1s", c.limit)
 	}
-	return f.promise.Valid()
+	return c.promise.Valid()
 }
 
 // maxEvidence is how many operations of the evidence are printed.
 const maxEvidence = 40
 
 // run judges the file and prints the result; the error has the exit status.
-func (f *historyCheck) run(w io.Writer) error {
-	if f.format == robustnessFormat {
-		return f.checkRobustness(w)
+func (c *historyCheck) run(w io.Writer) error {
+	if c.format == robustnessFormat {
+		return c.checkRobustness(w)
 	}
-	path, err := historyFile(f.file)
+	path, err := historyFile(c.file)
 	if err != nil {
 		return err
 	}
 	var h foreign.History
 	err = readHistory(path, func(r io.Reader) (err error) {
-		h, err = foreign.Read(f.format, r)
+		h, err = foreign.Read(c.format, r)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	v, err := h.Judge(f.promise, f.limit)
+	v, err := h.Judge(c.promise, c.limit)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	fmt.Fprintf(w, "%s: %s\n", v.Verdict, v.Detail)
-	for _, note := range h.Notes(f.promise) {
+	for _, note := range h.Notes(c.promise) {
 		fmt.Fprintln(w, "note:", note)
 	}
 	if n := len(v.Evidence); n > 0 {

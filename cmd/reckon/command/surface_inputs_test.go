@@ -27,7 +27,7 @@ var inputArgs = map[string]plan.Args{
 // inputPlans has what each input file plans, by its name.
 type inputPlans map[string]string
 
-func (s inputPlans) add(name, plan string) { s[name] = plan }
+func (i inputPlans) add(name, plan string) { i[name] = plan }
 
 // The files in testdata/surface/inputs give the plans or refusals that inputs.txt lists. Each folder there has the name
 // of the flag or command that reads its files. A file that plans another run needs a step in the changelog.
@@ -72,7 +72,7 @@ func TestInputFilesKeepTheirPlans(t *testing.T) {
 }
 
 // addFlagFile adds the system, the flags, a link and the times of the faults that follow from the flag's file.
-func (s inputPlans) addFlagFile(name, flag, path string) error {
+func (i inputPlans) addFlagFile(name, flag, path string) error {
 	w := inputArgs[flag]
 	w.System, w.Workload = "etcd", "uniform"
 	flags := plan.Flags{flag: {path}}
@@ -101,12 +101,12 @@ func (s inputPlans) addFlagFile(name, flag, path string) error {
 	for _, injection := range p.Injections {
 		facts = append(facts, fmt.Sprintf("%s=%v-%v", injection.Fault, injection.From, injection.To))
 	}
-	s.add(name, strings.Join(facts, " "))
+	i.add(name, strings.Join(facts, " "))
 	return nil
 }
 
 // addMatrixFile adds the name and the arguments of each cell, on which resuming depends.
-func (s inputPlans) addMatrixFile(name, path string) error {
+func (i inputPlans) addMatrixFile(name, path string) error {
 	f, err := matrix.Read(path)
 	if err != nil {
 		return err
@@ -115,9 +115,9 @@ func (s inputPlans) addMatrixFile(name, path string) error {
 	if err != nil {
 		return err
 	}
-	s.add(name, fmt.Sprint(len(cells), " cells"))
+	i.add(name, fmt.Sprint(len(cells), " cells"))
 	for _, c := range cells {
-		s.add(name+": "+c.Name, strings.Join(c.Arguments(), " "))
+		i.add(name+": "+c.Name, strings.Join(c.Arguments(), " "))
 	}
 	return f.Plan(cells)
 }

@@ -86,26 +86,26 @@ func enumerate(all []volume.DeviceRequest, from, to time.Time, images int, seed 
 }
 
 // draw draws which sectors are on the medium.
-func (x *Image) draw(all []volume.DeviceRequest, rng *rand.Rand) {
+func (img *Image) draw(all []volume.DeviceRequest, rng *rand.Rand) {
 	var writes []int // their lengths in sectors
-	for _, q := range all[x.Flush+1 : x.Next] {
+	for _, q := range all[img.Flush+1 : img.Next] {
 		writes = append(writes, len(q.Data)/volume.DeviceSector)
 	}
 	first := rng.IntN(len(writes) + 1)
 	for i, n := range writes {
 		whole := i < first
-		if x.Class == reordered {
+		if img.Class == reordered {
 			whole = rng.IntN(2) == 0
 		}
 		for range n {
 			kept := whole
-			if x.Class == torn {
+			if img.Class == torn {
 				kept = rng.IntN(2) == 0
 			}
 			if kept {
-				x.Kept++
+				img.Kept++
 			}
-			x.keep = append(x.keep, kept)
+			img.keep = append(img.keep, kept)
 		}
 	}
 }
@@ -116,11 +116,11 @@ type writer interface {
 }
 
 // put writes the sectors that the image keeps of the writes after its flush.
-func (x *Image) put(all []volume.DeviceRequest, w writer) error {
+func (img *Image) put(all []volume.DeviceRequest, w writer) error {
 	n := 0
-	for _, q := range all[x.Flush+1 : x.Next] {
+	for _, q := range all[img.Flush+1 : img.Next] {
 		for at := 0; at < len(q.Data); at += volume.DeviceSector {
-			if x.keep[n] {
+			if img.keep[n] {
 				if _, err := w.WriteAt(q.Data[at:at+volume.DeviceSector], q.At+int64(at)); err != nil {
 					return err
 				}

@@ -11,45 +11,45 @@ import (
 )
 
 // specToContinue returns the former spec if an earlier release began the directory's tree, and otherwise today's.
-func (p treeDir) specToContinue() tree.Spec {
-	l, err := disk.ReadLabel(p.dir)
-	if err == nil && l.Spec == p.FormerSpec() {
+func (d treeDir) specToContinue() tree.Spec {
+	l, err := disk.ReadLabel(d.dir)
+	if err == nil && l.Spec == d.FormerSpec() {
 		return l.Spec
 	}
-	return p.Spec
+	return d.Spec
 }
 
 // detectSpec returns the spec against which to verify a directory without a label: today's or the former one. The first
 // block that matches only one of them decides. It skips what it cannot read, which the verification will report.
-func (p treeDir) detectSpec(ctx context.Context, generation int) (tree.Spec, error) {
-	if p.FormerSpec() == p.Spec {
-		return p.Spec, nil
+func (d treeDir) detectSpec(ctx context.Context, generation int) (tree.Spec, error) {
+	if d.FormerSpec() == d.Spec {
+		return d.Spec, nil
 	}
-	current, err := viewAt(p.Spec, generation)
+	current, err := viewAt(d.Spec, generation)
 	if err != nil {
-		return p.Spec, err
+		return d.Spec, err
 	}
-	former, err := viewAt(p.FormerSpec(), generation)
+	former, err := viewAt(d.FormerSpec(), generation)
 	if err != nil {
-		return p.Spec, err
+		return d.Spec, err
 	}
-	root, err := os.OpenRoot(p.dir)
+	root, err := os.OpenRoot(d.dir)
 	if err != nil {
-		return p.Spec, err
+		return d.Spec, err
 	}
 	defer root.Close()
-	for directory := range uint64(p.Spec.Directories) + 1 {
+	for directory := range uint64(d.Spec.Directories) + 1 {
 		for e := range current.Entries(directory) {
 			match, err := matchingView(ctx, root, e, current, former)
 			if err != nil {
-				return p.Spec, err
+				return d.Spec, err
 			}
 			if match != nil {
 				return match.Tree().Spec, nil
 			}
 		}
 	}
-	return p.Spec, nil
+	return d.Spec, nil
 }
 
 // matchingView returns the only view that some block of the entry's file matches, or nil if there is no such block.

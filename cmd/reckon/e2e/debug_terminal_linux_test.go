@@ -140,70 +140,70 @@ func openPseudoTerminal(t *testing.T) (terminal, own *os.File) {
 	return terminal, own
 }
 
-func (p *typist) modes(t *testing.T) unix.Termios {
+func (ty *typist) modes(t *testing.T) unix.Termios {
 	t.Helper()
-	m, err := unix.IoctlGetTermios(int(p.own.Fd()), unix.TCGETS)
+	m, err := unix.IoctlGetTermios(int(ty.own.Fd()), unix.TCGETS)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return *m
 }
 
-func (p *typist) listen() {
+func (ty *typist) listen() {
 	b := make([]byte, 4096)
 	for {
-		n, err := p.terminal.Read(b)
+		n, err := ty.terminal.Read(b)
 		if err != nil {
 			return
 		}
-		p.mu.Lock()
-		p.output.Write(b[:n])
-		p.mu.Unlock()
+		ty.mu.Lock()
+		ty.output.Write(b[:n])
+		ty.mu.Unlock()
 	}
 }
 
-func (p *typist) said() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.output.String()
+func (ty *typist) said() string {
+	ty.mu.Lock()
+	defer ty.mu.Unlock()
+	return ty.output.String()
 }
 
 // await waits, bounded, until the program says what.
-func (p *typist) await(what string) {
-	p.t.Helper()
-	if !p.prints(what, time.Minute) {
-		p.t.Fatalf("it does not say %q; it said\n%s", what, p.said()[p.seen:])
+func (ty *typist) await(what string) {
+	ty.t.Helper()
+	if !ty.prints(what, time.Minute) {
+		ty.t.Fatalf("it does not say %q; it said\n%s", what, ty.said()[ty.seen:])
 	}
 }
 
 // awaitPrompt waits for the prompt after a command was interrupted. When the kernel handles Ctrl-C, it discards what is
 // being printed, which may be the prompt; Enter brings it again.
-func (p *typist) awaitPrompt() {
-	p.t.Helper()
+func (ty *typist) awaitPrompt() {
+	ty.t.Helper()
 	for range 10 {
-		if p.prints("reckon> ", 5*time.Second) {
+		if ty.prints("reckon> ", 5*time.Second) {
 			return
 		}
-		p.write("\r")
+		ty.write("\r")
 	}
-	p.await("reckon> ")
+	ty.await("reckon> ")
 }
 
 // prints waits until the program has printed the text, and reports whether it did so in time.
-func (p *typist) prints(what string, within time.Duration) bool {
+func (ty *typist) prints(what string, within time.Duration) bool {
 	for deadline := time.Now().Add(within); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		said := p.said()
-		if i := strings.Index(said[p.seen:], what); i >= 0 {
-			p.seen += i + len(what)
+		said := ty.said()
+		if i := strings.Index(said[ty.seen:], what); i >= 0 {
+			ty.seen += i + len(what)
 			return true
 		}
 	}
 	return false
 }
 
-func (p *typist) write(s string) {
-	p.t.Helper()
-	if _, err := p.terminal.WriteString(s); err != nil {
-		p.t.Fatal(err)
+func (ty *typist) write(s string) {
+	ty.t.Helper()
+	if _, err := ty.terminal.WriteString(s); err != nil {
+		ty.t.Fatal(err)
 	}
 }

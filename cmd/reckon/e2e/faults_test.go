@@ -404,15 +404,15 @@ func runWithFault(t *testing.T, b faultRun) (s results.Summary) {
 }
 
 // command returns the arguments and flags of the run.
-func (b faultRun) command() []string {
-	args := append(strings.Fields(b.args), b.flags...)
-	command := []string{args[0], cmp.Or(b.topology, "simple"), cmp.Or(b.load, "uniform")}
+func (r faultRun) command() []string {
+	args := append(strings.Fields(r.args), r.flags...)
+	command := []string{args[0], cmp.Or(r.topology, "simple"), cmp.Or(r.load, "uniform")}
 	for _, f := range []string{"number-nodes 3", "duration 9s", "failure-timeout 500ms", "op-timeout 1s", "link-latency 2ms", "rate 40"} {
 		name, value, _ := strings.Cut(f, " ")
-		if name == "number-nodes" && b.nodes != 0 {
-			value = fmt.Sprint(b.nodes)
+		if name == "number-nodes" && r.nodes != 0 {
+			value = fmt.Sprint(r.nodes)
 		}
-		if name == "rate" && b.load == "app" { // its load is fixed
+		if name == "rate" && r.load == "app" { // its load is fixed
 			continue
 		}
 		if !slices.Contains(args, "--"+name) { // a trial may have its own

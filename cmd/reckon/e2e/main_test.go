@@ -44,7 +44,7 @@ func TestMain(m *testing.M) {
 // withBinDir creates binDir before the tests, and removes it afterwards.
 type withBinDir struct{ *testing.M }
 
-func (m withBinDir) Run() int {
+func (d withBinDir) Run() int {
 	var err error
 	if binDir, err = os.MkdirTemp("", "reckon-bin-"); err != nil {
 		log.Fatal(err)
@@ -56,7 +56,7 @@ func (m withBinDir) Run() int {
 	os.Setenv("PATH", binDir+":"+os.Getenv("PATH"))
 	os.Setenv("RECKON_TEST_FIGURES", "svg")   // a test that looks at a run's PDF or PNG files clears it
 	os.Setenv(resources.CommandVariable, "0") // other tests must not excuse a threshold that a test misses on purpose
-	return m.M.Run()
+	return d.M.Run()
 }
 
 // buildCommand builds a static reckon into binDir.

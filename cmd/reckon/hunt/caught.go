@@ -134,57 +134,57 @@ func readAndAppend(path string, line func(string)) (*os.File, error) {
 	return os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o666)
 }
 
-func (c *huntLog) close() {
-	c.seedsFile.Close() // writes are not buffered, so the error adds nothing
-	c.traitsFile.Close()
+func (l *huntLog) close() {
+	l.seedsFile.Close() // writes are not buffered, so the error adds nothing
+	l.traitsFile.Close()
 }
 
 // recordTraits records the traits that a run showed, and returns those that no earlier run had.
-func (c *huntLog) recordTraits(o outcome, shown []string) (fresh []string) {
-	if fresh = c.picker.AddTraits(o.NovelTry, shown); len(fresh) > 0 {
-		c.lastNovelRun = o.number
+func (l *huntLog) recordTraits(o outcome, shown []string) (fresh []string) {
+	if fresh = l.picker.AddTraits(o.NovelTry, shown); len(fresh) > 0 {
+		l.lastNovelRun = o.number
 	}
 	return fresh
 }
 
-func (c *huntLog) hasRun(n uint64) bool { return c.done[n] != "" }
+func (l *huntLog) hasRun(n uint64) bool { return l.done[n] != "" }
 
 // add notes a run and what it showed, and removes its directory if it is valid.
-func (c *huntLog) add(o outcome, shown []string, dir, command, reason string) error {
-	c.done[o.number] = o.verdict
-	c.runsThisCall++
-	fresh := c.recordTraits(o, shown)
+func (l *huntLog) add(o outcome, shown []string, dir, command, reason string) error {
+	l.done[o.number] = o.verdict
+	l.runsThisCall++
+	fresh := l.recordTraits(o, shown)
 	var news strings.Builder
 	for _, thing := range fresh {
 		fmt.Fprintf(&news, "%d\t%s\n", o.number, history.Printable(thing))
 	}
-	if err := c.addInputs(dir); err != nil {
+	if err := l.addInputs(dir); err != nil {
 		return err
 	}
-	_, e1 := c.traitsFile.WriteString(news.String())
-	_, e2 := c.seedsFile.WriteString(o.line())
+	_, e1 := l.traitsFile.WriteString(news.String())
+	_, e2 := l.seedsFile.WriteString(o.line())
 	err := errors.Join(e1, e2)
 	if o.verdict == results.StatusValid.String() {
 		err = errors.Join(err, discard(dir))
 	} else {
 		fmt.Printf("seed %d: %s\n  %s\n  reckon %s\n", o.Seed, history.Printable(reason), dir, command)
 	}
-	fmt.Fprintln(os.Stderr, c.progress())
+	fmt.Fprintln(os.Stderr, l.progress())
 	printFirstSeen(fmt.Sprintf("with seed %d", o.Seed), fresh)
 	return err
 }
 
 // progress returns the number of runs and of failures, including those of earlier calls, and this call's speed.
-func (c *huntLog) progress() string {
-	by := c.verdictCounts()
+func (l *huntLog) progress() string {
+	by := l.verdictCounts()
 	return fmt.Sprintf("%s, %.1f a minute, %d not valid",
-		seedCount(len(c.done)), float64(c.runsThisCall)/time.Since(c.began).Minutes(), len(c.done)-by[results.StatusValid.String()])
+		seedCount(len(l.done)), float64(l.runsThisCall)/time.Since(l.began).Minutes(), len(l.done)-by[results.StatusValid.String()])
 }
 
 // verdictCounts returns how many runs have each verdict.
-func (c *huntLog) verdictCounts() map[string]int {
+func (l *huntLog) verdictCounts() map[string]int {
 	by := map[string]int{}
-	for _, v := range c.done {
+	for _, v := range l.done {
 		by[v]++
 	}
 	return by
@@ -198,14 +198,14 @@ func seedCount(seeds int) string {
 }
 
 // conclude prints the totals, and returns the exit status.
-func (c *huntLog) conclude() error {
-	by := c.verdictCounts()
+func (l *huntLog) conclude() error {
+	by := l.verdictCounts()
 	valid, invalid := by[results.StatusValid.String()], by[results.StatusInvalid.String()]
 	fmt.Printf("%s: %d valid, %d invalid, %d without a result; in %s\n",
-		seedCount(len(c.done)), valid, invalid, len(c.done)-valid-invalid, c.dir)
-	if n := c.picker.Seen(); n > 0 {
+		seedCount(len(l.done)), valid, invalid, len(l.done)-valid-invalid, l.dir)
+	if n := l.picker.Seen(); n > 0 {
 		fmt.Printf("they showed %d different log lines, errors, orders of events and of leaders, the last new one in run %d; %s has them\n",
-			n, c.lastNovelRun, filepath.Join(c.dir, traitsName))
+			n, l.lastNovelRun, filepath.Join(l.dir, traitsName))
 	}
 	if invalid > 0 {
 		fmt.Println("reckon shrink DIR reduces a run to the least that still fails")

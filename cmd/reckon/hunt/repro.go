@@ -90,19 +90,19 @@ func drawViolation(path, name string) ([]byte, error) {
 }
 
 // failureRate returns how often the original plan failed, such as "3 of 4 runs".
-func (h *shrinker) failureRate() string {
-	return fmt.Sprintf("%d of %s", h.baselineFailures, human.CountOf(h.baselineRuns, "run"))
+func (sh *shrinker) failureRate() string {
+	return fmt.Sprintf("%d of %s", sh.baselineFailures, human.CountOf(sh.baselineRuns, "run"))
 }
 
 // writeRepro writes the drawing and the Go test of the reduced case, and returns their paths. A simulated run or one in
 // the lab gets no test, because Go tests make real runs.
-func (h *shrinker) writeRepro(c simplify.Case) (drawing, test string, err error) {
-	drawing, test = filepath.Join(h.Location, drawingName), filepath.Join(h.Location, testName)
-	picture, e1 := drawViolation(h.lastFailedDir, h.check)
-	if h.isDeterministic() {
+func (sh *shrinker) writeRepro(c simplify.Case) (drawing, test string, err error) {
+	drawing, test = filepath.Join(sh.Location, drawingName), filepath.Join(sh.Location, testName)
+	picture, e1 := drawViolation(sh.lastFailedDir, sh.check)
+	if sh.isDeterministic() {
 		return drawing, "", errors.Join(e1, results.WriteFile(drawing, picture))
 	}
-	text, e2 := goTest(c, h.check, h.failureRate(), h.tries)
+	text, e2 := goTest(c, sh.check, sh.failureRate(), sh.tries)
 	if err := errors.Join(e1, e2); err != nil {
 		return "", "", err
 	}

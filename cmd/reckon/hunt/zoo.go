@@ -120,32 +120,32 @@ func findBugs(issues []string) (bugs []zoo.Bug, err error) {
 }
 
 // reproduceAll runs every bug's two versions, and prints what was found.
-func (k bugRunner) reproduceAll(bugs []zoo.Bug, tries, repeats int) error {
+func (r bugRunner) reproduceAll(bugs []zoo.Bug, tries, repeats int) error {
 	worst := check.Valid
 	for _, b := range bugs {
-		v, err := k.reproduce(b, tries, repeats)
+		v, err := r.reproduce(b, tries, repeats)
 		if err != nil {
 			return err
 		}
 		worst = worst.Worst(v)
 	}
-	fmt.Printf("\nruns: %s\n", k.Location)
+	fmt.Printf("\nruns: %s\n", r.Location)
 	return cli.VerdictError(worst)
 }
 
 // reproduce runs a bug's affected version and its control. It returns Valid if only the affected version shows the bug.
-func (k bugRunner) reproduce(b zoo.Bug, tries, repeats int) (check.Verdict, error) {
+func (r bugRunner) reproduce(b zoo.Bug, tries, repeats int) (check.Verdict, error) {
 	cli.Line(os.Stdout, b.Issue+"  ", b.Title+": "+strings.Join(strings.Fields(b.Cause), " "))
 	maxRuns := tries
 	if repeats > 0 {
 		maxRuns = repeats
 	}
-	affected, last, err := k.runVersion(b, false, maxRuns, repeats == 0)
+	affected, last, err := r.runVersion(b, false, maxRuns, repeats == 0)
 	if err != nil {
 		return check.Unknown, err
 	}
 	cli.Line(os.Stdout, fmt.Sprintf("  %-14s ", b.Affected), describe(b, affected, last, "found", "NOT FOUND"))
-	control, found, err := k.runVersion(b, true, affected.Runs, false)
+	control, found, err := r.runVersion(b, true, affected.Runs, false)
 	if err != nil {
 		return check.Unknown, err
 	}
@@ -163,7 +163,7 @@ func (k bugRunner) reproduce(b zoo.Bug, tries, repeats int) (check.Verdict, erro
 
 // runVersion makes up to maxRuns runs of the control, or else of the affected version. The tally omits inconclusive
 // runs. last is the first run that shows the bug, or else the last run.
-func (k bugRunner) runVersion(b zoo.Bug, control bool, maxRuns int, untilFound bool) (t zoo.Tally, last trial, err error) {
+func (r bugRunner) runVersion(b zoo.Bug, control bool, maxRuns int, untilFound bool) (t zoo.Tally, last trial, err error) {
 	w := b.Args(b.Affected)
 	if control {
 		w = b.Controlled()
@@ -173,7 +173,7 @@ func (k bugRunner) runVersion(b zoo.Bug, control bool, maxRuns int, untilFound b
 		return t, last, err
 	}
 	for n := 1; n <= maxRuns; n++ {
-		one, err := k.try(b, s, n)
+		one, err := r.try(b, s, n)
 		if err != nil {
 			return t, last, err
 		}

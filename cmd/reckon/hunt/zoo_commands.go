@@ -81,27 +81,27 @@ type trial struct {
 
 // try makes the n-th run of the bug on the server, counting from 1. It reuses the run of an earlier call, unless that
 // was inconclusive.
-func (k bugRunner) try(b zoo.Bug, s server, n int) (t trial, err error) {
+func (r bugRunner) try(b zoo.Bug, s server, n int) (t trial, err error) {
 	t.name = fmt.Sprintf("%s-%s-%d", b.Issue, launch.InPath(launch.ShortSystem(s.args.System)+" "+s.args.Fault), n)
 	args := append(s.args.List(), b.Arguments()...)
-	p := series.Plan{Name: t.name, Args: append(args, fmt.Sprintf("--seed=%d", seed.Derive(1, t.name))), Start: k.start}
-	if err := launch.SetAsideStale(k.Location, t.name); err != nil {
+	p := series.Plan{Name: t.name, Args: append(args, fmt.Sprintf("--seed=%d", seed.Derive(1, t.name))), Start: r.start}
+	if err := launch.SetAsideStale(r.Location, t.name); err != nil {
 		return t, err
 	}
-	r, exists := k.CompletedRun(p)
+	run, exists := r.CompletedRun(p)
 	if exists {
-		if err := s.checkSameServer(r.Dir); err != nil {
-			return t, fmt.Errorf("--result-location %s: %s %w: want another directory", k.Location, t.name, err)
+		if err := s.checkSameServer(run.Dir); err != nil {
+			return t, fmt.Errorf("--result-location %s: %s %w: want another directory", r.Location, t.name, err)
 		}
-		if t.verdict, t.evidence = b.Judge(r.Summary); t.verdict != check.Unknown {
+		if t.verdict, t.evidence = b.Judge(run.Summary); t.verdict != check.Unknown {
 			return t, nil
 		}
-		if _, err := k.SetAside(t.name); err != nil {
+		if _, err := r.SetAside(t.name); err != nil {
 			return t, cli.HarnessError(err)
 		}
 	}
-	if r, err = k.One(k.ctx, p); err == nil {
-		t.verdict, t.evidence = b.Judge(r.Summary)
+	if run, err = r.One(r.ctx, p); err == nil {
+		t.verdict, t.evidence = b.Judge(run.Summary)
 	}
 	return t, err
 }

@@ -157,8 +157,8 @@ func compareFiles(a, b string) (names []string, all int, err error) {
 }
 
 // replayAndCompare runs the plan once more and says whether every file is the same.
-func (c labRun) replayAndCompare(ctx context.Context, recorded *results.Dir) error {
-	dir, _, err := c.execute(ctx)
+func (r labRun) replayAndCompare(ctx context.Context, recorded *results.Dir) error {
+	dir, _, err := r.execute(ctx)
 	if err != nil {
 		return err
 	}

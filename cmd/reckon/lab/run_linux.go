@@ -71,9 +71,9 @@ type labRun struct {
 }
 
 // execute makes the run and prints its summary. It returns the run's directory, and the exit status for its verdict.
-func (c labRun) execute(ctx context.Context) (dir *results.Dir, status, err error) {
+func (r labRun) execute(ctx context.Context) (dir *results.Dir, status, err error) {
 	began := time.Now()
-	out, touched, err := c.runMachine(ctx)
+	out, touched, err := r.runMachine(ctx)
 	switch {
 	case ctx.Err() != nil:
 		fmt.Fprintln(os.Stderr, "interrupted: nothing is kept; the same seed gives the same run")
@@ -81,13 +81,13 @@ func (c labRun) execute(ctx context.Context) (dir *results.Dir, status, err erro
 	case err != nil:
 		return nil, nil, cli.HarnessError(err)
 	}
-	if dir, err = saveRun(c.plan, c.options, out); err != nil {
+	if dir, err = saveRun(r.plan, r.options, out); err != nil {
 		return nil, nil, cli.HarnessError(err)
 	}
 	if dir == nil { // refused before anything was started, or lost; the machine said why
 		return nil, nil, cli.ExitStatus(min(out.Status, cli.HarnessStatus))
 	}
-	summary, h, err := c.conclude(dir, began, out, touched)
+	summary, h, err := r.conclude(dir, began, out, touched)
 	if err != nil && len(touched) > 0 { // no seed gives this run again
 		return nil, nil, cli.HarnessError(fmt.Errorf("%w; the record is kept in %s", err, dir))
 	}
@@ -96,10 +96,10 @@ func (c labRun) execute(ctx context.Context) (dir *results.Dir, status, err erro
 		first, _, _ := strings.Cut(err.Error(), "\n") // there may be one for each figure
 		return nil, nil, cli.HarnessError(errors.Join(fmt.Errorf("%s; nothing is kept", first), os.RemoveAll(dir.Path())))
 	}
-	if c.options.Location == "" {
+	if r.options.Location == "" {
 		_ = results.PointLatest(dir.Path()) // only a convenience: the path is printed below
 	}
-	cli.Summary(os.Stdout, dir, summary, c.options.Verbose)
+	cli.Summary(os.Stdout, dir, summary, r.options.Verbose)
 	fmt.Println(digestLine(h, touched))
 	return dir, cli.StatusOf(summary.Verdict), nil
 }
@@ -114,8 +114,8 @@ func digestLine(h host, touched []string) string {
 }
 
 // conclude completes the directory: what the run depends on, its verdict and figures, and the digests.
-func (c labRun) conclude(dir *results.Dir, began time.Time, out lab.Outcome, touched []string) (s results.Summary, h host, err error) {
-	record, err := newRecord(c.machine, c.options)
+func (r labRun) conclude(dir *results.Dir, began time.Time, out lab.Outcome, touched []string) (s results.Summary, h host, err error) {
+	record, err := newRecord(r.machine, r.options)
 	if err != nil {
 		return s, h, err
 	}
@@ -133,14 +133,14 @@ func (c labRun) conclude(dir *results.Dir, began time.Time, out lab.Outcome, tou
 }
 
 // runMachine runs the machine to its end.
-func (c labRun) runMachine(ctx context.Context) (out lab.Outcome, touched []string, err error) {
-	g, err := c.machine.Start(ctx, c.stop)
+func (r labRun) runMachine(ctx context.Context) (out lab.Outcome, touched []string, err error) {
+	g, err := r.machine.Start(ctx, r.stop)
 	if err != nil {
 		return out, nil, err
 	}
 	defer g.Close()
-	if c.inspect != nil {
-		if touched, err = c.inspect(ctx, g); err != nil {
+	if r.inspect != nil {
+		if touched, err = r.inspect(ctx, g); err != nil {
 			return out, nil, err
 		}
 	}

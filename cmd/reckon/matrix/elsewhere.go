@@ -68,60 +68,60 @@ func notedScratchRun(logsDir, cell, home string) *scratchRun {
 //
 // If only the nodes' data cannot be copied, the run is still complete, and warn gets the reason. After any failure to
 // copy, the original is kept, and the error or the warning says where.
-func (e *scratchRun) moveTo(home string, warn func(error)) error {
-	if _, err := os.Stat(e.run); errors.Is(err, fs.ErrNotExist) { // refused before it recorded anything
-		return os.RemoveAll(e.dir)
+func (r *scratchRun) moveTo(home string, warn func(error)) error {
+	if _, err := os.Stat(r.run); errors.Is(err, fs.ErrNotExist) { // refused before it recorded anything
+		return os.RemoveAll(r.dir)
 	}
-	if err := e.copyRecord(home); err != nil {
-		return e.preserve(err)
+	if err := r.copyRecord(home); err != nil {
+		return r.preserve(err)
 	}
 	var lost error
-	if _, err := os.Stat(e.dataPath()); err == nil {
-		lost = files.Copy(filepath.Join(home, results.ScratchDir), e.dataPath(), nil)
+	if _, err := os.Stat(r.dataPath()); err == nil {
+		lost = files.Copy(filepath.Join(home, results.ScratchDir), r.dataPath(), nil)
 	}
 	if err := files.GiveToOwner(home, filepath.Dir(home)); err != nil {
-		return e.preserve(err)
+		return r.preserve(err)
 	}
 	if lost != nil {
-		warn(e.preserve(fmt.Errorf("the data of the members is not complete: %w", lost)))
+		warn(r.preserve(fmt.Errorf("the data of the members is not complete: %w", lost)))
 		return nil
 	}
-	return os.RemoveAll(e.dir)
+	return os.RemoveAll(r.dir)
 }
 
-func (e *scratchRun) dataPath() string    { return filepath.Join(e.dir, "data") }
-func (e *scratchRun) summaryPath() string { return filepath.Join(e.dir, results.SummaryFile) }
+func (r *scratchRun) dataPath() string    { return filepath.Join(r.dir, "data") }
+func (r *scratchRun) summaryPath() string { return filepath.Join(r.dir, results.SummaryFile) }
 
 // preserve moves the whole run to where no later attempt removes it. It returns why, with the new location added.
-func (e *scratchRun) preserve(why error) error {
-	kept, err := os.MkdirTemp(filepath.Dir(e.dir), "kept-*")
-	for from, to := range map[string]string{e.dataPath(): results.ScratchDir, e.summaryPath(): results.SummaryFile} {
+func (r *scratchRun) preserve(why error) error {
+	kept, err := os.MkdirTemp(filepath.Dir(r.dir), "kept-*")
+	for from, to := range map[string]string{r.dataPath(): results.ScratchDir, r.summaryPath(): results.SummaryFile} {
 		if err != nil {
 			break
 		}
-		if err = os.Rename(from, filepath.Join(e.run, to)); errors.Is(err, fs.ErrNotExist) {
+		if err = os.Rename(from, filepath.Join(r.run, to)); errors.Is(err, fs.ErrNotExist) {
 			err = nil
 		}
 	}
-	run := filepath.Join(kept, filepath.Base(e.run))
+	run := filepath.Join(kept, filepath.Base(r.run))
 	if err == nil {
-		err = os.Rename(e.run, run)
+		err = os.Rename(r.run, run)
 	}
 	if err != nil {
-		return errors.Join(why, fmt.Errorf("its record is in %s, which the next attempt removes: %w", e.dir, err))
+		return errors.Join(why, fmt.Errorf("its record is in %s, which the next attempt removes: %w", r.dir, err))
 	}
-	return errors.Join(fmt.Errorf("%w; the whole run is in %s", why, run), os.Remove(e.dir))
+	return errors.Join(fmt.Errorf("%w; the whole run is in %s", why, run), os.Remove(r.dir))
 }
 
 // copyRecord copies everything except the nodes' data.
-func (e *scratchRun) copyRecord(home string) error {
-	data, summary := e.dataPath(), e.summaryPath()
+func (r *scratchRun) copyRecord(home string) error {
+	data, summary := r.dataPath(), r.summaryPath()
 	for from, to := range map[string]string{results.ScratchDir: data, results.SummaryFile: summary} {
-		if err := os.Rename(filepath.Join(e.run, from), to); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := os.Rename(filepath.Join(r.run, from), to); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("--work-dir: %w", err)
 		}
 	}
-	if err := files.Copy(home, e.run, nil); err != nil {
+	if err := files.Copy(home, r.run, nil); err != nil {
 		return fmt.Errorf("copy the run from --work-dir: %w", err)
 	}
 	b, err := results.ReadRegular(summary)

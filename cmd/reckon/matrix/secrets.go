@@ -57,8 +57,8 @@ func (r *Runner) JoinSecrets(dir *campaign.Dir) error {
 }
 
 // checkNoSecretIsEmbedded returns an error if the job for the planned cells would contain a secret.
-func (j submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell) error {
-	if j.Scheduler != "kubernetes" { // Slurm's machines read the files themselves
+func (s submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell) error {
+	if s.Scheduler != "kubernetes" { // Slurm's machines read the files themselves
 		return nil
 	}
 	var file, where string

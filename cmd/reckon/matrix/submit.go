@@ -51,29 +51,29 @@ type submission struct {
 }
 
 // write writes the job for its scheduler: a shell script, or manifests.
-func (j submission) write(w io.Writer, f *matrix.File, cells int) error {
-	t := templates().Lookup(j.Scheduler + ".tmpl")
+func (s submission) write(w io.Writer, f *matrix.File, cells int) error {
+	t := templates().Lookup(s.Scheduler + ".tmpl")
 	switch {
 	case t == nil:
-		return fmt.Errorf("--submit: %w", flags.Suggest("scheduler", j.Scheduler, schedulers))
-	case j.Shards < 1 || j.Shards > cells:
-		return fmt.Errorf("--shards %d: must be from 1 to the number of cells, which is %d", j.Shards, cells)
+		return fmt.Errorf("--submit: %w", flags.Suggest("scheduler", s.Scheduler, schedulers))
+	case s.Shards < 1 || s.Shards > cells:
+		return fmt.Errorf("--shards %d: must be from 1 to the number of cells, which is %d", s.Shards, cells)
 	}
 	decoded, err := human.DecodeText(f.Text)
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.Name, err)
 	}
 	var embedded []embeddedFile
-	if j.Scheduler == "kubernetes" {
-		if embedded, err = j.Files.embed(); err != nil {
-			return fmt.Errorf("--submit %s: %w", j.Scheduler, err)
+	if s.Scheduler == "kubernetes" {
+		if embedded, err = s.Files.embed(); err != nil {
+			return fmt.Errorf("--submit %s: %w", s.Scheduler, err)
 		}
-		j.Files.report(os.Stderr, embedded)
+		s.Files.report(os.Stderr, embedded)
 	}
 	return t.Execute(w, map[string]any{
-		"File": f.Name, "Text": string(decoded), "Name": jobName(f.Name), "Shards": j.Shards, "Cells": cells,
-		"Flags": j.Flags, "Carried": embedded, "Digest": j.digest(f),
-		"MergeFlags": j.MergeFlags, "MergeLine": results.ShellJoin(j.MergeFlags...),
+		"File": f.Name, "Text": string(decoded), "Name": jobName(f.Name), "Shards": s.Shards, "Cells": cells,
+		"Flags": s.Flags, "Carried": embedded, "Digest": s.digest(f),
+		"MergeFlags": s.MergeFlags, "MergeLine": results.ShellJoin(s.MergeFlags...),
 	})
 }
 
@@ -104,8 +104,8 @@ func podArgument(text string) string {
 }
 
 // digest identifies what the job runs. It begins the ID of each of its submissions.
-func (j submission) digest(f *matrix.File) string {
-	return fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprint(f.Sum(), j.Shards, j.Flags)))
+func (s submission) digest(f *matrix.File) string {
+	return fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprint(f.Sum(), s.Shards, s.Flags)))
 }
 
 var nonAlphanumeric = regexp.MustCompile(`[^a-z0-9]+`)

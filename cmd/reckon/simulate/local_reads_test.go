@@ -27,9 +27,9 @@ type keyedWorkload interface {
 // serializableLoad is a workload whose reads all ask to be serializable.
 type serializableLoad struct{ keyedWorkload }
 
-func (w serializableLoad) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
+func (l serializableLoad) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for op := range w.keyedWorkload.Ops(s, client, rng) {
+		for op := range l.keyedWorkload.Ops(s, client, rng) {
 			op.Serializable = op.Kind == history.Read
 			if !yield(op) {
 				return

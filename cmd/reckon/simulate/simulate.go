@@ -192,11 +192,11 @@ type untilInterrupted struct {
 	ctx context.Context
 }
 
-func (d untilInterrupted) Op(op history.Op) error {
-	if err := d.ctx.Err(); err != nil {
+func (i untilInterrupted) Op(op history.Op) error {
+	if err := i.ctx.Err(); err != nil {
 		return err
 	}
-	return d.Dir.Op(op)
+	return i.Dir.Op(op)
 }
 
 // outcome is what one seed of a campaign came to.

@@ -26,14 +26,14 @@ const fromCoreToFar = "shape" + twoFollowers + "fault-between=core,far fault-at=
 // ownQueues is a broken fabric, which gives each path a queue of its own in place of the shared ones.
 type ownQueues struct{ link.Fabric }
 
-func (f ownQueues) Apply(ctx context.Context, m link.Matrix) error {
+func (q ownQueues) Apply(ctx context.Context, m link.Matrix) error {
 	own := link.Matrix{}
 	for path, s := range m {
 		s.Rate = s.TopRate()
 		s.Shared = link.Shared{}
 		own[path] = s
 	}
-	return f.Fabric.Apply(ctx, own)
+	return q.Fabric.Apply(ctx, own)
 }
 
 // simulateSites simulates etcd on a WAN. line has the fault and the flags.

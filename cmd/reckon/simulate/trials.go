@@ -186,44 +186,44 @@ func (t *trials) runSeed(_ context.Context, seed uint64) (end trialEnd, err erro
 }
 
 // add counts the outcome of a seed.
-func (y *trialTally) add(seed uint64, end trialEnd, err error) {
-	y.virtual += end.virtual
-	y.events += end.events
+func (tt *trialTally) add(seed uint64, end trialEnd, err error) {
+	tt.virtual += end.virtual
+	tt.events += end.events
 	if end.reached != nil {
-		y.reached.Add(end.reached)
+		tt.reached.Add(end.reached)
 	}
 	if err != nil {
-		y.failed[seed] = err
-		y.digests[seed] = end.digest
+		tt.failed[seed] = err
+		tt.digests[seed] = end.digest
 		if f, ok := errors.AsType[*world.Failure](err); ok {
-			y.names[f.Name]++
+			tt.names[f.Name]++
 		} else {
-			y.names["the simulator itself"]++
+			tt.names["the simulator itself"]++
 		}
 	}
 }
 
 // progress prints a line every second.
-func (y *trialTally) progress(out io.Writer, done, want uint64) {
-	if now := time.Now(); now.Sub(y.said) >= time.Second {
-		y.said = now
-		fmt.Fprintf(out, "%d of %d seeds, %.1f a second, %d failed\n", done, want, float64(done)/now.Sub(y.began).Seconds(), len(y.failed))
+func (tt *trialTally) progress(out io.Writer, done, want uint64) {
+	if now := time.Now(); now.Sub(tt.said) >= time.Second {
+		tt.said = now
+		fmt.Fprintf(out, "%d of %d seeds, %.1f a second, %d failed\n", done, want, float64(done)/now.Sub(tt.began).Seconds(), len(tt.failed))
 	}
 }
 
-func (y *trialTally) print(out io.Writer, t *trials, runs uint64) {
-	took := time.Since(y.began)
-	fmt.Fprintf(out, "%d seeds from %d: %d failed\n", runs, t.Seed, len(y.failed))
+func (tt *trialTally) print(out io.Writer, t *trials, runs uint64) {
+	took := time.Since(tt.began)
+	fmt.Fprintf(out, "%d seeds from %d: %d failed\n", runs, t.Seed, len(tt.failed))
 	fmt.Fprintf(out, "  simulated %v in %v: %.1f seeds a second, %.0f times real time, %.0f events a second\n",
-		y.virtual.Round(time.Second), took.Round(time.Millisecond), float64(runs)/took.Seconds(), y.virtual.Seconds()/took.Seconds(), float64(y.events)/took.Seconds())
-	seeds := slices.Sorted(maps.Keys(y.failed))
+		tt.virtual.Round(time.Second), took.Round(time.Millisecond), float64(runs)/took.Seconds(), tt.virtual.Seconds()/took.Seconds(), float64(tt.events)/took.Seconds())
+	seeds := slices.Sorted(maps.Keys(tt.failed))
 	for _, seed := range seeds[:min(shown, len(seeds))] {
-		fmt.Fprintf(out, "  %s\n    again: %s\n", firstLine(y.failed[seed].Error()), t.command(seed, y.digests[seed]))
+		fmt.Fprintf(out, "  %s\n    again: %s\n", firstLine(tt.failed[seed].Error()), t.command(seed, tt.digests[seed]))
 	}
 	if len(seeds) > 0 {
 		var counts []string
-		for _, name := range slices.Sorted(maps.Keys(y.names)) {
-			counts = append(counts, fmt.Sprint(name, " ", y.names[name]))
+		for _, name := range slices.Sorted(maps.Keys(tt.names)) {
+			counts = append(counts, fmt.Sprint(name, " ", tt.names[name]))
 		}
 		fmt.Fprintf(out, "  by name: %s\n", strings.Join(counts, ", "))
 	} else if runs >= 10 { // fewer say nothing

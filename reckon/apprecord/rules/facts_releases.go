@@ -32,7 +32,7 @@ func newReleases() releases {
 	return releases{all: map[releasedHolding]releaseRequest{}, recentKeys: map[string]leasedKey{}}
 }
 
-func (n tenure) asReleased() releasedHolding { return releasedHolding{n.holding, n.kind, n.level} }
+func (t tenure) asReleased() releasedHolding { return releasedHolding{t.holding, t.kind, t.level} }
 
 // followReleases notes an input, before the tracker applies it.
 func (t *Tracker) followReleases(in Input) {

@@ -40,8 +40,8 @@ type tenure struct {
 
 // isHeld is the one test of a holding, before the faults and after them: it has lasted, and its process has kept it
 // up at that time or later.
-func (n tenure) isHeld(lasting, aliveSince time.Duration) bool {
-	return !n.orphaned && n.until-n.since >= lasting && n.aliveAt >= max(n.since, aliveSince)
+func (t tenure) isHeld(lasting, aliveSince time.Duration) bool {
+	return !t.orphaned && t.until-t.since >= lasting && t.aliveAt >= max(t.since, aliveSince)
 }
 
 // MinHoldingTime returns how long a holding must last.

@@ -43,17 +43,17 @@ func (l *changeLog) holds(x Condition, revision int64) bool {
 	return !slices.ContainsFunc(keys, func(k history.Change) bool { return !x.holdsFor(k) })
 }
 
-func (x Condition) holdsFor(k history.Change) bool {
+func (c Condition) holdsFor(k history.Change) bool {
 	var sign int
-	switch x.What {
+	switch c.What {
 	case history.ValueOf:
-		sign = cmp.Compare(k.Value, x.Value)
+		sign = cmp.Compare(k.Value, c.Value)
 	case history.VersionOf:
-		sign = cmp.Compare(k.Version, x.Number)
+		sign = cmp.Compare(k.Version, c.Number)
 	case history.CreatedOf:
-		sign = cmp.Compare(k.Created, x.Number)
+		sign = cmp.Compare(k.Created, c.Number)
 	case history.ModifiedOf:
-		sign = cmp.Compare(k.Revision, x.Number)
+		sign = cmp.Compare(k.Revision, c.Number)
 	}
-	return check.ConditionHolds(x.Is, sign)
+	return check.ConditionHolds(c.Is, sign)
 }

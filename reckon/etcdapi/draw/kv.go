@@ -15,7 +15,7 @@ type span struct{ first, end int }
 // A keySet has a bit for each key.
 type keySet uint16
 
-func (p span) keys() keySet { return 1<<max(p.end, p.first+1) - 1<<p.first }
+func (s span) keys() keySet { return 1<<max(s.end, s.first+1) - 1<<s.first }
 
 // bounds returns the key and the range end of a request.
 func (s *Source) bounds(p span) (key, end []byte) {

@@ -91,9 +91,9 @@ type null []float64
 
 // twoSided returns the probability of a U at least as far from the middle, which is the
 // distribution's centre of symmetry.
-func (d null) twoSided(u float64) float64 {
-	low := min(u, float64(len(d)-1)-u)
-	return min(1, 2*d[int(low)])
+func (n null) twoSided(u float64) float64 {
+	low := min(u, float64(len(n)-1)-u)
+	return min(1, 2*n[int(low)])
 }
 
 var nulls sync.Map // of null by [2]int

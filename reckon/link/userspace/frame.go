@@ -71,29 +71,29 @@ func superframeOf(f []byte) superframe {
 }
 
 // bytes returns the number of IP bytes on the wire.
-func (t superframe) bytes(f []byte) int {
-	if t.segments == 1 {
+func (s superframe) bytes(f []byte) int {
+	if s.segments == 1 {
 		return len(f) - ipAt
 	}
-	return t.payload + t.segments*(t.header-ipAt)
+	return s.payload + s.segments*(s.header-ipAt)
 }
 
 // span returns the length of the frame that holds segments [from, to).
-func (t superframe) span(f []byte, from, to int) int {
-	if t.segments == 1 {
+func (s superframe) span(f []byte, from, to int) int {
+	if s.segments == 1 {
 		return len(f)
 	}
-	return t.header + min(to*t.size, t.payload) - from*t.size
+	return s.header + min(to*s.size, s.payload) - from*s.size
 }
 
 // packet returns the IP bytes of the i-th segment.
-func (t superframe) packet(f []byte, i int) int { return t.span(f, i, i+1) - ipAt }
+func (s superframe) packet(f []byte, i int) int { return s.span(f, i, i+1) - ipAt }
 
 // extract writes segments [from, to) of f, which has several, into dst as a complete frame with
 // correct headers. The length of dst is their span.
-func (t superframe) extract(dst, f []byte, from, to int) {
-	copy(dst, f[:t.header])
-	copy(dst[t.header:], f[t.header+from*t.size:])
+func (s superframe) extract(dst, f []byte, from, to int) {
+	copy(dst, f[:s.header])
+	copy(dst[s.header:], f[s.header+from*s.size:])
 	dst[0] |= needsChecksum
 	if to-from == 1 {
 		dst[1] = gsoNone
@@ -107,7 +107,7 @@ func (t superframe) extract(dst, f []byte, from, to int) {
 	binary.BigEndian.PutUint16(ip[10:], 0)
 	binary.BigEndian.PutUint16(ip[10:], ^fold(sum(0, ip[:transport])))
 	if ip[9] == protoTCP {
-		t.extractTCP(ip[transport:], from, to)
+		s.extractTCP(ip[transport:], from, to)
 	} else {
 		binary.BigEndian.PutUint16(ip[transport+4:], uint16(len(ip)-transport))
 	}
@@ -120,10 +120,10 @@ func (t superframe) extract(dst, f []byte, from, to int) {
 }
 
 // extractTCP advances the sequence number, and keeps each flag only on the packet that carries it.
-func (t superframe) extractTCP(tcp []byte, from, to int) {
+func (s superframe) extractTCP(tcp []byte, from, to int) {
 	const fin, psh, cwr = 0x01, 0x08, 0x80
-	binary.BigEndian.PutUint32(tcp[4:], binary.BigEndian.Uint32(tcp[4:])+uint32(from*t.size))
-	if to < t.segments {
+	binary.BigEndian.PutUint32(tcp[4:], binary.BigEndian.Uint32(tcp[4:])+uint32(from*s.size))
+	if to < s.segments {
 		tcp[13] &^= fin | psh
 	}
 	if from > 0 {

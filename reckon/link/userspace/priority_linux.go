@@ -14,16 +14,16 @@ import (
 
 // setRealtime turns real-time priority on or off, if permitted. It is on only while some path has a delay, because it
 // adds tens of microseconds to packets that are not delayed.
-func (s *vswitch) setRealtime(realtime bool) {
-	if realtime != s.realtime && proc.SetRealtime(realtime) == nil {
-		s.realtime = realtime
+func (v *vswitch) setRealtime(realtime bool) {
+	if realtime != v.realtime && proc.SetRealtime(realtime) == nil {
+		v.realtime = realtime
 	}
 }
 
 // yieldToOwnThreads lets the thread that reads requests run. On one CPU, a real-time switch that is too busy to sleep
 // would starve it. Ordinary threads do not get the CPU.
-func (s *vswitch) yieldToOwnThreads() {
-	if s.realtime {
+func (v *vswitch) yieldToOwnThreads() {
+	if v.realtime {
 		unix.RawSyscall(unix.SYS_SCHED_YIELD, 0, 0, 0) // cannot fail
 	}
 }

@@ -6,17 +6,17 @@ import "github.com/reckon-bench/reckon/reckon/link"
 
 // share puts the path behind the shared queues of its shape, and gives them their rates. It adds to drains how that
 // moves the packets which wait there.
-func (s *vswitch) share(p *path, drains map[*path]link.Drain) {
+func (v *vswitch) share(p *path, drains map[*path]link.Drain) {
 	if p.shared == (sharedQueues{}) && p.shape.Shared == (link.Shared{}) {
 		return
 	}
 	for stage, want := range p.shape.Shared.Queues() {
 		if p.shared[stage] == nil && want.Rate > 0 {
-			p.shared[stage] = s.sharedQueue(want.Name)
+			p.shared[stage] = v.sharedQueue(want.Name)
 		}
 		if q := p.shared[stage]; q != nil && q.shape.Rate != want.Rate {
-			s.delaying += btoi(want.Rate > 0) - btoi(q.shape.Rate > 0)
-			drains[q] = q.reshape(link.Shape{Rate: want.Rate}, s.clock.now())
+			v.delaying += btoi(want.Rate > 0) - btoi(q.shape.Rate > 0)
+			drains[q] = q.reshape(link.Shape{Rate: want.Rate}, v.clock.now())
 		}
 		if want.Rate == 0 {
 			p.shared[stage] = nil
@@ -25,38 +25,38 @@ func (s *vswitch) share(p *path, drains map[*path]link.Drain) {
 }
 
 // sharedQueue returns the queue of that name, and makes it on first use.
-func (s *vswitch) sharedQueue(name link.Path) *path {
-	if s.shared[name] == nil {
-		s.shared[name] = newPath(name, noPort, s.seed)
+func (v *vswitch) sharedQueue(name link.Path) *path {
+	if v.shared[name] == nil {
+		v.shared[name] = newPath(name, noPort, v.seed)
 	}
-	return s.shared[name]
+	return v.shared[name]
 }
 
 // noPort is where a shared queue leads, because each of its packets has its own destination.
 const noPort = -1
 
 // advance hands a frame to the first of the path's shared queues from that stage on, or else to the path itself.
-func (s *vswitch) advance(p *path, stage int, f []byte, arrival int64) {
+func (v *vswitch) advance(p *path, stage int, f []byte, arrival int64) {
 	for i := stage; i < len(p.shared); i++ {
 		if q := p.shared[i]; q != nil {
-			s.queueBefore(q, p, i+1, f, arrival)
+			v.queueBefore(q, p, i+1, f, arrival)
 			return
 		}
 	}
-	s.enter(p, s.ports[p.to], f, arrival)
+	v.enter(p, v.ports[p.to], f, arrival)
 }
 
 // queueBefore puts each wire packet of the frame into q, a card or a shared queue. From there it advances to that stage
 // of the path next.
-func (s *vswitch) queueBefore(q, next *path, stage int, f []byte, arrival int64) {
+func (v *vswitch) queueBefore(q, next *path, stage int, f []byte, arrival int64) {
 	t, before := superframeOf(f), q.counters.Overflow
 	for i := range t.segments {
-		x := s.copySegments(q, t, f, i, i+1)
+		x := v.copySegments(q, t, f, i, i+1)
 		x.next = next
 		x.stage = stage
-		s.enqueue(x, arrival)
+		v.enqueue(x, arrival)
 	}
-	if dropped := q.counters.Overflow - before; dropped > 0 && arrival < s.drops.until {
-		s.drops.add(f, link.Drop{Path: next.name, Overflow: int(dropped), Of: t.segments})
+	if dropped := q.counters.Overflow - before; dropped > 0 && arrival < v.drops.until {
+		v.drops.add(f, link.Drop{Path: next.name, Overflow: int(dropped), Of: t.segments})
 	}
 }

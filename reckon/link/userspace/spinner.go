@@ -32,57 +32,57 @@ const (
 )
 
 // observe records how late the timer woke the switch.
-func (p *spinner) observe(late int64) {
+func (s *spinner) observe(late int64) {
 	late = min(late, maxLead) // the host may have taken the CPU away for milliseconds: no lead helps against that
-	if p.mean == 0 {
-		p.mean, p.spread = late, late/2
+	if s.mean == 0 {
+		s.mean, s.spread = late, late/2
 		return
 	}
-	p.spread += (max(late-p.mean, p.mean-late) - p.spread) / 4
-	p.mean += (late - p.mean) / 8
+	s.spread += (max(late-s.mean, s.mean-late) - s.spread) / 4
+	s.mean += (late - s.mean) / 8
 }
 
 // shouldSample reports whether it is time to check for CPU contention.
-func (p *spinner) shouldSample(now int64) bool { return now-p.lastSampled >= sampleInterval }
+func (s *spinner) shouldSample(now int64) bool { return now-s.lastSampled >= sampleInterval }
 
 // recordSample records whether the CPUs are contended.
-func (p *spinner) recordSample(now int64, contended bool) {
-	p.lastSampled = now
+func (s *spinner) recordSample(now int64, contended bool) {
+	s.lastSampled = now
 	if contended {
-		p.lastContended = now
+		s.lastContended = now
 	}
 }
 
 // cpuIsContended reports whether the CPUs were contended recently.
-func (p *spinner) cpuIsContended() bool {
-	return p.lastContended > 0 && p.lastSampled-p.lastContended < contentionBackoff
+func (s *spinner) cpuIsContended() bool {
+	return s.lastContended > 0 && s.lastSampled-s.lastContended < contentionBackoff
 }
 
 // canSpend reports whether the switch may spin: it has credit left, there are several CPUs, and they are not contended.
-func (p *spinner) canSpend() bool { return p.credit > 0 && !p.oneCPU && !p.cpuIsContended() }
+func (s *spinner) canSpend() bool { return s.credit > 0 && !s.oneCPU && !s.cpuIsContended() }
 
 // lead returns how long before a packet is due the switch should wake.
-func (p *spinner) lead() int64 {
-	if p.cpuIsContended() {
+func (s *spinner) lead() int64 {
+	if s.cpuIsContended() {
 		return 0
 	}
-	if !p.canSpend() {
+	if !s.canSpend() {
 		return minLead
 	}
-	return min(max(p.mean+4*p.spread, minLead), maxLead)
+	return min(max(s.mean+4*s.spread, minLead), maxLead)
 }
 
 // staysAwake reports whether the switch should spin at time now, if the last packet arrived at time
 // packet.
-func (p *spinner) staysAwake(now, packet int64) bool {
-	return p.canSpend() && now-packet < afterPacket
+func (s *spinner) staysAwake(now, packet int64) bool {
+	return s.canSpend() && now-packet < afterPacket
 }
 
 // earn adds credit for the time since the last call.
-func (p *spinner) earn(now int64) {
-	p.credit = min(p.credit+(now-p.last)/creditShare, maxCredit)
-	p.last = now
+func (s *spinner) earn(now int64) {
+	s.credit = min(s.credit+(now-s.last)/creditShare, maxCredit)
+	s.last = now
 }
 
 // spend deducts wasted spin time from the credit. Spinning for minLead may make the credit negative, down to a limit.
-func (p *spinner) spend(ns int64) { p.credit = max(p.credit-ns, -maxCredit) }
+func (s *spinner) spend(ns int64) { s.credit = max(s.credit-ns, -maxCredit) }

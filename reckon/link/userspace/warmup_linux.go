@@ -46,4 +46,4 @@ func newWarmup() (*warmup, error) {
 	return &warmup{s, f}, nil
 }
 
-func (r *warmup) run() { r.socket.send(r.frame) }
+func (w *warmup) run() { w.socket.send(w.frame) }

@@ -124,9 +124,9 @@ func start() (*process, error) {
 }
 
 // copyOutput copies the output of one command, and reports whether that succeeded.
-func (c *process) copyOutput(out io.Writer) bool {
+func (p *process) copyOutput(out io.Writer) bool {
 	for {
-		line, err := c.output.ReadString('\n')
+		line, err := p.output.ReadString('\n')
 		line, isEnd := strings.CutSuffix(line, endMark)
 		_, _ = io.WriteString(out, line) // a full log must not block the process
 		if isEnd || err != nil {
@@ -136,8 +136,8 @@ func (c *process) copyOutput(out io.Writer) bool {
 }
 
 // close waits for the process to end.
-func (c *process) close() error {
-	c.commands.Close()
-	_, _ = io.Copy(io.Discard, c.output)
-	return <-c.ended
+func (p *process) close() error {
+	p.commands.Close()
+	_, _ = io.Copy(io.Discard, p.output)
+	return <-p.ended
 }

@@ -42,16 +42,16 @@ type Counts struct {
 	Error     string `json:"error,omitempty"` // why the file ends early, if it does for another reason
 }
 
-func (a Counts) String() string {
-	s := fmt.Sprintf("%d packets, %s", a.Packets, Size(a.Bytes))
-	if a.Dropped > 0 {
-		s += fmt.Sprintf(", %d dropped by the kernel", a.Dropped)
+func (c Counts) String() string {
+	s := fmt.Sprintf("%d packets, %s", c.Packets, Size(c.Bytes))
+	if c.Dropped > 0 {
+		s += fmt.Sprintf(", %d dropped by the kernel", c.Dropped)
 	}
-	if a.Unwritten > 0 {
-		s += fmt.Sprintf(", %d more after the file was full", a.Unwritten)
+	if c.Unwritten > 0 {
+		s += fmt.Sprintf(", %d more after the file was full", c.Unwritten)
 	}
-	if a.Error != "" {
-		s += ", then: " + a.Error
+	if c.Error != "" {
+		s += ", then: " + c.Error
 	}
 	return s
 }
@@ -145,11 +145,11 @@ func run(on *host.Host, files []*os.File) (*Capture, error) {
 }
 
 // begin sends the process its job, and waits until it is ready.
-func (k *Capture) begin(j job) error {
-	if err := k.send(j); err != nil {
+func (c *Capture) begin(j job) error {
+	if err := c.send(j); err != nil {
 		return err
 	}
-	line, err := k.replies.ReadString('\n')
+	line, err := c.replies.ReadString('\n')
 	if err != nil {
 		return fmt.Errorf("await the process: %w", err)
 	}
@@ -160,39 +160,39 @@ func (k *Capture) begin(j job) error {
 }
 
 // send writes a line to the process, and does not wait for a process that does not read.
-func (k *Capture) send(v any) error {
+func (c *Capture) send(v any) error {
 	b, err := json.Marshal(v)
 	if err != nil {
 		return err
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.in == nil || k.broken {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.in == nil || c.broken {
 		return errors.New("the capture has ended")
 	}
-	_ = k.in.SetWriteDeadline(time.Now().Add(sendTime)) // a pipe has deadlines
-	_, err = k.in.Write(append(b, '\n'))
-	k.broken = err != nil // part of a line may have been written, so nothing may follow it
+	_ = c.in.SetWriteDeadline(time.Now().Add(sendTime)) // a pipe has deadlines
+	_, err = c.in.Write(append(b, '\n'))
+	c.broken = err != nil // part of a line may have been written, so nothing may follow it
 	return err
 }
 
 // Note attaches the text as a comment to the next packet of every host. If the process has ended,
 // Note does nothing and Close returns the error.
-func (k *Capture) Note(at time.Time, text string) {
-	_ = k.send(change{At: at.UnixNano(), Note: text})
+func (c *Capture) Note(at time.Time, text string) {
+	_ = c.send(change{At: at.UnixNano(), Note: text})
 }
 
 // Cut sets which paths, and no others, are cut from now on: packets sent into one of them carry a
 // comment that they are lost. Do not name a path that may already be healed.
-func (k *Capture) Cut(at time.Time, paths []link.Path) {
-	_ = k.send(change{At: at.UnixNano(), Cut: append([]link.Path{}, paths...)})
+func (c *Capture) Cut(at time.Time, paths []link.Path) {
+	_ = c.send(change{At: at.UnixNano(), Cut: append([]link.Path{}, paths...)})
 }
 
 // Drops reports dropped packets: each carries a comment that says so, if the report arrives within
 // a tenth of a second.
-func (k *Capture) Drops(drops []link.Drop) {
+func (c *Capture) Drops(drops []link.Drop) {
 	for part := range slices.Chunk(drops, dropsLine) {
-		_ = k.send(change{Drops: part})
+		_ = c.send(change{Drops: part})
 	}
 }
 
@@ -200,22 +200,22 @@ func (k *Capture) Drops(drops []link.Drop) {
 const dropsLine = 256
 
 // Close ends the capture, writes what is still in the rings, and returns the counts of each host.
-func (k *Capture) Close() ([]Counts, error) {
-	k.mu.Lock()
-	in := k.in
-	k.in = nil
-	k.mu.Unlock()
+func (c *Capture) Close() ([]Counts, error) {
+	c.mu.Lock()
+	in := c.in
+	c.in = nil
+	c.mu.Unlock()
 	if in == nil {
 		return nil, nil
 	}
 	in.Close()
-	defer k.out.Close()
-	_ = k.out.(*os.File).SetReadDeadline(time.Now().Add(closeTime)) // a pipe has deadlines
+	defer c.out.Close()
+	_ = c.out.(*os.File).SetReadDeadline(time.Now().Add(closeTime)) // a pipe has deadlines
 	var accounts []Counts
-	if err := json.NewDecoder(k.replies).Decode(&accounts); err != nil {
-		return nil, errors.Join(fmt.Errorf("end the capture: %w", err), k.process.Kill())
+	if err := json.NewDecoder(c.replies).Decode(&accounts); err != nil {
+		return nil, errors.Join(fmt.Errorf("end the capture: %w", err), c.process.Kill())
 	}
-	if err := k.process.Err(); err != nil {
+	if err := c.process.Err(); err != nil {
 		return accounts, fmt.Errorf("end the capture: %w", err)
 	}
 	return accounts, nil

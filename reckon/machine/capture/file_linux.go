@@ -25,55 +25,55 @@ type hostFile struct {
 }
 
 // behind reports whether the ring still has packets from before the end.
-func (p *hostFile) behind() bool { return p.ring.ready() && p.ring.earliest() < p.ended }
+func (f *hostFile) behind() bool { return f.ring.ready() && f.ring.earliest() < f.ended }
 
 // write writes the packet with the comments that belong on it.
-func (p *hostFile) write(k Packet, o *updates) {
-	p.applyChanges(k.At, o.changes)
-	if p.err != nil || p.ended != 0 && k.At >= p.ended {
+func (f *hostFile) write(k Packet, o *updates) {
+	f.applyChanges(k.At, o.changes)
+	if f.err != nil || f.ended != 0 && k.At >= f.ended {
 		return
 	}
-	k.Comments = p.notes
-	p.notes = nil
-	if to, ok := p.cutTo(k); ok {
-		k.Comments = append(k.Comments, fmt.Sprintf("lost: %s is cut", link.Path{From: p.host, To: to}))
+	k.Comments = f.notes
+	f.notes = nil
+	if to, ok := f.cutTo(k); ok {
+		k.Comments = append(k.Comments, fmt.Sprintf("lost: %s is cut", link.Path{From: f.host, To: to}))
 	}
-	if d, ok := o.takeDrop(p.host, k); ok {
+	if d, ok := o.takeDrop(f.host, k); ok {
 		k.Comments = append(k.Comments, describe(d))
 	}
-	p.err = p.file.Packet(k)
+	f.err = f.file.Packet(k)
 }
 
 // applyChanges applies the changes up to the given instant.
-func (p *hostFile) applyChanges(at int64, changes []change) {
-	for ; p.seen < len(changes) && changes[p.seen].At <= at; p.seen++ {
-		c := changes[p.seen]
+func (f *hostFile) applyChanges(at int64, changes []change) {
+	for ; f.seen < len(changes) && changes[f.seen].At <= at; f.seen++ {
+		c := changes[f.seen]
 		if c.Note != "" {
-			p.notes = append(p.notes, time.Unix(0, c.At).UTC().Format("15:04:05.000000 UTC  ")+c.Note)
+			f.notes = append(f.notes, time.Unix(0, c.At).UTC().Format("15:04:05.000000 UTC  ")+c.Note)
 		}
 		if c.Cut == nil {
 			continue
 		}
-		p.cut = map[string]bool{}
+		f.cut = map[string]bool{}
 		for _, path := range c.Cut {
-			if path.From == p.host {
-				p.cut[path.To] = true
+			if path.From == f.host {
+				f.cut[path.To] = true
 			}
 		}
 	}
 }
 
 // cutTo returns the packet's destination, and reports whether the path to it is cut.
-func (p *hostFile) cutTo(k Packet) (to string, lost bool) {
-	if k.Direction != Outbound || len(p.cut) == 0 {
+func (f *hostFile) cutTo(k Packet) (to string, lost bool) {
+	if k.Direction != Outbound || len(f.cut) == 0 {
 		return "", false
 	}
 	if !isIPv4(k.Data) {
 		return "", false
 	}
 	const destination = etherLen + 16 // RFC 791
-	to = p.names[netip.AddrFrom4([4]byte(k.Data[destination:]))]
-	return to, p.cut[to]
+	to = f.names[netip.AddrFrom4([4]byte(k.Data[destination:]))]
+	return to, f.cut[to]
 }
 
 const etherLen = 14
@@ -84,15 +84,15 @@ func isIPv4(frame []byte) bool {
 }
 
 // close ends the file. Notes after its last packet go into its statistics.
-func (p *hostFile) close() Counts {
-	received, dropped := p.ring.counts()
-	a := Counts{Host: p.host, Packets: p.file.packets, Dropped: dropped, Unwritten: p.file.unwritten}
-	if p.err == nil {
-		p.err = p.file.Close(Stats{Start: p.started, End: p.ended, Received: received, Dropped: dropped, Comments: p.notes})
+func (f *hostFile) close() Counts {
+	received, dropped := f.ring.counts()
+	a := Counts{Host: f.host, Packets: f.file.packets, Dropped: dropped, Unwritten: f.file.unwritten}
+	if f.err == nil {
+		f.err = f.file.Close(Stats{Start: f.started, End: f.ended, Received: received, Dropped: dropped, Comments: f.notes})
 	}
-	if p.err != nil {
-		a.Error = p.err.Error()
+	if f.err != nil {
+		a.Error = f.err.Error()
 	}
-	a.Bytes = p.file.written
+	a.Bytes = f.file.written
 	return a
 }

@@ -128,78 +128,78 @@ func NewWriter(w io.Writer, h Head, limit int64) (*Writer, error) {
 
 // Packet writes the packet, unless the file is full. The first packet that does not fit ends the
 // file: its headers are kept, with a comment that says so.
-func (p *Writer) Packet(k Packet) error {
-	if p.full {
-		p.unwritten++
+func (w *Writer) Packet(k Packet) error {
+	if w.full {
+		w.unwritten++
 		return nil
 	}
-	if p.written+packetSize(k) > p.limit-reserve {
-		p.full = true
-		p.unwritten++
+	if w.written+packetSize(k) > w.limit-reserve {
+		w.full = true
+		w.unwritten++
 		k.Data = k.Data[:min(len(k.Data), lastBytes)]
 		kept := k.Comments[:min(len(k.Comments), 2)] // which fit into the reserve
-		k.Comments = append(slices.Clip(kept), fmt.Sprintf("the capture ends here: the file has reached its limit of %s", Size(p.limit)))
+		k.Comments = append(slices.Clip(kept), fmt.Sprintf("the capture ends here: the file has reached its limit of %s", Size(w.limit)))
 	} else {
-		p.packets++
+		w.packets++
 	}
-	p.packet(k)
-	return p.flush()
+	w.packet(k)
+	return w.flush()
 }
 
 // Close writes the statistics. It does not close the io.Writer.
-func (p *Writer) Close(s Stats) error {
-	if p.unwritten > 0 {
-		s.Comments = append(s.Comments, fmt.Sprintf("the file reached its limit of %s: %d later packets are not in it", Size(p.limit), p.unwritten))
+func (w *Writer) Close(s Stats) error {
+	if w.unwritten > 0 {
+		s.Comments = append(s.Comments, fmt.Sprintf("the file reached its limit of %s: %d later packets are not in it", Size(w.limit), w.unwritten))
 	}
-	start := p.begin(blockStatistics)
-	p.u32(0)
-	p.instant(s.End)
-	p.comments(s.Comments, reserve/2)
-	p.instantOption(optStatisticsStart, s.Start)
-	p.instantOption(optStatisticsEnd, s.End)
-	p.u64Option(optStatisticsReceived, s.Received)
-	p.u64Option(optStatisticsDropped, s.Dropped)
-	p.u64Option(optStatisticsDelivered, p.packets)
-	p.endOptions()
-	p.end(start)
-	return p.flush()
+	start := w.begin(blockStatistics)
+	w.u32(0)
+	w.instant(s.End)
+	w.comments(s.Comments, reserve/2)
+	w.instantOption(optStatisticsStart, s.Start)
+	w.instantOption(optStatisticsEnd, s.End)
+	w.u64Option(optStatisticsReceived, s.Received)
+	w.u64Option(optStatisticsDropped, s.Dropped)
+	w.u64Option(optStatisticsDelivered, w.packets)
+	w.endOptions()
+	w.end(start)
+	return w.flush()
 }
 
-func (p *Writer) section(h Head) {
-	start := p.begin(blockSection)
-	p.u32(byteOrder)
-	p.u16(1) // version 1.0
-	p.u16(0)
-	p.u64(^uint64(0)) // its length is not known yet
+func (w *Writer) section(h Head) {
+	start := w.begin(blockSection)
+	w.u32(byteOrder)
+	w.u16(1) // version 1.0
+	w.u16(0)
+	w.u64(^uint64(0)) // its length is not known yet
 	if h.Comment != "" {
-		p.text(optComment, h.Comment)
+		w.text(optComment, h.Comment)
 	}
 	if h.System != "" {
-		p.text(optSectionOS, h.System)
+		w.text(optSectionOS, h.System)
 	}
 	if h.Application != "" {
-		p.text(optSectionApplication, h.Application)
+		w.text(optSectionApplication, h.Application)
 	}
-	p.endOptions()
-	p.end(start)
+	w.endOptions()
+	w.end(start)
 }
 
-func (p *Writer) describe(h Head) {
-	start := p.begin(blockInterface)
-	p.u16(ethernet)
-	p.u16(0)
-	p.u32(0) // no limit of a packet's length
-	p.text(optInterfaceName, h.Interface)
+func (w *Writer) describe(h Head) {
+	start := w.begin(blockInterface)
+	w.u16(ethernet)
+	w.u16(0)
+	w.u32(0) // no limit of a packet's length
+	w.text(optInterfaceName, h.Interface)
 	if h.Description != "" {
-		p.text(optInterfaceDescription, h.Description)
+		w.text(optInterfaceDescription, h.Description)
 	}
-	p.option(optInterfaceResolution, []byte{nanosecond})
-	p.endOptions()
-	p.end(start)
+	w.option(optInterfaceResolution, []byte{nanosecond})
+	w.endOptions()
+	w.end(start)
 }
 
 // names writes a name resolution block, so that n1 is shown instead of its address.
-func (p *Writer) names(names map[netip.Addr]string) {
+func (w *Writer) names(names map[netip.Addr]string) {
 	if len(names) == 0 {
 		return
 	}
@@ -210,31 +210,31 @@ func (p *Writer) names(names map[netip.Addr]string) {
 		}
 	}
 	slices.SortFunc(addrs, netip.Addr.Compare)
-	start := p.begin(blockNames)
+	start := w.begin(blockNames)
 	const recordIPv4 = 1
 	for _, a := range addrs {
-		p.option(recordIPv4, slices.Concat(a.AsSlice(), []byte(names[a]), []byte{0}))
+		w.option(recordIPv4, slices.Concat(a.AsSlice(), []byte(names[a]), []byte{0}))
 	}
-	p.endOptions() // a record of type 0 and length 0 ends the records, too
-	p.end(start)
+	w.endOptions() // a record of type 0 and length 0 ends the records, too
+	w.end(start)
 }
 
-func (p *Writer) packet(k Packet) {
-	start := p.begin(blockPacket)
-	p.u32(0) // interface
-	p.instant(k.At)
-	p.u32(uint32(len(k.Data)))
-	p.u32(uint32(max(k.Length, len(k.Data))))
-	p.buf = append(p.buf, k.Data...)
-	p.pad()
+func (w *Writer) packet(k Packet) {
+	start := w.begin(blockPacket)
+	w.u32(0) // interface
+	w.instant(k.At)
+	w.u32(uint32(len(k.Data)))
+	w.u32(uint32(max(k.Length, len(k.Data))))
+	w.buf = append(w.buf, k.Data...)
+	w.pad()
 	if len(k.Comments) > 0 || k.Direction != 0 {
-		p.comments(k.Comments, reserve/2)
+		w.comments(k.Comments, reserve/2)
 		if k.Direction != 0 {
-			p.option(optPacketFlags, binary.LittleEndian.AppendUint32(nil, uint32(k.Direction)))
+			w.option(optPacketFlags, binary.LittleEndian.AppendUint32(nil, uint32(k.Direction)))
 		}
-		p.endOptions()
+		w.endOptions()
 	}
-	p.end(start)
+	w.end(start)
 }
 
 // packetSize returns an upper bound on the size of the packet's block, in bytes.
@@ -247,47 +247,47 @@ func packetSize(k Packet) int64 {
 }
 
 // comments writes as many comments as fit into room bytes.
-func (p *Writer) comments(all []string, room int) {
+func (w *Writer) comments(all []string, room int) {
 	for _, c := range all {
 		if room -= 8 + min(len(c), maxComment); room < 0 {
 			return
 		}
-		p.text(optComment, c)
+		w.text(optComment, c)
 	}
 }
 
 // begin opens a block; end closes it with its length before and after.
-func (p *Writer) begin(kind uint32) (start int) {
-	start = len(p.buf)
-	p.u32(kind)
-	p.u32(0)
+func (w *Writer) begin(kind uint32) (start int) {
+	start = len(w.buf)
+	w.u32(kind)
+	w.u32(0)
 	return start
 }
 
-func (p *Writer) end(start int) {
-	n := uint32(len(p.buf) - start + 4)
-	p.u32(n)
-	binary.LittleEndian.PutUint32(p.buf[start+4:], n)
+func (w *Writer) end(start int) {
+	n := uint32(len(w.buf) - start + 4)
+	w.u32(n)
+	binary.LittleEndian.PutUint32(w.buf[start+4:], n)
 }
 
-func (p *Writer) u16(v uint16) { p.buf = binary.LittleEndian.AppendUint16(p.buf, v) }
-func (p *Writer) u32(v uint32) { p.buf = binary.LittleEndian.AppendUint32(p.buf, v) }
-func (p *Writer) u64(v uint64) { p.buf = binary.LittleEndian.AppendUint64(p.buf, v) }
+func (w *Writer) u16(v uint16) { w.buf = binary.LittleEndian.AppendUint16(w.buf, v) }
+func (w *Writer) u32(v uint32) { w.buf = binary.LittleEndian.AppendUint32(w.buf, v) }
+func (w *Writer) u64(v uint64) { w.buf = binary.LittleEndian.AppendUint64(w.buf, v) }
 
 // instant writes a time in the interface's resolution, the upper half first.
-func (p *Writer) instant(ns int64) {
-	p.u32(uint32(uint64(ns) >> 32))
-	p.u32(uint32(uint64(ns)))
+func (w *Writer) instant(ns int64) {
+	w.u32(uint32(uint64(ns) >> 32))
+	w.u32(uint32(uint64(ns)))
 }
 
-func (p *Writer) option(code uint16, value []byte) {
-	p.u16(code)
-	p.u16(uint16(len(value)))
-	p.buf = append(p.buf, value...)
-	p.pad()
+func (w *Writer) option(code uint16, value []byte) {
+	w.u16(code)
+	w.u16(uint16(len(value)))
+	w.buf = append(w.buf, value...)
+	w.pad()
 }
 
-func (p *Writer) text(code uint16, s string) { p.option(code, []byte(abridge(s))) }
+func (w *Writer) text(code uint16, s string) { w.option(code, []byte(abridge(s))) }
 
 // abridge returns s as valid UTF-8 of at most maxComment bytes.
 func abridge(s string) string {
@@ -302,28 +302,28 @@ func abridge(s string) string {
 	return s[:n] + "…"
 }
 
-func (p *Writer) u64Option(code uint16, v uint64) {
-	p.option(code, binary.LittleEndian.AppendUint64(nil, v))
+func (w *Writer) u64Option(code uint16, v uint64) {
+	w.option(code, binary.LittleEndian.AppendUint64(nil, v))
 }
 
-func (p *Writer) instantOption(code uint16, ns int64) {
+func (w *Writer) instantOption(code uint16, ns int64) {
 	b := binary.LittleEndian.AppendUint32(nil, uint32(uint64(ns)>>32))
-	p.option(code, binary.LittleEndian.AppendUint32(b, uint32(uint64(ns))))
+	w.option(code, binary.LittleEndian.AppendUint32(b, uint32(uint64(ns))))
 }
 
-func (p *Writer) endOptions() { p.u32(optEnd) }
+func (w *Writer) endOptions() { w.u32(optEnd) }
 
-func (p *Writer) pad() {
-	for len(p.buf)%4 != 0 { // blocks begin at multiples of 4
-		p.buf = append(p.buf, 0)
+func (w *Writer) pad() {
+	for len(w.buf)%4 != 0 { // blocks begin at multiples of 4
+		w.buf = append(w.buf, 0)
 	}
 }
 
 // flush writes the completed blocks.
-func (p *Writer) flush() error {
-	n, err := p.w.Write(p.buf)
-	p.written += int64(n)
-	p.buf = p.buf[:0]
+func (w *Writer) flush() error {
+	n, err := w.w.Write(w.buf)
+	w.written += int64(n)
+	w.buf = w.buf[:0]
 	if err != nil {
 		return fmt.Errorf("write packets: %w", err)
 	}

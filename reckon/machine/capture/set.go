@@ -24,18 +24,18 @@ type Set struct {
 }
 
 // Add adds a capture that has been started; net are the links whose packets it sees.
-func (c *Set) Add(k *Capture, net *link.Net) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.all = append(c.all, k)
-	c.markCuts(net)
+func (s *Set) Add(k *Capture, net *link.Net) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.all = append(s.all, k)
+	s.markCuts(net)
 }
 
 // Remove removes the capture.
-func (c *Set) Remove(k *Capture) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.all = slices.DeleteFunc(c.all, func(x *Capture) bool { return x == k })
+func (s *Set) Remove(k *Capture) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.all = slices.DeleteFunc(s.all, func(x *Capture) bool { return x == k })
 }
 
 // dropsEvery is how often the fabric is asked what it dropped: a capture waits a tenth of a second
@@ -54,23 +54,23 @@ type DropReporter interface {
 
 // ReportDrops passes the packets that the fabric drops on to the captures, until ctx ends. Only the
 // first call on a Set does anything.
-func (c *Set) ReportDrops(ctx context.Context, r DropReporter) {
-	if c.reporting.Swap(true) {
+func (s *Set) ReportDrops(ctx context.Context, r DropReporter) {
+	if s.reporting.Swap(true) {
 		return
 	}
-	clock.Every(ctx, dropsEvery, func() { c.PassDrops(r) })
-	c.PassDrops(r)
+	clock.Every(ctx, dropsEvery, func() { s.PassDrops(r) })
+	s.PassDrops(r)
 }
 
 // PassDrops passes on what the fabric has dropped since the last call, if there are captures. A
 // fabric that no longer answers ends the run elsewhere. The fabric is asked even when the run has
 // ended, because it reports each drop only once.
-func (c *Set) PassDrops(r DropReporter) {
+func (s *Set) PassDrops(r DropReporter) {
 	ctx, cancel := context.WithTimeout(context.Background(), dropsBound)
 	defer cancel()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.all) == 0 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.all) == 0 {
 		return
 	}
 	drops, more, err := r.Drops(ctx)
@@ -78,7 +78,7 @@ func (c *Set) PassDrops(r DropReporter) {
 		return
 	}
 	now := time.Now()
-	for _, k := range c.all {
+	for _, k := range s.all {
 		k.Drops(drops)
 		if more > 0 {
 			k.Note(now, fmt.Sprintf("the links dropped %d more packets than can be marked", more))
@@ -87,66 +87,66 @@ func (c *Set) PassDrops(r DropReporter) {
 }
 
 // Event adds the event to the captures, if it means something to a reader of packets.
-func (c *Set) Event(e history.Event, at time.Time) {
+func (s *Set) Event(e history.Event, at time.Time) {
 	text := caption(e)
 	if text == "" {
 		return
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, k := range c.all {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, k := range s.all {
 		k.Note(at, text)
 	}
 }
 
 // Degraded marks the paths that are cut, after an overlay took effect.
-func (c *Set) Degraded(net *link.Net) {
-	if c == nil {
+func (s *Set) Degraded(net *link.Net) {
+	if s == nil {
 		return
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.markCuts(net)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.markCuts(net)
 }
 
 // Healed calls heal, which removes the overlay. Until that returns it is not known whether a packet
 // on its paths is still dropped, so none is marked as dropped.
-func (c *Set) Healed(net *link.Net, overlay link.Matrix, heal func() error) error {
-	if c == nil {
+func (s *Set) Healed(net *link.Net, overlay link.Matrix, heal func() error) error {
+	if s == nil {
 		return heal()
 	}
-	c.mark(net, overlay, +1)
-	defer c.mark(net, overlay, -1)
+	s.mark(net, overlay, +1)
+	defer s.mark(net, overlay, -1)
 	return heal()
 }
 
-func (c *Set) mark(net *link.Net, overlay link.Matrix, n int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.healing == nil {
-		c.healing = map[link.Path]int{}
+func (s *Set) mark(net *link.Net, overlay link.Matrix, n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.healing == nil {
+		s.healing = map[link.Path]int{}
 	}
 	for p := range overlay {
-		if c.healing[p] += n; c.healing[p] == 0 {
-			delete(c.healing, p)
+		if s.healing[p] += n; s.healing[p] == 0 {
+			delete(s.healing, p)
 		}
 	}
-	c.markCuts(net)
+	s.markCuts(net)
 }
 
 // markCuts marks the paths that are certainly cut. The caller holds mu.
-func (c *Set) markCuts(net *link.Net) {
-	if len(c.all) == 0 {
+func (s *Set) markCuts(net *link.Net) {
+	if len(s.all) == 0 {
 		return
 	}
 	var cut []link.Path
-	for p, s := range net.Links() {
-		if s.Cut && c.healing[p] == 0 {
+	for p, shape := range net.Links() {
+		if shape.Cut && s.healing[p] == 0 {
 			cut = append(cut, p)
 		}
 	}
 	now := time.Now()
-	for _, k := range c.all {
+	for _, k := range s.all {
 		k.Cut(now, cut)
 	}
 }

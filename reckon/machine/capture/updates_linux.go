@@ -37,31 +37,31 @@ type dropKey struct {
 const maxDrops = 1 << 15
 
 // drop keeps the drops until their packets are written.
-func (o *updates) drop(drops []link.Drop) {
-	if len(o.drops)+len(drops) > maxDrops || o.drops == nil {
-		o.drops = map[dropKey][]link.Drop{}
+func (u *updates) drop(drops []link.Drop) {
+	if len(u.drops)+len(drops) > maxDrops || u.drops == nil {
+		u.drops = map[dropKey][]link.Drop{}
 	}
 	for _, d := range drops {
 		k := dropKey{d.Path.From, d.Packet}
-		o.drops[k] = append(o.drops[k], d)
+		u.drops[k] = append(u.drops[k], d)
 	}
 }
 
 // takeDrop returns and removes the drop of the packet, if there is one. Identical packets are
 // matched in the order in which they were sent.
-func (o *updates) takeDrop(from string, k Packet) (link.Drop, bool) {
-	if k.Direction != Outbound || len(o.drops) == 0 || !isIPv4(k.Data) {
+func (u *updates) takeDrop(from string, k Packet) (link.Drop, bool) {
+	if k.Direction != Outbound || len(u.drops) == 0 || !isIPv4(k.Data) {
 		return link.Drop{}, false
 	}
 	key := dropKey{from, link.FingerprintOf(k.Data[etherLen:])}
-	found := o.drops[key]
+	found := u.drops[key]
 	switch len(found) {
 	case 0:
 		return link.Drop{}, false
 	case 1:
-		delete(o.drops, key)
+		delete(u.drops, key)
 	default:
-		o.drops[key] = found[1:]
+		u.drops[key] = found[1:]
 	}
 	return found[0], true
 }
@@ -85,10 +85,10 @@ func describe(d link.Drop) string {
 }
 
 // first waits for the first line.
-func (o *updates) first(v any) error {
+func (u *updates) first(v any) error {
 	var line []byte
 	for b := make([]byte, 1); ; { // byte by byte, to leave the next line unread
-		n, err := unix.Read(o.fd, b)
+		n, err := unix.Read(u.fd, b)
 		switch {
 		case errors.Is(err, unix.EINTR):
 			continue
@@ -104,27 +104,27 @@ func (o *updates) first(v any) error {
 }
 
 // read reads the available lines without waiting.
-func (o *updates) read() error {
+func (u *updates) read() error {
 	buf := make([]byte, 64<<10)
-	for !o.over {
-		fds := []unix.PollFd{{Fd: int32(o.fd), Events: unix.POLLIN}}
+	for !u.over {
+		fds := []unix.PollFd{{Fd: int32(u.fd), Events: unix.POLLIN}}
 		if n, err := unix.Poll(fds, 0); err != nil || n == 0 {
 			return nil // nothing available, or a signal: the next round reads again
 		}
-		n, err := unix.Read(o.fd, buf)
+		n, err := unix.Read(u.fd, buf)
 		if err != nil && !errors.Is(err, unix.EINTR) {
 			return fmt.Errorf("read updates: %w", err)
 		}
-		o.over = err == nil && n == 0
-		o.take(buf[:max(n, 0)])
+		u.over = err == nil && n == 0
+		u.take(buf[:max(n, 0)])
 	}
 	return nil
 }
 
-func (o *updates) take(b []byte) {
-	o.partial = append(o.partial, b...)
+func (u *updates) take(b []byte) {
+	u.partial = append(u.partial, b...)
 	for {
-		line, rest, ok := bytes.Cut(o.partial, []byte{'\n'})
+		line, rest, ok := bytes.Cut(u.partial, []byte{'\n'})
 		if !ok {
 			return
 		}
@@ -132,10 +132,10 @@ func (o *updates) take(b []byte) {
 		switch err := json.Unmarshal(line, &c); { // an invalid line only costs a comment
 		case err != nil:
 		case c.Drops != nil:
-			o.drop(c.Drops)
-		case len(o.changes) < maxChanges:
-			o.changes = append(o.changes, c)
+			u.drop(c.Drops)
+		case len(u.changes) < maxChanges:
+			u.changes = append(u.changes, c)
 		}
-		o.partial = slices.Clone(rest)
+		u.partial = slices.Clone(rest)
 	}
 }

@@ -14,51 +14,51 @@ type Holds struct {
 }
 
 // Down takes the host's interface down, and returns what was observed of it.
-func (x *Holds) Down(h *Host) (seen string, err error) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if x.held[h.Name()] == 0 {
-		if err := h.Unplug(); err != nil {
+func (h *Holds) Down(host *Host) (seen string, err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.held[host.Name()] == 0 {
+		if err := host.Unplug(); err != nil {
 			return "", err
 		}
-		if err := checkInterface(h, false); err != nil {
-			return "", errors.Join(err, h.Plug())
+		if err := checkInterface(host, false); err != nil {
+			return "", errors.Join(err, host.Plug())
 		}
 	}
-	if x.held == nil {
-		x.held = map[string]int{}
+	if h.held == nil {
+		h.held = map[string]int{}
 	}
-	x.held[h.Name()]++
-	return fmt.Sprintf("%s of %s is down", Interface, h.Name()), nil
+	h.held[host.Name()]++
+	return fmt.Sprintf("%s of %s is down", Interface, host.Name()), nil
 }
 
 // Up releases the host's interface, which comes up unless another injection holds it down. It returns what it observed.
-func (x *Holds) Up(h *Host) (seen string, err error) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if x.held[h.Name()] > 1 {
-		x.held[h.Name()]--
-		return fmt.Sprintf("%s of %s is still held down by another fault", Interface, h.Name()), nil
+func (h *Holds) Up(host *Host) (seen string, err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.held[host.Name()] > 1 {
+		h.held[host.Name()]--
+		return fmt.Sprintf("%s of %s is still held down by another fault", Interface, host.Name()), nil
 	}
-	if err := h.Plug(); err != nil {
+	if err := host.Plug(); err != nil {
 		return "", err
 	}
-	if err := checkInterface(h, true); err != nil {
+	if err := checkInterface(host, true); err != nil {
 		return "", err
 	}
-	x.held[h.Name()]--
-	return fmt.Sprintf("%s of %s is up again", Interface, h.Name()), nil
+	h.held[host.Name()]--
+	return fmt.Sprintf("%s of %s is up again", Interface, host.Name()), nil
 }
 
 // Held returns the hosts whose interface is held down. A nil Holds has none.
-func (x *Holds) Held() map[string]bool {
+func (h *Holds) Held() map[string]bool {
 	names := map[string]bool{}
-	if x == nil {
+	if h == nil {
 		return names
 	}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	for name, n := range x.held {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for name, n := range h.held {
 		if n > 0 {
 			names[name] = true
 		}

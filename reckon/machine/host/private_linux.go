@@ -95,8 +95,8 @@ type Isolation struct {
 }
 
 // Run is RunIsolated with the options.
-func (o Isolation) Run(cmd *exec.Cmd) error {
-	subordinateIDs := o.OtherUsers && !isPrivileged()
+func (i Isolation) Run(cmd *exec.Cmd) error {
+	subordinateIDs := i.OtherUsers && !isPrivileged()
 	lifeline, theirs, err := isolate(cmd)
 	if err != nil {
 		return err
@@ -108,11 +108,11 @@ func (o Isolation) Run(cmd *exec.Cmd) error {
 	// The command dies with the thread that forked it.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	if o.Interrupts == nil {
+	if i.Interrupts == nil {
 		signals := make(chan os.Signal, 8)
 		signal.Notify(signals, proc.Interrupts()...)
 		defer signal.Stop(signals)
-		o.Interrupts = signals
+		i.Interrupts = signals
 	}
 	err = cmd.Start()
 	_ = theirs.Close() // the command has its own
@@ -140,7 +140,7 @@ func (o Isolation) Run(cmd *exec.Cmd) error {
 		}
 		for {
 			select {
-			case s := <-o.Interrupts:
+			case s := <-i.Interrupts:
 				cmd.Process.Signal(s) // it may have ended meanwhile
 			case <-ended:
 				return

@@ -87,14 +87,14 @@ const look = 20
 
 // Next waits for a hit, and returns the number of the process that entered the function, as this
 // process's PID namespace has it; 0 for one that is not in it.
-func (p *Uprobe) Next(ctx context.Context) (pid int, err error) {
-	fds := make([]unix.PollFd, len(p.rings))
-	for i, r := range p.rings {
+func (u *Uprobe) Next(ctx context.Context) (pid int, err error) {
+	fds := make([]unix.PollFd, len(u.rings))
+	for i, r := range u.rings {
 		fds[i] = unix.PollFd{Fd: int32(r.fd), Events: unix.POLLIN}
 	}
 	for ctx.Err() == nil {
-		for i := range p.rings {
-			if pid, ok := p.rings[i].next(); ok {
+		for i := range u.rings {
+			if pid, ok := u.rings[i].next(); ok {
 				return pid, nil
 			}
 		}
@@ -124,12 +124,12 @@ func (r *ring) next() (pid int, ok bool) {
 }
 
 // Close detaches the probe.
-func (p *Uprobe) Close() {
-	for _, r := range p.rings {
+func (u *Uprobe) Close() {
+	for _, r := range u.rings {
 		_ = unix.Munmap(r.data)
 		_ = unix.Close(r.fd)
 	}
-	p.rings = nil
+	u.rings = nil
 }
 
 // CanUprobe returns an error where this machine permits no probe.

@@ -22,8 +22,8 @@ const UnreachedKind history.EventKind = "unreached"
 type Cgroup []string
 
 // lines returns the words of each line in the group's files of these names. Files that do not exist are skipped.
-func (g Cgroup) lines(names ...string) (all [][]string) {
-	for _, procs := range g {
+func (c Cgroup) lines(names ...string) (all [][]string) {
+	for _, procs := range c {
 		for _, name := range names {
 			text, _ := os.ReadFile(filepath.Join(filepath.Dir(procs), name))
 			for line := range strings.Lines(string(text)) {
@@ -49,14 +49,14 @@ func sum(lines [][]string, key string) (total uint64) {
 }
 
 // OutOfMemory reports whether the kernel has killed a process of the group for lack of memory.
-func (g Cgroup) OutOfMemory() bool {
-	return sum(g.lines("memory.events", "memory.oom_control"), "oom_kill") > 0
+func (c Cgroup) OutOfMemory() bool {
+	return sum(c.lines("memory.events", "memory.oom_control"), "oom_kill") > 0
 }
 
 // Transferred returns how many bytes the group has read from the device, such as "7:0", and written to it.
-func (g Cgroup) Transferred(device string) (read, written uint64) {
+func (c Cgroup) Transferred(device string) (read, written uint64) {
 	var lines [][]string // "7:0 rbytes=0 wbytes=4096 ..." in version 2, and "7:0 Write 4096" in version 1
-	for _, words := range g.lines("io.stat", "blkio.throttle.io_service_bytes") {
+	for _, words := range c.lines("io.stat", "blkio.throttle.io_service_bytes") {
 		if len(words) > 0 && words[0] == device {
 			lines = append(lines, words)
 		}
@@ -68,19 +68,19 @@ func (g Cgroup) Transferred(device string) (read, written uint64) {
 const slicesPerSecond = 50
 
 // Unreached returns the resources whose limits have never held the group back.
-func (g Cgroup) Unreached(l reckon.Limits, device string) (resources []string) {
-	if l.CPU > 0 && sum(g.lines("cpu.stat"), "nr_throttled") == 0 {
+func (c Cgroup) Unreached(l reckon.Limits, device string) (resources []string) {
+	if l.CPU > 0 && sum(c.lines("cpu.stat"), "nr_throttled") == 0 {
 		resources = append(resources, "CPU time")
 	}
-	reclaims := sum(g.lines("memory.events"), "max") + sum(g.lines("memory.failcnt", "memory.memsw.failcnt"), "")
+	reclaims := sum(c.lines("memory.events"), "max") + sum(c.lines("memory.failcnt", "memory.memsw.failcnt"), "")
 	// Version 1 may not count failures at the limit of memory and swap. The kernel rounds a limit down to whole pages.
-	peak := max(sum(g.lines("memory.max_usage_in_bytes"), ""), sum(g.lines("memory.memsw.max_usage_in_bytes"), ""))
+	peak := max(sum(c.lines("memory.max_usage_in_bytes"), ""), sum(c.lines("memory.memsw.max_usage_in_bytes"), ""))
 	atLimit := peak > 0 && peak+uint64(os.Getpagesize()) > l.Memory
-	if l.Memory > 0 && reclaims == 0 && !atLimit && !g.OutOfMemory() {
+	if l.Memory > 0 && reclaims == 0 && !atLimit && !c.OutOfMemory() {
 		resources = append(resources, "memory")
 	}
 	// The kernel does not count delayed requests. None can have been delayed if all of them fit into one slice.
-	if read, written := g.Transferred(device); l.IO > 0 && max(read, written) <= l.IO/slicesPerSecond {
+	if read, written := c.Transferred(device); l.IO > 0 && max(read, written) <= l.IO/slicesPerSecond {
 		resources = append(resources, "disk bandwidth")
 	}
 	return resources

@@ -388,11 +388,11 @@ func (w modelWorker) Back(context.Context, time.Duration) (string, error) { retu
 func (w modelWorker) AtRest(context.Context, func(string) (string, error)) error { return nil }
 
 // Title returns when the state begins and ends, and what was injected.
-func (i Preview) Title() string {
-	when := fmt.Sprintf("%v to %v", i.From.Round(time.Millisecond), i.To.Round(time.Millisecond))
-	if i.Times > 1 {
-		when += ", and " + human.CountOf(i.Times-1, "more time")
+func (p Preview) Title() string {
+	when := fmt.Sprintf("%v to %v", p.From.Round(time.Millisecond), p.To.Round(time.Millisecond))
+	if p.Times > 1 {
+		when += ", and " + human.CountOf(p.Times-1, "more time")
 	}
-	what := strings.Join(slices.Concat(i.Details, i.Errors), "; ")
+	what := strings.Join(slices.Concat(p.Details, p.Errors), "; ")
 	return when + ": " + cmp.Or(what, "nothing")
 }

@@ -99,16 +99,16 @@ func (t task) expireCertificates(
 
 // adjustExpiry adds delta (1 or -1) to the number of faults that expire each host's certificate, and updates the
 // certificates. It reports whether any of them is still expired.
-func (o *Administrator) adjustExpiry(hosts []string, delta int) (expired bool, err error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+func (a *Administrator) adjustExpiry(hosts []string, delta int) (expired bool, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	for _, h := range hosts {
-		n := max(0, o.expired[h]+delta)
-		if expireErr := o.Certificates.Expire(h, n > 0); expireErr != nil {
+		n := max(0, a.expired[h]+delta)
+		if expireErr := a.Certificates.Expire(h, n > 0); expireErr != nil {
 			err = errors.Join(err, expireErr)
 			continue
 		}
-		o.expired[h] = n
+		a.expired[h] = n
 		expired = expired || n > 0
 	}
 	return expired, err

@@ -12,8 +12,8 @@ import (
 // Drop makes the paths' established connections lose every further packet. Neither end is told.
 //
 // verify reads the counters of their sockets. It returns an error if one has received a segment since.
-func (n *Connections) Drop(paths []link.Path) (verify func() (seen string, err error), err error) {
-	sockets, err := n.socketsOn(paths)
+func (c *Connections) Drop(paths []link.Path) (verify func() (seen string, err error), err error) {
+	sockets, err := c.socketsOn(paths)
 	if err != nil {
 		return nil, err
 	}
@@ -27,22 +27,22 @@ func (n *Connections) Drop(paths []link.Path) (verify func() (seen string, err e
 		return nil, errNoConnection
 	}
 	byHost := map[string][]host.FilteredConnection{}
-	for c, name := range ends {
-		byHost[name] = append(byHost[name], c)
+	for connection, name := range ends {
+		byHost[name] = append(byHost[name], connection)
 	}
 	var hosts errgroup.Group // each change of a firewall takes milliseconds
 	for name, connections := range byHost {
-		hosts.Go(func() error { return host.Drop(n.hosts[name], connections) })
+		hosts.Go(func() error { return host.Drop(c.hosts[name], connections) })
 	}
 	if err := hosts.Wait(); err != nil {
 		return nil, err
 	}
-	return n.watchSilence(paths, ends)
+	return c.watchSilence(paths, ends)
 }
 
 // watchSilence notes the counters of the connections' ends, and returns Drop's verify.
-func (n *Connections) watchSilence(paths []link.Path, ends map[host.FilteredConnection]string) (func() (string, error), error) {
-	sockets, err := n.socketsOn(paths)
+func (c *Connections) watchSilence(paths []link.Path, ends map[host.FilteredConnection]string) (func() (string, error), error) {
+	sockets, err := c.socketsOn(paths)
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func (n *Connections) watchSilence(paths []link.Path, ends map[host.FilteredConn
 		}
 	}
 	return func() (string, error) {
-		now, err := n.socketsOn(paths)
+		now, err := c.socketsOn(paths)
 		if err != nil {
 			return "", err
 		}

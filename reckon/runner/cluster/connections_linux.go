@@ -61,13 +61,13 @@ func (s socket) path() link.Path {
 
 // socketsOn returns the sockets of the paths' connections. A connection may have only one: the other may be gone, or
 // have the address from before host.Redirect.
-func (n *Connections) socketsOn(paths []link.Path) (found []socket, err error) {
+func (c *Connections) socketsOn(paths []link.Path) (found []socket, err error) {
 	selected, hosts := map[link.Path]bool{}, map[string]bool{}
 	for _, p := range paths {
 		selected[p], hosts[p.From], hosts[p.To] = true, true, true
 	}
 	for name := range hosts {
-		all, err := n.socketsOf(name)
+		all, err := c.socketsOf(name)
 		if err != nil {
 			return nil, fmt.Errorf("list the connections of %s: %w", name, err)
 		}
@@ -81,9 +81,9 @@ func (n *Connections) socketsOn(paths []link.Path) (found []socket, err error) {
 }
 
 // socketsOf returns the host's connected sockets.
-func (n *Connections) socketsOf(name string) (found []socket, err error) {
+func (c *Connections) socketsOf(name string) (found []socket, err error) {
 	var all []*netlink.InetDiagTCPInfoResp
-	if err := n.hosts[name].Do(func() (err error) { all, err = dumpSockets(); return err }); err != nil {
+	if err := c.hosts[name].Do(func() (err error) { all, err = dumpSockets(); return err }); err != nil {
 		return nil, err
 	}
 	listening := map[uint16]bool{}
@@ -95,11 +95,11 @@ func (n *Connections) socketsOf(name string) (found []socket, err error) {
 	for _, s := range all {
 		id, state := s.InetDiagMsg.ID, s.InetDiagMsg.State
 		local, remote := addrPort(id.Source, id.SourcePort), addrPort(id.Destination, id.DestinationPort)
-		if s.TCPInfo == nil || n.names[remote.Addr()] == "" { // a socket in TIME-WAIT has no counters
+		if s.TCPInfo == nil || c.names[remote.Addr()] == "" { // a socket in TIME-WAIT has no counters
 			continue
 		}
 		found = append(found, socket{
-			FilteredConnection: host.FilteredConnection{Local: local, Remote: remote}, host: name, peer: n.names[remote.Addr()],
+			FilteredConnection: host.FilteredConnection{Local: local, Remote: remote}, host: name, peer: c.names[remote.Addr()],
 			accepted: listening[local.Port()], opening: state == unix.BPF_TCP_SYN_SENT,
 			cookie: id.Cookie, sent: s.TCPInfo.Segs_out, received: s.TCPInfo.Segs_in,
 		})

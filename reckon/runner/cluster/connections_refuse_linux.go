@@ -37,15 +37,15 @@ type refusal struct {
 type blocked func([]link.Path) map[link.Path]bool
 
 // Refuse answers new connections on the paths with a RST. Open ones continue.
-func (n *Connections) Refuse(ctx context.Context, paths []link.Path, blocked blocked) (*refusal, error) {
-	r := &refusal{network: n, paths: paths, blocked: blocked}
-	n.countRefused(paths, 1)
+func (c *Connections) Refuse(ctx context.Context, paths []link.Path, blocked blocked) (*refusal, error) {
+	r := &refusal{network: c, paths: paths, blocked: blocked}
+	c.countRefused(paths, 1)
 	sources := map[string][]netip.Addr{}
 	for _, p := range paths {
-		sources[p.To] = append(sources[p.To], n.hosts[p.From].Port().Addr)
+		sources[p.To] = append(sources[p.To], c.hosts[p.From].Port().Addr)
 	}
 	for name, from := range sources {
-		accept, err := host.RefuseFrom(n.hosts[name], from)
+		accept, err := host.RefuseFrom(c.hosts[name], from)
 		if err != nil {
 			return nil, errors.Join(err, r.removeRules())
 		}
@@ -55,7 +55,7 @@ func (n *Connections) Refuse(ctx context.Context, paths []link.Path, blocked blo
 	if len(candidates) == 0 { // the host of a killed node still answers
 		candidates = paths
 	}
-	p, err := n.dialAny(ctx, candidates, syscall.ECONNREFUSED)
+	p, err := c.dialAny(ctx, candidates, syscall.ECONNREFUSED)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("no new connection was refused: %w", err), r.removeRules())
 	}
@@ -89,11 +89,11 @@ func (r *refusal) removeRules() (err error) {
 	return err
 }
 
-func (n *Connections) countRefused(paths []link.Path, change int) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
+func (c *Connections) countRefused(paths []link.Path, change int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, p := range paths {
-		n.refused[p] += change
+		c.refused[p] += change
 	}
 }
 
@@ -114,7 +114,7 @@ var errNoPath = errors.New("there is no path to try")
 
 // dialAny dials on several of the paths at once, and again until they answer, since they may lose packets. It returns
 // the first path whose attempt ends with want, which is nil for success.
-func (n *Connections) dialAny(ctx context.Context, paths []link.Path, want error) (link.Path, error) {
+func (c *Connections) dialAny(ctx context.Context, paths []link.Path, want error) (link.Path, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	type attempt struct {
@@ -127,7 +127,7 @@ func (n *Connections) dialAny(ctx context.Context, paths []link.Path, want error
 		for _, p := range unanswered {
 			go func() {
 				select {
-				case ended <- attempt{p, n.dial(ctx, p)}:
+				case ended <- attempt{p, c.dial(ctx, p)}:
 				case <-ctx.Done():
 				}
 			}()
@@ -157,9 +157,9 @@ func (n *Connections) dialAny(ctx context.Context, paths []link.Path, want error
 }
 
 // dial connects to a listener of its own, so the result does not depend on what runs on the host.
-func (n *Connections) dial(ctx context.Context, p link.Path) error {
+func (c *Connections) dial(ctx context.Context, p link.Path) error {
 	var listener net.Listener
-	to := n.hosts[p.To]
+	to := c.hosts[p.To]
 	err := to.Do(func() (err error) {
 		listener, err = net.Listen("tcp4", netip.AddrPortFrom(to.Port().Addr, 0).String())
 		return err
@@ -168,9 +168,9 @@ func (n *Connections) dial(ctx context.Context, p link.Path) error {
 		return err
 	}
 	defer listener.Close()
-	c, err := n.hosts[p.From].Dial(ctx, "tcp4", listener.Addr().String())
+	conn, err := c.hosts[p.From].Dial(ctx, "tcp4", listener.Addr().String())
 	if err != nil {
 		return err
 	}
-	return c.Close()
+	return conn.Close()
 }

@@ -14,8 +14,8 @@ import (
 
 // Reset closes one end of each of the paths' connections, which sends a RST to the other. That is the end on the target
 // host if there is one, and otherwise the end that accepted the connection. It returns what was observed.
-func (n *Connections) Reset(paths []link.Path, target string) (seen string, err error) {
-	sockets, err := n.socketsOn(paths)
+func (c *Connections) Reset(paths []link.Path, target string) (seen string, err error) {
+	sockets, err := c.socketsOn(paths)
 	if err != nil {
 		return "", err
 	}
@@ -32,7 +32,7 @@ func (n *Connections) Reset(paths []link.Path, target string) (seen string, err 
 	}
 	total := 0
 	for name := range hosts {
-		count, err := resetEnds(n.hosts[name], ends)
+		count, err := resetEnds(c.hosts[name], ends)
 		if err != nil {
 			return "", err
 		}

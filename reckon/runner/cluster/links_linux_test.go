@@ -210,9 +210,9 @@ type cancelledByCut struct {
 	cancel func()
 }
 
-func (f cancelledByCut) Apply(ctx context.Context, m link.Matrix) error {
+func (c cancelledByCut) Apply(ctx context.Context, m link.Matrix) error {
 	if m[n1n2].Cut {
-		f.cancel()
+		c.cancel()
 	}
 	return ctx.Err()
 }

@@ -45,13 +45,13 @@ type labInjection struct {
 	number int
 }
 
-func (s labInjection) Number() int { return s.number }
+func (i labInjection) Number() int { return i.number }
 func (labInjection) Begin()        {}
 
-func (s labInjection) Record(e history.Event) { s.lab.Event(e) }
+func (i labInjection) Record(e history.Event) { i.lab.Event(e) }
 
-func (s labInjection) Verified(end history.End, subject, seen string) {
-	s.lab.Event(history.NewVerified(s.number, end, subject, seen))
+func (i labInjection) Verified(end history.End, subject, seen string) {
+	i.lab.Event(history.NewVerified(i.number, end, subject, seen))
 }
 
 func (labInjection) Enter(_ string, undo func(context.Context) error) func(context.Context) error {

@@ -42,26 +42,26 @@ func newOpOutcomes() opOutcomes {
 // record adds the outcome of an operation. An unanswered operation means that the node does not serve, unless an
 // operation called later was answered, or any was answered after this one was given up. An operation sent into a cut
 // may be given up long after the node answers others.
-func (a *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
+func (o *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
 	if ok {
-		if a.lastAnswer != never && end-a.lastAnswer > timeout {
-			a.resumed = end
+		if o.lastAnswer != never && end-o.lastAnswer > timeout {
+			o.resumed = end
 		}
-		a.lastAnswer, a.answeredCall = max(a.lastAnswer, end), max(a.answeredCall, call)
-	} else if call > a.failedCall {
-		a.failedCall, a.failedEnd, a.failed = call, end, true
+		o.lastAnswer, o.answeredCall = max(o.lastAnswer, end), max(o.answeredCall, call)
+	} else if call > o.failedCall {
+		o.failedCall, o.failedEnd, o.failed = call, end, true
 	}
-	switch serves := a.answeredCall > a.failedCall || a.lastAnswer > a.failedEnd; {
+	switch serves := o.answeredCall > o.failedCall || o.lastAnswer > o.failedEnd; {
 	case !serves:
-		a.since = never
-	case ok && a.since == never:
-		a.since = end
+		o.since = never
+	case ok && o.since == never:
+		o.since = end
 	}
 }
 
 // processEnded notes that the node's process ended. Earlier answers say nothing about the next process.
-func (a *opOutcomes) processEnded(now time.Duration) {
-	a.since, a.failedCall, a.failedEnd, a.failed = never, now, now, false
+func (o *opOutcomes) processEnded(now time.Duration) {
+	o.since, o.failedCall, o.failedEnd, o.failed = never, now, now, false
 }
 
 // A nodeHeal is the heal of a fault on one node.
@@ -101,13 +101,13 @@ func (m *Monitor) Answered(a Answer) (events []history.Event) {
 // servedEvents is called when the node answered a client at the given time. It removes the heals up to then and returns
 // an event for each. A heal of links gets no event if the node answered another operation less than an election timeout
 // before, because the node served all along.
-func (n *Observation) servedEvents(at time.Duration) (events []history.Event) {
-	n.healed = slices.DeleteFunc(n.healed, func(h nodeHeal) bool {
+func (o *Observation) servedEvents(at time.Duration) (events []history.Event) {
+	o.healed = slices.DeleteFunc(o.healed, func(h nodeHeal) bool {
 		if at < h.at {
 			return false
 		}
-		if h.held || n.reads.resumed == at {
-			events = append(events, history.NewServed(h.injection, n.Name, at-h.at).When(at))
+		if h.held || o.reads.resumed == at {
+			events = append(events, history.NewServed(h.injection, o.Name, at-h.at).When(at))
 		}
 		return true
 	})
@@ -132,12 +132,12 @@ func (m *Monitor) Healed(e history.Event) (events []history.Event) {
 
 // recordHeal returns the Served event of a heal of links if the node already serves again. Otherwise it keeps the heal
 // until the node answers a client.
-func (n *Observation) recordHeal(h nodeHeal) []history.Event {
-	if back := n.reads.resumed; !h.held && back != never && back >= h.at-healSlack {
-		return []history.Event{history.NewServed(h.injection, n.Name, max(0, back-h.at)).When(back)}
+func (o *Observation) recordHeal(h nodeHeal) []history.Event {
+	if back := o.reads.resumed; !h.held && back != never && back >= h.at-healSlack {
+		return []history.Event{history.NewServed(h.injection, o.Name, max(0, back-h.at)).When(back)}
 	}
-	n.healed = slices.DeleteFunc(n.healed, func(x nodeHeal) bool { return x.injection == h.injection })
-	n.healed = append(n.healed, h)
+	o.healed = slices.DeleteFunc(o.healed, func(x nodeHeal) bool { return x.injection == h.injection })
+	o.healed = append(o.healed, h)
 	return nil
 }
 

@@ -18,10 +18,10 @@ type events struct {
 	all []history.Event
 }
 
-func (r *events) Event(e history.Event) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.all = append(r.all, e)
+func (e *events) Event(event history.Event) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.all = append(e.all, event)
 	return nil
 }
 

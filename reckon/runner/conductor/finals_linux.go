@@ -43,8 +43,8 @@ func readFinal(ctx context.Context, c FinalReads) error {
 }
 
 // readMember reads every key through a client that uses only m.
-func (c FinalReads) readMember(ctx context.Context, m reckon.Member) error {
-	client, err := c.Plan.DialLoad()(ctx, []reckon.Member{m}, c.Dial(m.Name))
+func (r FinalReads) readMember(ctx context.Context, m reckon.Member) error {
+	client, err := r.Plan.DialLoad()(ctx, []reckon.Member{m}, r.Dial(m.Name))
 	if err != nil {
 		return fmt.Errorf("dial %s for the final reads: %w", m.Name, err)
 	}
@@ -53,7 +53,7 @@ func (c FinalReads) readMember(ctx context.Context, m reckon.Member) error {
 	g.SetLimit(plan.AtOnce)
 	var ps load.Processes
 	var resume atomic.Int64
-	for op := range c.Plan.Finals(c.Plan.Setting) {
+	for op := range r.Plan.Finals(r.Plan.Setting) {
 		if errors.Is(ctx.Err(), context.Canceled) { // after a timeout, the remaining reads are recorded as failed
 			if err := g.Wait(); err != nil {
 				return err
@@ -61,7 +61,7 @@ func (c FinalReads) readMember(ctx context.Context, m reckon.Member) error {
 			return ctx.Err()
 		}
 		op.Client = m.Name
-		g.Go(func() error { return c.readWithRetries(ctx, client, &ps, op, &resume) })
+		g.Go(func() error { return r.readWithRetries(ctx, client, &ps, op, &resume) })
 	}
 	return g.Wait()
 }
@@ -72,21 +72,21 @@ func (c FinalReads) readMember(ctx context.Context, m reckon.Member) error {
 // A member may refuse reads at once while its leader changes, which would use up all attempts. So its reads share
 // resume, the time before which none is tried again. That is an election timeout after the first failure since the
 // member's last answer, so a member that refuses for good costs this time only once.
-func (c FinalReads) readWithRetries(
+func (r FinalReads) readWithRetries(
 	ctx context.Context, client reckon.Client, ps *load.Processes, op reckon.Op, resume *atomic.Int64,
 ) error {
 	for attempt := range plan.FinalAttempts {
 		if attempt > 0 {
-			now := c.Journal.Clock.Now()
-			resume.CompareAndSwap(0, int64(now+c.Plan.Options.FailureTimeout))
+			now := r.Journal.Clock.Now()
+			resume.CompareAndSwap(0, int64(now+r.Plan.Options.FailureTimeout))
 			_ = clock.Sleep(ctx, time.Duration(resume.Load())-now) // if ctx ends, the attempt fails
 		}
-		octx, cancel := context.WithTimeout(ctx, c.timeout)
-		op.Due = c.Journal.Clock.Now()
-		slot, _ := ps.Begin(&op, c.Journal.Clock, 0, 1)
+		octx, cancel := context.WithTimeout(ctx, r.timeout)
+		op.Due = r.Journal.Clock.Now()
+		slot, _ := ps.Begin(&op, r.Journal.Clock, 0, 1)
 		done := client.Do(octx, op)
 		cancel()
-		ps.End(slot, done, c.Journal.Clock, c.Journal.Op)
+		ps.End(slot, done, r.Journal.Clock, r.Journal.Op)
 		if done.Outcome == history.OK || ctx.Err() != nil {
 			resume.Store(0)
 			break

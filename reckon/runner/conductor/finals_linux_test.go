@@ -48,9 +48,9 @@ type finalKeys struct {
 
 var _ reckon.FinalReader = (*finalKeys)(nil)
 
-func (w finalKeys) Final(reckon.Setting) iter.Seq[reckon.Op] {
+func (k finalKeys) Final(reckon.Setting) iter.Seq[reckon.Op] {
 	return func(yield func(reckon.Op) bool) {
-		for i := 0; i < w.n && yield(reckon.Op{Kind: history.Read, Key: strconv.Itoa(i)}); i++ {
+		for i := 0; i < k.n && yield(reckon.Op{Kind: history.Read, Key: strconv.Itoa(i)}); i++ {
 		}
 	}
 }

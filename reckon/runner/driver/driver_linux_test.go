@@ -197,8 +197,8 @@ var _ reckon.DurableClient = (*slowStarter)(nil)
 
 func (slowStarter) Ended() bool { return false }
 
-func (c slowStarter) Do(ctx context.Context, op reckon.Op) reckon.Op {
-	_ = clock.Sleep(ctx, time.Until(c.ready))
+func (s slowStarter) Do(ctx context.Context, op reckon.Op) reckon.Op {
+	_ = clock.Sleep(ctx, time.Until(s.ready))
 	return op
 }
 

@@ -62,51 +62,51 @@ type Pool struct {
 func NewPool(c PoolConfig) *Pool { return &Pool{PoolConfig: c} }
 
 // Start starts a driver on every client host and gives it its job.
-func (f *Pool) Start() error {
-	for i, c := range f.Plan.Setting.Clients {
-		d, err := f.start(i, c)
+func (pool *Pool) Start() error {
+	for i, c := range pool.Plan.Setting.Clients {
+		d, err := pool.start(i, c)
 		if err != nil {
 			return err
 		}
-		f.drivers = append(f.drivers, d)
+		pool.drivers = append(pool.drivers, d)
 	}
 	return nil
 }
 
 // Ready waits until every driver is ready.
-func (f *Pool) Ready(ctx context.Context) error {
-	return f.forEachDriver(func(d *driverConn) error { return d.expect(ctx, "ready") })
+func (pool *Pool) Ready(ctx context.Context) error {
+	return pool.forEachDriver(func(d *driverConn) error { return d.expect(ctx, "ready") })
 }
 
 // Preload tells the drivers to write the keys that must exist before the load. Each driver enforces its own time limit
 // and reports its progress. The timeout here only catches a driver that hangs.
-func (f *Pool) Preload(ctx context.Context) error {
-	p := f.Plan
+func (pool *Pool) Preload(ctx context.Context) error {
+	p := pool.Plan
 	ctx, cancel := context.WithTimeout(ctx, p.PreloadLimit()+p.Timeouts().Preload+p.Options.ClientReady+load.Grace)
 	defer cancel()
-	return f.commandAll(ctx, "preload", "preloaded")
+	return pool.commandAll(ctx, "preload", "preloaded")
 }
 
 // Load tells every driver to begin the load at start, on the run's clock. It returns an error for each driver that has
 // exited.
-func (f *Pool) Load(start time.Duration) (err error) {
-	for _, d := range f.drivers {
+func (pool *Pool) Load(start time.Duration) (err error) {
+	for _, d := range pool.drivers {
 		err = errors.Join(err, d.send(fmt.Sprintf("load %d", start)))
 	}
 	return err
 }
 
 // Stop tells every driver to end its load early.
-func (f *Pool) Stop() {
-	for _, d := range f.drivers {
+func (pool *Pool) Stop() {
+	for _, d := range pool.drivers {
 		_ = d.send("stop") // an error means that the driver has already ended
 	}
 }
 
 // OnDeath calls died when a driver ends without having reported that its load is done, until ctx
 // ends.
-func (f *Pool) OnDeath(ctx context.Context, died func()) {
-	for _, d := range f.drivers {
+func (pool *Pool) OnDeath(ctx context.Context, died func()) {
+	for _, d := range pool.drivers {
 		go func() {
 			select {
 			case <-d.ended:
@@ -120,14 +120,14 @@ func (f *Pool) OnDeath(ctx context.Context, died func()) {
 }
 
 // Await waits for the last operations, and records what each driver reports of its load.
-func (f *Pool) Await(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, f.Plan.Options.OpTimeout+3*load.Grace)
+func (pool *Pool) Await(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, pool.Plan.Options.OpTimeout+3*load.Grace)
 	defer cancel()
-	return f.forEachDriver(func(d *driverConn) error {
+	return pool.forEachDriver(func(d *driverConn) error {
 		if err := d.expect(ctx, "done"); err != nil {
 			return err
 		}
-		f.Sink.Event(history.NewDriver(d.client, d.done.Offered, history.Late{
+		pool.Sink.Event(history.NewDriver(d.client, d.done.Offered, history.Late{
 			P50: d.done.LagP50, P99: d.done.LagP99, Max: d.done.LagMax,
 		}))
 		if d.done.Error != "" {
@@ -139,8 +139,8 @@ func (f *Pool) Await(ctx context.Context) error {
 
 // Settle tells the drivers to probe whether every member serves, until StopObservers is called. It calls died if a
 // driver exits before ctx ends.
-func (f *Pool) Settle(ctx context.Context, died func(error)) error {
-	for _, d := range f.drivers {
+func (pool *Pool) Settle(ctx context.Context, died func(error)) error {
+	for _, d := range pool.drivers {
 		if err := d.send("settle"); err != nil {
 			return err
 		}
@@ -156,11 +156,13 @@ func (f *Pool) Settle(ctx context.Context, died func(error)) error {
 }
 
 // StopObservers stops the probes and watches of all drivers, and returns when all their requests have been recorded.
-func (f *Pool) StopObservers(ctx context.Context) error { return f.commandAll(ctx, "rest", "rested") }
+func (pool *Pool) StopObservers(ctx context.Context) error {
+	return pool.commandAll(ctx, "rest", "rested")
+}
 
 // commandAll sends the command to all drivers and waits until each has sent the reply.
-func (f *Pool) commandAll(ctx context.Context, command, reply string) error {
-	return f.forEachDriver(func(d *driverConn) error {
+func (pool *Pool) commandAll(ctx context.Context, command, reply string) error {
+	return pool.forEachDriver(func(d *driverConn) error {
 		if err := d.send(command); err != nil {
 			return err
 		}
@@ -169,18 +171,18 @@ func (f *Pool) commandAll(ctx context.Context, command, reply string) error {
 }
 
 // Close ends the drivers.
-func (f *Pool) Close() {
-	for _, d := range f.drivers {
+func (pool *Pool) Close() {
+	for _, d := range pool.drivers {
 		d.close()
 	}
 }
 
 // forEachDriver calls do for all drivers concurrently, and returns the error of the first driver that has
 // one.
-func (f *Pool) forEachDriver(do func(*driverConn) error) error {
-	errs := make([]error, len(f.drivers))
+func (pool *Pool) forEachDriver(do func(*driverConn) error) error {
+	errs := make([]error, len(pool.drivers))
 	var g errgroup.Group
-	for i, d := range f.drivers {
+	for i, d := range pool.drivers {
 		g.Go(func() error {
 			errs[i] = do(d)
 			return nil
@@ -219,21 +221,21 @@ func newDriverConn(client string, sink Sink, log io.WriteCloser) *driverConn {
 }
 
 // start starts the driver of the i-th client and gives it its job. If that fails, nothing is left open or running.
-func (f *Pool) start(i int, client string) (*driverConn, error) {
+func (pool *Pool) start(i int, client string) (*driverConn, error) {
 	job, err := json.Marshal(job{
-		Args: f.Plan.Args, Flags: f.Plan.Flags, Setting: f.Plan.Setting, Members: f.Plan.Members,
-		Client: i, Epoch: f.Epoch, Certificates: f.Certificates, Prepared: f.Plan.Prepared,
-		PreloadStall: f.Plan.PreloadStall(), PreloadLimit: f.Plan.PreloadLimit(),
+		Args: pool.Plan.Args, Flags: pool.Plan.Flags, Setting: pool.Plan.Setting, Members: pool.Plan.Members,
+		Client: i, Epoch: pool.Epoch, Certificates: pool.Certificates, Prepared: pool.Plan.Prepared,
+		PreloadStall: pool.Plan.PreloadStall(), PreloadLimit: pool.Plan.PreloadLimit(),
 	})
 	if err != nil {
 		return nil, err
 	}
-	log, err := f.Log(client)
+	log, err := pool.Log(client)
 	if err != nil {
 		return nil, err
 	}
-	d := newDriverConn(client, f.Sink, log)
-	if err := f.launch(d); err != nil {
+	d := newDriverConn(client, pool.Sink, log)
+	if err := pool.launch(d); err != nil {
 		return nil, errors.Join(err, log.Close())
 	}
 	if err := d.send(string(job)); err != nil {
@@ -244,7 +246,7 @@ func (f *Pool) start(i int, client string) (*driverConn, error) {
 }
 
 // launch runs the driver, in this process or on its host, and connects d to its input and output.
-func (f *Pool) launch(d *driverConn) error {
+func (pool *Pool) launch(d *driverConn) error {
 	stdin, in, err := os.Pipe()
 	if err != nil {
 		return fmt.Errorf("make a pipe: %w", err)
@@ -254,15 +256,15 @@ func (f *Pool) launch(d *driverConn) error {
 		return errors.Join(fmt.Errorf("make a pipe: %w", err), stdin.Close(), in.Close())
 	}
 	d.in = in
-	d.inProcess = f.RunInProcess != nil
+	d.inProcess = pool.RunInProcess != nil
 	if d.inProcess {
 		go func() {
 			defer stdout.Close()
 			defer stdin.Close()
-			f.RunInProcess(stdin, stdout)
+			pool.RunInProcess(stdin, stdout)
 		}()
 	} else {
-		d.process, err = f.Hosts[d.client].Start(host.Command{
+		d.process, err = pool.Hosts[d.client].Start(host.Command{
 			Args: []string{role}, Stdin: stdin, Stdout: stdout, Stderr: d.log, Own: true,
 		})
 		stdin.Close()

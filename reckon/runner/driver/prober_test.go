@@ -64,23 +64,23 @@ var _ reckon.DurableClient = (*durable)(nil)
 
 func (d durable) Ended() bool { return time.Since(d.made) > 10*time.Second }
 
-func (c *oneMember) Do(ctx context.Context, op reckon.Op) reckon.Op {
-	if c.store.deaf != nil && c.store.deaf(c.member) {
+func (m *oneMember) Do(ctx context.Context, op reckon.Op) reckon.Op {
+	if m.store.deaf != nil && m.store.deaf(m.member) {
 		<-ctx.Done()
 		op.Outcome, op.Error = history.Failed, ctx.Err().Error()
 		return op
 	}
 	time.Sleep(time.Millisecond)
 	op.Outcome = history.OK
-	if op.Kind == history.Write && c.store.full != nil && c.store.full(c.member) {
+	if op.Kind == history.Write && m.store.full != nil && m.store.full(m.member) {
 		op.Outcome, op.Error = history.Unknown, "no space"
 	}
 	return op
 }
 
-func (c *oneMember) Close() error {
-	if c.store.open != nil {
-		c.store.open.Add(-1)
+func (m *oneMember) Close() error {
+	if m.store.open != nil {
+		m.store.open.Add(-1)
 	}
 	return nil
 }

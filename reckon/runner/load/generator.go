@@ -47,8 +47,8 @@ const Grace = 2 * time.Second
 // inFlightLimitError is the error of a generator that reached its limit of operations in flight.
 type inFlightLimitError int
 
-func (n inFlightLimitError) Error() string {
-	return fmt.Sprintf("%d operations under way at once: the cap on one client", int(n))
+func (e inFlightLimitError) Error() string {
+	return fmt.Sprintf("%d operations under way at once: the cap on one client", int(e))
 }
 
 // Send sends ops as an open-loop load. An operation whose Due is d is sent at start+d, unless that is at or after end.

@@ -20,10 +20,10 @@ type preloadedKeys struct {
 
 var _ reckon.Preloader = (*preloadedKeys)(nil)
 
-func (w preloadedKeys) Preload(reckon.Setting, int, int) iter.Seq[reckon.Op] {
-	value := strings.Repeat("x", w.size)
+func (k preloadedKeys) Preload(reckon.Setting, int, int) iter.Seq[reckon.Op] {
+	value := strings.Repeat("x", k.size)
 	return func(yield func(reckon.Op) bool) {
-		for i := 0; i < w.keys && yield(reckon.Op{Kind: history.Write, Key: strconv.Itoa(i), Value: value}); i++ {
+		for i := 0; i < k.keys && yield(reckon.Op{Kind: history.Write, Key: strconv.Itoa(i), Value: value}); i++ {
 		}
 	}
 }

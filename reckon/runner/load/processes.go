@@ -141,16 +141,16 @@ func Sequence(ops []reckon.Op, first, index, stride int) {
 // opsByReturn is a heap (container/heap).
 type opsByReturn []*reckon.Op
 
-func (h opsByReturn) Len() int { return len(h) }
+func (r opsByReturn) Len() int { return len(r) }
 
-func (h opsByReturn) Less(i, j int) bool { return h[i].Return < h[j].Return }
+func (r opsByReturn) Less(i, j int) bool { return r[i].Return < r[j].Return }
 
-func (h opsByReturn) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (r opsByReturn) Swap(i, j int) { r[i], r[j] = r[j], r[i] }
 
-func (h *opsByReturn) Push(x any) { *h = append(*h, x.(*reckon.Op)) }
+func (r *opsByReturn) Push(x any) { *r = append(*r, x.(*reckon.Op)) }
 
-func (h *opsByReturn) Pop() any {
-	last := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
+func (r *opsByReturn) Pop() any {
+	last := (*r)[len(*r)-1]
+	*r = (*r)[:len(*r)-1]
 	return last
 }

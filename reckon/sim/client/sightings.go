@@ -16,17 +16,17 @@ func newSightings() sightings { return sightings{keys: map[string]history.Sighti
 // pastBy is how many revisions a read of the past goes back (systems/etcd/do.go).
 const pastBy = 50
 
-func (m *sightings) saw(key, value string, modified, store int64) {
-	m.newest = max(m.newest, store)
-	m.keys[key] = history.Sighting{Modified: modified, Value: value}
+func (s *sightings) saw(key, value string, modified, store int64) {
+	s.newest = max(s.newest, store)
+	s.keys[key] = history.Sighting{Modified: modified, Value: value}
 }
 
 // fill fills in what the client knows, and returns the operation as it is sent.
-func (m *sightings) fill(op *history.Op) *history.Op {
+func (s *sightings) fill(op *history.Op) *history.Op {
 	if op.Txn == nil {
 		return op
 	}
-	filled, then := op.Txn.Fill(func(key string) history.Sighting { return m.keys[key] }, max(m.newest-pastBy, 1))
+	filled, then := op.Txn.Fill(func(key string) history.Sighting { return s.keys[key] }, max(s.newest-pastBy, 1))
 	op.Txn = filled
 	sent := *op
 	sent.Txn = &history.Txn{If: filled.If, Then: then, Else: filled.Else}
@@ -34,7 +34,7 @@ func (m *sightings) fill(op *history.Op) *history.Op {
 }
 
 // take gives the operation its answer.
-func (m *sightings) take(x *call, r *Response) {
+func (s *sightings) take(x *call, r *Response) {
 	op := &x.op
 	op.Store, op.Revision = r.Store, r.Revision
 	switch {
@@ -44,29 +44,29 @@ func (m *sightings) take(x *call, r *Response) {
 		t := *op.Txn
 		t.Held, t.Answers = r.Held, r.Answers
 		op.Txn = &t
-		m.learn(x.ask.Txn, r)
+		s.learn(x.ask.Txn, r)
 	case op.Kind == history.Write:
 		if !op.Delete {
-			m.saw(op.Key, op.Value, op.Revision, op.Store)
+			s.saw(op.Key, op.Value, op.Revision, op.Store)
 		}
 	default:
 		op.Value, op.Version, op.Created = r.Value, r.Version, r.Created
-		m.saw(op.Key, op.Value, op.Revision, op.Store)
+		s.saw(op.Key, op.Value, op.Revision, op.Store)
 	}
 }
 
 // learn remembers what a transaction answered.
-func (m *sightings) learn(sent *history.Txn, r *Response) {
+func (s *sightings) learn(sent *history.Txn, r *Response) {
 	actions := sent.Else
 	if r.Held {
 		actions = sent.Then
 	}
 	for i := range r.Answers {
 		if i < len(actions) && actions[i].Do == history.Put {
-			m.saw(actions[i].Key, actions[i].Value, r.Revision, r.Store)
+			s.saw(actions[i].Key, actions[i].Value, r.Revision, r.Store)
 		}
 		for _, kv := range r.Answers[i].Keys {
-			m.saw(kv.Key, kv.Value, kv.Modified, r.Store)
+			s.saw(kv.Key, kv.Value, kv.Modified, r.Store)
 		}
 	}
 }

@@ -260,25 +260,25 @@ func (d *Disk) SyncNow(name string) error {
 }
 
 // settle puts the first n dirty extents on the medium.
-func (f *inode) settle(n int) {
-	for _, e := range f.dirty[:n] {
-		f.put(e, nil)
+func (i *inode) settle(n int) {
+	for _, e := range i.dirty[:n] {
+		i.put(e, nil)
 	}
-	f.dirty = slices.Delete(f.dirty, 0, n)
+	i.dirty = slices.Delete(i.dirty, 0, n)
 }
 
 // put puts the extent on the medium, or of it those sectors that keep selects.
-func (f *inode) put(e extent, keep func() bool) {
+func (i *inode) put(e extent, keep func() bool) {
 	if e.truncate {
 		if keep == nil || keep() {
-			f.medium.truncate(min(e.from, f.medium.size))
-			f.mediumRot.replace(e.from, math.MaxInt, nil)
+			i.medium.truncate(min(e.from, i.medium.size))
+			i.mediumRot.replace(e.from, math.MaxInt, nil)
 		}
 		return
 	}
-	to := min(e.to, f.cache.size) // it may have been truncated since
+	to := min(e.to, i.cache.size) // it may have been truncated since
 	if keep == nil && e.torn == 0 {
-		f.persist(e.from, to)
+		i.persist(e.from, to)
 		return
 	}
 	written := 0
@@ -286,7 +286,7 @@ func (f *inode) put(e extent, keep func() bool) {
 		end := min((from/Sector+1)*Sector, to)
 		torn := e.torn > 0 && written >= e.torn
 		if !torn && (keep == nil || keep()) {
-			f.persist(from, end)
+			i.persist(from, end)
 		}
 		written++
 		from = end
@@ -294,9 +294,9 @@ func (f *inode) put(e extent, keep func() bool) {
 }
 
 // persist puts on the medium what the cache holds between the offsets.
-func (f *inode) persist(from, to int) {
-	f.medium.take(&f.cache, from, to)
-	f.mediumRot.replace(from, to, f.cacheRot)
+func (i *inode) persist(from, to int) {
+	i.medium.take(&i.cache, from, to)
+	i.mediumRot.replace(from, to, i.cacheRot)
 }
 
 // Used returns how many bytes the files hold.

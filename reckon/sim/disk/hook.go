@@ -58,8 +58,8 @@ func (d *Disk) BadSector(name string, offset int) (mend func(), err error) {
 	return func() { delete(f.bad, offset/Sector) }, nil
 }
 
-func (f *inode) readable(from, to int) error {
-	for s := range f.bad {
+func (i *inode) readable(from, to int) error {
+	for s := range i.bad {
 		if from < (s+1)*Sector && s*Sector < to {
 			return ErrBadSector
 		}
@@ -207,8 +207,8 @@ func (d *Disk) Size(name string) (bytes, unsynced int) {
 	return f.cache.size, f.unsyncedBytes()
 }
 
-func (f *inode) unsyncedBytes() (bytes int) {
-	for _, e := range f.dirty {
+func (i *inode) unsyncedBytes() (bytes int) {
+	for _, e := range i.dirty {
 		bytes += max(0, e.to-e.from)
 	}
 	return bytes

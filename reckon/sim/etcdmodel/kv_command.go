@@ -64,7 +64,7 @@ func (c command) Encode(number uint64) []byte {
 
 // Execute carries out what a log entry holds. An entry may be empty, as a new leader's first is; its
 // number is 0. done is the command where it was one.
-func (s *kv) Execute(entry []byte) (number uint64, done command, r result, err error) {
+func (k *kv) Execute(entry []byte) (number uint64, done command, r result, err error) {
 	if len(entry) == 0 {
 		return 0, done, r, nil
 	}
@@ -73,18 +73,18 @@ func (s *kv) Execute(entry []byte) (number uint64, done command, r result, err e
 	}
 	number = binary.LittleEndian.Uint64(entry)
 	if entry[8] == putEntry {
-		r, err = s.write(entry[entryHead:])
+		r, err = k.write(entry[entryHead:])
 		return number, done, r, err
 	}
 	var c command // done would be allocated for every entry if it were decoded into
 	if json.Unmarshal(entry[entryHead:], &c) != nil {
 		return number, c, r, errEntry
 	}
-	return number, c, s.carryOut(&c), nil
+	return number, c, k.carryOut(&c), nil
 }
 
 // write carries out a write of one key.
-func (s *kv) write(b []byte) (r result, err error) {
+func (k *kv) write(b []byte) (r result, err error) {
 	lease, n := binary.Varint(b)
 	if n <= 0 {
 		return r, errEntry
@@ -94,11 +94,11 @@ func (s *kv) write(b []byte) (r result, err error) {
 	if m <= 0 || uint64(len(b)) < length {
 		return r, errEntry
 	}
-	r.Revision, r.Refused = s.Put(b[:length], b[length:], lease)
+	r.Revision, r.Refused = k.Put(b[:length], b[length:], lease)
 	return r, nil
 }
 
-func (s *kv) carryOut(c *command) (r result) {
+func (k *kv) carryOut(c *command) (r result) {
 	txn := c.Txn
 	if c.Delete != nil {
 		txn = &history.Txn{Then: []history.Action{{Do: history.Delete, Key: *c.Delete}}}
@@ -106,15 +106,15 @@ func (s *kv) carryOut(c *command) (r result) {
 	switch {
 	case txn != nil:
 		var changed bool
-		if r.Held, r.Answers, changed, r.Refused = s.Txn(txn); changed {
-			r.Revision = s.revision
+		if r.Held, r.Answers, changed, r.Refused = k.Txn(txn); changed {
+			r.Revision = k.revision
 		}
 	case c.Verb == history.Grant:
-		r.Refused = s.Grant(c.Lease, c.TTL)
+		r.Refused = k.Grant(c.Lease, c.TTL)
 	case c.Verb == history.Revoke:
-		r.Refused = s.Revoke(c.Lease)
+		r.Refused = k.Revoke(c.Lease)
 	case c.Compact > 0:
-		r.Refused = s.Compact(c.Compact)
+		r.Refused = k.Compact(c.Compact)
 	}
 	return r
 }

@@ -8,20 +8,20 @@ import (
 )
 
 // Grant makes the lease with a time to live in seconds.
-func (s *kv) Grant(id, ttl int64) error {
-	if _, ok := s.leases[id]; ok {
+func (k *kv) Grant(id, ttl int64) error {
+	if _, ok := k.leases[id]; ok {
 		return errLeaseExists
 	}
-	s.grant(id, ttl)
+	k.grant(id, ttl)
 	return nil
 }
 
-func (s *kv) grant(id, ttl int64) {
-	if s.leases == nil {
-		s.leases = map[int64]int64{}
+func (k *kv) grant(id, ttl int64) {
+	if k.leases == nil {
+		k.leases = map[int64]int64{}
 	}
-	s.leases[id] = ttl
-	s.granted += leaseHash(id, ttl)
+	k.leases[id] = ttl
+	k.granted += leaseHash(id, ttl)
 }
 
 // leaseHash is the share of a lease in the hash, which does not depend on the order of leases.
@@ -32,31 +32,31 @@ func leaseHash(id, ttl int64) uint64 {
 }
 
 // Revoke ends the lease, and deletes its keys, at one revision.
-func (s *kv) Revoke(id int64) error {
-	ttl, ok := s.leases[id]
+func (k *kv) Revoke(id int64) error {
+	ttl, ok := k.leases[id]
 	if !ok {
 		return errLeaseNotFound
 	}
-	delete(s.leases, id)
-	s.granted -= leaseHash(id, ttl)
+	delete(k.leases, id)
+	k.granted -= leaseHash(id, ttl)
 	var attached []history.KV
-	for _, key := range sortedSet(slices.Clone(s.tape.leased[id])) {
-		if kv := s.Get(key); kv.Version > 0 && kv.Lease == id {
+	for _, key := range sortedSet(slices.Clone(k.tape.leased[id])) {
+		if kv := k.Get(key); kv.Version > 0 && kv.Lease == id {
 			attached = append(attached, kv)
 		}
 	}
 	if len(attached) > 0 {
-		s.revision++
-		s.remove(attached)
+		k.revision++
+		k.remove(attached)
 	}
 	return nil
 }
 
 // TTL returns the lease's time to live in seconds, and whether there is such a lease.
-func (s *kv) TTL(id int64) (seconds int64, ok bool) {
-	seconds, ok = s.leases[id]
+func (k *kv) TTL(id int64) (seconds int64, ok bool) {
+	seconds, ok = k.leases[id]
 	return seconds, ok
 }
 
 // Leases lists all leases, in order.
-func (s *kv) Leases() []int64 { return slices.Sorted(maps.Keys(s.leases)) }
+func (k *kv) Leases() []int64 { return slices.Sorted(maps.Keys(k.leases)) }

@@ -44,32 +44,32 @@ type kv struct {
 func newKV(t *Tape) *kv { return &kv{tape: t, revision: firstRevision} }
 
 // Revision returns that of the last change.
-func (s *kv) Revision() int64 { return s.revision }
+func (k *kv) Revision() int64 { return k.revision }
 
 // Bytes returns how large the store's past is.
-func (s *kv) Bytes() int { return s.tape.before(s.past).end }
+func (k *kv) Bytes() int { return k.tape.before(k.past).end }
 
 // ChangesHash returns the hash of all changes of keys. Unlike Hash, it is the same wherever the revision is, because
 // grants and compactions get no revision.
-func (s *kv) ChangesHash() uint64 { return s.tape.before(s.past).hash }
+func (k *kv) ChangesHash() uint64 { return k.tape.before(k.past).hash }
 
 // Hash returns the hash of all of the state.
-func (s *kv) Hash() uint64 {
-	return s.ChangesHash() ^ s.granted ^ uint64(s.compacted)*0xff51afd7ed558ccd
+func (k *kv) Hash() uint64 {
+	return k.ChangesHash() ^ k.granted ^ uint64(k.compacted)*0xff51afd7ed558ccd
 }
 
 // Put gives the key a value, and returns the revision. A lease that does not exist is an error.
-func (s *kv) Put(key, value []byte, lease int64) (int64, error) {
-	if err := s.checkLease(lease); err != nil {
+func (k *kv) Put(key, value []byte, lease int64) (int64, error) {
+	if err := k.checkLease(lease); err != nil {
 		return 0, err
 	}
-	s.revision++
-	advance(s, key, value, lease, false)
-	return s.revision, nil
+	k.revision++
+	advance(k, key, value, lease, false)
+	return k.revision, nil
 }
 
-func (s *kv) checkLease(lease int64) error {
-	if _, ok := s.leases[lease]; lease != 0 && !ok {
+func (k *kv) checkLease(lease int64) error {
+	if _, ok := k.leases[lease]; lease != 0 && !ok {
 		return errLeaseNotFound
 	}
 	return nil
@@ -93,28 +93,28 @@ func advance[T string | []byte](s *kv, key, value T, lease int64, deleted bool) 
 }
 
 // Get returns the key as it is now; its Version is 0 where it does not exist.
-func (s *kv) Get(key string) history.KV { return s.get(key, s.past) }
+func (k *kv) Get(key string) history.KV { return k.get(key, k.past) }
 
-func (s *kv) get(key string, bound int) history.KV {
-	i := s.tape.last(key, bound)
-	if i < 0 || s.tape.changes[i].version == 0 {
+func (k *kv) get(key string, bound int) history.KV {
+	i := k.tape.last(key, bound)
+	if i < 0 || k.tape.changes[i].version == 0 {
 		return history.KV{Key: key}
 	}
-	c := &s.tape.changes[i]
-	_, value, lease := s.tape.read(i)
+	c := &k.tape.changes[i]
+	_, value, lease := k.tape.read(i)
 	return history.KV{Key: key, Value: string(value), Created: c.created, Modified: c.revision, Version: c.version, Lease: lease}
 }
 
 // keys lists those that the action is about and that exist, in order.
-func (s *kv) keys(a *history.Action, bound int) (all []history.KV) {
+func (k *kv) keys(a *history.Action, bound int) (all []history.KV) {
 	if !a.Prefix {
-		if kv := s.get(a.Key, bound); kv.Version > 0 {
+		if kv := k.get(a.Key, bound); kv.Version > 0 {
 			all = append(all, kv)
 		}
 		return all
 	}
-	for _, key := range s.tape.candidates(a.Key, a.Start, bound) {
-		if kv := s.get(key, bound); kv.Version > 0 {
+	for _, key := range k.tape.candidates(a.Key, a.Start, bound) {
+		if kv := k.get(key, bound); kv.Version > 0 {
 			all = append(all, kv)
 		}
 	}
@@ -122,18 +122,18 @@ func (s *kv) keys(a *history.Action, bound int) (all []history.KV) {
 }
 
 // Range carries out an action that reads.
-func (s *kv) Range(a *history.Action) (history.Answer, error) {
-	bound := s.past
+func (k *kv) Range(a *history.Action) (history.Answer, error) {
+	bound := k.past
 	if a.At > 0 {
 		switch {
-		case a.At > s.revision:
+		case a.At > k.revision:
 			return history.Answer{}, errFuture
-		case a.At < s.compacted:
+		case a.At < k.compacted:
 			return history.Answer{}, errCompacted
 		}
-		bound = s.tape.bound(a.At, s.past)
+		bound = k.tape.bound(a.At, k.past)
 	}
-	all := s.keys(a, bound)
+	all := k.keys(a, bound)
 	answer := history.Answer{Keys: all, Count: int64(len(all))}
 	if a.Limit > 0 && answer.Count > a.Limit {
 		answer.Keys = all[:a.Limit]
@@ -143,8 +143,8 @@ func (s *kv) Range(a *history.Action) (history.Answer, error) {
 
 // Txn carries out a transaction: all of it at one revision. changed reports whether it changed
 // anything. With an error it changed nothing.
-func (s *kv) Txn(t *history.Txn) (held bool, answers []history.Answer, changed bool, err error) {
-	held = !slices.ContainsFunc(t.If, func(c history.Compare) bool { return !s.holds(&c) })
+func (k *kv) Txn(t *history.Txn) (held bool, answers []history.Answer, changed bool, err error) {
+	held = !slices.ContainsFunc(t.If, func(c history.Compare) bool { return !k.holds(&c) })
 	actions := t.Else
 	if held {
 		actions = t.Then
@@ -153,59 +153,59 @@ func (s *kv) Txn(t *history.Txn) (held bool, answers []history.Answer, changed b
 		a := &actions[i]
 		if a.Do == history.Put {
 			if err == nil {
-				err = s.checkLease(a.Lease)
+				err = k.checkLease(a.Lease)
 			}
 		} else if a.Do == history.Get {
-			_, wrong := s.Range(a)
+			_, wrong := k.Range(a)
 			err = cmp.Or(err, wrong)
 		}
 	}
 	if err != nil {
 		return held, nil, false, err
 	}
-	s.revision++ // what it writes has this one
+	k.revision++ // what it writes has this one
 	for i := range actions {
 		a := &actions[i]
 		switch a.Do {
 		case history.Put:
-			advance(s, a.Key, a.Value, a.Lease, false)
+			advance(k, a.Key, a.Value, a.Lease, false)
 			answers, changed = append(answers, history.Answer{}), true
 		case history.Delete:
-			n := s.remove(s.keys(a, s.past))
+			n := k.remove(k.keys(a, k.past))
 			answers, changed = append(answers, history.Answer{Count: n}), changed || n > 0
 		default:
-			answer, _ := s.Range(a) // checked above
+			answer, _ := k.Range(a) // checked above
 			answers = append(answers, answer)
 		}
 	}
 	if !changed {
-		s.revision--
+		k.revision--
 	}
 	return held, answers, changed, nil
 }
 
 // remove deletes the keys at the present revision.
-func (s *kv) remove(all []history.KV) int64 {
+func (k *kv) remove(all []history.KV) int64 {
 	for _, kv := range all {
-		advance(s, kv.Key, "", 0, true)
+		advance(k, kv.Key, "", 0, true)
 	}
 	return int64(len(all))
 }
 
 // holds reports whether the comparison does.
-func (s *kv) holds(c *history.Compare) bool {
+func (k *kv) holds(c *history.Compare) bool {
 	if c.Prefix {
 		one := *c
 		one.Prefix = false
-		all := s.keys(&history.Action{Key: c.Key, Prefix: true}, s.past)
+		all := k.keys(&history.Action{Key: c.Key, Prefix: true}, k.past)
 		for _, kv := range all {
-			if one.Key = kv.Key; !s.holds(&one) {
+			if one.Key = kv.Key; !k.holds(&one) {
 				return false
 			}
 		}
-		return len(all) > 0 || s.holds(&one)
+		return len(all) > 0 || k.holds(&one)
 	}
-	kv := s.Get(c.Key)
+	kv := k.Get(c.Key)
 	order := 0
 	switch c.What {
 	case history.ValueOf:
@@ -232,33 +232,33 @@ func (s *kv) holds(c *history.Compare) bool {
 }
 
 // Compact has the store forget what was before the revision: it answers no more questions about it.
-func (s *kv) Compact(revision int64) error {
+func (k *kv) Compact(revision int64) error {
 	switch {
-	case revision <= s.compacted:
+	case revision <= k.compacted:
 		return errCompacted
-	case revision > s.revision:
+	case revision > k.revision:
 		return errFuture
 	}
-	s.compacted = revision
+	k.compacted = revision
 	return nil
 }
 
 // Since returns the changes of the matching keys from the revision on, in order. A revision that was
 // compacted is an error.
-func (s *kv) Since(revision int64, key string, prefix bool) (all []history.Change, err error) {
-	if revision < s.compacted {
+func (k *kv) Since(revision int64, key string, prefix bool) (all []history.Change, err error) {
+	if revision < k.compacted {
 		return nil, errCompacted
 	}
-	for i := s.tape.bound(revision-1, s.past); i < s.past; i++ {
-		if got, _, _ := s.tape.read(i); string(got) == key || prefix && strings.HasPrefix(string(got), key) {
-			all = append(all, s.tape.record(i))
+	for i := k.tape.bound(revision-1, k.past); i < k.past; i++ {
+		if got, _, _ := k.tape.read(i); string(got) == key || prefix && strings.HasPrefix(string(got), key) {
+			all = append(all, k.tape.record(i))
 		}
 	}
 	return all, nil
 }
 
 // Compacted returns the oldest revision that the store answers questions about.
-func (s *kv) Compacted() int64 { return s.compacted }
+func (k *kv) Compacted() int64 { return k.compacted }
 
 // record returns the i-th change as histories have it.
 func (t *Tape) record(i int) history.Change {
@@ -270,10 +270,10 @@ func (t *Tape) record(i int) history.Change {
 }
 
 // Changes returns the store's past for the record.
-func (s *kv) Changes(member string) iter.Seq[history.Change] {
+func (k *kv) Changes(member string) iter.Seq[history.Change] {
 	return func(yield func(history.Change) bool) {
-		for i := range s.past {
-			c := s.tape.record(i)
+		for i := range k.past {
+			c := k.tape.record(i)
 			c.Member = member
 			if !yield(c) {
 				return
@@ -284,14 +284,14 @@ func (s *kv) Changes(member string) iter.Seq[history.Change] {
 
 // Snapshot returns the state as Restore reads it: its past, from which most else follows. The bytes
 // are not changed by anybody.
-func (s *kv) Snapshot() []byte {
-	end := s.Bytes()
-	b := s.tape.encoded[:end:end]
-	if s.compacted > 0 {
-		b = binary.AppendVarint(append(b, compactedRecord), s.compacted)
+func (k *kv) Snapshot() []byte {
+	end := k.Bytes()
+	b := k.tape.encoded[:end:end]
+	if k.compacted > 0 {
+		b = binary.AppendVarint(append(b, compactedRecord), k.compacted)
 	}
-	for _, id := range slices.Sorted(maps.Keys(s.leases)) {
-		b = binary.AppendVarint(binary.AppendVarint(append(b, leaseRecord), id), s.leases[id])
+	for _, id := range slices.Sorted(maps.Keys(k.leases)) {
+		b = binary.AppendVarint(binary.AppendVarint(append(b, leaseRecord), id), k.leases[id])
 	}
 	return b
 }
@@ -320,7 +320,7 @@ func restoreKV(t *Tape, b []byte) (*kv, error) {
 }
 
 // read reads a record of a snapshot.
-func (s *kv) read(r *reader) {
+func (k *kv) read(r *reader) {
 	kind := r.b[0]
 	r.b = r.b[1:]
 	switch kind {
@@ -331,20 +331,20 @@ func (s *kv) read(r *reader) {
 			value, lease = r.text(), r.number()
 		}
 		if kind&sameRevision == 0 {
-			s.revision++
+			k.revision++
 		}
 		if !r.bad {
-			advance(s, key, value, lease, deleted)
+			advance(k, key, value, lease, deleted)
 		}
 	case compactedRecord:
-		s.compacted = r.number()
+		k.compacted = r.number()
 	case leaseRecord:
 		id, ttl := r.number(), r.number()
-		if s.leases[id] != 0 {
+		if k.leases[id] != 0 {
 			r.bad = true
 			return
 		}
-		s.grant(id, ttl)
+		k.grant(id, ttl)
 	default:
 		r.bad = true
 	}

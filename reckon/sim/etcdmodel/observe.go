@@ -17,9 +17,9 @@ type RaftState struct {
 }
 
 // RaftState returns what raft is now.
-func (v *Server) RaftState() RaftState {
-	s := v.raw.BasicStatus()
-	return RaftState{s.RaftState, s.GetTerm(), v.installed}
+func (srv *Server) RaftState() RaftState {
+	s := srv.raw.BasicStatus()
+	return RaftState{s.RaftState, s.GetTerm(), srv.installed}
 }
 
 // medium is what the member's disk would have after a power cut, for the checker.
@@ -27,26 +27,26 @@ type medium struct{ *walView }
 
 func (m medium) State() (term, vote uint64) { return m.Term, m.Vote }
 
-func (v *Server) medium() medium {
-	v.view.Update()
-	return medium{v.view}
+func (srv *Server) medium() medium {
+	srv.view.Update()
+	return medium{srv.view}
 }
 
 // status reports the member's state, by what it has stored.
-func (v *Server) status() {
-	last, _ := v.storage.LastIndex() // never fails
-	v.tell(invariant.Entry{Index: last, Term: v.term(last)}, v.term)
+func (srv *Server) status() {
+	last, _ := srv.storage.LastIndex() // never fails
+	srv.tell(invariant.Entry{Index: last, Term: srv.term(last)}, srv.term)
 }
 
-func (v *Server) tell(last invariant.Entry, term func(uint64) uint64) {
-	v.system.Checker.Status(v.env.ID(), invariant.Status{
-		Term: v.hard.GetTerm(), Commit: v.hard.GetCommit(), Leader: v.leads, Last: last,
+func (srv *Server) tell(last invariant.Entry, term func(uint64) uint64) {
+	srv.system.Checker.Status(srv.env.ID(), invariant.Status{
+		Term: srv.hard.GetTerm(), Commit: srv.hard.GetCommit(), Leader: srv.leads, Last: last,
 	}, term)
 }
 
 // term returns that of a stored entry, 0 where there is none.
-func (v *Server) term(index uint64) uint64 {
-	t, err := v.storage.Term(index)
+func (srv *Server) term(index uint64) uint64 {
+	t, err := srv.storage.Term(index)
 	if err != nil {
 		return 0
 	}
@@ -54,16 +54,16 @@ func (v *Server) term(index uint64) uint64 {
 }
 
 // observe reports the member's state with a Ready whose entries are not stored yet.
-func (v *Server) observe(rd *raft.Ready) {
-	c := v.system.Checker
+func (srv *Server) observe(rd *raft.Ready) {
+	c := srv.system.Checker
 	if c == nil || rd.SoftState == nil && raft.IsEmptyHardState(rd.HardState) {
 		return
 	}
-	if rd.SoftState != nil && v.leads {
-		c.Votes(v.env.ID(), v.hard.GetTerm(), v.id, v.medium()) // its own vote counted
+	if rd.SoftState != nil && srv.leads {
+		c.Votes(srv.env.ID(), srv.hard.GetTerm(), srv.id, srv.medium()) // its own vote counted
 	}
 	if len(rd.Entries) == 0 && raft.IsEmptySnap(rd.Snapshot) {
-		v.status()
+		srv.status()
 		return
 	}
 	last := invariant.Entry{}
@@ -75,26 +75,26 @@ func (v *Server) observe(rd *raft.Ready) {
 		from = rd.Entries[0].GetIndex()
 		last = invariant.Entry{Index: rd.Entries[n-1].GetIndex(), Term: rd.Entries[n-1].GetTerm()}
 	}
-	v.tell(last, func(index uint64) uint64 {
+	srv.tell(last, func(index uint64) uint64 {
 		switch {
 		case index >= from && index-from < uint64(len(rd.Entries)):
 			return rd.Entries[index-from].GetTerm()
 		case !raft.IsEmptySnap(rd.Snapshot) || index >= from:
 			return 0 // covered, or beyond the end
 		}
-		return v.term(index)
+		return srv.term(index)
 	})
 }
 
 // reportAppended reports the log from the first of the entries to its end, as it is stored.
-func (v *Server) reportAppended(entries []*raftpb.Entry) {
-	c := v.system.Checker
+func (srv *Server) reportAppended(entries []*raftpb.Entry) {
+	c := srv.system.Checker
 	if c == nil || len(entries) == 0 {
 		return
 	}
 	from := entries[0].GetIndex()
-	last, _ := v.storage.LastIndex() // never fails
-	stored, err := v.storage.Entries(from, last+1, 1<<40)
+	last, _ := srv.storage.LastIndex() // never fails
+	stored, err := srv.storage.Entries(from, last+1, 1<<40)
 	if err != nil {
 		return // compacted since: they were reported when they were new
 	}
@@ -102,19 +102,19 @@ func (v *Server) reportAppended(entries []*raftpb.Entry) {
 	for i, e := range stored {
 		told[i] = invariant.Entry{Index: from + uint64(i), Term: e.GetTerm(), Hash: wireHashEntry(e)}
 	}
-	c.Appended(v.env.ID(), v.term(from-1), told, v.leads)
+	c.Appended(srv.env.ID(), srv.term(from-1), told, srv.leads)
 }
 
 // promise reports the vote or acknowledgement that the member is about to send.
-func (v *Server) promise(m *raftpb.Message) {
-	c := v.system.Checker
+func (srv *Server) promise(m *raftpb.Message) {
+	c := srv.system.Checker
 	if c == nil || m.GetReject() {
 		return
 	}
 	switch m.GetType() {
 	case raftpb.MsgVoteResp:
-		c.Votes(v.env.ID(), m.GetTerm(), m.GetTo(), v.medium())
+		c.Votes(srv.env.ID(), m.GetTerm(), m.GetTo(), srv.medium())
 	case raftpb.MsgAppResp:
-		c.Acknowledges(v.env.ID(), m.GetTerm(), m.GetIndex(), v.term(m.GetIndex()), v.medium())
+		c.Acknowledges(srv.env.ID(), m.GetTerm(), m.GetIndex(), srv.term(m.GetIndex()), srv.medium())
 	}
 }

@@ -12,10 +12,10 @@ import (
 )
 
 // pump does what raft wants done, in the order in which etcd does it (etcdserver/raft.go, start).
-func (v *Server) pump() {
-	for !v.saving && v.raw.HasReady() {
-		v.inHand = v.raw.Ready()
-		if v.ready(&v.inHand) {
+func (srv *Server) pump() {
+	for !srv.saving && srv.raw.HasReady() {
+		srv.inHand = srv.raw.Ready()
+		if srv.ready(&srv.inHand) {
 			return // asking raft again costs as much as all of the above
 		}
 	}
@@ -23,55 +23,55 @@ func (v *Server) pump() {
 
 // ready does what raft wants done. It reports whether that was so little that nothing can have come
 // up since.
-func (v *Server) ready(rd *raft.Ready) (idle bool) {
+func (srv *Server) ready(rd *raft.Ready) (idle bool) {
 	if raft.IsEmptyHardState(rd.HardState) && rd.SoftState == nil && len(rd.Entries)+len(rd.CommittedEntries)+len(rd.ReadStates) == 0 && raft.IsEmptySnap(rd.Snapshot) {
-		v.send(rd.Messages)
-		v.raw.Advance(*rd)
+		srv.send(rd.Messages)
+		srv.raw.Advance(*rd)
 		return true
 	}
-	v.saving = true
+	srv.saving = true
 	if !raft.IsEmptyHardState(rd.HardState) {
-		v.hard = rd.HardState
+		srv.hard = rd.HardState
 	}
 	if rd.SoftState != nil {
-		v.softState(rd.SoftState)
+		srv.softState(rd.SoftState)
 	}
-	v.observe(rd)
+	srv.observe(rd)
 	for _, r := range rd.ReadStates {
-		v.readable(r)
+		srv.readable(r)
 	}
 	if raft.IsEmptySnap(rd.Snapshot) {
-		v.apply(rd.CommittedEntries)
+		srv.apply(rd.CommittedEntries)
 	}
-	early := v.leads // a leader sends while it writes (Ongaro's thesis, 10.2.1)
-	v.unsent = rd.Messages
-	switch v.system.Defect {
+	early := srv.leads // a leader sends while it writes (Ongaro's thesis, 10.2.1)
+	srv.unsent = rd.Messages
+	switch srv.system.Defect {
 	case VoteBeforeSync:
-		v.unsent = v.sendFirst(v.unsent, raftpb.MsgVoteResp)
+		srv.unsent = srv.sendFirst(srv.unsent, raftpb.MsgVoteResp)
 	case AckBeforeSync:
-		v.unsent = v.sendFirst(v.unsent, raftpb.MsgAppResp)
+		srv.unsent = srv.sendFirst(srv.unsent, raftpb.MsgAppResp)
 	}
 	if early {
-		v.send(v.unsent)
-		v.unsent = nil
+		srv.send(srv.unsent)
+		srv.unsent = nil
 	}
 	if raft.IsEmptySnap(rd.Snapshot) {
-		v.log.Append(rd.HardState, rd.Entries, rd.MustSync, v.onSaved)
+		srv.log.Append(rd.HardState, rd.Entries, rd.MustSync, srv.onSaved)
 		return false
 	}
 	m := rd.Snapshot.GetMetadata()
-	v.log.Save(walMark{Index: m.GetIndex(), Term: m.GetTerm()}, rd.Snapshot.GetData(), func(err error) {
+	srv.log.Save(walMark{Index: m.GetIndex(), Term: m.GetTerm()}, rd.Snapshot.GetData(), func(err error) {
 		if err != nil {
-			v.env.Exit(fmt.Errorf("save the snapshot: %w", err))
+			srv.env.Exit(fmt.Errorf("save the snapshot: %w", err))
 			return
 		}
-		v.log.Append(v.inHand.HardState, v.inHand.Entries, true, v.onSaved)
+		srv.log.Append(srv.inHand.HardState, srv.inHand.Entries, true, srv.onSaved)
 	})
 	return false
 }
 
 // sendFirst sends the messages of that type at once, and returns the others.
-func (v *Server) sendFirst(all []*raftpb.Message, t raftpb.MessageType) (rest []*raftpb.Message) {
+func (srv *Server) sendFirst(all []*raftpb.Message, t raftpb.MessageType) (rest []*raftpb.Message) {
 	var now []*raftpb.Message
 	for _, m := range all {
 		if m.GetType() == t {
@@ -80,144 +80,144 @@ func (v *Server) sendFirst(all []*raftpb.Message, t raftpb.MessageType) (rest []
 			rest = append(rest, m)
 		}
 	}
-	v.send(now)
+	srv.send(now)
 	return rest
 }
 
 // continueAfterSave goes on with the Ready when it is on the disk.
-func (v *Server) continueAfterSave(err error) {
-	rd, messages := v.inHand, v.unsent
-	v.inHand, v.unsent = raft.Ready{}, nil
+func (srv *Server) continueAfterSave(err error) {
+	rd, messages := srv.inHand, srv.unsent
+	srv.inHand, srv.unsent = raft.Ready{}, nil
 	if err != nil {
-		v.env.Exit(fmt.Errorf("save state and entries: %w", err)) // as etcd does: it cannot know what is on the disk
+		srv.env.Exit(fmt.Errorf("save state and entries: %w", err)) // as etcd does: it cannot know what is on the disk
 		return
 	}
 	if !raft.IsEmptySnap(rd.Snapshot) {
-		if err := v.install(rd.Snapshot); err != nil {
-			v.env.Exit(err)
+		if err := srv.install(rd.Snapshot); err != nil {
+			srv.env.Exit(err)
 			return
 		}
-		v.apply(rd.CommittedEntries)
+		srv.apply(rd.CommittedEntries)
 	}
-	if err := v.storage.Append(rd.Entries); err != nil {
-		v.env.Exit(fmt.Errorf("append entries: %w", err))
+	if err := srv.storage.Append(rd.Entries); err != nil {
+		srv.env.Exit(fmt.Errorf("append entries: %w", err))
 		return
 	}
-	v.reportAppended(rd.Entries)
-	v.send(messages)
-	v.raw.Advance(rd)
-	v.saving = false
-	v.snapshot()
-	v.turn()
+	srv.reportAppended(rd.Entries)
+	srv.send(messages)
+	srv.raw.Advance(rd)
+	srv.saving = false
+	srv.snapshot()
+	srv.turn()
 }
 
 // softState notes who leads.
-func (v *Server) softState(s *raft.SoftState) {
-	changed := s.Lead != v.lead
-	v.lead, v.leads = s.Lead, s.RaftState == raft.StateLeader
-	if v.leads {
-		v.counting = counting{}
+func (srv *Server) softState(s *raft.SoftState) {
+	changed := s.Lead != srv.lead
+	srv.lead, srv.leads = s.Lead, s.RaftState == raft.StateLeader
+	if srv.leads {
+		srv.counting = counting{}
 	}
 	if changed {
-		v.leaderChanged()
+		srv.leaderChanged()
 	}
 }
 
 // apply applies committed entries to the state.
-func (v *Server) apply(entries []*raftpb.Entry) {
+func (srv *Server) apply(entries []*raftpb.Entry) {
 	for _, e := range entries {
-		v.applied = e.GetIndex()
-		if err := v.execute(e.Data); err != nil {
-			v.env.Exit(fmt.Errorf("apply the entry at index %d: %w", e.GetIndex(), err))
+		srv.applied = e.GetIndex()
+		if err := srv.execute(e.Data); err != nil {
+			srv.env.Exit(fmt.Errorf("apply the entry at index %d: %w", e.GetIndex(), err))
 			return
 		}
-		if c := v.system.Checker; c != nil {
-			c.Applied(v.env.ID(), invariant.Entry{Index: e.GetIndex(), Term: e.GetTerm(), Hash: wireHashEntry(e)}, v.store.Hash())
+		if c := srv.system.Checker; c != nil {
+			c.Applied(srv.env.ID(), invariant.Entry{Index: e.GetIndex(), Term: e.GetTerm(), Hash: wireHashEntry(e)}, srv.store.Hash())
 		}
 	}
 	if len(entries) > 0 {
-		v.answerReads()
-		v.feedAll()
+		srv.answerReads()
+		srv.feedAll()
 	}
 }
 
 // execute carries out what a committed entry holds, and answers whoever asked this member for it.
-func (v *Server) execute(entry []byte) error {
-	number, c, result, err := v.store.Execute(entry)
+func (srv *Server) execute(entry []byte) error {
+	number, c, result, err := srv.store.Execute(entry)
 	if err != nil {
 		return err
 	}
 	switch {
 	case result.Refused != nil:
 	case c.Verb == history.Grant:
-		v.lessor.Renew(c.Lease, c.TTL, v.env.Uptime())
+		srv.lessor.Renew(c.Lease, c.TTL, srv.env.Uptime())
 	case c.Verb == history.Revoke:
-		v.lessor.Forget(c.Lease)
+		srv.lessor.Forget(c.Lease)
 	}
-	if _, asked := v.proposals[number]; !asked {
+	if _, asked := srv.proposals[number]; !asked {
 		return nil // which spares two responses of three
 	}
-	r := &client.Response{Revision: result.Revision, Store: v.store.Revision(), Held: result.Held, Answers: result.Answers, TTL: c.TTL}
+	r := &client.Response{Revision: result.Revision, Store: srv.store.Revision(), Held: result.Held, Answers: result.Answers, TTL: c.TTL}
 	if result.Refused != nil {
 		r.Error, r.Definite = result.Refused.Error(), true
 	}
-	v.answer(number, r)
+	srv.answer(number, r)
 	return nil
 }
 
 // install makes the state that of the leader's snapshot.
-func (v *Server) install(snap *raftpb.Snapshot) error {
-	restored, err := restoreKV(v.system.tape, snap.GetData())
+func (srv *Server) install(snap *raftpb.Snapshot) error {
+	restored, err := restoreKV(srv.system.tape, snap.GetData())
 	if err != nil {
 		return fmt.Errorf("install a snapshot: %w", err)
 	}
-	if err := v.storage.ApplySnapshot(snap); err != nil {
+	if err := srv.storage.ApplySnapshot(snap); err != nil {
 		return fmt.Errorf("install a snapshot: %w", err)
 	}
 	m := snap.GetMetadata()
-	v.store, v.applied, v.snapshotAt, v.confState = restored, m.GetIndex(), m.GetIndex(), m.GetConfState()
-	v.installed++
-	if c := v.system.Checker; c != nil {
-		c.Restored(v.env.ID(), v.applied, v.store.Hash())
+	srv.store, srv.applied, srv.snapshotAt, srv.confState = restored, m.GetIndex(), m.GetIndex(), m.GetConfState()
+	srv.installed++
+	if c := srv.system.Checker; c != nil {
+		c.Restored(srv.env.ID(), srv.applied, srv.store.Hash())
 	}
-	if err := v.log.Release(m.GetIndex()); err != nil {
+	if err := srv.log.Release(m.GetIndex()); err != nil {
 		return err
 	}
-	v.answerReads()
-	v.feedAll()
+	srv.answerReads()
+	srv.feedAll()
 	return nil
 }
 
 // snapshot takes one where enough was applied since the last, and compacts the log behind it.
-func (v *Server) snapshot() {
-	last, _ := v.storage.LastIndex() // never fails
-	if v.snapshotting || v.applied-v.snapshotAt <= v.system.SnapshotCount || v.applied > last {
+func (srv *Server) snapshot() {
+	last, _ := srv.storage.LastIndex() // never fails
+	if srv.snapshotting || srv.applied-srv.snapshotAt <= srv.system.SnapshotCount || srv.applied > last {
 		return
 	}
-	at := v.applied
-	snap, err := v.storage.CreateSnapshot(at, v.confState, v.store.Snapshot())
+	at := srv.applied
+	snap, err := srv.storage.CreateSnapshot(at, srv.confState, srv.store.Snapshot())
 	if err != nil {
-		v.env.Exit(fmt.Errorf("create a snapshot at index %d: %w", at, err))
+		srv.env.Exit(fmt.Errorf("create a snapshot at index %d: %w", at, err))
 		return
 	}
-	v.snapshotting = true
+	srv.snapshotting = true
 	m := walMark{Index: at, Term: snap.GetMetadata().GetTerm()}
-	v.log.Save(m, snap.GetData(), func(err error) {
-		v.snapshotting = false
+	srv.log.Save(m, snap.GetData(), func(err error) {
+		srv.snapshotting = false
 		if err == nil {
-			err = v.log.Release(at)
+			err = srv.log.Release(at)
 		}
 		if err != nil {
-			v.env.Exit(fmt.Errorf("save a snapshot: %w", err))
+			srv.env.Exit(fmt.Errorf("save a snapshot: %w", err))
 			return
 		}
-		v.snapshotAt = max(v.snapshotAt, at)
-		if at > v.system.CatchUp && v.system.Defect != NeverCompacts {
-			first, _ := v.storage.FirstIndex() // never fails
-			if compact := at - v.system.CatchUp; compact >= first {
-				_ = v.storage.Compact(compact) // within the log, as at is
+		srv.snapshotAt = max(srv.snapshotAt, at)
+		if at > srv.system.CatchUp && srv.system.Defect != NeverCompacts {
+			first, _ := srv.storage.FirstIndex() // never fails
+			if compact := at - srv.system.CatchUp; compact >= first {
+				_ = srv.storage.Compact(compact) // within the log, as at is
 			}
 		}
-		v.snapshot() // much may have been applied meanwhile
+		srv.snapshot() // much may have been applied meanwhile
 	})
 }

@@ -91,95 +91,95 @@ func createWAL(d *disk.Disk, st *raftpb.HardState, o WALOptions, guard func(func
 // Append writes the state, unless it is empty or the same, and the entries, and begins a new
 // segment where the present one is full. done is called once all of it may be relied on: at once
 // where sync is false.
-func (l *wal) Append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, done func(error)) {
-	if l.cutting {
-		l.waiting = append(l.waiting, func() { l.append(st, entries, sync, done) })
+func (w *wal) Append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, done func(error)) {
+	if w.cutting {
+		w.waiting = append(w.waiting, func() { w.append(st, entries, sync, done) })
 		return
 	}
-	l.append(st, entries, sync, done)
+	w.append(st, entries, sync, done)
 }
 
 // whole runs f once no segment is being begun.
-func (l *wal) whole(f func()) {
-	if l.cutting {
-		l.waiting = append(l.waiting, f)
+func (w *wal) whole(f func()) {
+	if w.cutting {
+		w.waiting = append(w.waiting, f)
 		return
 	}
 	f()
 }
 
-func (l *wal) append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, done func(error)) {
-	b := l.buffer[:0]
+func (w *wal) append(st *raftpb.HardState, entries []*raftpb.Entry, sync bool, done func(error)) {
+	b := w.buffer[:0]
 	for _, e := range entries {
 		b = appendEntry(b, e)
-		l.last = e.GetIndex()
+		w.last = e.GetIndex()
 	}
 	if !raft.IsEmptyHardState(st) {
-		onlyTerm := l.state.GetVote() == st.GetVote() || st.GetVote() == 0
-		if !l.options.SkipTerm || !onlyTerm {
+		onlyTerm := w.state.GetVote() == st.GetVote() || st.GetVote() == 0
+		if !w.options.SkipTerm || !onlyTerm {
 			b = appendState(b, st)
 		}
-		l.state = st
+		w.state = st
 	}
-	l.buffer = b
-	err := l.write(b)
+	w.buffer = b
+	err := w.write(b)
 	switch {
 	case err != nil:
 		done(err)
-	case l.size > l.options.segmentSize():
-		l.cut(done)
+	case w.size > w.options.segmentSize():
+		w.cut(done)
 	case sync:
-		l.disk.Sync(l.segment, l.guard(done))
+		w.disk.Sync(w.segment, w.guard(done))
 	default:
 		done(nil)
 	}
 }
 
-func (l *wal) write(b []byte) error {
+func (w *wal) write(b []byte) error {
 	if len(b) == 0 {
 		return nil
 	}
-	if err := l.disk.Write(l.segment, l.size, b, nil); err != nil {
+	if err := w.disk.Write(w.segment, w.size, b, nil); err != nil {
 		return fmt.Errorf("append to log: %w", err)
 	}
-	l.size += len(b)
+	w.size += len(b)
 	return nil
 }
 
 // cut begins a new segment: the old one is synced, and the new one synced under a temporary name
 // before it gets its own.
-func (l *wal) cut(done func(error)) {
-	old := l.segment
-	l.lasts = append(l.lasts, lastIndex{old, l.last})
-	l.number++
-	name := segmentName(l.number)
-	head := appendState(appendMark(nil, l.mark), l.state)
-	l.cutting = true
+func (w *wal) cut(done func(error)) {
+	old := w.segment
+	w.lasts = append(w.lasts, lastIndex{old, w.last})
+	w.number++
+	name := segmentName(w.number)
+	head := appendState(appendMark(nil, w.mark), w.state)
+	w.cutting = true
 	finish := func(err error) {
-		l.segment, l.size, l.cutting = name, len(head), false
+		w.segment, w.size, w.cutting = name, len(head), false
 		done(err)
-		waiting := l.waiting
-		l.waiting = nil
+		waiting := w.waiting
+		w.waiting = nil
 		for _, f := range waiting {
-			l.whole(f)
+			w.whole(f)
 		}
 	}
 	chain(finish,
-		func(then func(error)) { l.disk.Sync(old, l.guard(then)) },
+		func(then func(error)) { w.disk.Sync(old, w.guard(then)) },
 		func(then func(error)) {
-			if err := l.disk.Write(temporary(name), 0, head, nil); err != nil {
+			if err := w.disk.Write(temporary(name), 0, head, nil); err != nil {
 				then(err)
 				return
 			}
-			l.disk.Sync(temporary(name), l.guard(then))
+			w.disk.Sync(temporary(name), w.guard(then))
 		},
-		func(then func(error)) { l.disk.Rename(temporary(name), name, l.guard(then)) },
+		func(then func(error)) { w.disk.Rename(temporary(name), name, w.guard(then)) },
 		func(then func(error)) {
-			if l.options.SkipDirSync {
+			if w.options.SkipDirSync {
 				then(nil)
 				return
 			}
-			l.disk.SyncDir(segmentDir, l.guard(then))
+			w.disk.SyncDir(segmentDir, w.guard(then))
 		})
 }
 
@@ -200,47 +200,47 @@ func chain(done func(error), steps ...func(then func(error))) {
 
 // Save writes the snapshot to a file of its own, and then its mark to the log. done is called when
 // both may be relied on.
-func (l *wal) Save(m walMark, data []byte, done func(error)) {
+func (w *wal) Save(m walMark, data []byte, done func(error)) {
 	name := snapshotName(m)
 	framed, start := begin(nil, snapshotRecord)
 	framed = end(append(framed, data...), start)
 	chain(done,
 		func(then func(error)) {
-			if err := l.disk.Write(temporary(name), 0, framed, nil); err != nil {
+			if err := w.disk.Write(temporary(name), 0, framed, nil); err != nil {
 				then(err)
 				return
 			}
-			l.disk.Sync(temporary(name), l.guard(then))
+			w.disk.Sync(temporary(name), w.guard(then))
 		},
-		func(then func(error)) { l.disk.Rename(temporary(name), name, l.guard(then)) },
-		func(then func(error)) { l.disk.SyncDir(snapshotDir, l.guard(then)) },
+		func(then func(error)) { w.disk.Rename(temporary(name), name, w.guard(then)) },
+		func(then func(error)) { w.disk.SyncDir(snapshotDir, w.guard(then)) },
 		func(then func(error)) {
-			l.whole(func() {
-				if m.Index > l.mark.Index { // one that was taken may have been overtaken by one that was installed
-					l.mark = m
+			w.whole(func() {
+				if m.Index > w.mark.Index { // one that was taken may have been overtaken by one that was installed
+					w.mark = m
 				}
-				l.last = max(l.last, m.Index)
-				if err := l.write(appendMark(nil, m)); err != nil {
+				w.last = max(w.last, m.Index)
+				if err := w.write(appendMark(nil, m)); err != nil {
 					then(err)
 					return
 				}
-				l.disk.Sync(l.segment, l.guard(then))
+				w.disk.Sync(w.segment, w.guard(then))
 			})
 		})
 }
 
 // Release removes segments whose entries all come before the index, and snapshots before the
 // newest.
-func (l *wal) Release(before uint64) error {
-	for len(l.lasts) > 0 && l.lasts[0].index < before {
-		if err := l.disk.Remove(l.lasts[0].segment); err != nil {
+func (w *wal) Release(before uint64) error {
+	for len(w.lasts) > 0 && w.lasts[0].index < before {
+		if err := w.disk.Remove(w.lasts[0].segment); err != nil {
 			return fmt.Errorf("release log: %w", err)
 		}
-		l.lasts = l.lasts[1:]
+		w.lasts = w.lasts[1:]
 	}
-	for _, name := range l.disk.List(snapshotDir) {
-		if m, ok := snapshotMark(name); ok && m.Index < l.mark.Index {
-			if err := l.disk.Remove(name); err != nil {
+	for _, name := range w.disk.List(snapshotDir) {
+		if m, ok := snapshotMark(name); ok && m.Index < w.mark.Index {
+			if err := w.disk.Remove(name); err != nil {
 				return fmt.Errorf("release log: %w", err)
 			}
 		}

@@ -102,25 +102,25 @@ func segmentNumber(name string) (n uint64, ok bool) {
 // settle cuts off what follows the last good record, and makes what was read durable. The program
 // before may have been killed between a write and its sync: what it wrote is in the cache, can be
 // read from there, and would be acknowledged without being written again.
-func (l *wal) settle(size int) error {
-	if size != l.size {
-		if err := l.disk.Truncate(l.segment, l.size); err != nil {
+func (w *wal) settle(size int) error {
+	if size != w.size {
+		if err := w.disk.Truncate(w.segment, w.size); err != nil {
 			return err
 		}
 	}
-	if l.options.SkipOpenSync {
+	if w.options.SkipOpenSync {
 		return nil
 	}
-	for _, s := range l.lasts {
-		if err := l.disk.SyncNow(s.segment); err != nil {
+	for _, s := range w.lasts {
+		if err := w.disk.SyncNow(s.segment); err != nil {
 			return err
 		}
 	}
-	if err := l.disk.SyncNow(l.segment); err != nil {
+	if err := w.disk.SyncNow(w.segment); err != nil {
 		return err
 	}
-	l.disk.SyncDirNow(segmentDir)
-	l.disk.SyncDirNow(snapshotDir)
+	w.disk.SyncDirNow(segmentDir)
+	w.disk.SyncDirNow(snapshotDir)
 	return nil
 }
 

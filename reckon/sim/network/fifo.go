@@ -6,29 +6,29 @@ type fifo[T any] struct {
 	first, end int
 }
 
-func (q *fifo[T]) len() int { return q.end - q.first }
+func (f *fifo[T]) len() int { return f.end - f.first }
 
 // at returns the item of that number. The pointer is valid until the next push.
-func (q *fifo[T]) at(number int) *T { return &q.ring[number&(len(q.ring)-1)] }
+func (f *fifo[T]) at(number int) *T { return &f.ring[number&(len(f.ring)-1)] }
 
-func (q *fifo[T]) front() *T { return q.at(q.first) }
-func (q *fifo[T]) back() *T  { return q.at(q.end - 1) }
+func (f *fifo[T]) front() *T { return f.at(f.first) }
+func (f *fifo[T]) back() *T  { return f.at(f.end - 1) }
 
 // push adds a zero item at the back, and returns it.
-func (q *fifo[T]) push() *T {
-	if q.len() == len(q.ring) {
-		old := *q
-		q.ring = make([]T, max(4, 2*len(old.ring)))
-		for i := q.first; i < q.end; i++ {
-			*q.at(i) = *old.at(i)
+func (f *fifo[T]) push() *T {
+	if f.len() == len(f.ring) {
+		old := *f
+		f.ring = make([]T, max(4, 2*len(old.ring)))
+		for i := f.first; i < f.end; i++ {
+			*f.at(i) = *old.at(i)
 		}
 	}
-	q.end++
-	return q.back()
+	f.end++
+	return f.back()
 }
 
-func (q *fifo[T]) pop() {
+func (f *fifo[T]) pop() {
 	var zero T
-	*q.front() = zero
-	q.first++
+	*f.front() = zero
+	f.first++
 }

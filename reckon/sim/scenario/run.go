@@ -56,68 +56,68 @@ func (s Scenario) Play(in *world.World) error {
 	return w.judge()
 }
 
-func (w *player) boot() error {
-	for _, n := range w.Nodes {
-		n.Start(w.Boot + w.StartDelay(n.Name, w.scenario.Cluster.StartFirst))
+func (pl *player) boot() error {
+	for _, n := range pl.Nodes {
+		n.Start(pl.Boot + pl.StartDelay(n.Name, pl.scenario.Cluster.StartFirst))
 	}
 	return nil
 }
 
-func (w *player) ready() error {
-	if !w.Ready(w.Loop.Now() + readyBound + 20*w.ElectionTimeout) {
-		return w.recordUnsettled("the cluster was not ready to begin with")
+func (pl *player) ready() error {
+	if !pl.Ready(pl.Loop.Now() + readyBound + 20*pl.ElectionTimeout) {
+		return pl.recordUnsettled("the cluster was not ready to begin with")
 	}
 	return nil
 }
 
 // load offers the load, while the entries of the timeline are carried out.
-func (w *player) load() error {
-	w.start = w.Loop.Now()
-	w.offer()
-	for i, e := range w.scenario.Timeline {
-		if err := w.plan(i+1, e); err != nil {
+func (pl *player) load() error {
+	pl.start = pl.Loop.Now()
+	pl.offer()
+	for i, e := range pl.scenario.Timeline {
+		if err := pl.plan(i+1, e); err != nil {
 			return err
 		}
 	}
-	return w.Run(loop.Stop{Time: w.start + w.scenario.Lasts})
+	return pl.Run(loop.Stop{Time: pl.start + pl.scenario.Lasts})
 }
 
-func (w *player) drain() error {
-	w.Drain() // everything has been undone
+func (pl *player) drain() error {
+	pl.Drain() // everything has been undone
 	return nil
 }
 
-func (w *player) settle() error {
-	if !w.Settled(settleBound + 20*w.ElectionTimeout) {
-		return w.recordUnsettled("no leader stayed, or not every member served, though all had healed")
+func (pl *player) settle() error {
+	if !pl.Settled(settleBound + 20*pl.ElectionTimeout) {
+		return pl.recordUnsettled("no leader stayed, or not every member served, though all had healed")
 	}
-	w.Agree(reckon.SystemInfoOf(w.named).Serving)
+	pl.Agree(reckon.SystemInfoOf(pl.named).Serving)
 	return nil
 }
 
-func (w *player) recordUnsettled(why string) error {
-	if w.Loop.Failure() == nil {
-		w.Fail(liveness, why)
+func (pl *player) recordUnsettled(why string) error {
+	if pl.Loop.Failure() == nil {
+		pl.Fail(liveness, why)
 	}
-	return w.Loop.Failure()
+	return pl.Loop.Failure()
 }
 
 // plan has the entry carried out at its point.
-func (w *player) plan(number int, e Entry) error {
+func (pl *player) plan(number int, e Entry) error {
 	p, err := e.parse()
 	if err != nil {
 		return fmt.Errorf("entry %d of the timeline: %w", number, err)
 	}
-	w.Loop.Go(e.String(), func(c *loop.Coroutine) {
-		c.WaitUntil(w.start + e.At)
+	pl.Loop.Go(e.String(), func(c *loop.Coroutine) {
+		c.WaitUntil(pl.start + e.At)
 		if e.Step > 0 {
-			c.Await(w.left(), func() bool { return w.Loop.Steps() >= e.Step })
+			c.Await(pl.left(), func() bool { return pl.Loop.Steps() >= e.Step })
 		}
 		if p.want != nil {
-			w.want(c, p)
+			pl.want(c, p)
 			return
 		}
-		w.do(c, number, p)
+		pl.do(c, number, p)
 	})
 	return nil
 }
@@ -140,95 +140,95 @@ func Undone(w *world.World, timeline ...Entry) (all []string) {
 }
 
 // left returns how much of the load is to come.
-func (w *player) left() time.Duration { return w.start + w.scenario.Lasts - w.Loop.Now() }
+func (pl *player) left() time.Duration { return pl.start + pl.scenario.Lasts - pl.Loop.Now() }
 
 // await waits for the entry's condition, and reports whether to go on.
-func (w *player) await(c *loop.Coroutine, e Entry, holds func() bool) bool {
-	bound := w.left()
+func (pl *player) await(c *loop.Coroutine, e Entry, holds func() bool) bool {
+	bound := pl.left()
 	if e.Within > 0 {
 		bound = min(bound, e.Within)
 	}
 	if c.Await(bound, holds) || e.Within > 0 {
 		return true
 	}
-	w.Fail(wanted, fmt.Sprintf("%s never came about, after which there was to be %q", e.After, e.Do+e.Want))
+	pl.Fail(wanted, fmt.Sprintf("%s never came about, after which there was to be %q", e.After, e.Do+e.Want))
 	return false
 }
 
-func (w *player) want(c *loop.Coroutine, p parsed) {
-	if p.after != nil && !w.await(c, p.Entry, func() bool { return p.after.Holds(w.World) == nil }) {
+func (pl *player) want(c *loop.Coroutine, p parsed) {
+	if p.after != nil && !pl.await(c, p.Entry, func() bool { return p.after.Holds(pl.World) == nil }) {
 		return
 	}
-	if err := p.want.Holds(w.World); err != nil {
-		w.Fail(wanted, fmt.Sprintf("%s: %v", p.Want, err))
+	if err := p.want.Holds(pl.World); err != nil {
+		pl.Fail(wanted, fmt.Sprintf("%s: %v", p.Want, err))
 	}
 }
 
 // holdsOf returns the condition whose hosts are those of the call.
-func (w *player) holdsOf(predicate string, who []string) func() bool {
+func (pl *player) holdsOf(predicate string, who []string) func() bool {
 	c, err := world.ParseCondition(strings.Join(who, ",") + " " + predicate)
-	return func() bool { return err == nil && c.Holds(w.World) == nil }
+	return func() bool { return err == nil && c.Holds(pl.World) == nil }
 }
 
 // damages are the hooks by which a member may forget what it knew, as checks have to know.
 var damages = map[string]history.State{"disk bad-sector": history.BadSector, "disk rot": history.BitRot}
 
 // do makes the call, and undoes it in time.
-func (w *player) do(c *loop.Coroutine, number int, p parsed) {
+func (pl *player) do(c *loop.Coroutine, number int, p parsed) {
 	var who []string
 	var unknown error
 	known := func() bool {
-		who, unknown = p.call.Subject(w.World)
+		who, unknown = p.call.Subject(pl.World)
 		return unknown == nil
 	}
-	if !p.call.OfPaths() && !c.Await(min(w.left(), 2*w.ElectionTimeout), known) {
-		w.Event(history.NewMissed(number, p.Do, unknown.Error()))
+	if !p.call.OfPaths() && !c.Await(min(pl.left(), 2*pl.ElectionTimeout), known) {
+		pl.Event(history.NewMissed(number, p.Do, unknown.Error()))
 		return
 	}
 	call := p.call.On(who)
 	switch {
 	case p.after != nil:
-		if !w.await(c, p.Entry, func() bool { return p.after.Holds(w.World) == nil }) {
+		if !pl.await(c, p.Entry, func() bool { return p.after.Holds(pl.World) == nil }) {
 			return
 		}
 	case p.After != "":
-		if !w.await(c, p.Entry, w.holdsOf(p.After, who)) {
+		if !pl.await(c, p.Entry, pl.holdsOf(p.After, who)) {
 			return
 		}
 	}
-	undo, _, err := call.Apply(w.World)
+	undo, _, err := call.Apply(pl.World)
 	if err != nil {
-		w.Event(history.NewMissed(number, p.Do, err.Error()))
+		pl.Event(history.NewMissed(number, p.Do, err.Error()))
 		return
 	}
 	if state, ok := damages[call.Hook()]; ok {
 		for _, name := range who {
-			w.Event(history.NewHeld(number, name, state))
+			pl.Event(history.NewHeld(number, name, state))
 		}
 	}
-	w.Event(history.NewInjected(history.Injection{Number: number, Fault: p.Do, Target: strings.Join(who, " ")}))
-	end := w.start + w.scenario.Lasts
+	pl.Event(history.NewInjected(history.Injection{Number: number, Fault: p.Do, Target: strings.Join(who, " ")}))
+	end := pl.start + pl.scenario.Lasts
 	if p.For > 0 {
-		end = min(end, max(w.Loop.Now(), w.start+p.At+p.For))
+		end = min(end, max(pl.Loop.Now(), pl.start+p.At+p.For))
 	}
 	c.WaitUntil(end)
 	undo()
-	w.Event(history.NewHealed(number, p.Do))
+	pl.Event(history.NewHealed(number, p.Do))
 }
 
 // offer has the clients offer the operations, whose events are numbered.
-func (w *player) offer() {
-	if l := w.scenario.Load; l != nil { // as a slice that grows would copy most of them several times
-		n := int(l.Rate*w.scenario.Lasts.Seconds()) + (1+attempts/2)*l.Keys*len(w.Nodes)
-		w.History.Ops = slices.Grow(w.History.Ops, min(n, 1<<20))
+func (pl *player) offer() {
+	if l := pl.scenario.Load; l != nil { // as a slice that grows would copy most of them several times
+		n := int(l.Rate*pl.scenario.Lasts.Seconds()) + (1+attempts/2)*l.Keys*len(pl.Nodes)
+		pl.History.Ops = slices.Grow(pl.History.Ops, min(n, 1<<20))
 	}
 	queued := uint64(0)
 	number := func(history.Op) uint64 {
 		queued++
 		return queued - 1
 	}
-	w.ScheduleOps(w.scenario.ops(), math.MaxInt64, number, func(op history.Op) {
-		w.Begin(slices.Index(w.Config.Clients, op.Client), -1, op, nil)
+	pl.ScheduleOps(pl.scenario.ops(), math.MaxInt64, number, func(op history.Op) {
+		pl.Begin(slices.Index(pl.Config.Clients, op.Client), -1, op, nil)
 	})
 }
 
@@ -236,13 +236,13 @@ func (w *player) offer() {
 const attempts = 10
 
 // finalReads reads every key through every member.
-func (w *player) finalReads() error {
-	for m, n := range w.Nodes {
-		for _, key := range w.scenario.keys() {
-			w.BeginWithRetries(0, m, history.Op{Stage: history.Final, Client: n.Name, Key: key}, attempts, nil)
+func (pl *player) finalReads() error {
+	for m, n := range pl.Nodes {
+		for _, key := range pl.scenario.keys() {
+			pl.BeginWithRetries(0, m, history.Op{Stage: history.Final, Client: n.Name, Key: key}, attempts, nil)
 		}
 	}
-	w.Until(w.Loop.Now()+attempts*(w.OpTimeout+time.Second), w.Idle)
+	pl.Until(pl.Loop.Now()+attempts*(pl.OpTimeout+time.Second), pl.Idle)
 	return nil
 }
 
@@ -251,56 +251,56 @@ const slack = 64
 
 // holdsLittle wants each member to come to hold no more entries of its log than its settings
 // explain.
-func (w *player) holdsLittle() {
-	o := w.scenario.Cluster.options(w.scenario.Cluster.Members)
+func (pl *player) holdsLittle() {
+	o := pl.scenario.Cluster.options(pl.scenario.Cluster.Members)
 	most := int(o.SnapshotCount+o.CatchUp) + slack
-	for _, n := range w.Nodes {
+	for _, n := range pl.Nodes {
 		within := func() bool {
 			m, ok := n.Memory()
 			return !ok || m.Entries <= most
 		}
-		if w.Loop.Failure() == nil && !w.Until(w.Loop.Now()+w.OpTimeout, within) {
+		if pl.Loop.Failure() == nil && !pl.Until(pl.Loop.Now()+pl.OpTimeout, within) {
 			m, _ := n.Memory()
-			w.Fail(world.Leak, fmt.Sprintf("%s holds %d entries of its log in memory, where its settings explain %d",
+			pl.Fail(world.Leak, fmt.Sprintf("%s holds %d entries of its log in memory, where its settings explain %d",
 				n.Name, m.Entries, most))
 		}
 	}
 }
 
 // collect takes down the members' accounts of their past, and the hashes of their states.
-func (w *player) collect() error {
-	if w.named != nil { // others have no log of raft's, and each member its own revisions
-		world.RequireTombstonesDropped(w.World, settleBound)
-		return w.Loop.Failure()
+func (pl *player) collect() error {
+	if pl.named != nil { // others have no log of raft's, and each member its own revisions
+		world.RequireTombstonesDropped(pl.World, settleBound)
+		return pl.Loop.Failure()
 	}
-	w.holdsLittle()
-	w.Until(w.Loop.Now()+w.ElectionTimeout, w.Agreed)
-	for _, n := range w.Nodes {
+	pl.holdsLittle()
+	pl.Until(pl.Loop.Now()+pl.ElectionTimeout, pl.Agreed)
+	for _, n := range pl.Nodes {
 		m := world.Member(n)
 		if m == nil {
 			continue
 		}
 		s := m.Status()
-		w.Event(history.NewHash(n.Name, s.Revision, s.Hash))
-		before := len(w.History.Changes)
-		w.History.Changes = slices.AppendSeq(w.History.Changes, m.Changes())
-		w.Event(history.NewCollected(n.Name, len(w.History.Changes)-before, s.Revision))
+		pl.Event(history.NewHash(n.Name, s.Revision, s.Hash))
+		before := len(pl.History.Changes)
+		pl.History.Changes = slices.AppendSeq(pl.History.Changes, m.Changes())
+		pl.Event(history.NewCollected(n.Name, len(pl.History.Changes)-before, s.Revision))
 	}
-	return w.Loop.Failure()
+	return pl.Loop.Failure()
 }
 
 // judge runs the checks of the history. Of several that fail, the one that the scenario names counts.
-func (w *player) judge() error {
+func (pl *player) judge() error {
 	var found *check.Result
-	for _, r := range w.scenario.Check(w.World) {
-		if r.Verdict == check.Invalid && (found == nil || r.Name == w.scenario.Finds) {
+	for _, r := range pl.scenario.Check(pl.World) {
+		if r.Verdict == check.Invalid && (found == nil || r.Name == pl.scenario.Finds) {
 			found = &r
 		}
 	}
 	if found != nil {
-		w.Fail(found.Name, found.Detail)
+		pl.Fail(found.Name, found.Detail)
 	}
-	return w.Loop.Failure()
+	return pl.Loop.Failure()
 }
 
 // Check judges the world's history by the checks of real runs.

@@ -32,24 +32,24 @@ var errSound = errors.New("the scenario does not fail")
 // Reduce returns the smallest scenario that it finds, and how many it tried. It fails as the given
 // one does: by the same invariant or check, which is its Finds. Of several, that is the one that the given
 // one names.
-func (h *Shrinker) Reduce(s Scenario) (Scenario, int, error) {
-	w, failure := h.first(&s)
+func (s *Shrinker) Reduce(scenario Scenario) (Scenario, int, error) {
+	w, failure := s.first(&scenario)
 	if failure == nil {
-		return s, h.tries, errSound
+		return scenario, s.tries, errSound
 	}
-	h.name, s.Finds = failure.Name, failure.Name
-	s = h.end(s, w, failure)
-	for size := -1; size != weight(s) && !h.isStopped(); {
-		size = weight(s)
+	s.name, scenario.Finds = failure.Name, failure.Name
+	scenario = s.end(scenario, w, failure)
+	for size := -1; size != weight(scenario) && !s.isStopped(); {
+		size = weight(scenario)
 		for _, pass := range passes {
-			s = pass(h, s)
+			scenario = pass(s, scenario)
 		}
-		if h.Progress != nil {
-			h.Progress(fmt.Sprintf("%d faults, %d operations, %d members after %d runs", len(s.Timeline), count(s), s.Cluster.Members, h.tries))
+		if s.Progress != nil {
+			s.Progress(fmt.Sprintf("%d faults, %d operations, %d members after %d runs", len(scenario.Timeline), count(scenario), scenario.Cluster.Members, s.tries))
 		}
 	}
-	s.Brief = false
-	return s, h.tries, nil
+	scenario.Brief = false
+	return scenario, s.tries, nil
 }
 
 // passes are what is tried, again and again until nothing becomes simpler.
@@ -68,7 +68,7 @@ func count(s Scenario) int {
 // weight is how much there is to read.
 func weight(s Scenario) int { return len(s.Encode()) }
 
-func (h *Shrinker) isStopped() bool { return h.Stop != nil && h.Stop() }
+func (s *Shrinker) isStopped() bool { return s.Stop != nil && s.Stop() }
 
 // run plays the scenario. A scenario that cannot be played has not failed.
 func run(s Scenario) (*world.World, *world.Failure) {
@@ -101,18 +101,18 @@ func seeds(s *Scenario) []uint64 {
 }
 
 // first returns how the scenario fails: by what it names, where a seed shows that, and gives it that seed.
-func (h *Shrinker) first(s *Scenario) (w *world.World, f *world.Failure) {
-	h.tries = 0
-	for _, seed := range seeds(s) {
-		try := *s
+func (s *Shrinker) first(scenario *Scenario) (w *world.World, f *world.Failure) {
+	s.tries = 0
+	for _, seed := range seeds(scenario) {
+		try := *scenario
 		try.Seed = seed
-		h.tries++
+		s.tries++
 		in, found := run(try)
-		if found != nil && (f == nil || found.Name == s.Finds) {
+		if found != nil && (f == nil || found.Name == scenario.Finds) {
 			w, f = in, found
-			s.Seed = seed
+			scenario.Seed = seed
 		}
-		if s.Finds == "" || f != nil && f.Name == s.Finds {
+		if scenario.Finds == "" || f != nil && f.Name == scenario.Finds {
 			break
 		}
 	}
@@ -120,19 +120,19 @@ func (h *Shrinker) first(s *Scenario) (w *world.World, f *world.Failure) {
 }
 
 // fails reports whether the scenario fails in the same way, and gives it the seed by which it does.
-func (h *Shrinker) fails(s *Scenario) bool {
-	if s.Validate() != nil {
+func (s *Shrinker) fails(scenario *Scenario) bool {
+	if scenario.Validate() != nil {
 		return false
 	}
-	for _, seed := range seeds(s) {
-		if h.isStopped() {
+	for _, seed := range seeds(scenario) {
+		if s.isStopped() {
 			return false
 		}
-		h.tries++
-		try := *s
+		s.tries++
+		try := *scenario
 		try.Seed = seed
-		if _, f := run(try); f != nil && f.Name == h.name {
-			s.Seed = seed
+		if _, f := run(try); f != nil && f.Name == s.name {
+			scenario.Seed = seed
 			return true
 		}
 	}
@@ -140,49 +140,49 @@ func (h *Shrinker) fails(s *Scenario) bool {
 }
 
 // try returns the changed scenario where it still fails, and the old one where it does not.
-func (h *Shrinker) try(s Scenario, change func(*Scenario)) Scenario {
-	changed := s
-	changed.Timeline = slices.Clone(s.Timeline)
-	changed.Operations = slices.Clone(s.Operations)
+func (s *Shrinker) try(scenario Scenario, change func(*Scenario)) Scenario {
+	changed := scenario
+	changed.Timeline = slices.Clone(scenario.Timeline)
+	changed.Operations = slices.Clone(scenario.Operations)
 	change(&changed)
-	if !reflect.DeepEqual(changed, s) && h.fails(&changed) {
+	if !reflect.DeepEqual(changed, scenario) && s.fails(&changed) {
 		return changed
 	}
-	return s
+	return scenario
 }
 
 // end cuts off what comes after the failure, where an invariant was violated during the load.
-func (h *Shrinker) end(s Scenario, w *world.World, f *world.Failure) Scenario {
+func (s *Shrinker) end(scenario Scenario, w *world.World, f *world.Failure) Scenario {
 	start, loaded := w.History.PhaseStart("load")
 	if _, ended := w.History.PhaseStart("drain"); !loaded || ended || f.At <= start {
-		return s
+		return scenario
 	}
-	return h.try(s, func(s *Scenario) {
-		s.Brief = true
-		s.Lasts = f.At - start + 1
-		s.Timeline = slices.DeleteFunc(s.Timeline, func(e Entry) bool { return e.At >= s.Lasts })
+	return s.try(scenario, func(scenario *Scenario) {
+		scenario.Brief = true
+		scenario.Lasts = f.At - start + 1
+		scenario.Timeline = slices.DeleteFunc(scenario.Timeline, func(e Entry) bool { return e.At >= scenario.Lasts })
 	})
 }
 
 // fewer keeps as few of n things as the failure needs, for so many tries at most in all.
-func (h *Shrinker) fewer(s Scenario, n, most int, only func(s *Scenario, keep []int)) Scenario {
+func (s *Shrinker) fewer(scenario Scenario, n, most int, only func(scenario *Scenario, keep []int)) Scenario {
 	simplify.Minimize(n, func(keep []int) bool {
-		if h.tries >= most {
+		if s.tries >= most {
 			return false
 		}
-		c := s
+		c := scenario
 		only(&c, keep)
-		if !h.fails(&c) {
+		if !s.fails(&c) {
 			return false
 		}
-		s = c
+		scenario = c
 		return true
 	})
-	return s
+	return scenario
 }
 
-func (h *Shrinker) fewerInjections(s Scenario) Scenario {
-	return h.fewer(s, len(s.Timeline), math.MaxInt, func(c *Scenario, keep []int) { c.Timeline = simplify.Pick(s.Timeline, keep) })
+func (s *Shrinker) fewerInjections(scenario Scenario) Scenario {
+	return s.fewer(scenario, len(scenario.Timeline), math.MaxInt, func(c *Scenario, keep []int) { c.Timeline = simplify.Pick(scenario.Timeline, keep) })
 }
 
 // A list of operations is easier to read than a load that is drawn only while it is short, and long
@@ -193,41 +193,41 @@ const (
 )
 
 // listDrawnLoad turns a drawn load into a list of operations, where few of them are enough.
-func (h *Shrinker) listDrawnLoad(s Scenario) Scenario {
-	if s.Load == nil {
-		return s
+func (s *Shrinker) listDrawnLoad(scenario Scenario) Scenario {
+	if scenario.Load == nil {
+		return scenario
 	}
-	list := h.try(s, func(s *Scenario) { *s = s.Listed() })
+	list := s.try(scenario, func(scenario *Scenario) { *scenario = scenario.Listed() })
 	if list.Load == nil {
-		if list = h.operations(list, h.tries+listTries); len(list.Operations) <= shortList {
+		if list = s.operations(list, s.tries+listTries); len(list.Operations) <= shortList {
 			return list
 		}
 	}
-	return s
+	return scenario
 }
 
 // fewerKeys leaves out all operations on some of the keys: most failures are about one.
-func (h *Shrinker) fewerKeys(s Scenario) Scenario {
+func (s *Shrinker) fewerKeys(scenario Scenario) Scenario {
 	var keys []string
-	for _, o := range s.Operations {
+	for _, o := range scenario.Operations {
 		if !slices.Contains(keys, o.Key()) {
 			keys = append(keys, o.Key())
 		}
 	}
-	return h.fewer(s, len(keys), math.MaxInt, func(c *Scenario, keep []int) {
+	return s.fewer(scenario, len(keys), math.MaxInt, func(c *Scenario, keep []int) {
 		left := simplify.Pick(keys, keep)
 		c.Operations = slices.DeleteFunc(slices.Clone(c.Operations), func(o Operation) bool { return !slices.Contains(left, o.Key()) })
 	})
 }
 
-func (h *Shrinker) fewerOperations(s Scenario) Scenario {
-	if s.Load != nil {
-		return s
+func (s *Shrinker) fewerOperations(scenario Scenario) Scenario {
+	if scenario.Load != nil {
+		return scenario
 	}
-	return h.operations(s, math.MaxInt)
+	return s.operations(scenario, math.MaxInt)
 }
 
 // operations leaves out operations, for so many tries at most in all.
-func (h *Shrinker) operations(s Scenario, most int) Scenario {
-	return h.fewer(s, len(s.Operations), most, func(c *Scenario, keep []int) { c.Operations = simplify.Pick(s.Operations, keep) })
+func (s *Shrinker) operations(scenario Scenario, most int) Scenario {
+	return s.fewer(scenario, len(scenario.Operations), most, func(c *Scenario, keep []int) { c.Operations = simplify.Pick(scenario.Operations, keep) })
 }

@@ -12,20 +12,20 @@ import (
 
 // This file has the passes that make what is left simpler.
 
-func (h *Shrinker) fewerMembers(s Scenario) Scenario {
-	s = h.try(s, func(s *Scenario) { s.Cluster.StartFirst = "" }) // it may name a member that could go
-	for n := 1; n < s.Cluster.Members; n++ {
-		if smaller := h.try(s, func(s *Scenario) { s.Cluster.Members = n }); smaller.Cluster.Members == n {
+func (s *Shrinker) fewerMembers(scenario Scenario) Scenario {
+	scenario = s.try(scenario, func(scenario *Scenario) { scenario.Cluster.StartFirst = "" }) // it may name a member that could go
+	for n := 1; n < scenario.Cluster.Members; n++ {
+		if smaller := s.try(scenario, func(scenario *Scenario) { scenario.Cluster.Members = n }); smaller.Cluster.Members == n {
 			return smaller
 		}
 	}
-	return s
+	return scenario
 }
 
 // simplerLoad tries fewer operations, and plainer ones, while they are drawn.
-func (h *Shrinker) simplerLoad(s Scenario) Scenario {
-	if s.Load == nil {
-		return s
+func (s *Shrinker) simplerLoad(scenario Scenario) Scenario {
+	if scenario.Load == nil {
+		return scenario
 	}
 	for _, change := range []func(*Load){
 		func(l *Load) { l.Keys = 1 },
@@ -34,79 +34,81 @@ func (h *Shrinker) simplerLoad(s Scenario) Scenario {
 		func(l *Load) { l.Rate = 10 },
 		func(l *Load) { l.Rate = float64(int(l.Rate/20)) * 10 },
 	} {
-		s = h.try(s, func(s *Scenario) {
-			l := *s.Load
+		scenario = s.try(scenario, func(scenario *Scenario) {
+			l := *scenario.Load
 			change(&l)
-			s.Load = &l
+			scenario.Load = &l
 		})
 	}
-	return s
+	return scenario
 }
 
 // simplerCluster tries etcd's own settings, and plain links, one after the other. The options of another
 // system stay: they decide what it promises.
-func (h *Shrinker) simplerCluster(s Scenario) Scenario {
+func (s *Shrinker) simplerCluster(scenario Scenario) Scenario {
 	for _, change := range []func(*Scenario){
-		func(s *Scenario) { s.Cluster.Shuffle = false },
-		func(s *Scenario) { s.Cluster.SnapshotEvery, s.Cluster.SnapshotKeep = 0, 0 },
-		func(s *Scenario) { s.Cluster.SnapshotKeep = 0 },
-		func(s *Scenario) { s.Cluster.SnapshotEvery = min(s.Cluster.SnapshotEvery, 10) },
-		func(s *Scenario) { s.Cluster.Segment = 0 },
-		func(s *Scenario) { s.Cluster.Segment = min(s.Cluster.Segment, 100) },
-		func(s *Scenario) { s.Cluster.Boot = 0 },
-		func(s *Scenario) { s.Cluster.PreVote = world.Native(s.Cluster.System) },
-		func(s *Scenario) { s.Cluster.OpTimeout = 0 },
-		func(s *Scenario) { s.Cluster.ElectionTimeout = 100 * time.Millisecond },
-		func(s *Scenario) { s.Links = Links{} },
-		func(s *Scenario) { s.Links = Links{All: "delay=1ms"} },
-		func(s *Scenario) {
-			s.Cluster.Clients = 0
-			for i := range s.Operations {
-				s.Operations[i].Client = ""
+		func(scenario *Scenario) { scenario.Cluster.Shuffle = false },
+		func(scenario *Scenario) { scenario.Cluster.SnapshotEvery, scenario.Cluster.SnapshotKeep = 0, 0 },
+		func(scenario *Scenario) { scenario.Cluster.SnapshotKeep = 0 },
+		func(scenario *Scenario) { scenario.Cluster.SnapshotEvery = min(scenario.Cluster.SnapshotEvery, 10) },
+		func(scenario *Scenario) { scenario.Cluster.Segment = 0 },
+		func(scenario *Scenario) { scenario.Cluster.Segment = min(scenario.Cluster.Segment, 100) },
+		func(scenario *Scenario) { scenario.Cluster.Boot = 0 },
+		func(scenario *Scenario) { scenario.Cluster.PreVote = world.Native(scenario.Cluster.System) },
+		func(scenario *Scenario) { scenario.Cluster.OpTimeout = 0 },
+		func(scenario *Scenario) { scenario.Cluster.ElectionTimeout = 100 * time.Millisecond },
+		func(scenario *Scenario) { scenario.Links = Links{} },
+		func(scenario *Scenario) { scenario.Links = Links{All: "delay=1ms"} },
+		func(scenario *Scenario) {
+			scenario.Cluster.Clients = 0
+			for i := range scenario.Operations {
+				scenario.Operations[i].Client = ""
 			}
 		},
 	} {
-		s = h.try(s, change)
+		scenario = s.try(scenario, change)
 	}
-	return s
+	return scenario
 }
 
 // parts are the words of a call that may be left out.
 var parts = regexp.MustCompile(` [a-z]+=\S+`)
 
 // simplerInjections leaves out conditions, ends, and parts of the calls.
-func (h *Shrinker) simplerInjections(s Scenario) Scenario {
-	for i := range s.Timeline {
-		s = h.try(s, func(s *Scenario) { s.Timeline[i].After, s.Timeline[i].Within = "", 0 })
-		s = h.try(s, func(s *Scenario) { s.Timeline[i].For = 0 })
+func (s *Shrinker) simplerInjections(scenario Scenario) Scenario {
+	for i := range scenario.Timeline {
+		scenario = s.try(scenario, func(scenario *Scenario) { scenario.Timeline[i].After, scenario.Timeline[i].Within = "", 0 })
+		scenario = s.try(scenario, func(scenario *Scenario) { scenario.Timeline[i].For = 0 })
 		for _, left := range []string{"prefix", "any", "keep"} {
-			s = h.try(s, func(s *Scenario) {
-				s.Timeline[i].Do = strings.Replace(s.Timeline[i].Do, "power-cut "+left, "power-cut lose", 1)
+			scenario = s.try(scenario, func(scenario *Scenario) {
+				scenario.Timeline[i].Do = strings.Replace(scenario.Timeline[i].Do, "power-cut "+left, "power-cut lose", 1)
 			})
 		}
-		for _, part := range parts.FindAllString(s.Timeline[i].Do, -1) {
-			s = h.try(s, func(s *Scenario) { s.Timeline[i].Do = strings.Replace(s.Timeline[i].Do, part, "", 1) })
+		for _, part := range parts.FindAllString(scenario.Timeline[i].Do, -1) {
+			scenario = s.try(scenario, func(scenario *Scenario) {
+				scenario.Timeline[i].Do = strings.Replace(scenario.Timeline[i].Do, part, "", 1)
+			})
 		}
 	}
-	return s
+	return scenario
 }
 
 // earlier moves everything towards the beginning of the load, and its end with it.
-func (h *Shrinker) earlier(s Scenario) Scenario {
-	first := s.Lasts
-	for _, e := range s.Timeline {
+func (s *Shrinker) earlier(scenario Scenario) Scenario {
+	first := scenario.Lasts
+	for _, e := range scenario.Timeline {
 		first = min(first, e.At)
 	}
-	for _, o := range s.Operations {
+	for _, o := range scenario.Operations {
 		first = min(first, o.At)
 	}
-	if s.Load == nil && first > 0 {
-		s = h.try(s, func(s *Scenario) { shift(s, first) })
+	if scenario.Load == nil && first > 0 {
+		scenario = s.try(scenario, func(scenario *Scenario) { shift(scenario, first) })
 	}
 	for _, share := range []time.Duration{10, 4, 2} { // of what it lasts
-		s = h.try(s, func(s *Scenario) { s.Lasts = max(last(*s)+1, s.Lasts/share) })
+		scenario = s.try(scenario, func(scenario *Scenario) { scenario.Lasts = max(last(*scenario)+1, scenario.Lasts/share) })
 	}
-	return s
+	return scenario
 }
 
 func shift(s *Scenario, by time.Duration) {
@@ -131,51 +133,51 @@ func last(s Scenario) (at time.Duration) {
 }
 
 // rounder rounds all times: to seconds, if that will do, or to tenths, hundredths or thousandths.
-func (h *Shrinker) rounder(s Scenario) Scenario {
+func (s *Shrinker) rounder(scenario Scenario) Scenario {
 	for unit := time.Second; unit >= time.Millisecond; unit /= 10 {
 		round := func(d time.Duration) time.Duration { return d.Round(unit) }
-		s = h.try(s, func(s *Scenario) { s.Lasts = (s.Lasts + unit - 1).Truncate(unit) })
-		for i := range s.Timeline {
-			s = h.try(s, func(s *Scenario) { s.Timeline[i].At = round(s.Timeline[i].At) })
-			s = h.try(s, func(s *Scenario) {
-				if s.Timeline[i].For > 0 {
-					s.Timeline[i].For = max(unit, round(s.Timeline[i].For))
+		scenario = s.try(scenario, func(scenario *Scenario) { scenario.Lasts = (scenario.Lasts + unit - 1).Truncate(unit) })
+		for i := range scenario.Timeline {
+			scenario = s.try(scenario, func(scenario *Scenario) { scenario.Timeline[i].At = round(scenario.Timeline[i].At) })
+			scenario = s.try(scenario, func(scenario *Scenario) {
+				if scenario.Timeline[i].For > 0 {
+					scenario.Timeline[i].For = max(unit, round(scenario.Timeline[i].For))
 				}
 			})
 		}
-		s = h.try(s, func(s *Scenario) {
-			for i := range s.Operations {
-				s.Operations[i].At = round(s.Operations[i].At)
+		scenario = s.try(scenario, func(scenario *Scenario) {
+			for i := range scenario.Operations {
+				scenario.Operations[i].At = round(scenario.Operations[i].At)
 			}
 		})
 	}
-	return s
+	return scenario
 }
 
 // anyMember lets any member answer. That comes last: otherwise operations would stay only because the client
 // takes the members in turn.
-func (h *Shrinker) anyMember(s Scenario) Scenario {
-	return h.try(s, func(s *Scenario) {
-		for i := range s.Operations {
-			s.Operations[i].Through = ""
+func (s *Shrinker) anyMember(scenario Scenario) Scenario {
+	return s.try(scenario, func(scenario *Scenario) {
+		for i := range scenario.Operations {
+			scenario.Operations[i].Through = ""
 		}
 	})
 }
 
 // plainer gives keys and values short names, in the order of their first use.
-func (h *Shrinker) plainer(s Scenario) Scenario {
-	return h.try(s, func(s *Scenario) {
+func (s *Shrinker) plainer(scenario Scenario) Scenario {
+	return s.try(scenario, func(scenario *Scenario) {
 		keys, values := map[string]string{}, 0
-		for i, o := range s.Operations {
+		for i, o := range scenario.Operations {
 			verb, rest, _ := strings.Cut(o.Do, " ")
 			key, written := o.Key(), strings.Contains(rest, "=")
 			if keys[key] == "" {
 				keys[key] = fmt.Sprintf("k%d", len(keys)+1)
 			}
-			s.Operations[i].Do = verb + " " + keys[key]
+			scenario.Operations[i].Do = verb + " " + keys[key]
 			if written {
 				values++
-				s.Operations[i].Do += "=" + strconv.Itoa(values)
+				scenario.Operations[i].Do += "=" + strconv.Itoa(values)
 			}
 		}
 	})

@@ -40,8 +40,8 @@ type Hook struct {
 }
 
 // Subject returns what the hook's subject looks like, for people.
-func (f Hook) Subject() string {
-	if f.paths {
+func (h Hook) Subject() string {
+	if h.paths {
 		return "A>B"
 	}
 	return "HOST"

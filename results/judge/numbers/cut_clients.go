@@ -24,9 +24,9 @@ func (f *faultState) recordCutClients(at time.Duration) {
 
 // metClientCut reports whether a fault cut the client off before the node could answer its request. A request that was
 // overdue by then still counts against the node.
-func (q *requestIndex) metClientCut(client string, due, ended time.Duration) bool {
-	cuts := q.cutClients.overlapping(client, due, ended)
-	patience := max(history.MinOutageMillis*time.Millisecond, roundTripsPerAnswer*q.roundTrip)
+func (r *requestIndex) metClientCut(client string, due, ended time.Duration) bool {
+	cuts := r.cutClients.overlapping(client, due, ended)
+	patience := max(history.MinOutageMillis*time.Millisecond, roundTripsPerAnswer*r.roundTrip)
 	return len(cuts) > 0 && cuts[0].From-due < patience
 }
 

@@ -114,15 +114,15 @@ func (r *record) Answered(d results.Downtime, kind string) (n int) {
 
 // Unsent returns the value for d.Unsent: the longest interval, in milliseconds, in which no write was sent to the
 // member during its write outage. A pending write does not show that the member stayed down while it was pending.
-func (q *requestIndex) Unsent(s results.Summary, d results.Downtime) (ms float64) {
+func (r *requestIndex) Unsent(s results.Summary, d results.Downtime) (ms float64) {
 	m := slices.IndexFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == d.Of })
 	ofMemberWrites := d.Scope == results.OfMember && d.Kind == "writes"
 	if !ofMemberWrites || s.Outages.LocalReads || m < 0 {
 		return 0
 	}
 	times := []float64{d.From}
-	for _, o := range q.sentTo(d.Of, d.From, d.To()) {
-		if at := q.rec.Since(o.Due); at > d.From && o.Kind == history.Write {
+	for _, o := range r.sentTo(d.Of, d.From, d.To()) {
+		if at := r.rec.Since(o.Due); at > d.From && o.Kind == history.Write {
 			times = append(times, at)
 		}
 	}
@@ -139,9 +139,9 @@ func (q *requestIndex) Unsent(s results.Summary, d results.Downtime) (ms float64
 // Failing returns the members in d.Already that the record shows to be down when the outage began. That is the case if
 // a member was asked often, or was unable to serve, or was not the leader and left three operations of the last three
 // seconds unanswered.
-func (q *requestIndex) Failing(s results.Summary, d results.Downtime) (members []string) {
+func (r *requestIndex) Failing(s results.Summary, d results.Downtime) (members []string) {
 	for _, m := range s.Outages.Members {
-		if slices.Contains(d.Already, m.Name) && q.isShownDown(s, m, d.From) {
+		if slices.Contains(d.Already, m.Name) && r.isShownDown(s, m, d.From) {
 			members = append(members, m.Name)
 		}
 	}
@@ -149,11 +149,11 @@ func (q *requestIndex) Failing(s results.Summary, d results.Downtime) (members [
 }
 
 // isShownDown reports whether a member that had an outage at that time was down by the criteria of Failing.
-func (q *requestIndex) isShownDown(s results.Summary, m results.Part, at float64) bool {
+func (r *requestIndex) isShownDown(s results.Summary, m results.Part, at float64) bool {
 	const lookback, minUnanswered = 3.0, 3 // seconds, operations
 	contains := func(span [2]float64) bool { return span[0] < at && at < span[1] }
 	if askedOften(s, m) || slices.ContainsFunc(spansTouching(m.Unable, [2]float64{at, at}), contains) {
 		return true
 	}
-	return lastLeader(s.Leaders, at) != m.Name && q.countUnanswered(m.Name, at-lookback, at) >= minUnanswered
+	return lastLeader(s.Leaders, at) != m.Name && r.countUnanswered(m.Name, at-lookback, at) >= minUnanswered
 }

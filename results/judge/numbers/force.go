@@ -36,27 +36,27 @@ type faultState struct {
 type memberSpans map[string][]Span
 
 // update records whether the condition holds for the member from the given time on.
-func (t memberSpans) update(member string, holds bool, at time.Duration) {
-	last := len(t[member]) - 1
-	open := last >= 0 && t[member][last].To == outage.Never
+func (m memberSpans) update(member string, holds bool, at time.Duration) {
+	last := len(m[member]) - 1
+	open := last >= 0 && m[member][last].To == outage.Never
 	switch {
 	case holds && !open:
-		t[member] = append(t[member], Span{From: at, To: outage.Never})
+		m[member] = append(m[member], Span{From: at, To: outage.Never})
 	case !holds && open:
-		t[member][last].To = at
+		m[member][last].To = at
 	}
 }
 
 // overlapping returns the member's spans that end after from and begin before to.
-func (t memberSpans) overlapping(member string, from, to time.Duration) []Span {
-	all := t[member]
+func (m memberSpans) overlapping(member string, from, to time.Duration) []Span {
+	all := m[member]
 	all = all[sort.Search(len(all), func(i int) bool { return all[i].To > from }):]
 	return all[:sort.Search(len(all), func(i int) bool { return all[i].From >= to })]
 }
 
 // totalWithin returns how much of the time between from and to lies in the member's spans.
-func (t memberSpans) totalWithin(member string, from, to time.Duration) (total time.Duration) {
-	for _, s := range t.overlapping(member, from, to) {
+func (m memberSpans) totalWithin(member string, from, to time.Duration) (total time.Duration) {
+	for _, s := range m.overlapping(member, from, to) {
 		total += max(0, min(s.To, to)-max(s.From, from))
 	}
 	return total

@@ -29,36 +29,36 @@ func (s nodeStalls) contain(node string, at time.Duration) bool {
 }
 
 // stalls returns the stalls of the nodes that answered keep-alives. It caches the result.
-func (q *requestIndex) stalls() nodeStalls {
-	if q.cachedStalls != nil {
-		return q.cachedStalls
+func (r *requestIndex) stalls() nodeStalls {
+	if r.cachedStalls != nil {
+		return r.cachedStalls
 	}
 	requests := map[string][]*history.Row{}
-	for i, o := range q.rec.H.Rows() {
-		if q.rec.isKeepAlive(i, o) && o.Answered() {
-			_, via := q.rec.H.Hosts(i)
+	for i, o := range r.rec.H.Rows() {
+		if r.rec.isKeepAlive(i, o) && o.Answered() {
+			_, via := r.rec.H.Hosts(i)
 			requests[via] = []*history.Row{}
 		}
 	}
-	q.cachedStalls = nodeStalls{}
+	r.cachedStalls = nodeStalls{}
 	if len(requests) == 0 {
-		return q.cachedStalls
+		return r.cachedStalls
 	}
-	for i, o := range q.rec.H.Rows() {
-		client, via := q.rec.H.Hosts(i)
+	for i, o := range r.rec.H.Rows() {
+		client, via := r.rec.H.Hosts(i)
 		counts := o.Stage == history.Load || o.Stage == history.Probing
-		needsQuorum := counts && !o.Serializable() && !q.rec.isKeepAlive(i, o)
-		isUnderLock := !o.Plain() && q.rec.H.At(i).Lock != "" // it waits for others, and uses several nodes
-		if requests[via] != nil && needsQuorum && !isUnderLock && !q.metClientCut(client, o.Due, o.Return) {
+		needsQuorum := counts && !o.Serializable() && !r.rec.isKeepAlive(i, o)
+		isUnderLock := !o.Plain() && r.rec.H.At(i).Lock != "" // it waits for others, and uses several nodes
+		if requests[via] != nil && needsQuorum && !isUnderLock && !r.metClientCut(client, o.Due, o.Return) {
 			requests[via] = append(requests[via], o)
 		}
 	}
 	for node, all := range requests {
 		if spans := stallsOf(all); spans != nil {
-			q.cachedStalls[node] = spans
+			r.cachedStalls[node] = spans
 		}
 	}
-	return q.cachedStalls
+	return r.cachedStalls
 }
 
 // stallsOf returns the stalls in the requests of one node.

@@ -126,38 +126,38 @@ type suspect struct {
 	onset     float64 // when the outage began, in seconds
 }
 
-func (k suspect) isNearOnset(at float64) bool { return math.Abs(at-k.onset) <= results.JustThen }
+func (s suspect) isNearOnset(at float64) bool { return math.Abs(at-s.onset) <= results.JustThen }
 
-func (k suspect) actedAfterOnset() bool { return *k.injection.Acted > k.onset+results.JustThen }
+func (s suspect) actedAfterOnset() bool { return *s.injection.Acted > s.onset+results.JustThen }
 
 // stoppedMajorityInTime reports whether it had stopped several nodes, and most of all nodes, when the outage began.
-func (k suspect) stoppedMajorityInTime(nodes int) bool {
-	stopped := len(k.injection.Stops())
+func (s suspect) stoppedMajorityInTime(nodes int) bool {
+	stopped := len(s.injection.Stops())
 	isMajority := stopped > 1 && 2*stopped > nodes
-	return isMajority && *k.injection.Acted <= k.onset+inFlightMargin
+	return isMajority && *s.injection.Acted <= s.onset+inFlightMargin
 }
 
-func (k suspect) stoppedLeader() bool { return k.injection.TookLeader && len(k.injection.Stops()) > 0 }
+func (s suspect) stoppedLeader() bool { return s.injection.TookLeader && len(s.injection.Stops()) > 0 }
 
-func (k suspect) tookQuorum() bool { return k.injection.TookLeader || k.injection.TookMajority }
+func (s suspect) tookQuorum() bool { return s.injection.TookLeader || s.injection.TookMajority }
 
 // isSevere reports whether it took or impaired the leader, or cost the quorum as the outage began.
-func (k suspect) isSevere() bool {
-	lostQuorumAtOnce := k.injection.TookMajority
-	if k.injection.Felled != nil {
-		lostQuorumAtOnce = k.isNearOnset(*k.injection.Felled)
+func (s suspect) isSevere() bool {
+	lostQuorumAtOnce := s.injection.TookMajority
+	if s.injection.Felled != nil {
+		lostQuorumAtOnce = s.isNearOnset(*s.injection.Felled)
 	}
-	return k.injection.TookLeader || k.injection.ImpairedLeader || lostQuorumAtOnce
+	return s.injection.TookLeader || s.injection.ImpairedLeader || lostQuorumAtOnce
 }
 
 // isRival reports whether the other injection acted as the outage began, and could have caused it.
-func (k suspect) isRival(other results.Injection) bool {
+func (s suspect) isRival(other results.Injection) bool {
 	canCauseOutage := !other.Clock && !other.Redundant
-	return canCauseOutage && k.isNearOnset(*other.Acted)
+	return canCauseOutage && s.isNearOnset(*other.Acted)
 }
 
-func (k suspect) isEarlierRival(other results.Injection) bool {
-	return k.isRival(other) && *other.Acted < *k.injection.Acted-simultaneous
+func (s suspect) isEarlierRival(other results.Injection) bool {
+	return s.isRival(other) && *other.Acted < *s.injection.Acted-simultaneous
 }
 
 // followsOutage reports whether an outage of all clients had ended just before that time.

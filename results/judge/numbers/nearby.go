@@ -68,8 +68,8 @@ func newDowntimeIndex(all []results.Downtime) *downtimeIndex {
 }
 
 // touching returns the outages that overlap or touch the span, in no given order.
-func (x *downtimeIndex) touching(at [2]float64) []results.Downtime {
-	return pick(x.all, x.tree.touching(at[0], at[1]))
+func (i *downtimeIndex) touching(at [2]float64) []results.Downtime {
+	return pick(i.all, i.tree.touching(at[0], at[1]))
 }
 
 // A faultIndex finds the few faults that can explain an outage, so that the search for a cause need not read them all.
@@ -102,10 +102,10 @@ func newFaultIndex(faults []outage.Fault) *faultIndex {
 }
 
 // near returns the sorted indexes of the faults that overlap the span, and of the last ones that were healed before it.
-func (x *faultIndex) near(from, to time.Duration) []int {
-	found := x.tree.touching(from, to)
-	for _, list := range x.byHeal {
-		if n := sort.Search(len(list), func(i int) bool { return x.faults[list[i]].Healed >= from }); n > 0 {
+func (f *faultIndex) near(from, to time.Duration) []int {
+	found := f.tree.touching(from, to)
+	for _, list := range f.byHeal {
+		if n := sort.Search(len(list), func(i int) bool { return f.faults[list[i]].Healed >= from }); n > 0 {
 			found = append(found, list[n-1])
 		}
 	}
@@ -114,9 +114,9 @@ func (x *faultIndex) near(from, to time.Duration) []int {
 }
 
 // causeOf returns the cause of a stretch without service, as outage.CauseOf does with all faults.
-func (x *faultIndex) causeOf(s outage.Stretch, floor time.Duration) outage.Cause {
-	indexes := x.near(s.From-s.Unseen-floor, s.From+floor)
-	faults := pick(x.faults, indexes)
+func (f *faultIndex) causeOf(s outage.Stretch, floor time.Duration) outage.Cause {
+	indexes := f.near(s.From-s.Unseen-floor, s.From+floor)
+	faults := pick(f.faults, indexes)
 	c := outage.CauseOf(outage.Began(s.From, s.Unseen, faults), faults, floor)
 	if c.Fault >= 0 {
 		c.Fault = indexes[c.Fault]
@@ -155,10 +155,10 @@ const explainMargin = 3
 
 // explain calls the package-level explain with only the faults near the outage. It then converts the fault indexes in d
 // back to indexes into s.Injections.
-func (x *injectionIndex) explain(s results.Summary, d *results.Downtime, failed, floor float64) {
+func (ii *injectionIndex) explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	margin := explainMargin + floor/1e3
 	from, to := min(d.From-d.Unseen/1e3, failed)-margin, max(d.To(), failed)+margin
-	indexes := append(pick(x.indexes, x.faults.near(duration(from), duration(to))), x.unfinished...)
+	indexes := append(pick(ii.indexes, ii.faults.near(duration(from), duration(to))), ii.unfinished...)
 	slices.Sort(indexes)
 	indexes = slices.Compact(indexes)
 	s.Injections = pick(s.Injections, indexes)

@@ -14,30 +14,30 @@ import (
 type talliesByName map[string]*tallies
 
 // of returns the named tallies, and adds them if they are missing.
-func (m talliesByName) of(name string) *tallies {
-	t := m[name]
+func (n talliesByName) of(name string) *tallies {
+	t := n[name]
 	if t == nil {
 		t = new(tallies)
-		m[name] = t
+		n[name] = t
 	}
 	return t
 }
 
-func (m talliesByName) names() []string { return slices.SortedFunc(maps.Keys(m), link.CompareHosts) }
+func (n talliesByName) names() []string { return slices.SortedFunc(maps.Keys(n), link.CompareHosts) }
 
 // sum adds the tallies of the names.
-func (m talliesByName) sum(names []string) *tallies {
+func (n talliesByName) sum(names []string) *tallies {
 	var all []*tallies
 	for _, name := range names {
-		all = append(all, m[name])
+		all = append(all, n[name])
 	}
 	return sumTallies(all)
 }
 
 // groups returns the names by their group. It leaves out those whose group is "".
-func (m talliesByName) groups(groupOf func(name string) string) map[string][]string {
+func (n talliesByName) groups(groupOf func(name string) string) map[string][]string {
 	groups := map[string][]string{}
-	for _, name := range m.names() {
+	for _, name := range n.names() {
 		if g := groupOf(name); g != "" {
 			groups[g] = append(groups[g], name)
 		}

@@ -17,15 +17,15 @@ type piece struct {
 
 // joinOutages returns the outages, with those that belong together as one. Two do if together they lost half of their
 // operations, and no ten in a row were answered between them. wasServed is further evidence of service between them.
-func (i opTimes) joinOutages(outages []Stretch, wasServed func(between Stretch) bool) (joined []Stretch) {
+func (o opTimes) joinOutages(outages []Stretch, wasServed func(between Stretch) bool) (joined []Stretch) {
 	var pieces []piece
 	for _, s := range outages {
-		next := piece{s, i.countLost(s)}
+		next := piece{s, o.countLost(s)}
 		for len(pieces) > 0 {
 			last := pieces[len(pieces)-1]
-			between := i.stretchIn(last.To, next.From)
-			both := i.joinPieces(last, between, next)
-			if 2*both.lost < both.Due || i.mostAnsweredInARow(between) >= minOutageOps || wasServed(between) {
+			between := o.stretchIn(last.To, next.From)
+			both := o.joinPieces(last, between, next)
+			if 2*both.lost < both.Due || o.mostAnsweredInARow(between) >= minOutageOps || wasServed(between) {
 				break
 			}
 			next = both
@@ -41,37 +41,37 @@ func (i opTimes) joinOutages(outages []Stretch, wasServed func(between Stretch) 
 
 // recoveredUntilFault reports whether most operations between two outages were answered, and a new fault explains the
 // second. That outage begins with the operations in flight, and so may begin just before its fault.
-func (i opTimes) recoveredUntilFault(between Stretch, faultStarts []time.Duration) bool {
+func (o opTimes) recoveredUntilFault(between Stretch, faultStarts []time.Duration) bool {
 	next, _ := slices.BinarySearch(faultStarts, between.From)
 	hasNewFault := next < len(faultStarts) && faultStarts[next] <= between.To+minOutage
-	return hasNewFault && 2*i.countLost(between) <= between.Due
+	return hasNewFault && 2*o.countLost(between) <= between.Due
 }
 
 // stretchIn returns the time in [from, to) with its counts.
-func (i opTimes) stretchIn(from, to time.Duration) Stretch {
-	return Stretch{From: from, To: to, Due: len(i.due.between(from, to)), Acked: len(i.acknowledged.between(from, to))}
+func (o opTimes) stretchIn(from, to time.Duration) Stretch {
+	return Stretch{From: from, To: to, Due: len(o.due.between(from, to)), Acked: len(o.acknowledged.between(from, to))}
 }
 
-func (i opTimes) joinPieces(first piece, between Stretch, last piece) piece {
+func (o opTimes) joinPieces(first piece, between Stretch, last piece) piece {
 	both := first
 	both.To = last.To
 	both.Open = last.Open
 	both.Due += between.Due + last.Due
 	both.Acked += between.Acked + last.Acked
-	both.lost += i.countLost(between) + last.lost
+	both.lost += o.countLost(between) + last.lost
 	return both
 }
 
 // mostAnsweredInARow returns the longest series of operations that became due in the stretch, and were all answered.
-func (i opTimes) mostAnsweredInARow(s Stretch) (most int) {
+func (o opTimes) mostAnsweredInARow(s Stretch) (most int) {
 	from := s.From
-	for _, f := range i.failuresBetween(s.From, s.To) {
+	for _, f := range o.failuresBetween(s.From, s.To) {
 		if f.lost {
-			most = max(most, len(i.due.between(from, f.due)))
+			most = max(most, len(o.due.between(from, f.due)))
 			from = f.due + 1
 		}
 	}
-	return max(most, len(i.due.between(from, s.To)))
+	return max(most, len(o.due.between(from, s.To)))
 }
 
 // withOutages yields the stretches, with each of the outages in place of those that lie within it.

@@ -46,19 +46,19 @@ type failure struct {
 }
 
 // add adds an operation. If allowSlow is true, a late acknowledgement is not a failure.
-func (i *opTimes) add(q request, allowSlow bool) {
-	i.due = append(i.due, dueMark(q.due))
+func (o *opTimes) add(q request, allowSlow bool) {
+	o.due = append(o.due, dueMark(q.due))
 	if !q.lost {
-		i.acknowledged = append(i.acknowledged, ackMark(q.end))
+		o.acknowledged = append(o.acknowledged, ackMark(q.end))
 	}
 	if q.lost || (q.end-q.due >= minOutage && !allowSlow) {
-		i.failures = append(i.failures, failure{due: q.due, end: q.end, lost: q.lost})
+		o.failures = append(o.failures, failure{due: q.due, end: q.end, lost: q.lost})
 	}
 }
 
 // sorted returns the times and failures in order.
-func (i *opTimes) sorted() opTimes {
-	return opTimes{stats.Ordered(i.acknowledged), stats.Ordered(i.due), sortByDue(i.failures)}
+func (o *opTimes) sorted() opTimes {
+	return opTimes{stats.Ordered(o.acknowledged), stats.Ordered(o.due), sortByDue(o.failures)}
 }
 
 func sortByDue(all []failure) []failure {
@@ -66,27 +66,27 @@ func sortByDue(all []failure) []failure {
 	return all
 }
 
-func (i opTimes) mergedWith(j opTimes) opTimes {
+func (o opTimes) mergedWith(j opTimes) opTimes {
 	return opTimes{
-		acknowledged: mergeMarks(i.acknowledged, j.acknowledged),
-		due:          mergeMarks(i.due, j.due),
-		failures:     sortByDue(slices.Concat(i.failures, j.failures)),
+		acknowledged: mergeMarks(o.acknowledged, j.acknowledged),
+		due:          mergeMarks(o.due, j.due),
+		failures:     sortByDue(slices.Concat(o.failures, j.failures)),
 	}
 }
 
 // failuresBetween returns the failures that became due in [from, to).
-func (i opTimes) failuresBetween(from, to time.Duration) []failure {
+func (o opTimes) failuresBetween(from, to time.Duration) []failure {
 	indexAt := func(t time.Duration) int {
-		n, _ := slices.BinarySearchFunc(i.failures, t, func(f failure, t time.Duration) int {
+		n, _ := slices.BinarySearchFunc(o.failures, t, func(f failure, t time.Duration) int {
 			return cmp.Compare(f.due, t)
 		})
 		return n
 	}
-	return i.failures[indexAt(from):max(indexAt(from), indexAt(to))]
+	return o.failures[indexAt(from):max(indexAt(from), indexAt(to))]
 }
 
 // marks returns the marks of all operations, in order.
-func (i opTimes) marks() marks { return mergeMarks(i.due, i.acknowledged) }
+func (o opTimes) marks() marks { return mergeMarks(o.due, o.acknowledged) }
 
 // mergeMarks merges two sorted lists of marks.
 func mergeMarks(a, b marks) marks {

@@ -226,16 +226,16 @@ const maxSkippedTurns = 10
 
 // servedAround reports whether the member answered its last request before request i, and its next one, without
 // stalling. Both must be at most reach requests away. Near an end of the load, one of them is enough.
-func (c *rotation) servedAround(member int32, i, reach int) bool {
-	own := c.byMember[member]
+func (r *rotation) servedAround(member int32, i, reach int) bool {
+	own := r.byMember[member]
 	next, _ := slices.BinarySearch(own, int32(i))
-	notYetUsed, noLongerUsed := next == 0 && i >= reach, next == len(own) && i+reach < len(c.requests)
+	notYetUsed, noLongerUsed := next == 0 && i >= reach, next == len(own) && i+reach < len(r.requests)
 	if len(own) == 0 || notYetUsed || noLongerUsed {
 		return false
 	}
 	for _, j := range own[max(0, next-1):min(len(own), next+1)] {
-		q, distance := c.requests[j], max(int(j)-i, i-int(j))
-		if distance > reach || q.lost || q.end-q.due-c.fastest[member] >= minOutage {
+		q, distance := r.requests[j], max(int(j)-i, i-int(j))
+		if distance > reach || q.lost || q.end-q.due-r.fastest[member] >= minOutage {
 			return false
 		}
 	}

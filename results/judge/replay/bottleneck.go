@@ -41,14 +41,14 @@ type Phase struct {
 }
 
 // Find returns the bottlenecks, each for the worst of the phases.
-func (r Bottlenecks) Find(phases []Phase) results.Bottlenecks {
-	return results.Bottlenecks{Link: r.busiestLink(phases), Backlog: r.backlog(phases), Disk: r.slowestDisk(phases)}
+func (b Bottlenecks) Find(phases []Phase) results.Bottlenecks {
+	return results.Bottlenecks{Link: b.busiestLink(phases), Backlog: b.backlog(phases), Disk: b.slowestDisk(phases)}
 }
 
 // samplesIn returns the indexes of the samples of traffic whose middle is in the phase.
-func (r Bottlenecks) samplesIn(p Phase) (all []int) {
+func (b Bottlenecks) samplesIn(p Phase) (all []int) {
 	firstFrom := func(at float64) int {
-		return sort.Search(len(r.Traffic.To), func(i int) bool { return r.Traffic.From[i]+r.Traffic.To[i] >= 2*at })
+		return sort.Search(len(b.Traffic.To), func(i int) bool { return b.Traffic.From[i]+b.Traffic.To[i] >= 2*at })
 	}
 	for _, s := range p.Spans {
 		for i, end := firstFrom(s.From), firstFrom(s.To); i < end; i++ {
@@ -59,8 +59,8 @@ func (r Bottlenecks) samplesIn(p Phase) (all []int) {
 }
 
 // instant returns the time since the run's epoch.
-func (r Bottlenecks) instant(seconds float64) time.Duration {
-	return r.start + time.Duration(seconds*float64(time.Second))
+func (b Bottlenecks) instant(seconds float64) time.Duration {
+	return b.start + time.Duration(seconds*float64(time.Second))
 }
 
 // isWorse reports whether a candidate replaces the worst so far. What is full precedes what is only larger.

@@ -24,21 +24,21 @@ const (
 
 // Unsent returns the path's unsent bytes in each sample of the traffic. counts is false for a sample in which TCP's
 // state is not known, or in which the path was interrupted or still recovered from that.
-func (r Bottlenecks) Unsent(path link.Path) (bytes []float64, counts []bool) {
-	interruptions := r.timeline.Spans(func(s *State) bool {
+func (b Bottlenecks) Unsent(path link.Path) (bytes []float64, counts []bool) {
+	interruptions := b.timeline.Spans(func(s *State) bool {
 		isDown := func(host string) bool { return s.Stopped(host) || s.Exited(host) }
 		return s.Shape(path).Cut || s.Shape(path.Back()).Cut || isDown(path.From) || isDown(path.To)
 	})
-	for _, e := range r.events { // the record does not say on which paths connections were silenced
+	for _, e := range b.events { // the record does not say on which paths connections were silenced
 		if e.Kind == history.Injected && trait.Has(e.Injection().Fault, reckon.Silent) {
 			interruptions = append(interruptions, history.Span{From: e.At - e.Injection().Took, To: e.At})
 		}
 	}
 	for i, s := range interruptions {
-		interruptions[i].To = r.caughtUp(path, s.To)
+		interruptions[i].To = b.caughtUp(path, s.To)
 	}
-	for i, sockets := range r.Traffic.Sockets {
-		at := r.instant(r.Traffic.To[i])
+	for i, sockets := range b.Traffic.Sockets {
+		at := b.instant(b.Traffic.To[i])
 		explains := func(s history.Span) bool { return s.From <= at && at <= s.To }
 		bytes = append(bytes, float64(sockets[path].Unsent))
 		counts = append(counts, sockets != nil && !slices.ContainsFunc(interruptions, explains))
@@ -47,31 +47,31 @@ func (r Bottlenecks) Unsent(path link.Path) (bytes []float64, counts []bool) {
 }
 
 // caughtUp returns when a path that was healed at that time has delivered again for catchUpTime, or outage.Never.
-func (r Bottlenecks) caughtUp(path link.Path, healed time.Duration) time.Duration {
-	for i, rate := range r.Traffic.Rates[path] {
-		if rate > 0 && r.instant(r.Traffic.To[i]) > healed {
-			return max(healed, r.instant(r.Traffic.From[i])) + catchUpTime
+func (b Bottlenecks) caughtUp(path link.Path, healed time.Duration) time.Duration {
+	for i, rate := range b.Traffic.Rates[path] {
+		if rate > 0 && b.instant(b.Traffic.To[i]) > healed {
+			return max(healed, b.instant(b.Traffic.From[i])) + catchUpTime
 		}
 	}
 	return outage.Never
 }
 
 // backlog returns nil if the record has no samples of TCP's state.
-func (r Bottlenecks) backlog(phases []Phase) *results.TCPBacklog {
-	paths, sampled := r.Traffic.BackloggedPaths()
+func (b Bottlenecks) backlog(phases []Phase) *results.TCPBacklog {
+	paths, sampled := b.Traffic.BackloggedPaths()
 	if !sampled {
 		return nil
 	}
 	var worst results.TCPBacklog
 	for _, path := range paths {
-		_, counts := r.Unsent(path)
+		_, counts := b.Unsent(path)
 		for _, p := range phases {
-			samples := slices.DeleteFunc(r.samplesIn(p), func(i int) bool { return !counts[i] })
+			samples := slices.DeleteFunc(b.samplesIn(p), func(i int) bool { return !counts[i] })
 			if len(samples) < minBacklogSamples {
 				continue
 			}
-			if b := r.backlogOf(path, samples); isWorse(b.Full, b.Unsent, worst.Full, worst.Unsent) {
-				worst, worst.Phase = b, p.Name
+			if backlog := b.backlogOf(path, samples); isWorse(backlog.Full, backlog.Unsent, worst.Full, worst.Unsent) {
+				worst, worst.Phase = backlog, p.Name
 			}
 		}
 	}
@@ -79,15 +79,15 @@ func (r Bottlenecks) backlog(phases []Phase) *results.TCPBacklog {
 }
 
 // backlogOf returns the path's backlog in the samples.
-func (r Bottlenecks) backlogOf(path link.Path, samples []int) results.TCPBacklog {
+func (b Bottlenecks) backlogOf(path link.Path, samples []int) results.TCPBacklog {
 	var unsent []float64
 	var segments, retransmitted uint64
 	var bytesPerRoundTrip float64
 	for _, i := range samples {
-		sockets, state := r.Traffic.Sockets[i][path], r.timeline.At(r.instant(r.Traffic.To[i]))
+		sockets, state := b.Traffic.Sockets[i][path], b.timeline.At(b.instant(b.Traffic.To[i]))
 		unsent = append(unsent, float64(sockets.Unsent))
 		segments, retransmitted = segments+sockets.Segments, retransmitted+sockets.Retransmitted
-		if rates := r.Traffic.Rates[path]; rates != nil {
+		if rates := b.Traffic.Rates[path]; rates != nil {
 			roundTrip := max(minRoundTrip, state.Shape(path).Delay+state.Shape(path.Back()).Delay)
 			bytesPerRoundTrip += 1000 * rates[i] * roundTrip.Seconds() / float64(len(samples))
 		}

@@ -33,10 +33,10 @@ type FsyncInterval struct {
 
 // FsyncIntervals returns each node's intervals in order. One without fsyncs is joined with the next. There is none
 // while a node was dead or paused.
-func (r Bottlenecks) FsyncIntervals() map[string][]FsyncInterval {
+func (b Bottlenecks) FsyncIntervals() map[string][]FsyncInterval {
 	all, last := map[string][]FsyncInterval{}, map[string]history.Event{}
-	wasPaused := PausedFunc(r.timeline)
-	for _, e := range r.events {
+	wasPaused := PausedFunc(b.timeline)
+	for _, e := range b.events {
 		if (e.Kind == history.Held && e.State == history.Dead) || e.Kind == history.Ended {
 			delete(last, e.Subject)
 		}
@@ -52,7 +52,7 @@ func (r Bottlenecks) FsyncIntervals() map[string][]FsyncInterval {
 			last[e.Subject] = e
 		}
 		if ok && count > 0 && sum > 0 && !wasPaused(before, e) {
-			from, to := (before.At - r.start).Seconds(), (e.At - r.start).Seconds()
+			from, to := (before.At - b.start).Seconds(), (e.At - b.start).Seconds()
 			all[e.Subject] = append(all[e.Subject], FsyncInterval{from, to, 1e3 * sum / count})
 		}
 	}
@@ -75,8 +75,8 @@ func PausedFunc(timeline *Timeline) func(before, after history.Event) bool {
 }
 
 // slowestDisk returns nil if no node reported an fsync during the phases.
-func (r Bottlenecks) slowestDisk(phases []Phase) (worst *results.SlowestDisk) {
-	intervals := r.FsyncIntervals()
+func (b Bottlenecks) slowestDisk(phases []Phase) (worst *results.SlowestDisk) {
+	intervals := b.FsyncIntervals()
 	for _, node := range slices.SortedFunc(maps.Keys(intervals), link.CompareHosts) {
 		for _, p := range phases {
 			ms, ok := medianOverTime(intervals[node], p)
@@ -97,8 +97,8 @@ func isSlowFsync(ms float64, p Phase) bool {
 // SlowFsyncsFunc returns a function that gives the parts of a time in which a disk may have been slow. They may
 // overlap. latency is that of the writes during it. The whole time counts if a disk was usually slow, or if no node
 // reported an fsync.
-func (r Bottlenecks) SlowFsyncsFunc() func(at history.SpanSeconds, latency float64) []history.SpanSeconds {
-	intervals := r.FsyncIntervals()
+func (b Bottlenecks) SlowFsyncsFunc() func(at history.SpanSeconds, latency float64) []history.SpanSeconds {
+	intervals := b.FsyncIntervals()
 	return func(at history.SpanSeconds, latency float64) []history.SpanSeconds {
 		p := Phase{Spans: []history.SpanSeconds{at}, Latency: func() float64 { return latency }}
 		var slow []history.SpanSeconds

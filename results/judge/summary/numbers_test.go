@@ -164,51 +164,51 @@ type scenario struct {
 	checks    []check.Result                               // by default, all is well
 }
 
-func (c scenario) run() results.Summary {
+func (sc scenario) run() results.Summary {
 	info := summary.Info{
-		Args: []string{"etcd", "simple", "uniform", "f"}, Duration: c.length, ElectionTimeout: time.Second, LagBound: 20 * ms,
+		Args: []string{"etcd", "simple", "uniform", "f"}, Duration: sc.length, ElectionTimeout: time.Second, LagBound: 20 * ms,
 		Clients: []string{"c1", "c2", "c3"}, Nodes: []string{"n1", "n2", "n3"}, Used: []string{"n1", "n2", "n3"},
-		Planned: []summary.Planned{{Fault: "f", Name: "strike", From: c.from, To: c.to}},
+		Planned: []summary.Planned{{Fault: "f", Name: "strike", From: sc.from, To: sc.to}},
 	}
 	injection := map[string]float64{"strike": 0}
 	h := &history.History{Events: []history.Event{
 		{Kind: history.Phase, Subject: "load"},
-		{At: c.from, Kind: history.Injected, Subject: "f", Detail: "struck n2", Data: injection},
-		{At: c.to, Kind: history.Healed, Subject: "f", Data: injection},
+		{At: sc.from, Kind: history.Injected, Subject: "f", Detail: "struck n2", Data: injection},
+		{At: sc.to, Kind: history.Healed, Subject: "f", Data: injection},
 	}}
-	if c.again[1] > 0 {
-		info.Planned = append(info.Planned, summary.Planned{Fault: "f", Name: "strike", From: c.again[0], To: c.again[1]})
+	if sc.again[1] > 0 {
+		info.Planned = append(info.Planned, summary.Planned{Fault: "f", Name: "strike", From: sc.again[0], To: sc.again[1]})
 		injected := history.NewInjected(history.Injection{Number: 1, Fault: "f", Target: "struck n2"})
-		h.Events = append(h.Events, injected.When(c.again[0]), history.NewHealed(1, "f").When(c.again[1]))
+		h.Events = append(h.Events, injected.When(sc.again[0]), history.NewHealed(1, "f").When(sc.again[1]))
 	}
 	// interrupted, so that nobody misses what was seen of the faults
-	h.Events = append(h.Events, history.NewInterrupted("").When(c.length), history.NewPhase("drain").When(c.length))
+	h.Events = append(h.Events, history.NewInterrupted("").When(sc.length), history.NewPhase("drain").When(sc.length))
 	i := 0
-	for due := time.Duration(0); due < c.length; due += c.every {
+	for due := time.Duration(0); due < sc.length; due += sc.every {
 		o := history.Op{Client: fmt.Sprint("c", 1+i%3), Via: fmt.Sprint("n", 1+i/3%3), Kind: history.Kind(i / 9 % 2), Key: "k", Due: due, Call: due, Outcome: history.OK}
-		if i++; c.pinned {
+		if i++; sc.pinned {
 			o.Via = "n" + o.Client[1:]
 		}
-		latency, ok := c.answered(&o)
+		latency, ok := sc.answered(&o)
 		if o.Return = due + latency; !ok {
 			o.Outcome, o.Error, o.Return = history.Failed, "through "+o.Via+": deadline exceeded", due+5*time.Second
-			if c.lateUntil > 0 {
-				o.Outcome, o.Error, o.Return = history.OK, "", c.lateUntil
+			if sc.lateUntil > 0 {
+				o.Outcome, o.Error, o.Return = history.OK, "", sc.lateUntil
 			}
 		}
 		h.Ops = append(h.Ops, o)
 	}
 	for n, client := range info.Clients {
-		h.Events = append(h.Events, history.NewDriver(client, (i+2-n)/3, history.Late{}).When(c.length+5*time.Second))
+		h.Events = append(h.Events, history.NewDriver(client, (i+2-n)/3, history.Late{}).When(sc.length+5*time.Second))
 	}
-	h.Events = append(h.Events, history.NewDone(history.Counts{Ops: i}).When(c.length+6*time.Second))
-	if c.record != nil {
-		c.record(h, &info)
+	h.Events = append(h.Events, history.NewDone(history.Counts{Ops: i}).When(sc.length+6*time.Second))
+	if sc.record != nil {
+		sc.record(h, &info)
 	}
-	if c.checks == nil {
-		c.checks = []check.Result{{Name: "durable", Verdict: check.Valid}, {Name: "linearizable", Verdict: check.Valid}}
+	if sc.checks == nil {
+		sc.checks = []check.Result{{Name: "durable", Verdict: check.Valid}, {Name: "linearizable", Verdict: check.Valid}}
 	}
-	s := summary.Of(h, info, c.checks)
+	s := summary.Of(h, info, sc.checks)
 	s.Notes = append(s.Notes, resultstest.Recount(h, info, s)...)
 	return s
 }

@@ -72,34 +72,34 @@ type excuses struct {
 }
 
 // cover reports whether the disturbances excuse the missed threshold.
-func (x excuses) cover(threshold string, s *results.Summary) bool {
+func (e excuses) cover(threshold string, s *results.Summary) bool {
 	t, err := measure.ParseThreshold(threshold)
 	if err != nil {
 		return false
 	}
 	t = t.WithChecks(s.Thresholds)
-	if !t.Measure.DependsOnSpeed() || t.Unattainable(measure.From(*s), x.election) {
+	if !t.Measure.DependsOnSpeed() || t.Unattainable(measure.From(*s), e.election) {
 		return false
 	}
-	return x.isStarved || x.isSlowedBySteadyWork(t) || x.isMetByRest(t)
+	return e.isStarved || e.isSlowedBySteadyWork(t) || e.isMetByRest(t)
 }
 
-func (x excuses) isSlowedBySteadyWork(t measure.Threshold) bool {
-	mayBeSlowed := x.isFull && isHurtBySteadyWork(t.Measure)
-	return mayBeSlowed && x.judgeRest(t, true) != check.Invalid
+func (e excuses) isSlowedBySteadyWork(t measure.Threshold) bool {
+	mayBeSlowed := e.isFull && isHurtBySteadyWork(t.Measure)
+	return mayBeSlowed && e.judgeRest(t, true) != check.Invalid
 }
 
-func (x excuses) isMetByRest(t measure.Threshold) bool {
-	return x.hasRest && x.judgeRest(t, false) == check.Valid
+func (e excuses) isMetByRest(t measure.Threshold) bool {
+	return e.hasRest && e.judgeRest(t, false) == check.Valid
 }
 
 // describe returns why a run that missed the threshold is inconclusive.
-func (x excuses) describe(threshold string) string {
+func (e excuses) describe(threshold string) string {
 	disturbed := results.WarnDisturbed.Text()
 	switch {
-	case x.isStarved:
+	case e.isStarved:
 		return disturbed + " for most of its load, so missing " + threshold + " says nothing about the store"
-	case x.isFull:
+	case e.isFull:
 		return disturbed + " by work that filled the CPUs, so missing " + threshold + " says nothing about the store"
 	}
 	return threshold + " was missed only while " + disturbed // the warning says when

@@ -22,70 +22,70 @@ type changeLogChecker struct {
 // checkChangeLog checks that the store's change log was collected once from the plan's first member, completely and in
 // the store's order. With global revisions, the log starts at the first change and skips no revision. Several changes
 // may share a revision, as those of a transaction do.
-func (r *changeLogChecker) checkChangeLog() {
-	collected := r.eventsOf(history.Collected)
-	mayBeUnfinished := r.partial || r.badWatch
+func (l *changeLogChecker) checkChangeLog() {
+	collected := l.eventsOf(history.Collected)
+	mayBeUnfinished := l.partial || l.badWatch
 	if mayBeUnfinished && len(collected) == 0 { // the checks treat the changes as an unfinished copy
 		return
 	}
-	if !r.expectsChangeLog() {
-		r.checkNoChangeLog(collected)
+	if !l.expectsChangeLog() {
+		l.checkNoChangeLog(collected)
 		return
 	}
-	member := r.collectingMember(collected)
-	r.checkExactlyOnce(ChangeLog, "the account", subjects(collected), []string{member})
-	newest := r.checkChanges(member)
-	r.checkCollectedTotals(collected, newest)
-	if r.plan.Setting.Revisions == reckon.GlobalRevisions && !SplicedLog(r.plan, r.history) {
-		r.checkRevisionOrder()
-		r.checkVersions()
-		r.checkMaxRevision(revisionAfterBump(r.eventsOf(history.Salvaged), max(newest, r.initialRevision())))
+	member := l.collectingMember(collected)
+	l.checkExactlyOnce(ChangeLog, "the account", subjects(collected), []string{member})
+	newest := l.checkChanges(member)
+	l.checkCollectedTotals(collected, newest)
+	if l.plan.Setting.Revisions == reckon.GlobalRevisions && !SplicedLog(l.plan, l.history) {
+		l.checkRevisionOrder()
+		l.checkVersions()
+		l.checkMaxRevision(revisionAfterBump(l.eventsOf(history.Salvaged), max(newest, l.initialRevision())))
 	}
 }
 
 // expectsChangeLog reports whether the store keeps a change log, and the run got far enough to collect it.
-func (r *changeLogChecker) expectsChangeLog() bool {
-	couldCollect := r.settled || r.partial || r.plan.Observed
-	return r.plan.Setting.Historian && couldCollect
+func (l *changeLogChecker) expectsChangeLog() bool {
+	couldCollect := l.settled || l.partial || l.plan.Observed
+	return l.plan.Setting.Historian && couldCollect
 }
 
 // checkNoChangeLog checks that a run that collects no change log has only the changes that it streamed during the load.
-func (r *changeLogChecker) checkNoChangeLog(collected []history.Event) {
-	isStreamed := r.plan.CollectsDuringLoad() || r.plan.Observed || r.plan.Salvages()
-	hasStrayChanges := len(r.history.Changes) > 0 && !isStreamed
+func (l *changeLogChecker) checkNoChangeLog(collected []history.Event) {
+	isStreamed := l.plan.CollectsDuringLoad() || l.plan.Observed || l.plan.Salvages()
+	hasStrayChanges := len(l.history.Changes) > 0 && !isStreamed
 	if len(collected) > 0 || hasStrayChanges {
-		r.harnessDefect(ChangeLog, "%d changes are on record, of a run that collects none", len(r.history.Changes))
+		l.harnessDefect(ChangeLog, "%d changes are on record, of a run that collects none", len(l.history.Changes))
 	}
 }
 
 // collectingMember returns the node that the change log must come from.
-func (r *changeLogChecker) collectingMember(collected []history.Event) string {
-	firstMayBeDown := r.plan.Observed || r.partial
-	isFromOneNode := len(collected) == 1 && r.isMember(collected[0].Subject)
+func (l *changeLogChecker) collectingMember(collected []history.Event) string {
+	firstMayBeDown := l.plan.Observed || l.partial
+	isFromOneNode := len(collected) == 1 && l.isMember(collected[0].Subject)
 	if firstMayBeDown && isFromOneNode {
 		return collected[0].Subject
 	}
-	return r.plan.Members[0].Name
+	return l.plan.Members[0].Name
 }
 
 // checkChanges checks that each change is from the node and does not contradict itself. It returns their highest
 // revision, or 0.
-func (r *changeLogChecker) checkChanges(member string) (newest int64) {
-	for i := range r.history.Changes {
-		c := &r.history.Changes[i]
+func (l *changeLogChecker) checkChanges(member string) (newest int64) {
+	for i := range l.history.Changes {
+		c := &l.history.Changes[i]
 		newest = max(newest, c.Revision)
 		if c.Member != member {
-			r.recordDefect(ChangeLog, "the change of %s at revision %d is of %s; the account is that of %s",
+			l.recordDefect(ChangeLog, "the change of %s at revision %d is of %s; the account is that of %s",
 				c.Key, c.Revision, c.Member, member)
 		}
 		if hasStrayLease(*c) {
-			r.recordDefect(ChangeLog, "the change of %s at revision %d has a lease, which is not recorded for that key",
+			l.recordDefect(ChangeLog, "the change of %s at revision %d has a lease, which is not recorded for that key",
 				c.Key, c.Revision)
 		}
 		hasContent := c.Value != "" || c.Version != 0
 		isDeletionWithContent := c.Deleted && hasContent
 		if c.Version < 0 || isDeletionWithContent {
-			r.logDefect(c, "the change of %s at revision %d deletes it, and has version %d and value %q",
+			l.logDefect(c, "the change of %s at revision %d deletes it, and has version %d and value %q",
 				c.Key, c.Revision, c.Version, c.Value)
 		}
 	}
@@ -96,58 +96,58 @@ func (r *changeLogChecker) checkChanges(member string) (newest int64) {
 func hasStrayLease(c history.Change) bool { return c.Lease != 0 && !etcdapi.IsKey(c.Key) }
 
 // checkCollectedTotals compares the count and the revision that each collection reported with the recorded changes.
-func (r *changeLogChecker) checkCollectedTotals(collected []history.Event, newest int64) {
+func (l *changeLogChecker) checkCollectedTotals(collected []history.Event, newest int64) {
 	const mismatch = "%s's account has %d changes up to revision %d; on record are %d, up to %d"
 	for _, e := range collected {
 		at := int64(e.Data["revision"])
-		hasAllChanges := e.Changes() == len(r.history.Changes)
-		wasNeverWritten := newest == 0 && at == r.initialRevision()
+		hasAllChanges := e.Changes() == len(l.history.Changes)
+		wasNeverWritten := newest == 0 && at == l.initialRevision()
 		endsAtRevision := at == newest || wasNeverWritten
 		switch {
 		case hasAllChanges && endsAtRevision:
-		case hasAllChanges && r.plan.Simulated: // there the revision is the node's own
-			r.storeDefect(ChangeLog, e.Subject+"'s history does not end at its revision", mismatch,
-				e.Subject, e.Changes(), at, len(r.history.Changes), newest)
+		case hasAllChanges && l.plan.Simulated: // there the revision is the node's own
+			l.storeDefect(ChangeLog, e.Subject+"'s history does not end at its revision", mismatch,
+				e.Subject, e.Changes(), at, len(l.history.Changes), newest)
 		default:
-			r.recordDefect(ChangeLog, mismatch, e.Subject, e.Changes(), at, len(r.history.Changes), newest)
+			l.recordDefect(ChangeLog, mismatch, e.Subject, e.Changes(), at, len(l.history.Changes), newest)
 		}
 	}
 }
 
 // initialRevision returns the store's revision before the run's first write.
-func (r *changeLogChecker) initialRevision() int64 {
-	if d := r.plan.Dataset(); d != nil {
+func (l *changeLogChecker) initialRevision() int64 {
+	if d := l.plan.Dataset(); d != nil {
 		return d.Revision
 	}
 	return reckon.FirstRevision
 }
 
 // logDefect records a change that contradicts itself or the changes before it.
-func (r *changeLogChecker) logDefect(c *history.Change, format string, args ...any) {
+func (l *changeLogChecker) logDefect(c *history.Change, format string, args ...any) {
 	finding := fmt.Sprintf("%s's history is inconsistent at revision %d", c.Member, c.Revision)
-	r.storeDefect(ChangeLog, finding, format, args...)
+	l.storeDefect(ChangeLog, finding, format, args...)
 }
 
 // checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
-func (r *changeLogChecker) checkRevisionOrder() {
-	last, rebuilds := r.initialRevision(), r.eventsOf(history.Salvaged)
+func (l *changeLogChecker) checkRevisionOrder() {
+	last, rebuilds := l.initialRevision(), l.eventsOf(history.Salvaged)
 	seen := map[string]bool{} // the keys that changed at the last revision
-	for i := range r.history.Changes {
-		c := &r.history.Changes[i]
+	for i := range l.history.Changes {
+		c := &l.history.Changes[i]
 		if c.Revision > last {
 			clear(seen)
 			last = revisionAfterBump(rebuilds, last)
 		}
 		switch {
 		case c.Revision < last:
-			r.logDefect(c, "the account has revision %d after revision %d", c.Revision, last)
-		case c.Revision > last+1 && !r.plan.Setting.Shared:
-			r.logDefect(c, "the account goes from revision %d to revision %d: what came between is missing",
+			l.logDefect(c, "the account has revision %d after revision %d", c.Revision, last)
+		case c.Revision > last+1 && !l.plan.Setting.Shared:
+			l.logDefect(c, "the account goes from revision %d to revision %d: what came between is missing",
 				last, c.Revision)
 		case c.Revision <= reckon.FirstRevision:
-			r.logDefect(c, "the account has a change at revision %d, the empty store's", c.Revision)
+			l.logDefect(c, "the account has a change at revision %d, the empty store's", c.Revision)
 		case seen[c.Key]:
-			r.logDefect(c, "the account changes key %s twice at revision %d", c.Key, c.Revision)
+			l.logDefect(c, "the account changes key %s twice at revision %d", c.Key, c.Revision)
 		}
 		if c.Revision >= last {
 			last, seen[c.Key] = c.Revision, true
@@ -168,32 +168,32 @@ func revisionAfterBump(rebuilds []history.Event, revision int64) int64 {
 
 // checkMaxRevision checks that no response has a revision beyond the end of the change log. A shared store advances
 // without the run, so there only changes to the run's keys count.
-func (r *changeLogChecker) checkMaxRevision(end int64) {
-	if r.storeLostTail(end) { // the consistency checks report that
+func (l *changeLogChecker) checkMaxRevision(end int64) {
+	if l.storeLostTail(end) { // the consistency checks report that
 		return
 	}
 	finding := func(member string) string {
 		return cmp.Or(member, "a node") + " answered at a revision that the store's history lacks"
 	}
-	shared := r.plan.Setting.Shared
-	for _, o := range r.history.Each() {
+	shared := l.plan.Setting.Shared
+	for _, o := range l.history.Each() {
 		revision := o.Store
 		if shared {
 			revision = o.Revision
 		}
-		if revision > end && !r.beforeSalvage(o.Return) {
-			r.storeDefect(ChangeLog, finding(o.Member),
+		if revision > end && !l.beforeSalvage(o.Return) {
+			l.storeDefect(ChangeLog, finding(o.Member),
 				"%s was answered at revision %d of the store, whose account ends at %d", o, revision, end)
 		}
 	}
-	for i := range r.history.Notices {
-		n := &r.history.Notices[i]
+	for i := range l.history.Notices {
+		n := &l.history.Notices[i]
 		revision := n.Store
 		if shared {
 			revision = newestRevision(n.Changes)
 		}
-		if revision > end && !r.beforeSalvage(n.At) {
-			r.storeDefect(ChangeLog, finding(n.Member),
+		if revision > end && !l.beforeSalvage(n.At) {
+			l.storeDefect(ChangeLog, finding(n.Member),
 				"%v is of a revision that the store's account, which ends at %d, does not reach", n, end)
 		}
 	}
@@ -201,13 +201,13 @@ func (r *changeLogChecker) checkMaxRevision(end int64) {
 
 // storeLostTail reports whether a client saw a change beyond the end of the change log, although the final reads
 // confirm that end.
-func (r *changeLogChecker) storeLostTail(end int64) bool {
+func (l *changeLogChecker) storeLostTail(end int64) bool {
 	var final, newest int64
-	for _, o := range r.history.Each() {
+	for _, o := range l.history.Each() {
 		if o.Stage == history.Final {
 			final = max(final, o.Store)
 		}
-		if o.Outcome == history.OK && !r.beforeSalvage(o.Return) {
+		if o.Outcome == history.OK && !l.beforeSalvage(o.Return) {
 			newest = max(newest, o.Revision)
 		}
 	}
@@ -215,24 +215,24 @@ func (r *changeLogChecker) storeLostTail(end int64) bool {
 }
 
 // beforeSalvage reports whether the cluster was rebuilt from older data at or after the given time.
-func (r *changeLogChecker) beforeSalvage(at time.Duration) bool {
-	return len(eventsFrom(r.index.salvaged, at)) > 0
+func (l *changeLogChecker) beforeSalvage(at time.Duration) bool {
+	return len(eventsFrom(l.index.salvaged, at)) > 0
 }
 
 // checkVersions checks that a key's version rises by one with each change and restarts at one after a deletion. It
 // covers every key in the change log, including those that no client of the run uses.
-func (r *changeLogChecker) checkVersions() {
+func (l *changeLogChecker) checkVersions() {
 	version, created := map[string]int64{}, map[string]int64{}
 	// Recordings of earlier releases lack creation revisions.
-	hasCreated := slices.ContainsFunc(r.history.Changes, func(c history.Change) bool { return c.Created != 0 })
-	for i := range r.history.Changes {
-		c := &r.history.Changes[i]
+	hasCreated := slices.ContainsFunc(l.history.Changes, func(c history.Change) bool { return c.Created != 0 })
+	for i := range l.history.Changes {
+		c := &l.history.Changes[i]
 		want := version[c.Key] + 1
 		if c.Deleted {
 			want = 0
 		}
 		if c.Version != want {
-			r.logDefect(c, "key %s has version %d at revision %d, after version %d",
+			l.logDefect(c, "key %s has version %d at revision %d, after version %d",
 				c.Key, c.Version, c.Revision, version[c.Key])
 		}
 		if c.Version == 1 {
@@ -243,7 +243,7 @@ func (r *changeLogChecker) checkVersions() {
 			wantCreated = 0
 		}
 		if hasCreated && c.Created != wantCreated {
-			r.logDefect(c, "key %s of revision %d was created at %d, by its own record at %d",
+			l.logDefect(c, "key %s of revision %d was created at %d, by its own record at %d",
 				c.Key, c.Revision, created[c.Key], c.Created)
 		}
 		version[c.Key] = c.Version
@@ -252,34 +252,34 @@ func (r *changeLogChecker) checkVersions() {
 
 // checkHashes checks that each member reported one 32-bit hash at the end. All hashes must be at one revision, which is
 // not before the end of the change log. checkMaintenance covers hashes taken during the load.
-func (r *changeLogChecker) checkHashes() {
-	if r.partial { // any member may have failed to report one
+func (l *changeLogChecker) checkHashes() {
+	if l.partial { // any member may have failed to report one
 		return
 	}
-	collect, _ := r.history.PhaseStart("collect")
-	hashes := slices.DeleteFunc(r.eventsOf(history.Hash), func(e history.Event) bool { return e.At < collect })
+	collect, _ := l.history.PhaseStart("collect")
+	hashes := slices.DeleteFunc(l.eventsOf(history.Hash), func(e history.Event) bool { return e.At < collect })
 	var want []string
-	if reckon.AbilitiesOf(r.plan.System).Hasher != nil && r.settled {
-		want = r.plan.Setting.Nodes
+	if reckon.AbilitiesOf(l.plan.System).Hasher != nil && l.settled {
+		want = l.plan.Setting.Nodes
 	}
-	diverged := check.Replicas(r.history, want).Verdict == check.Invalid
+	diverged := check.Replicas(l.history, want).Verdict == check.Invalid
 	hashes = withoutSecondRound(hashes, len(want))
-	r.checkExactlyOnce(Hashes, "the hash", subjects(hashes), want)
+	l.checkExactlyOnce(Hashes, "the hash", subjects(hashes), want)
 	var newest float64
-	for _, e := range slices.Concat(r.eventsOf(history.Collected), hashes) {
+	for _, e := range slices.Concat(l.eventsOf(history.Collected), hashes) {
 		newest = max(newest, e.Data["revision"])
 	}
 	for _, e := range hashes {
 		if h := e.Data["hash"]; h > math.MaxUint32 {
-			r.harnessDefect(Hashes, "%s has hash %v, which is none of 32 bits", e.Subject, h)
+			l.harnessDefect(Hashes, "%s has hash %v, which is none of 32 bits", e.Subject, h)
 		}
 		const behind = "%s gave its hash at revision %.0f, and the store had reached %.0f"
 		switch revision := e.Data["revision"]; {
 		case revision >= newest:
-		case diverged, float64(r.newestLoadRevision()) > revision: // it has served since the load
-			r.storeDefect(Hashes, e.Subject+" stayed behind the other nodes", behind, e.Subject, revision, newest)
+		case diverged, float64(l.newestLoadRevision()) > revision: // it has served since the load
+			l.storeDefect(Hashes, e.Subject+" stayed behind the other nodes", behind, e.Subject, revision, newest)
 		default:
-			r.harnessDefect(Hashes, behind, e.Subject, revision, newest)
+			l.harnessDefect(Hashes, behind, e.Subject, revision, newest)
 		}
 	}
 }
@@ -304,9 +304,9 @@ func withoutSecondRound(hashes []history.Event, members int) []history.Event {
 }
 
 // newestLoadRevision returns the highest revision of an answer to the load, since the cluster was last rebuilt.
-func (r *changeLogChecker) newestLoadRevision() (newest int64) {
-	for _, o := range r.history.In(history.Load) {
-		if !r.beforeSalvage(o.Return) {
+func (l *changeLogChecker) newestLoadRevision() (newest int64) {
+	for _, o := range l.history.In(history.Load) {
+		if !l.beforeSalvage(o.Return) {
 			newest = max(newest, o.Store)
 		}
 	}

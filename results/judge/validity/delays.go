@@ -44,10 +44,10 @@ type network struct {
 	majority   int // 0 where it is not known
 }
 
-func (r *answerChecker) newDelays(effects []effect) (d delays) {
-	n := &network{links: r.plan.Links, mayBeEarly: map[link.Path]bool{}, members: r.plan.Setting.Nodes}
+func (c *answerChecker) newDelays(effects []effect) (d delays) {
+	n := &network{links: c.plan.Links, mayBeEarly: map[link.Path]bool{}, members: c.plan.Setting.Nodes}
 	n.majority = len(n.members)/2 + 1
-	for _, f := range r.faults {
+	for _, f := range c.faults {
 		for p, s := range f.overlay {
 			n.mayBeEarly[p] = n.mayBeEarly[p] || s.Reorder > 0 || (s.Jitter > 0 && link.ProbeEarliest(s) <= 0)
 		}

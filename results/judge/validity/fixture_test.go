@@ -58,27 +58,27 @@ func newRun(events ...history.Event) *testRun {
 	return x
 }
 
-func (x *testRun) add(at float64, e history.Event) { x.Events = append(x.Events, eventAt(at, e)) }
+func (tr *testRun) add(at float64, e history.Event) { tr.Events = append(tr.Events, eventAt(at, e)) }
 
 // event returns the first event of the kind and subject.
-func (x *testRun) event(kind history.EventKind, subject string) *history.Event {
-	return &x.Events[slices.IndexFunc(x.Events,
+func (tr *testRun) event(kind history.EventKind, subject string) *history.Event {
+	return &tr.Events[slices.IndexFunc(tr.Events,
 		func(e history.Event) bool { return e.Kind == kind && e.Subject == subject })]
 }
 
-func (x *testRun) remove(kind history.EventKind) {
-	x.Events = slices.DeleteFunc(x.Events, func(e history.Event) bool { return e.Kind == kind })
+func (tr *testRun) remove(kind history.EventKind) {
+	tr.Events = slices.DeleteFunc(tr.Events, func(e history.Event) bool { return e.Kind == kind })
 }
 
 // use makes w a workload of the plan.
-func (x *testRun) use(w reckon.Workload) {
-	x.Workloads = slices.Grow(x.Workloads, 1)[:len(x.Workloads)+1]
-	x.Workloads[len(x.Workloads)-1].Value = w
+func (tr *testRun) use(w reckon.Workload) {
+	tr.Workloads = slices.Grow(tr.Workloads, 1)[:len(tr.Workloads)+1]
+	tr.Workloads[len(tr.Workloads)-1].Value = w
 }
 
-func (x *testRun) validator() *validator {
-	x.Events = byTime(x.Events)
-	return newValidator(x.Plan, &x.History)
+func (tr *testRun) validator() *validator {
+	tr.Events = byTime(tr.Events)
+	return newValidator(tr.Plan, &tr.History)
 }
 
 // expectDefects checks the violations of r. want has a part of the text of each, separated by "|".
@@ -93,10 +93,10 @@ func expectDefects(t *testing.T, name string, r *validator, want string) {
 	}
 }
 
-// expectCheck runs the check on x. See expectDefects for want.
-func (x *testRun) expectCheck(t *testing.T, name string, check func(*validator), want string) {
+// expectCheck runs the check on tr. See expectDefects for want.
+func (tr *testRun) expectCheck(t *testing.T, name string, check func(*validator), want string) {
 	t.Helper()
-	r := x.validator()
+	r := tr.validator()
 	check(r)
 	expectDefects(t, name, r, want)
 }
@@ -166,11 +166,11 @@ func useFronts(x *testRun) { x.use(frontServers{}) }
 // fixedLoad is a workload whose first client sends these operations.
 type fixedLoad []reckon.Op
 
-func (w fixedLoad) Ops(_ reckon.Setting, client int, _ *rand.Rand) iter.Seq[reckon.Op] {
+func (l fixedLoad) Ops(_ reckon.Setting, client int, _ *rand.Rand) iter.Seq[reckon.Op] {
 	if client > 0 {
-		w = nil
+		l = nil
 	}
-	return slices.Values(w)
+	return slices.Values(l)
 }
 
 func (fixedLoad) Checks(reckon.Setting) []reckon.Check { return nil }

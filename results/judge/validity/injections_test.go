@@ -10,20 +10,20 @@ import (
 )
 
 // addKill plans a fault that kills the node from and to these instants, and records that it did.
-func (x *testRun) addKill(node string, from, to float64) {
-	n := len(x.Injections)
+func (tr *testRun) addKill(node string, from, to float64) {
+	n := len(tr.Injections)
 	s := plan.Injection{Fault: "kill", Index: n}
 	s.From, s.To = sec(from-10), sec(to-10)
-	x.Injections = append(x.Injections, s)
-	x.add(from, history.NewHeld(n, node, history.Dead))
-	x.add(from,
+	tr.Injections = append(tr.Injections, s)
+	tr.add(from, history.NewHeld(n, node, history.Dead))
+	tr.add(from,
 		history.NewInjected(history.Injection{
 			Number: n, Fault: "kill", PlannedFrom: s.From, PlannedTo: s.To, Tries: 1,
 		}))
-	x.add(from, history.NewVerified(n, history.EndInjected, node, ""))
-	x.add(to, history.NewReleased(n, node, history.Dead))
-	x.add(to, history.NewHealed(n, "kill"))
-	x.add(to, history.NewVerified(n, history.EndHealed, node, ""))
+	tr.add(from, history.NewVerified(n, history.EndInjected, node, ""))
+	tr.add(to, history.NewReleased(n, node, history.Dead))
+	tr.add(to, history.NewHealed(n, "kill"))
+	tr.add(to, history.NewVerified(n, history.EndHealed, node, ""))
 }
 
 // killedRun has a fault that kills n2 from 12 to 14 s.

@@ -84,25 +84,25 @@ type sentOp struct {
 }
 
 // sentTask returns the task of an operation that was sent.
-func (r *loadChecker) sentTask(x sentOp) task {
-	o := r.history.At(x.op)
-	if r.plan.Setting.InFlight > 0 { // the plan fixes only the order of a closed-loop load
-		return taskOf(&o, r.loadStart)
+func (l *loadChecker) sentTask(x sentOp) task {
+	o := l.history.At(x.op)
+	if l.plan.Setting.InFlight > 0 { // the plan fixes only the order of a closed-loop load
+		return taskOf(&o, l.loadStart)
 	}
 	return taskOf(&o, o.Due)
 }
 
 // checkClients checks that each client's recorded load operations are exactly its planned ones, with their due times.
 // For closed-loop clients, which wait for each response, the plan fixes only the order.
-func (r *loadChecker) checkClients() {
-	byClient, closedLoop := map[string][]sentOp{}, r.plan.Setting.InFlight > 0
-	for i, o := range r.history.Each() {
-		mayHaveSent := r.isClient
+func (l *loadChecker) checkClients() {
+	byClient, closedLoop := map[string][]sentOp{}, l.plan.Setting.InFlight > 0
+	for i, o := range l.history.Each() {
+		mayHaveSent := l.isClient
 		if o.Stage == history.Final { // final reads come from the members' hosts
-			mayHaveSent = r.isMember
+			mayHaveSent = l.isMember
 		}
 		if !mayHaveSent(o.Client) {
-			r.recordDefect(Clients, "%s has an operation of the %s, and the plan gives it none", o.Client, o.Stage)
+			l.recordDefect(Clients, "%s has an operation of the %s, and the plan gives it none", o.Client, o.Stage)
 		}
 		if o.Stage == history.Load {
 			at := o.Due
@@ -112,26 +112,26 @@ func (r *loadChecker) checkClients() {
 			byClient[o.Client] = append(byClient[o.Client], sentOp{at, i})
 		}
 	}
-	for i, c := range r.plan.Setting.Clients {
+	for i, c := range l.plan.Setting.Clients {
 		got := byClient[c]
 		slices.SortFunc(got, func(a, b sentOp) int {
 			if a.at != b.at || closedLoop {
 				return cmp.Compare(a.at, b.at)
 			}
-			return compareTasks(r.sentTask(a), r.sentTask(b))
+			return compareTasks(l.sentTask(a), l.sentTask(b))
 		})
-		if closedLoop || r.endedEarly {
-			r.checkClientOps(c, got, firstTasks(r.plannedTasks(i), len(got)))
+		if closedLoop || l.endedEarly {
+			l.checkClientOps(c, got, firstTasks(l.plannedTasks(i), len(got)))
 			continue
 		}
-		planned := sortSameDue(r.plannedTasks(i))
-		if r.plan.Options.ClientCmd != "" {
-			planned = r.distinctDueTimes(planned)
+		planned := sortSameDue(l.plannedTasks(i))
+		if l.plan.Options.ClientCmd != "" {
+			planned = l.distinctDueTimes(planned)
 		}
-		r.checkClientOps(c, got, planned)
+		l.checkClientOps(c, got, planned)
 	}
-	r.checkDriverReports(byClient)
-	r.checkRetries()
+	l.checkDriverReports(byClient)
+	l.checkRetries()
 }
 
 // firstTasks yields the first n tasks.
@@ -149,47 +149,47 @@ func firstTasks(tasks iter.Seq[task], n int) iter.Seq[task] {
 }
 
 // checkClientOps compares a client's recorded operations with its planned tasks. Both must be sorted.
-func (r *loadChecker) checkClientOps(client string, got []sentOp, planned iter.Seq[task]) {
+func (l *loadChecker) checkClientOps(client string, got []sentOp, planned iter.Seq[task]) {
 	n := 0
 	for want := range planned {
 		if n >= len(got) {
-			r.recordDefect(Clients, "%s did not send %s, due at %s; its record ends after %d operations",
-				client, want, r.loadTime(want.due), n)
+			l.recordDefect(Clients, "%s did not send %s, due at %s; its record ends after %d operations",
+				client, want, l.loadTime(want.due), n)
 			return
 		}
-		sent := r.sentTask(got[n])
+		sent := l.sentTask(got[n])
 		if sent.ttl != want.ttl && sent.options == want.options {
-			r.harnessDefect(Clients, "%s has a lease of %d s at %s, where its plan has %d s",
-				client, sent.ttl, r.loadTime(sent.due), want.ttl)
+			l.harnessDefect(Clients, "%s has a lease of %d s at %s, where its plan has %d s",
+				client, sent.ttl, l.loadTime(sent.due), want.ttl)
 			sent.ttl = want.ttl
 		}
 		if sent != want {
-			r.recordDefect(Clients, "%s sent %s, due at %s, where its plan has %s, due at %s",
-				client, sent, r.loadTime(sent.due), want, r.loadTime(want.due))
+			l.recordDefect(Clients, "%s sent %s, due at %s, where its plan has %s, due at %s",
+				client, sent, l.loadTime(sent.due), want, l.loadTime(want.due))
 			return
 		}
 		n++
 	}
 	if n < len(got) {
-		sent := r.sentTask(got[n])
-		r.recordDefect(Clients, "%s sent %s, due at %s, after the end of its plan", client, sent, r.loadTime(sent.due))
+		sent := l.sentTask(got[n])
+		l.recordDefect(Clients, "%s sent %s, due at %s, after the end of its plan", client, sent, l.loadTime(sent.due))
 	}
 }
 
 // plannedTasks yields the client's tasks in order: the streams of all workloads, merged.
-func (r *loadChecker) plannedTasks(client int) iter.Seq[task] {
+func (l *loadChecker) plannedTasks(client int) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		var streams []func() (reckon.Op, bool)
-		for _, w := range r.plan.Workloads {
-			rng := seed.Stream(r.plan.Options.Seed, fmt.Sprintf("workload %s client %d", w.Name, client))
-			pull, stop := iter.Pull(w.Value.Ops(r.plan.Setting, client, rng))
+		for _, w := range l.plan.Workloads {
+			rng := seed.Stream(l.plan.Options.Seed, fmt.Sprintf("workload %s client %d", w.Name, client))
+			pull, stop := iter.Pull(w.Value.Ops(l.plan.Setting, client, rng))
 			defer stop()
 			streams = append(streams, pull)
 		}
 		var heads []task
 		var sources []func() (reckon.Op, bool) // the stream of each head
 		for _, pull := range streams {
-			if t, ok := r.nextTask(pull); ok {
+			if t, ok := l.nextTask(pull); ok {
 				heads, sources = append(heads, t), append(sources, pull)
 			}
 		}
@@ -203,7 +203,7 @@ func (r *loadChecker) plannedTasks(client int) iter.Seq[task] {
 			if !yield(heads[i]) {
 				return
 			}
-			if t, ok := r.nextTask(sources[i]); ok {
+			if t, ok := l.nextTask(sources[i]); ok {
 				heads[i] = t
 			} else {
 				heads, sources = slices.Delete(heads, i, i+1), slices.Delete(sources, i, i+1)
@@ -237,22 +237,22 @@ func sortSameDue(tasks iter.Seq[task]) iter.Seq[task] {
 }
 
 // nextTask returns the next task of a stream, or false if none is due before the load ends.
-func (r *loadChecker) nextTask(next func() (reckon.Op, bool)) (task, bool) {
+func (l *loadChecker) nextTask(next func() (reckon.Op, bool)) (task, bool) {
 	op, ok := next()
-	if !ok || op.Due >= r.plan.Options.Duration {
+	if !ok || op.Due >= l.plan.Options.Duration {
 		return task{}, false
 	}
-	return taskOf(&op, r.loadStart+op.Due), true
+	return taskOf(&op, l.loadStart+op.Due), true
 }
 
 // distinctDueTimes rounds due times to distinct whole microseconds since the start of the load. A client program gets
 // such times, because they identify its operations.
-func (r *loadChecker) distinctDueTimes(tasks iter.Seq[task]) iter.Seq[task] {
+func (l *loadChecker) distinctDueTimes(tasks iter.Seq[task]) iter.Seq[task] {
 	return func(yield func(task) bool) {
 		last := -time.Microsecond
 		for t := range tasks {
-			due := max((t.due - r.loadStart).Round(time.Microsecond), last+time.Microsecond)
-			last, t.due = due, r.loadStart+due
+			due := max((t.due - l.loadStart).Round(time.Microsecond), last+time.Microsecond)
+			last, t.due = due, l.loadStart+due
 			if !yield(t) {
 				return
 			}
@@ -265,25 +265,25 @@ const maxHistogramMicros = 60e6
 
 // checkDriverReports compares each load driver's report with the record: the number of operations sent, and the largest
 // dispatch lag, to the precision of the driver's histogram.
-func (r *loadChecker) checkDriverReports(byClient map[string][]sentOp) {
-	reports := r.eventsOf(history.Driver)
-	r.checkExactlyOnce(Clients, "the report of the load driver", subjects(reports), r.plan.Setting.Clients)
+func (l *loadChecker) checkDriverReports(byClient map[string][]sentOp) {
+	reports := l.eventsOf(history.Driver)
+	l.checkExactlyOnce(Clients, "the report of the load driver", subjects(reports), l.plan.Setting.Clients)
 	lag := map[string]time.Duration{}
-	for _, o := range r.history.Each() {
+	for _, o := range l.history.Each() {
 		if o.Stage == history.Load {
 			lag[o.Client] = max(lag[o.Client], o.Call-o.Due)
 		}
 	}
 	for _, e := range reports {
 		if e.OpsSent() != len(byClient[e.Subject]) {
-			r.recordDefect(Clients, "%s sent %d operations, %d are on record",
+			l.recordDefect(Clients, "%s sent %d operations, %d are on record",
 				e.Subject, e.OpsSent(), len(byClient[e.Subject]))
 		}
-		r.checkAscending(Clients, e, "lag_p50_us", "lag_p99_us", "lag_max_us")
+		l.checkAscending(Clients, e, "lag_p50_us", "lag_p99_us", "lag_max_us")
 		recorded, reported := float64(lag[e.Subject].Nanoseconds())/1e3, e.Data["lag_max_us"]
 		differs := reported < recorded*0.99-1 || reported > recorded*1.01+1 // by more than 1 % and 1 µs
 		if len(byClient[e.Subject]) > 0 && recorded < maxHistogramMicros && differs {
-			r.harnessDefect(Clients, "%s says that it was at most %.0f µs late, and by its operations it was %.0f µs",
+			l.harnessDefect(Clients, "%s says that it was at most %.0f µs late, and by its operations it was %.0f µs",
 				e.Subject, reported, recorded)
 		}
 	}
@@ -291,25 +291,25 @@ func (r *loadChecker) checkDriverReports(byClient map[string][]sentOp) {
 
 // checkPreload checks that each client wrote its share of the keys and that every key was acknowledged in the end. A
 // key may be written again, with the next attempt's value, only after an unacknowledged write.
-func (r *loadChecker) checkPreload() {
+func (l *loadChecker) checkPreload() {
 	type attempt struct{ client, key, value string }
 	outcome := map[attempt]history.Outcome{}
-	for _, o := range r.history.Each() {
+	for _, o := range l.history.Each() {
 		if o.Stage != history.Preload {
 			continue
 		}
 		a := attempt{o.Client, o.Key, history.Abridge(o.Value)}
 		if _, twice := outcome[a]; twice || o.Kind != history.Write {
-			r.recordDefect(Preload, "%s: %s, which the plan does not have, or not twice", o.Client, taskOf(o, 0))
+			l.recordDefect(Preload, "%s: %s, which the plan does not have, or not twice", o.Client, taskOf(o, 0))
 		}
 		outcome[a] = o.Outcome
 	}
 	planned := 0
-	for i, c := range r.plan.Setting.Clients {
-		for _, w := range r.plan.Preloaders() {
+	for i, c := range l.plan.Setting.Clients {
+		for _, w := range l.plan.Preloaders() {
 			unacknowledged, retrying := map[string]bool{}, false
 			for n := range reckon.PreloadAttempts {
-				for op := range w.Value.Preload(r.plan.Setting, i, n) {
+				for op := range w.Value.Preload(l.plan.Setting, i, n) {
 					if retrying && !unacknowledged[op.Key] {
 						continue
 					}
@@ -317,7 +317,7 @@ func (r *loadChecker) checkPreload() {
 					if tried {
 						planned++
 					} else {
-						r.recordDefect(Preload, "%s did not write key %s before the load", c, op.Key)
+						l.recordDefect(Preload, "%s did not write key %s before the load", c, op.Key)
 					}
 					unacknowledged[op.Key] = tried && result != history.OK
 				}
@@ -325,13 +325,13 @@ func (r *loadChecker) checkPreload() {
 			}
 			for key := range inOrder(unacknowledged) {
 				if unacknowledged[key] {
-					r.recordDefect(Preload, "the first value of key %s was not acknowledged", key)
+					l.recordDefect(Preload, "the first value of key %s was not acknowledged", key)
 				}
 			}
 		}
 	}
 	if planned != len(outcome) {
-		r.recordDefect(Preload, "%d writes before the load are on record, %d of them planned", len(outcome), planned)
+		l.recordDefect(Preload, "%d writes before the load are on record, %d of them planned", len(outcome), planned)
 	}
 }
 
@@ -340,14 +340,14 @@ const finalTries = 3
 
 // checkFinalReads checks that, once the cluster had settled, every key was read through every member from that member's
 // host. A read is retried until it succeeds or has been tried finalTries times.
-func (r *loadChecker) checkFinalReads() {
-	recorded, planned := r.recordedFinalReads(), r.plannedFinalReads()
+func (l *loadChecker) checkFinalReads() {
+	recorded, planned := l.recordedFinalReads(), l.plannedFinalReads()
 	for _, read := range slices.SortedFunc(maps.Keys(planned), compareFinalReads) {
-		r.checkFinalTries(read, recorded[read])
+		l.checkFinalTries(read, recorded[read])
 	}
 	for _, read := range slices.SortedFunc(maps.Keys(recorded), compareFinalReads) {
 		if !planned[read] {
-			r.recordDefect(Final, "key %s was read through %s at the end, which the plan does not have",
+			l.recordDefect(Final, "key %s was read through %s at the end, which the plan does not have",
 				read.key, read.member)
 		}
 	}
@@ -362,15 +362,15 @@ func compareFinalReads(a, b finalRead) int {
 
 // recordedFinalReads returns the attempts at each final read. It records a defect for each that is no read through the
 // node on its own host.
-func (r *loadChecker) recordedFinalReads() map[finalRead][]history.Op {
+func (l *loadChecker) recordedFinalReads() map[finalRead][]history.Op {
 	reads := map[finalRead][]history.Op{}
-	for _, o := range r.history.Each() {
+	for _, o := range l.history.Each() {
 		if o.Stage != history.Final {
 			continue
 		}
 		isFromOtherHost := o.Member != "" && o.Member != o.Client
 		if o.Kind != history.Read || isFromOtherHost {
-			r.recordDefect(Final, "%s is a %s through %q; final reads ask the member on their own host",
+			l.recordDefect(Final, "%s is a %s through %q; final reads ask the member on their own host",
 				o.Client, o.Kind, o.Member)
 		}
 		read := finalRead{o.Client, o.Key}
@@ -380,14 +380,14 @@ func (r *loadChecker) recordedFinalReads() map[finalRead][]history.Op {
 }
 
 // plannedFinalReads returns the final reads that the run must have made.
-func (r *loadChecker) plannedFinalReads() map[finalRead]bool {
-	if !r.settled && !r.partial {
+func (l *loadChecker) plannedFinalReads() map[finalRead]bool {
+	if !l.settled && !l.partial {
 		return nil
 	}
 	planned := map[finalRead]bool{}
-	for op := range r.plan.Finals(r.plan.Setting) {
-		for _, m := range r.plan.Setting.Nodes {
-			if !slices.Contains(r.waived, m) {
+	for op := range l.plan.Finals(l.plan.Setting) {
+		for _, m := range l.plan.Setting.Nodes {
+			if !slices.Contains(l.waived, m) {
 				planned[finalRead{m, op.Key}] = true
 			}
 		}
@@ -396,20 +396,20 @@ func (r *loadChecker) plannedFinalReads() map[finalRead]bool {
 }
 
 // checkFinalTries checks that a planned read was tried until it was answered, or finalTries times.
-func (r *loadChecker) checkFinalTries(read finalRead, tries []history.Op) {
+func (l *loadChecker) checkFinalTries(read finalRead, tries []history.Op) {
 	slices.SortFunc(tries, func(x, y history.Op) int { return cmp.Compare(x.Call, y.Call) })
 	n := len(tries)
 	firstAnswer := slices.IndexFunc(tries, func(o history.Op) bool { return o.Outcome == history.OK })
 	isAnswered := firstAnswer >= 0
 	isRetriedAfterAnswer := isAnswered && firstAnswer < n-1
 	switch {
-	case !isAnswered && r.partial: // the node may have stopped serving again, until the time was up
+	case !isAnswered && l.partial: // the node may have stopped serving again, until the time was up
 	case n == 0:
-		r.recordDefect(Final, "key %s was not read through %s at the end", read.key, read.member)
+		l.recordDefect(Final, "key %s was not read through %s at the end", read.key, read.member)
 	case isRetriedAfterAnswer, n > finalTries:
-		r.recordDefect(Final, "key %s was read %d times through %s at the end", read.key, n, read.member)
+		l.recordDefect(Final, "key %s was read %d times through %s at the end", read.key, n, read.member)
 	case !isAnswered && n < finalTries:
-		r.recordDefect(Final, "key %s was not answered by %s at the end, and asked %d times only",
+		l.recordDefect(Final, "key %s was not answered by %s at the end, and asked %d times only",
 			read.key, read.member, n)
 	}
 }

@@ -24,60 +24,60 @@ type phaseChecker struct {
 
 // phaseNames returns the phases of a run of the plan, in order. If the cluster did not settle, workers may not
 // finish, and the data may not be read. The consistency checks decide whether the store is to blame.
-func (r *phaseChecker) phaseNames() []history.PhaseName {
+func (c *phaseChecker) phaseNames() []history.PhaseName {
 	all := history.Phases()
 	final := slices.Index(all, "final")
 	names := slices.Clone(all[:final])
-	for _, w := range r.plan.Launchers() {
-		if _, finished := r.phaseStart[history.FinishPhase(w.Name)]; r.settled || (r.partial && finished) {
+	for _, w := range c.plan.Launchers() {
+		if _, finished := c.phaseStart[history.FinishPhase(w.Name)]; c.settled || (c.partial && finished) {
 			names = append(names, history.FinishPhase(w.Name))
 		}
 	}
-	if r.settled || r.partial {
+	if c.settled || c.partial {
 		return append(names, all[final:]...)
 	}
 	return append(names, "done")
 }
 
 // checkPhases checks that every phase was entered once, in order, and that the load lasted as planned.
-func (r *phaseChecker) checkPhases() {
+func (c *phaseChecker) checkPhases() {
 	var got []history.PhaseName
-	for _, e := range byTime(r.eventsOf(history.Phase)) {
+	for _, e := range byTime(c.eventsOf(history.Phase)) {
 		got = append(got, e.PhaseName())
 	}
-	if want := r.phaseNames(); !slices.Equal(got, want) {
-		r.recordDefect(Phases, "the run went through %s; its plan has %s", joinPhases(got), joinPhases(want))
+	if want := c.phaseNames(); !slices.Equal(got, want) {
+		c.recordDefect(Phases, "the run went through %s; its plan has %s", joinPhases(got), joinPhases(want))
 	}
-	if overrun := r.phaseStart["drain"] - r.loadEnd; overrun < 0 || overrun > r.maxLateness() {
-		r.recordDefect(Phases, "the load ended at %s, planned are %v",
-			r.loadTime(r.phaseStart["drain"]), r.plan.Options.Duration)
+	if overrun := c.phaseStart["drain"] - c.loadEnd; overrun < 0 || overrun > c.maxLateness() {
+		c.recordDefect(Phases, "the load ended at %s, planned are %v",
+			c.loadTime(c.phaseStart["drain"]), c.plan.Options.Duration)
 	}
-	lastPhase := r.done - max(r.phaseStart["collect"], r.phaseStart["settle"])
-	allowed := r.plan.Bounds.Final + r.plan.LiftedTimeout() // no first wait is longer
-	if len(r.eventsOf(history.Lifted)) > 0 {
-		allowed += r.plan.LiftedTimeout()
+	lastPhase := c.done - max(c.phaseStart["collect"], c.phaseStart["settle"])
+	allowed := c.plan.Bounds.Final + c.plan.LiftedTimeout() // no first wait is longer
+	if len(c.eventsOf(history.Lifted)) > 0 {
+		allowed += c.plan.LiftedTimeout()
 	}
 	if lastPhase > allowed {
-		r.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v",
+		c.harnessDefect(Phases, "the run ended %v after its last phase began; it has %v",
 			lastPhase, allowed)
 	}
-	for _, e := range r.eventsOf(history.Phase) {
+	for _, e := range c.eventsOf(history.Phase) {
 		if epoch, ok := e.Epoch(); ok && (epoch.Year() < 2000 || epoch.Year() > 2200) {
-			r.harnessDefect(Phases, "the run began in the year %d", epoch.Year())
+			c.harnessDefect(Phases, "the run began in the year %d", epoch.Year())
 		}
 		if _, ok := e.Epoch(); ok != (e.Subject == "build") {
-			r.harnessDefect(Phases, "the wall clock's time of the epoch belongs to phase build alone; %s has it: %v",
+			c.harnessDefect(Phases, "the wall clock's time of the epoch belongs to phase build alone; %s has it: %v",
 				e.Subject, ok)
 		}
 	}
-	settled, unsettled := len(r.eventsOf(history.Settled)), len(r.eventsOf(history.Unsettled))
+	settled, unsettled := len(c.eventsOf(history.Settled)), len(c.eventsOf(history.Unsettled))
 	if settled+unsettled != 1 {
-		r.harnessDefect(Phases, "the record says %d times that the cluster settled, and %d times that it did not",
+		c.harnessDefect(Phases, "the record says %d times that the cluster settled, and %d times that it did not",
 			settled, unsettled)
 	}
-	for _, e := range r.history.Events {
-		if e.At < 0 || (e.At > r.done && e.Kind != history.Captured) {
-			r.harnessDefect(Phases, "event %q of %q is of %v, outside the run", e.Kind, e.Subject, e.At)
+	for _, e := range c.history.Events {
+		if e.At < 0 || (e.At > c.done && e.Kind != history.Captured) {
+			c.harnessDefect(Phases, "event %q of %q is of %v, outside the run", e.Kind, e.Subject, e.At)
 		}
 	}
 }
@@ -132,71 +132,71 @@ func isOptionalCount(e history.Event, name string) bool {
 }
 
 // checkNumbers checks that counts are whole numbers and that no number is infinite or NaN.
-func (r *phaseChecker) checkNumbers() {
+func (c *phaseChecker) checkNumbers() {
 	const maxExact = 1 << 53 // a float64 holds every integer up to this one
-	for _, e := range r.history.Events {
+	for _, e := range c.history.Events {
 		for _, name := range countFields[e.Kind] {
 			v, present := e.Data[name]
-			countsNotices := name == "notices" && e.Begins("done") && len(r.history.Notices) > 0
+			countsNotices := name == "notices" && e.Begins("done") && len(c.history.Notices) > 0
 			switch {
 			case !present && isOptionalCount(e, name) && !countsNotices:
 			case !present:
-				r.harnessDefect(Numbers, "event %q of %q has no %s", e.Kind, e.Subject, name)
+				c.harnessDefect(Numbers, "event %q of %q has no %s", e.Kind, e.Subject, name)
 			case v < 0 || v > maxExact || v != math.Trunc(v):
-				r.harnessDefect(Numbers, "event %q of %q has %s %v, which counts nothing", e.Kind, e.Subject, name, v)
+				c.harnessDefect(Numbers, "event %q of %q has %s %v, which counts nothing", e.Kind, e.Subject, name, v)
 			}
 		}
 		for name, v := range inOrder(e.Data) {
 			if math.IsNaN(v) || math.IsInf(v, 0) {
-				r.harnessDefect(Numbers, "event %q of %q has %s %v", e.Kind, e.Subject, name, v)
+				c.harnessDefect(Numbers, "event %q of %q has %s %v", e.Kind, e.Subject, name, v)
 			}
 		}
-		r.checkPercentages(e)
+		c.checkPercentages(e)
 	}
 }
 
 // checkPercentages checks that the percentages in a noise sample are between 0 and 100, allowing for rounding.
-func (r *phaseChecker) checkPercentages(e history.Event) {
+func (c *phaseChecker) checkPercentages(e history.Event) {
 	if e.Kind != history.Noise {
 		return
 	}
 	for name, v := range inOrder(e.Sample()) {
 		if strings.HasSuffix(name, "_pct") && (v < -1 || v > 101) {
-			r.harnessDefect(Numbers, "the machine's noise has %s %v", name, v)
+			c.harnessDefect(Numbers, "the machine's noise has %s %v", name, v)
 		}
 	}
 }
 
 // checkPlaces checks that events are of known kinds and name hosts, faults, paths and passes of the plan.
-func (r *phaseChecker) checkPlaces() {
-	injections := len(r.plan.Injections)
-	for _, e := range r.history.Events {
+func (c *phaseChecker) checkPlaces() {
+	injections := len(c.plan.Injections)
+	for _, e := range c.history.Events {
 		if what := strayField(e); what != "" {
-			r.harnessDefect(Places, "event %q of %q has %s, which events of its kind do not", e.Kind, e.Subject, what)
+			c.harnessDefect(Places, "event %q of %q has %s, which events of its kind do not", e.Kind, e.Subject, what)
 		}
 		switch e.Kind {
 		case history.Up, history.Down, history.Leads, history.Metrics:
-			r.checkInPhase(Places, e, "start", "done")
+			c.checkInPhase(Places, e, "start", "done")
 		case history.Driver:
-			r.checkInPhase(Places, e, "load", "settle")
+			c.checkInPhase(Places, e, "load", "settle")
 		case history.Collected:
-			r.checkInPhase(Places, e, "collect", "done")
+			c.checkInPhase(Places, e, "collect", "done")
 		case history.Hash:
 			from := history.PhaseCollect
-			if r.plan.Options.HashEvery > 0 {
+			if c.plan.Options.HashEvery > 0 {
 				from = "load"
 			}
-			r.checkInPhase(Places, e, from, "done")
+			c.checkInPhase(Places, e, from, "done")
 		}
-		if !r.hasValidSubject(e) {
-			r.harnessDefect(Places, "event %q names %q, which the plan does not have", e.Kind, e.Subject)
+		if !c.hasValidSubject(e) {
+			c.harnessDefect(Places, "event %q names %q, which the plan does not have", e.Kind, e.Subject)
 		}
-		if e.Region != "" && !slices.Contains(slices.Collect(maps.Values(r.plan.Setting.Regions)), e.Region) {
-			r.harnessDefect(Places, "event %q names the region %q, which the plan does not have", e.Kind, e.Region)
+		if e.Region != "" && !slices.Contains(slices.Collect(maps.Values(c.plan.Setting.Regions)), e.Region) {
+			c.harnessDefect(Places, "event %q names the region %q, which the plan does not have", e.Kind, e.Region)
 		}
 		_, given := e.Data["strike"]
 		if n, ok := e.InjectionNumber(); given && (!ok || n >= injections) {
-			r.harnessDefect(Places, "event %q of %q belongs to fault %v of %d",
+			c.harnessDefect(Places, "event %q of %q belongs to fault %v of %d",
 				e.Kind, e.Subject, e.Data["strike"], injections)
 		}
 	}
@@ -229,18 +229,18 @@ func isNodeFault(s history.State) bool {
 
 // isFaultTarget reports whether node faults can act on the name: a member, a server in its place, or the host of an
 // application or a worker.
-func (r *phaseChecker) isFaultTarget(name string) bool {
-	if s := r.plan.Setting; (s.HasApp || s.HasTrees) && r.isClient(name) {
+func (c *phaseChecker) isFaultTarget(name string) bool {
+	if s := c.plan.Setting; (s.HasApp || s.HasTrees) && c.isClient(name) {
 		return true
 	}
-	standsIn := func(member string) bool { return r.plan.ActualTarget(member) == name }
-	return r.isMember(name) || slices.ContainsFunc(r.plan.Setting.Nodes, standsIn)
+	standsIn := func(member string) bool { return c.plan.ActualTarget(member) == name }
+	return c.isMember(name) || slices.ContainsFunc(c.plan.Setting.Nodes, standsIn)
 }
 
 // hasValidSubject reports whether the event is of a known kind and has a subject that is valid for that kind.
-func (r *phaseChecker) hasValidSubject(e history.Event) bool {
+func (c *phaseChecker) hasValidSubject(e history.Event) bool {
 	isValid, isKnown := subjectRules[e.Kind]
-	return isKnown && isValid(r, e)
+	return isKnown && isValid(c, e)
 }
 
 // subjectRules has, for each known kind of event, the rule that its subject must meet.

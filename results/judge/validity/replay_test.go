@@ -260,8 +260,8 @@ func TestInstancesAreFoundWhereTheyStarted(t *testing.T) {
 // oneInjection is a fault with this injection.
 type oneInjection reckon.Strike
 
-func (f oneInjection) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike {
-	return []reckon.Strike{reckon.Strike(f)}
+func (i oneInjection) Strikes(reckon.Setting, *rand.Rand) []reckon.Strike {
+	return []reckon.Strike{reckon.Strike(i)}
 }
 
 // The fault stops the leader, or moves the leadership to it. n1 leads until just before the injection, and then n2.

@@ -13,14 +13,14 @@ const startTimeMetric = "process_start_time_seconds"
 // checkRestarts checks that a killed member's own metrics show a new process afterwards. It reports a defect only if
 // two samples on each side have the same start time, because a sample may be recorded some time from when it was taken.
 // It ignores a whole number of seconds, which is the boot time on kernels that do not report process start times.
-func (r *injectionChecker) checkRestarts() {
+func (ic *injectionChecker) checkRestarts() {
 	samples := map[string][]history.Event{}
-	for _, e := range byTime(r.eventsOf(history.Metrics)) {
+	for _, e := range byTime(ic.eventsOf(history.Metrics)) {
 		if _, ok := e.Data[startTimeMetric]; ok {
 			samples[e.Subject] = append(samples[e.Subject], e)
 		}
 	}
-	for _, held := range r.eventsOf(history.Held) {
+	for _, held := range ic.eventsOf(history.Held) {
 		if held.State != history.Dead {
 			continue
 		}
@@ -33,8 +33,8 @@ func (r *injectionChecker) checkRestarts() {
 			startTimes = append(startTimes, e.Data[startTimeMetric])
 		}
 		if started := slices.Min(startTimes); started == slices.Max(startTimes) && started != math.Trunc(started) {
-			r.harnessDefect(Observed, "%s was killed at %s, but its own metric %s is the same before and after",
-				held.Subject, r.loadTime(held.At), startTimeMetric)
+			ic.harnessDefect(Observed, "%s was killed at %s, but its own metric %s is the same before and after",
+				held.Subject, ic.loadTime(held.At), startTimeMetric)
 		}
 	}
 }

@@ -22,24 +22,24 @@ const (
 )
 
 // sharedRates returns the paths that passed a shared queue.
-func (r *linkChecker) sharedRates() link.Matrix {
-	return replay.New(r.history.Events, r.plan.Links, r.plan.Setting.Leaderless).SharedRates()
+func (c *linkChecker) sharedRates() link.Matrix {
+	return replay.New(c.history.Events, c.plan.Links, c.plan.Setting.Leaderless).SharedRates()
 }
 
 // checkSharedRates checks that no shared queue sent more during the load than its rates allow.
-func (r *linkChecker) checkSharedRates() {
+func (c *linkChecker) checkSharedRates() {
 	hasSharedRate := func(e history.Event) bool {
 		return slices.ContainsFunc(e.Overlay, func(l history.Layer) bool { return l.FromRegion != "" })
 	}
-	if len(r.plan.Links.SharedQueues()) == 0 && !slices.ContainsFunc(r.history.Events, hasSharedRate) {
+	if len(c.plan.Links.SharedQueues()) == 0 && !slices.ContainsFunc(c.history.Events, hasSharedRate) {
 		return
 	}
-	timeline := replay.New(r.eventsWithHandovers(), r.plan.Links, r.plan.Setting.Leaderless)
-	run := replay.ReadBottlenecks(r.history, timeline, 0)
-	count := r.newByteCount(run.Traffic)
+	timeline := replay.New(c.eventsWithHandovers(), c.plan.Links, c.plan.Setting.Leaderless)
+	run := replay.ReadBottlenecks(c.history, timeline, 0)
+	count := c.newByteCount(run.Traffic)
 	for _, queue := range run.SharedLinks() {
 		if sent, allowed := count.of(queue); sent > allowed {
-			r.harnessDefect(Traffic, "the queue %s sent %s during the load; its rate allows at most %s",
+			c.harnessDefect(Traffic, "the queue %s sent %s during the load; its rate allows at most %s",
 				queue.Name, human.Size(sent), human.Size(allowed))
 		}
 	}
@@ -47,16 +47,16 @@ func (r *linkChecker) checkSharedRates() {
 
 // eventsWithHandovers returns the events with each replaced overlay removed when its successor is applied, as the links
 // do it. Its own event is earlier, which would leave a moment without a rate between all rows of a trace.
-func (r *linkChecker) eventsWithHandovers() []history.Event {
-	events := slices.Clone(r.history.Events)
+func (c *linkChecker) eventsWithHandovers() []history.Event {
+	events := slices.Clone(c.history.Events)
 	restored := map[int]*history.Event{}
 	for i, e := range events {
 		n, isNumbered := e.InjectionNumber()
 		switch {
-		case !isNumbered || n >= len(r.plan.Injections):
+		case !isNumbered || n >= len(c.plan.Injections):
 		case e.Kind == history.Restored:
 			restored[n] = &events[i]
-		case e.Kind == history.Degraded && r.plan.Injections[n].Replaces && restored[n-1] != nil:
+		case e.Kind == history.Degraded && c.plan.Injections[n].Replaces && restored[n-1] != nil:
 			restored[n-1].At = e.At
 		}
 	}
@@ -71,26 +71,26 @@ type byteCount struct {
 	probeBytes  float64   // what bypasses a queue at each of those
 }
 
-func (r *linkChecker) newByteCount(samples link.Traffic) byteCount {
-	c := byteCount{samples: samples}
+func (c *linkChecker) newByteCount(samples link.Traffic) byteCount {
+	count := byteCount{samples: samples}
 	var added []history.Layer
-	for _, e := range r.history.Events {
+	for _, e := range c.history.Events {
 		if e.Kind == history.Degraded || e.Kind == history.Restored {
 			added = append(added, e.Overlay...)
-			c.linkChanges = append(c.linkChanges, (e.At - r.loadStart).Seconds())
+			count.linkChanges = append(count.linkChanges, (e.At - c.loadStart).Seconds())
 		}
 	}
-	planned := r.plan.Links.Layers()
-	c.delay = (longestDelay(planned) + longestDelay(added)).Seconds()
+	planned := c.plan.Links.Layers()
+	count.delay = (longestDelay(planned) + longestDelay(added)).Seconds()
 	probes := link.ProbePackets
 	isLossy := func(l history.Layer) bool { return l.Lossy }
-	if r.plan.HasMTU() || slices.ContainsFunc(planned, isLossy) || slices.ContainsFunc(added, isLossy) {
+	if c.plan.HasMTU() || slices.ContainsFunc(planned, isLossy) || slices.ContainsFunc(added, isLossy) {
 		probes = link.ProbeLossyPackets
 	}
-	if !r.plan.Simulated {
-		c.probeBytes = float64(probedPaths * probes * link.ProbeBytes)
+	if !c.plan.Simulated {
+		count.probeBytes = float64(probedPaths * probes * link.ProbeBytes)
 	}
-	return c
+	return count
 }
 
 func longestDelay(layers []history.Layer) (longest time.Duration) {

@@ -17,14 +17,14 @@ type timeChecker struct {
 }
 
 // maxOpDuration returns how long an operation may take: its timeout plus the lateness of a busy machine.
-func (r *timeChecker) maxOpDuration() time.Duration {
-	return r.plan.Options.OpTimeout + r.maxLateness()
+func (c *timeChecker) maxOpDuration() time.Duration {
+	return c.plan.Options.OpTimeout + c.maxLateness()
 }
 
 // allowedClockSkew returns how far a client program, which uses the wall clock, may seem to run ahead of the schedule.
 // reckon's own clients share the schedule's clock.
-func (r *timeChecker) allowedClockSkew() time.Duration {
-	if r.plan.Options.ClientCmd != "" {
+func (c *timeChecker) allowedClockSkew() time.Duration {
+	if c.plan.Options.ClientCmd != "" {
 		return time.Second
 	}
 	return 0
@@ -32,37 +32,37 @@ func (r *timeChecker) allowedClockSkew() time.Duration {
 
 // checkTimes checks that each operation is called no earlier than it is due, returns within its timeout and stays
 // within its phase. It also checks that the operation's fields are consistent. It reports one defect per operation.
-func (r *timeChecker) checkTimes() {
-	stages, hasStoreRevisions := r.stageSpans(), r.hasStoreRevisions()
-	for _, o := range r.history.Each() {
+func (c *timeChecker) checkTimes() {
+	stages, hasStoreRevisions := c.stageSpans(), c.hasStoreRevisions()
+	for _, o := range c.history.Each() {
 		if why := extendedFieldError(o); why != "" {
-			r.recordDefect(Times, "%s %s", o, why)
-		} else if r.checkOpTimes(o, stages[o.Stage]) && r.checkOpOutcome(o) && r.checkOpMembers(o) {
-			r.checkOpResult(o, hasStoreRevisions)
+			c.recordDefect(Times, "%s %s", o, why)
+		} else if c.checkOpTimes(o, stages[o.Stage]) && c.checkOpOutcome(o) && c.checkOpMembers(o) {
+			c.checkOpResult(o, hasStoreRevisions)
 		}
 	}
 }
 
 // stageSpans returns the span within which the operations of each stage must lie.
-func (r *timeChecker) stageSpans() map[history.Stage]history.Span {
+func (c *timeChecker) stageSpans() map[history.Stage]history.Span {
 	startOrDone := func(phase history.PhaseName) time.Duration {
-		if at, ok := r.phaseStart[phase]; ok {
+		if at, ok := c.phaseStart[phase]; ok {
 			return at
 		}
-		return r.done
+		return c.done
 	}
 	return map[history.Stage]history.Span{
-		history.Preload: {From: r.phaseStart["preload"], To: r.loadStart},
-		history.Load:    {From: r.loadStart, To: r.loadEnd + r.maxOpDuration()},
-		history.Retry:   {From: r.loadStart, To: r.loadEnd + r.maxOpDuration()},
+		history.Preload: {From: c.phaseStart["preload"], To: c.loadStart},
+		history.Load:    {From: c.loadStart, To: c.loadEnd + c.maxOpDuration()},
+		history.Retry:   {From: c.loadStart, To: c.loadEnd + c.maxOpDuration()},
 		history.Final:   {From: startOrDone("final"), To: startOrDone("collect")},
-		history.Probing: {From: r.loadStart, To: r.probingEnd() + r.maxOpDuration()},
+		history.Probing: {From: c.loadStart, To: c.probingEnd() + c.maxOpDuration()},
 	}
 }
 
 // hasStoreRevisions reports whether responses have the store's revision. Recordings of earlier releases lack it.
-func (r *timeChecker) hasStoreRevisions() bool {
-	for _, o := range r.history.Each() {
+func (c *timeChecker) hasStoreRevisions() bool {
+	for _, o := range c.history.Each() {
 		if o.Store != 0 {
 			return true
 		}
@@ -71,22 +71,22 @@ func (r *timeChecker) hasStoreRevisions() bool {
 }
 
 // checkOpTimes checks when the operation was due, was called and returned. It reports whether it found no defect.
-func (r *timeChecker) checkOpTimes(o *history.Op, stage history.Span) bool {
-	timeout := r.plan.Options.OpTimeout
+func (c *timeChecker) checkOpTimes(o *history.Op, stage history.Span) bool {
+	timeout := c.plan.Options.OpTimeout
 	if o.Stage != history.Load {
-		timeout = r.timeouts.FinalRead // the longest of reckon's own
+		timeout = c.timeouts.FinalRead // the longest of reckon's own
 	}
 	switch {
 	case o.Return < o.Call:
-		r.recordDefect(Times, "%s returned before it was called: %s", o.Client, o)
-	case o.Call < o.Due-r.allowedClockSkew():
-		r.recordDefect(Times, "%s called an operation before it was due, at %s: %s", o.Client, r.loadTime(o.Due), o)
-	case o.Return-o.Call > timeout+r.maxLateness() || (o.Stage != history.Load && o.Call-o.Due > r.maxOpDuration()):
+		c.recordDefect(Times, "%s returned before it was called: %s", o.Client, o)
+	case o.Call < o.Due-c.allowedClockSkew():
+		c.recordDefect(Times, "%s called an operation before it was due, at %s: %s", o.Client, c.loadTime(o.Due), o)
+	case o.Return-o.Call > timeout+c.maxLateness() || (o.Stage != history.Load && o.Call-o.Due > c.maxOpDuration()):
 		// A frozen machine can cause this. A longer operation allows more orders, so it proves no violation by itself.
-		r.harnessDefect(Times, "an operation whose time-out is %v took %v: %s", timeout, o.Return-o.Due, o)
+		c.harnessDefect(Times, "an operation whose time-out is %v took %v: %s", timeout, o.Return-o.Due, o)
 	case o.Due < stage.From || o.Return > stage.To:
-		r.recordDefect(Times, "%s is an operation of the %s, from %s to %s, and was under way outside it",
-			o, o.Stage, r.loadTime(stage.From), r.loadTime(stage.To))
+		c.recordDefect(Times, "%s is an operation of the %s, from %s to %s, and was under way outside it",
+			o, o.Stage, c.loadTime(stage.From), c.loadTime(stage.To))
 	default:
 		return true
 	}
@@ -94,17 +94,17 @@ func (r *timeChecker) checkOpTimes(o *history.Op, stage history.Span) bool {
 }
 
 // checkOpOutcome checks that the operation's kind, outcome and error agree. It reports whether it found no defect.
-func (r *timeChecker) checkOpOutcome(o *history.Op) bool {
-	mayBeUnobserved := o.Kind == history.Read && o.Outcome == history.OK && r.plan.Options.ClientCmd != ""
+func (c *timeChecker) checkOpOutcome(o *history.Op) bool {
+	mayBeUnobserved := o.Kind == history.Read && o.Outcome == history.OK && c.plan.Options.ClientCmd != ""
 	switch {
 	case (o.Outcome == history.OK) != (o.Error == ""):
-		r.recordDefect(Times, "%s is %s, with the error %q", o, o.Outcome, o.Error)
+		c.recordDefect(Times, "%s is %s, with the error %q", o, o.Outcome, o.Error)
 	case o.Delete && (o.Kind != history.Write || o.Value != ""):
-		r.recordDefect(Times, "%s deletes its key, and has a value, or is no write", o)
+		c.recordDefect(Times, "%s deletes its key, and has a value, or is no write", o)
 	case o.Kind == history.Read && o.Outcome == history.Unknown:
-		r.recordDefect(Times, "%s: a read that was not answered has failed", o)
+		c.recordDefect(Times, "%s: a read that was not answered has failed", o)
 	case o.Unobserved && !mayBeUnobserved:
-		r.recordDefect(Times, "%s is marked as a read whose answer the client program does not report", o)
+		c.recordDefect(Times, "%s is marked as a read whose answer the client program does not report", o)
 	default:
 		return true
 	}
@@ -112,14 +112,14 @@ func (r *timeChecker) checkOpOutcome(o *history.Op) bool {
 }
 
 // checkOpMembers checks the members that received and answered the operation. It reports whether it found no defect.
-func (r *timeChecker) checkOpMembers(o *history.Op) bool {
+func (c *timeChecker) checkOpMembers(o *history.Op) bool {
 	switch {
-	case o.Member != "" && !r.mayUseMember(o, o.Member):
-		r.recordDefect(Places, "%s was answered by %s, which is no member that %s uses", o, o.Member, o.Client)
-	case o.Via != "" && !r.mayUseMember(o, o.Via):
-		r.recordDefect(Places, "%s was sent through %s, which is no member that %s uses", o, o.Via, o.Client)
+	case o.Member != "" && !c.mayUseMember(o, o.Member):
+		c.recordDefect(Places, "%s was answered by %s, which is no member that %s uses", o, o.Member, o.Client)
+	case o.Via != "" && !c.mayUseMember(o, o.Via):
+		c.recordDefect(Places, "%s was sent through %s, which is no member that %s uses", o, o.Via, o.Client)
 	case o.Outcome == history.OK && o.Member != "" && o.Via != o.Member:
-		r.recordDefect(Places, "%s was sent through %q and answered by %q", o, o.Via, o.Member)
+		c.recordDefect(Places, "%s was sent through %q and answered by %q", o, o.Via, o.Member)
 	default:
 		return true
 	}
@@ -128,41 +128,41 @@ func (r *timeChecker) checkOpMembers(o *history.Op) bool {
 
 // checkOpResult checks that the operation has a value, a revision and a version exactly where it should.
 // hasStoreRevisions says whether the recording has the store's revision and the key's creation revision.
-func (r *timeChecker) checkOpResult(o *history.Op, hasStoreRevisions bool) {
+func (c *timeChecker) checkOpResult(o *history.Op, hasStoreRevisions bool) {
 	if o.Outcome != history.OK {
-		if r.hasAnswerFields(o) {
-			r.recordDefect(Times, "%s was not answered, and has an answer", o)
+		if c.hasAnswerFields(o) {
+			c.recordDefect(Times, "%s was not answered, and has an answer", o)
 		}
 		return
 	}
 	switch {
 	case o.Kind == history.Write && o.Version != 0:
-		r.recordDefect(Times, "%s has revision %d and version %d", o, o.Revision, o.Version)
-	case lacksRevisionOrVersion(o) && r.needsRevision(o):
-		r.answerDefect(Times, o.Member, "%s was answered without a revision or version, which the store reports", o)
+		c.recordDefect(Times, "%s has revision %d and version %d", o, o.Revision, o.Version)
+	case lacksRevisionOrVersion(o) && c.needsRevision(o):
+		c.answerDefect(Times, o.Member, "%s was answered without a revision or version, which the store reports", o)
 	case min(o.Revision, o.Version) < 0:
-		r.answerDefect(Times, o.Member, "%s has revision %d and version %d", o, o.Revision, o.Version)
+		c.answerDefect(Times, o.Member, "%s has revision %d and version %d", o, o.Revision, o.Version)
 	case readsNoSingleValue(o) && o.Revision != 0:
-		r.answerDefect(Times, o.Member, "%s has the revision of a value, and read none", o)
-	case r.reportsRevisions():
+		c.answerDefect(Times, o.Member, "%s has the revision of a value, and read none", o)
+	case c.reportsRevisions():
 		if why := storeRevisionError(o, hasStoreRevisions); why != "" {
-			r.answerDefect(Times, o.Member, "%s %s", o, why)
+			c.answerDefect(Times, o.Member, "%s %s", o, why)
 		}
 	}
 }
 
 // hasAnswerFields reports whether the operation has a field that only the store's answer sets.
-func (r *timeChecker) hasAnswerFields(o *history.Op) bool {
+func (c *timeChecker) hasAnswerFields(o *history.Op) bool {
 	hasReadValue := o.Kind == history.Read && o.Value != ""
 	hasKeyFields := o.Revision != 0 || o.Version != 0
 	hasStoreFields := o.Store != 0 || o.Created != 0
-	return hasReadValue || hasKeyFields || (hasStoreFields && r.reportsRevisions())
+	return hasReadValue || hasKeyFields || (hasStoreFields && c.reportsRevisions())
 }
 
 // needsRevision reports whether the answer to the operation must have the revision of a value.
-func (r *timeChecker) needsRevision(o *history.Op) bool {
+func (c *timeChecker) needsRevision(o *history.Op) bool {
 	hasValue := o.Kind == history.Write || o.Value != ""
-	return hasValue && isSingleKeyOp(o) && r.reportsRevisions()
+	return hasValue && isSingleKeyOp(o) && c.reportsRevisions()
 }
 
 // lacksRevisionOrVersion reports whether the operation has no revision, or is a read without a version.
@@ -313,21 +313,21 @@ func hasStrayActionField(a history.Action) bool {
 
 // checkProcesses checks that each process id belongs to its client, that the operations of a process do not overlap,
 // and that the process ends at its first unknown outcome.
-func (r *timeChecker) checkProcesses() {
+func (c *timeChecker) checkProcesses() {
 	// The first pass finds the suspect processes, so that only their operations need to be copied and sorted.
 	turns, suspects := history.Turns{}, map[history.Process][]history.Op{}
-	for _, o := range r.history.Each() {
+	for _, o := range c.history.Each() {
 		if free := turns.Take(o); !free || o.Return < o.Call {
 			suspects[o.By()] = nil
 		}
-		if !r.hasValidProcessID(o) {
-			r.recordDefect(Process, "process %d is none of %s", o.Process, o.Client)
+		if !c.hasValidProcessID(o) {
+			c.recordDefect(Process, "process %d is none of %s", o.Process, o.Client)
 		}
 	}
 	if len(suspects) == 0 {
 		return
 	}
-	for _, o := range r.history.Each() {
+	for _, o := range c.history.Each() {
 		if ops, ok := suspects[o.By()]; ok {
 			suspects[o.By()] = append(ops, *o)
 		}
@@ -336,50 +336,50 @@ func (r *timeChecker) checkProcesses() {
 		return cmp.Or(cmp.Compare(a.Client, b.Client), cmp.Compare(a.Number, b.Number))
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(suspects), byClient) {
-		r.checkSequential(p, suspects[p])
+		c.checkSequential(p, suspects[p])
 	}
 }
 
 // hasValidProcessID reports whether the operation's process id is one that its client may use. Clients do not share
 // ids. In a simulated run, clients get ids in the order in which they need them.
-func (r *timeChecker) hasValidProcessID(o *history.Op) bool {
+func (c *timeChecker) hasValidProcessID(o *history.Op) bool {
 	if o.Process < 0 || (o.Process >= history.ProbeProcess) != (o.Stage == history.Probing) {
 		return false
 	}
-	if r.plan.Simulated || (o.Stage != history.Load && o.Stage != history.Preload) {
+	if c.plan.Simulated || (o.Stage != history.Load && o.Stage != history.Preload) {
 		return true
 	}
-	client := slices.Index(r.plan.Setting.Clients, o.Client)
-	return client < 0 || o.Process%len(r.plan.Setting.Clients) == client
+	client := slices.Index(c.plan.Setting.Clients, o.Client)
+	return client < 0 || o.Process%len(c.plan.Setting.Clients) == client
 }
 
 // checkSequential checks that each operation of the process follows one that has returned with a known outcome. It
 // sorts ops.
-func (r *timeChecker) checkSequential(p history.Process, ops []history.Op) {
+func (c *timeChecker) checkSequential(p history.Process, ops []history.Op) {
 	slices.SortFunc(ops, func(a, b history.Op) int {
 		return cmp.Or(cmp.Compare(a.Call, b.Call), cmp.Compare(a.Return, b.Return))
 	})
 	for i := 1; i < len(ops); i++ {
 		switch last, o := &ops[i-1], &ops[i]; {
 		case last.Outcome == history.Unknown:
-			r.recordDefect(Process, "%s/%d goes on after an operation of unknown outcome: %s", p.Client, p.Number, o)
+			c.recordDefect(Process, "%s/%d goes on after an operation of unknown outcome: %s", p.Client, p.Number, o)
 		case o.Call < last.Return:
-			r.recordDefect(Process, "%s/%d does two things at once: %s and %s", p.Client, p.Number, last, o)
+			c.recordDefect(Process, "%s/%d does two things at once: %s and %s", p.Client, p.Number, last, o)
 		}
 	}
 }
 
 // checkLapses checks that no client gave up a session before it had requested it.
-func (r *timeChecker) checkLapses() {
+func (c *timeChecker) checkLapses() {
 	firstGrant := map[int64]time.Duration{}
-	for _, o := range r.history.Each() {
+	for _, o := range c.history.Each() {
 		if at, known := firstGrant[o.Lease]; o.Verb == history.Grant && (!known || o.Call < at) {
 			firstGrant[o.Lease] = o.Call
 		}
 	}
-	for _, o := range r.history.Each() {
+	for _, o := range c.history.Each() {
 		if at, known := firstGrant[o.Lease]; known && o.Lapsed > 0 && o.Call-o.Lapsed < at-time.Second {
-			r.recordDefect(Times, "%s gave lease %x up %v before it asked for it",
+			c.recordDefect(Times, "%s gave lease %x up %v before it asked for it",
 				o.Client, o.Lease, at-o.Call+o.Lapsed)
 		}
 	}

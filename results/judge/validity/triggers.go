@@ -11,13 +11,13 @@ import (
 
 // checkTrigger returns the earliest time at which the fault could be injected: its due time, or the time when its
 // trigger fired. It checks that the trigger fired in time and that the record agrees with the condition.
-func (r *injectionChecker) checkTrigger(s plan.Injection, due time.Duration) time.Duration {
-	events, want := r.faults[s.Index].triggered, 1
+func (ic *injectionChecker) checkTrigger(s plan.Injection, due time.Duration) time.Duration {
+	events, want := ic.faults[s.Index].triggered, 1
 	if s.Once.None() {
 		want = 0
 	}
 	if len(events) != want {
-		r.harnessDefect(Injections, "fault %d (%s) is recorded as triggered %d times; the plan has %d",
+		ic.harnessDefect(Injections, "fault %d (%s) is recorded as triggered %d times; the plan has %d",
 			s.Index+1, s.Fault, len(events), want)
 		return due
 	}
@@ -25,32 +25,32 @@ func (r *injectionChecker) checkTrigger(s plan.Injection, due time.Duration) tim
 		return due
 	}
 	at := events[0].At
-	if events[0].Subject != s.Fault || at < due || at > due+s.Within+r.maxLateness() {
-		r.harnessDefect(Injections, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v",
-			s.Index+1, events[0].Subject, r.loadTime(at), s.Fault, r.loadTime(due), s.Within)
+	if events[0].Subject != s.Fault || at < due || at > due+s.Within+ic.maxLateness() {
+		ic.harnessDefect(Injections, "fault %d is recorded as %s triggered at %s; the plan has %s, from %s on for %v",
+			s.Index+1, events[0].Subject, ic.loadTime(at), s.Fault, ic.loadTime(due), s.Within)
 	}
-	if why := r.triggerMismatch(s.Once, due, at); why != "" {
-		r.harnessDefect(Injections, "fault %d (%s) was triggered by %q at %s, and %s",
-			s.Index+1, s.Fault, s.Once, r.loadTime(at), why)
+	if why := ic.triggerMismatch(s.Once, due, at); why != "" {
+		ic.harnessDefect(Injections, "fault %d (%s) was triggered by %q at %s, and %s",
+			s.Index+1, s.Fault, s.Once, ic.loadTime(at), why)
 	}
 	return max(at, due)
 }
 
 // triggerMismatch returns why the record contradicts that the condition held at the given time. It returns "" if the
 // record agrees or does not say.
-func (r *injectionChecker) triggerMismatch(c reckon.Trigger, due, at time.Duration) string {
+func (ic *injectionChecker) triggerMismatch(c reckon.Trigger, due, at time.Duration) string {
 	switch c.Kind {
 	case reckon.TriggerLeaderChange:
-		if r.newestTerm(at) <= r.newestTerm(due) {
+		if ic.newestTerm(at) <= ic.newestTerm(due) {
 			return "nobody began to lead a newer term by then"
 		}
 	case reckon.TriggerOps:
-		if r.history.Len() == 0 { // the operations are too many to hold in memory
+		if ic.history.Len() == 0 { // the operations are too many to hold in memory
 			return ""
 		}
 		needsMinimum := slices.Contains([]string{">", ">=", "=="}, c.Compare)
 		minimum := reckon.Trigger{Kind: reckon.TriggerOps, Compare: ">=", Than: c.Than}
-		if needsMinimum && reckon.NewTriggerWatch(minimum, nil).Counted(r.endedBy(at)) == "" {
+		if needsMinimum && reckon.NewTriggerWatch(minimum, nil).Counted(ic.endedBy(at)) == "" {
 			return "fewer operations had ended"
 		}
 	}
@@ -58,16 +58,16 @@ func (r *injectionChecker) triggerMismatch(c reckon.Trigger, due, at time.Durati
 }
 
 // endedBy returns the number of load operations that returned at or before the given time.
-func (r *injectionChecker) endedBy(at time.Duration) int64 {
-	if r.returns == nil {
-		r.returns = []time.Duration{}
-		for _, o := range r.history.Each() {
+func (ic *injectionChecker) endedBy(at time.Duration) int64 {
+	if ic.returns == nil {
+		ic.returns = []time.Duration{}
+		for _, o := range ic.history.Each() {
 			if o.Stage == history.Load {
-				r.returns = append(r.returns, o.Return)
+				ic.returns = append(ic.returns, o.Return)
 			}
 		}
-		slices.Sort(r.returns)
+		slices.Sort(ic.returns)
 	}
-	n, _ := slices.BinarySearch(r.returns, at+1)
+	n, _ := slices.BinarySearch(ic.returns, at+1)
 	return int64(n)
 }

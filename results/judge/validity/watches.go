@@ -16,46 +16,46 @@ type watchChecker struct {
 
 // checkWatches checks that exactly the planned watch streams were opened, on time and on the planned keys. Each must
 // use its client's members, one at a time, and be closed at the end.
-func (r *watchChecker) checkWatches() {
+func (c *watchChecker) checkWatches() {
 	byStream := map[string][]*history.Notice{}
-	for i := range r.history.Notices {
-		n := &r.history.Notices[i]
+	for i := range c.history.Notices {
+		n := &c.history.Notices[i]
 		byStream[n.Stream] = append(byStream[n.Stream], n)
 	}
 	planned := 0
-	for i, client := range r.plan.Setting.Clients {
-		for _, w := range r.plan.Watches(r.plan.Setting, i) {
+	for i, client := range c.plan.Setting.Clients {
+		for _, w := range c.plan.Watches(c.plan.Setting, i) {
 			if notices := byStream[w.Name]; len(notices) > 0 {
 				planned++
-				r.checkWatchStream(client, w.Value, notices)
+				c.checkWatchStream(client, w.Value, notices)
 			} else {
-				r.recordDefect(Watches, "stream %s was never opened", w.Name)
+				c.recordDefect(Watches, "stream %s was never opened", w.Name)
 			}
 		}
 	}
 	if planned != len(byStream) {
-		r.recordDefect(Watches, "%d streams are on record, %d of them planned", len(byStream), planned)
+		c.recordDefect(Watches, "%d streams are on record, %d of them planned", len(byStream), planned)
 	}
 }
 
 // checkWatchStream compares one stream with its plan.
-func (r *watchChecker) checkWatchStream(client string, planned reckon.Watch, notices []*history.Notice) {
+func (c *watchChecker) checkWatchStream(client string, planned reckon.Watch, notices []*history.Notice) {
 	if notices[0].Kind != history.WatchOpened {
-		r.recordDefect(Watches, "%v is the first of its stream", notices[0])
+		c.recordDefect(Watches, "%v is the first of its stream", notices[0])
 		return
 	}
 	s := watchState{client: client, planned: planned}
 	for _, n := range notices {
-		why, answerError := r.noticeErrors(&s, n)
+		why, answerError := c.noticeErrors(&s, n)
 		if why != "" {
-			r.recordDefect(Watches, "%v %s", n, why)
+			c.recordDefect(Watches, "%v %s", n, why)
 		} else if answerError != "" {
-			r.answerDefect(Watches, n.Member, "%v %s", n, answerError)
+			c.answerDefect(Watches, n.Member, "%v %s", n, answerError)
 		}
 		s.advance(n)
 	}
-	if r.settled && !s.isClosed() {
-		r.recordDefect(Watches, "stream %s was not closed", s.last.Stream)
+	if c.settled && !s.isClosed() {
+		c.recordDefect(Watches, "stream %s was not closed", s.last.Stream)
 	}
 }
 
@@ -80,18 +80,18 @@ func (s *watchState) advance(n *history.Notice) {
 func (s *watchState) isClosed() bool { return s.last != nil && s.last.Kind == history.WatchClosed }
 
 // noticeErrors returns what is wrong with the record of the stream's next notice, and with what the store sent in it.
-func (r *watchChecker) noticeErrors(s *watchState, n *history.Notice) (why, answerError string) {
+func (c *watchChecker) noticeErrors(s *watchState, n *history.Notice) (why, answerError string) {
 	precedesLast := s.last != nil && n.At < s.last.At
-	isOutsideRun := n.At < r.loadStart+s.planned.Open || n.At > r.done
+	isOutsideRun := n.At < c.loadStart+s.planned.Open || n.At > c.done
 	needsConfirmation := n.Kind == history.WatchEvents || n.Kind == history.WatchProgress
 	switch {
 	case s.isClosed():
 		return "follows the end of its stream", ""
 	case precedesLast, isOutsideRun:
-		return "is out of time, at " + r.loadTime(n.At), ""
+		return "is out of time, at " + c.loadTime(n.At), ""
 	case n.Kind == history.WatchClosed:
 		return closingError(n), ""
-	case !r.mayUseMember(&history.Op{Client: s.client}, n.Member):
+	case !c.mayUseMember(&history.Op{Client: s.client}, n.Member):
 		return fmt.Sprintf("goes through %q, which is no member that %s uses", n.Member, s.client), ""
 	case n.Kind == history.WatchOpened:
 		return openingError(s.planned, n, s.last, s.next), ""
@@ -99,7 +99,7 @@ func (r *watchChecker) noticeErrors(s *watchState, n *history.Notice) (why, answ
 		return fmt.Sprintf("comes from %s; the stream was opened through %s", n.Member, s.opened.Member), ""
 	case needsConfirmation && s.last.Kind == history.WatchOpened:
 		return "", "comes before the store confirmed the stream"
-	case n.Compacted > 0 && !r.mayCompact():
+	case n.Compacted > 0 && !c.mayCompact():
 		return "", "is spared what was compacted, and nobody compacts the store"
 	}
 	return noticeFieldError(n), noticeAnswerError(n)
@@ -115,8 +115,8 @@ func closingError(n *history.Notice) string {
 
 // mayCompact reports whether anything may discard old revisions: the run, a rebuild of the cluster, an application,
 // other users of a shared store, or a server in front of it.
-func (r *watchChecker) mayCompact() bool {
-	return r.plan.CollectsDuringLoad() || r.plan.Salvages() || r.plan.Setting.Shared || r.plan.Front() != nil
+func (c *watchChecker) mayCompact() bool {
+	return c.plan.CollectsDuringLoad() || c.plan.Salvages() || c.plan.Setting.Shared || c.plan.Front() != nil
 }
 
 // nextRevision returns the next revision that a stream needs after it has received the notice.

@@ -10,26 +10,26 @@ import (
 )
 
 // checkWorkerExits checks that no worker's process ended by itself.
-func (r *passChecker) checkWorkerExits() {
-	for _, e := range r.eventsOf(history.Worked) {
+func (p *passChecker) checkWorkerExits() {
+	for _, e := range p.eventsOf(history.Worked) {
 		if e.Step == history.WorkerExited {
-			r.harnessDefect(Passes, "worker %s ended by itself: %s", e.Subject, e.Detail)
+			p.harnessDefect(Passes, "worker %s ended by itself: %s", e.Subject, e.Detail)
 		}
 	}
 }
 
 // checkWriteErrors checks that a worker failed to write its tree only after a fault on its host. Any earlier fault
 // counts, because a file system may stay damaged after the heal. It names the first error of each worker.
-func (r *passChecker) checkWriteErrors(faults check.HostFaults) {
+func (p *passChecker) checkWriteErrors(faults check.HostFaults) {
 	named := map[string]bool{}
-	for _, pass := range r.history.Passes {
+	for _, pass := range p.history.Passes {
 		for _, n := range pass.Nodes {
 			// A worker that did not work on its tree has an error of the protocol, which the store can cause.
 			failedToWrite := pass.Command == "generate" && n.State == "failed" && n.Worked > 0 &&
 				!check.HasDamage(&n)
 			if failedToWrite && !named[n.Node] && len(faults.During(n.Node, 0, pass.Return)) == 0 {
 				named[n.Node] = true
-				r.harnessDefect(Passes, "worker %s failed generate %d: %s; no fault touched its host or disk",
+				p.harnessDefect(Passes, "worker %s failed generate %d: %s; no fault touched its host or disk",
 					n.Node, pass.Number, n.Error)
 			}
 		}
@@ -37,31 +37,31 @@ func (r *passChecker) checkWriteErrors(faults check.HostFaults) {
 }
 
 // checkPlantedDamage checks that no verify passed a tree that a fault had damaged.
-func (r *passChecker) checkPlantedDamage(faults check.HostFaults) {
-	for _, e := range r.eventsOf(history.Verified) {
+func (p *passChecker) checkPlantedDamage(faults check.HostFaults) {
+	for _, e := range p.eventsOf(history.Verified) {
 		i, ok := e.InjectionNumber()
-		if !ok || i >= len(r.plan.Injections) || e.End != history.EndInjected ||
-			!trait.Has(r.plan.Injections[i].Fault, reckon.DamagesTree) {
+		if !ok || i >= len(p.plan.Injections) || e.End != history.EndInjected ||
+			!trait.Has(p.plan.Injections[i].Fault, reckon.DamagesTree) {
 			continue
 		}
-		pass := r.verifyThatMissed(e)
+		pass := p.verifyThatMissed(e)
 		if pass == nil {
 			continue
 		}
 		// A power cut, for example, can undo damage that was not synced.
 		isOther := func(f check.HostFault) bool { return f.Injection != i }
 		if !slices.ContainsFunc(faults.During(e.Subject, e.At, pass.Return), isOther) {
-			r.harnessDefect(Passes, "worker %s passed verify %d, although %s had damaged its tree",
-				e.Subject, pass.Number, r.plan.Injections[i].Fault)
+			p.harnessDefect(Passes, "worker %s passed verify %d, although %s had damaged its tree",
+				e.Subject, pass.Number, p.plan.Injections[i].Fault)
 		}
 	}
 }
 
 // verifyThatMissed returns the verify in which the worker called its tree intact after the damage. It returns nil if a
 // verify found damage first, or if a generate may have overwritten it.
-func (r *passChecker) verifyThatMissed(damage history.Event) *history.Pass {
-	for i := range r.history.Passes {
-		pass := &r.history.Passes[i]
+func (p *passChecker) verifyThatMissed(damage history.Event) *history.Pass {
+	for i := range p.history.Passes {
+		pass := &p.history.Passes[i]
 		if pass.Return <= damage.At {
 			continue
 		}

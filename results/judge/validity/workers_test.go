@@ -23,16 +23,16 @@ func newWorkerRun() workerRun {
 }
 
 // inject adds a fault whose effect on the subject is recorded a little after its planned start.
-func (x workerRun) inject(fault, subject string, from, to float64) {
-	n := len(x.Injections)
-	x.Injections = append(x.Injections, plan.Injection{Fault: fault})
-	x.add(from+0.01, history.NewVerified(n, history.EndInjected, subject, ""))
-	x.add(from+0.01, history.NewInjected(history.Injection{Number: n, PlannedFrom: sec(from - 10)}))
-	x.add(to+0.01, history.NewVerified(n, history.EndHealed, subject, ""))
+func (r workerRun) inject(fault, subject string, from, to float64) {
+	n := len(r.Injections)
+	r.Injections = append(r.Injections, plan.Injection{Fault: fault})
+	r.add(from+0.01, history.NewVerified(n, history.EndInjected, subject, ""))
+	r.add(from+0.01, history.NewInjected(history.Injection{Number: n, PlannedFrom: sec(from - 10)}))
+	r.add(to+0.01, history.NewVerified(n, history.EndHealed, subject, ""))
 }
 
 // nextCall returns when the next pass is called. The first is called when the load begins.
-func (x workerRun) nextCall() float64 { return float64(10 + len(x.Passes)) }
+func (r workerRun) nextCall() float64 { return float64(10 + len(r.Passes)) }
 
 // The parts of a worker that did not succeed.
 var (
@@ -47,8 +47,8 @@ var (
 )
 
 // addPass adds the next pass, with the parts of c1 and c2.
-func (x workerRun) addPass(parts ...history.PassNode) {
-	i, call := len(x.Passes), x.nextCall()
+func (r workerRun) addPass(parts ...history.PassNode) {
+	i, call := len(r.Passes), r.nextCall()
 	p := history.Pass{
 		ID: fmt.Sprint(i), Command: []string{"generate", "verify"}[i%2], Number: int32(i/2 + 1), Stage: "load",
 		Call: sec(call), Return: sec(call + 1), Outcome: history.OK,
@@ -57,12 +57,12 @@ func (x workerRun) addPass(parts ...history.PassNode) {
 		p.Stage = "final"
 	}
 	for k, n := range parts {
-		n.Node = x.Setting.Clients[k]
+		n.Node = r.Setting.Clients[k]
 		p.Starting = append(p.Starting, n.Node)
-		x.add(call, history.NewWorked(n.Node, history.Started, p.ID))
+		r.add(call, history.NewWorked(n.Node, history.Started, p.ID))
 		if n.State == "success" || n.State == "failed" {
 			n.Completed, p.Completed = sec(call+0.5), append(p.Completed, n.Node)
-			x.add(call+0.5, history.NewWorked(n.Node, history.Finished, p.ID))
+			r.add(call+0.5, history.NewWorked(n.Node, history.Finished, p.ID))
 		}
 		if n.State == "success" {
 			p.Successful = append(p.Successful, n.Node)
@@ -71,7 +71,7 @@ func (x workerRun) addPass(parts ...history.PassNode) {
 		}
 		p.Nodes = append(p.Nodes, n)
 	}
-	x.Passes = append(x.Passes, p)
+	r.Passes = append(r.Passes, p)
 }
 
 func TestFailedPassesHaveACause(t *testing.T) {

@@ -79,18 +79,18 @@ func cloudSize(points int) vg.Length {
 	return 1.1
 }
 
-func (s Cloud) Plot(c draw.Canvas, p *plot.Plot) {
+func (cloud Cloud) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	const grid = 2 // cells per point of length
 	type cell struct{ x, y int32 }
-	seen := make(map[cell]struct{}, len(s.Pts))
-	path := make(vg.Path, 0, 2*len(s.Pts))
-	size := cloudSize(len(s.Pts))
+	seen := make(map[cell]struct{}, len(cloud.Pts))
+	path := make(vg.Path, 0, 2*len(cloud.Pts))
+	size := cloudSize(len(cloud.Pts))
 	half := size / 2
 	if liveIn(c) != nil {
 		half = 0 // the page gives these lines square ends, so that zooming does not stretch them
 	}
-	for _, pt := range s.Pts {
+	for _, pt := range cloud.Pts {
 		k := cell{int32(x(pt.X) * grid), int32(y(pt.Y) * grid)}
 		if _, dup := seen[k]; dup {
 			continue
@@ -100,7 +100,7 @@ func (s Cloud) Plot(c draw.Canvas, p *plot.Plot) {
 		path.Move(vg.Point{X: at.X - half, Y: at.Y})
 		path.Line(vg.Point{X: at.X + half, Y: at.Y})
 	}
-	c.SetLineStyle(draw.LineStyle{Color: s.Color, Width: size})
+	c.SetLineStyle(draw.LineStyle{Color: cloud.Color, Width: size})
 	within(c, 'g', "cloud", func() { c.Stroke(path) })
 }
 

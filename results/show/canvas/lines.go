@@ -16,21 +16,21 @@ type Polyline struct {
 }
 
 // Add adds a line apart from the others.
-func (l *Polyline) Add(x0, y0, x1, y1 float64) {
-	l.Pts = append(l.Pts, plotter.XY{X: x0, Y: y0}, plotter.XY{X: x1, Y: y1}, plotter.XY{Y: math.NaN()})
+func (line *Polyline) Add(x0, y0, x1, y1 float64) {
+	line.Pts = append(line.Pts, plotter.XY{X: x0, Y: y0}, plotter.XY{X: x1, Y: y1}, plotter.XY{Y: math.NaN()})
 }
 
-func (l Polyline) Plot(c draw.Canvas, p *plot.Plot) {
+func (line Polyline) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	lines := [][]vg.Point{nil}
-	for _, pt := range l.Pts {
+	for _, pt := range line.Pts {
 		if at := len(lines) - 1; math.IsNaN(pt.Y) {
 			lines = append(lines, nil)
 		} else {
 			lines[at] = append(lines[at], vg.Point{X: x(pt.X), Y: y(pt.Y)})
 		}
 	}
-	c.StrokeLines(l.Style, lines...)
+	c.StrokeLines(line.Style, lines...)
 }
 
 // Between returns the point that lies the share of the way from p to q.

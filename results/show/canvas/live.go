@@ -61,8 +61,8 @@ type TimedText struct {
 }
 
 // MarshalJSON writes an array of three.
-func (s TimedText) MarshalJSON() ([]byte, error) {
-	return json.Marshal([]any{value(s.From), value(s.To), s.Text})
+func (t TimedText) MarshalJSON() ([]byte, error) {
+	return json.Marshal([]any{value(t.From), value(t.To), t.Text})
 }
 
 // A value is written with five significant digits, and as null where there is none.
@@ -105,12 +105,12 @@ type Part struct {
 }
 
 // Plot implements plot.Plotter.
-func (t Part) Plot(c draw.Canvas, p *plot.Plot) {
+func (part Part) Plot(c draw.Canvas, p *plot.Plot) {
 	if l := liveIn(c); l != nil && len(l.panels) > 0 {
 		at := &l.panels[len(l.panels)-1]
-		at.Read = append(at.Read, t.Read...)
+		at.Read = append(at.Read, part.Read...)
 	}
-	Within(c, t.Name, func() { t.Plotter.Plot(c, p) })
+	Within(c, part.Name, func() { part.Plotter.Plot(c, p) })
 }
 
 // Within has what is drawn belong to the series of that name.

@@ -67,7 +67,7 @@ func (g glyphCopier) Transform(
 type rightToLeft struct{ *vgimg.Canvas }
 
 // Stroke implements vg.Canvas.
-func (c rightToLeft) Stroke(path vg.Path) {
+func (l rightToLeft) Stroke(path vg.Path) {
 	var lines []vg.Path
 	end := len(path)
 	for i, step := range slices.Backward(path) {
@@ -79,5 +79,5 @@ func (c rightToLeft) Stroke(path vg.Path) {
 		slices.SortFunc(lines, func(a, b vg.Path) int { return cmp.Compare(b[0].Pos.X, a[0].Pos.X) })
 		path = slices.Concat(lines...)
 	}
-	c.Canvas.Stroke(path)
+	l.Canvas.Stroke(path)
 }

@@ -31,72 +31,72 @@ func ReadRobustness(r io.Reader, h *history.History) error {
 	}
 }
 
-func (x *operation) add(h *history.History) error {
-	o := history.Op{Client: "client", Process: x.ClientID, Call: time.Duration(x.Call), Return: time.Duration(x.Return), Outcome: history.OK, Store: x.Output.Revision}
-	o.Due = o.Call
-	if x.Output.Error != "" || x.Output.Persisted {
-		o.Outcome, o.Error, o.Store = history.Unknown, x.Output.Error, 0
+func (o *operation) add(h *history.History) error {
+	op := history.Op{Client: "client", Process: o.ClientID, Call: time.Duration(o.Call), Return: time.Duration(o.Return), Outcome: history.OK, Store: o.Output.Revision}
+	op.Due = op.Call
+	if o.Output.Error != "" || o.Output.Persisted {
+		op.Outcome, op.Error, op.Store = history.Unknown, o.Output.Error, 0
 	}
 	var err error
-	switch in := x.Input; {
-	case in.Type == compactType, in.Type == defragmentType, x.Output.ClientError != "":
+	switch in := o.Input; {
+	case in.Type == compactType, in.Type == defragmentType, o.Output.ClientError != "":
 		return nil
 	case in.Type == grantType && in.LeaseGrant != nil:
-		o.Kind, o.Verb, o.Lease = history.Write, history.Grant, in.LeaseGrant.LeaseID
+		op.Kind, op.Verb, op.Lease = history.Write, history.Grant, in.LeaseGrant.LeaseID
 	case in.Type == revokeType && in.LeaseRevoke != nil:
-		o.Kind, o.Verb, o.Lease = history.Write, history.Revoke, in.LeaseRevoke.LeaseID
+		op.Kind, op.Verb, op.Lease = history.Write, history.Revoke, in.LeaseRevoke.LeaseID
 	case in.Type == rangeType && in.Range != nil:
-		if in.Range.KeysOnly || o.Outcome != history.OK {
+		if in.Range.KeysOnly || op.Outcome != history.OK {
 			return nil // it says nothing of values, or nothing
 		}
-		err = x.read(&o)
+		err = o.read(&op)
 	case in.Type == txnType && in.Txn != nil:
-		err = x.transaction(&o)
+		err = o.transaction(&op)
 	default:
 		err = fmt.Errorf("a request of type %q without its fields", in.Type)
 	}
-	if err == nil && (o.Kind == history.Write || o.Outcome == history.OK) {
-		h.Ops = append(h.Ops, o)
+	if err == nil && (op.Kind == history.Write || op.Outcome == history.OK) {
+		h.Ops = append(h.Ops, op)
 	}
 	return err
 }
 
-func (x *operation) read(o *history.Op) error {
-	get, err := x.Input.Range.get()
+func (o *operation) read(op *history.Op) error {
+	get, err := o.Input.Range.get()
 	if err != nil {
 		return err
 	}
-	if x.Output.Range == nil {
+	if o.Output.Range == nil {
 		return errors.New("a range without its answer")
 	}
-	get.At = x.Input.Range.Revision
-	o.Txn = &history.Txn{Held: true, Then: []history.Action{get}, Answers: []history.Answer{x.Output.Range.answer(get.Do)}}
+	get.At = o.Input.Range.Revision
+	op.Txn = &history.Txn{Held: true, Then: []history.Action{get}, Answers: []history.Answer{o.Output.Range.answer(get.Do)}}
 	return nil
 }
 
-func (x *operation) transaction(o *history.Op) (err error) {
+func (o *operation) transaction(op *history.Op) (err error) {
 	t := &history.Txn{}
-	for _, c := range x.Input.Txn.Conditions {
+	for _, c := range o.Input.Txn.Conditions {
 		if c.ExpectedVersion > 0 {
 			t.If = append(t.If, history.Compare{Key: c.Key, What: history.VersionOf, Is: "=", Number: c.ExpectedVersion})
 		} else {
 			t.If = append(t.If, history.Compare{Key: c.Key, What: history.ModifiedOf, Is: "=", Number: c.ExpectedRevision})
 		}
 	}
-	if t.Then, err = actions(x.Input.Txn.OperationsOnSuccess); err != nil {
+	if t.Then, err = actions(o.Input.Txn.OperationsOnSuccess); err != nil {
 		return err
 	}
-	if t.Else, err = actions(x.Input.Txn.OperationsOnFailure); err != nil {
+	if t.Else, err = actions(o.Input.Txn.OperationsOnFailure); err != nil {
 		return err
 	}
-	o.Txn = t
+	op.Txn = t
 	if t.Writes() {
-		o.Kind = history.Write
+		op.Kind = history.Write
 	}
-	if o.Outcome != history.OK {
+	if op.Outcome != history.OK {
 		return nil
 	}
-	out := x.Output.Txn
+	out := o.Output.Txn
 	if out == nil {
 		return errors.New("a transaction without its answer")
 	}
@@ -107,7 +107,7 @@ func (x *operation) transaction(o *history.Op) (err error) {
 	for i, a := range t.Taken() {
 		answer := out.Results[i].answer(a.Do)
 		if a.Do == history.Put || a.Do == history.Delete && answer.Count > 0 {
-			o.Revision = o.Store
+			op.Revision = op.Store
 		}
 		t.Answers = append(t.Answers, answer)
 	}

@@ -13,10 +13,10 @@ import (
 // InexpressibleError is the error of a record that the format cannot express. Nothing misbehaved.
 type InexpressibleError struct{ Err error }
 
-func (u InexpressibleError) Error() string { return u.Err.Error() }
+func (e InexpressibleError) Error() string { return e.Err.Error() }
 
 // Unwrap returns what the format cannot express.
-func (u InexpressibleError) Unwrap() error { return u.Err }
+func (e InexpressibleError) Unwrap() error { return e.Err }
 
 // writeRobustness writes what the validators of etcd's robustness tests read. They want a store that
 // was empty at first, and see that by a read that found revision 1: reckon starts every store empty,

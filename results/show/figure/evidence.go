@@ -128,30 +128,30 @@ func (v *view) newIntervals(ops []history.Op) intervals {
 }
 
 // place returns the position of the instant on the axis.
-func (n intervals) place(at time.Duration) float64 {
-	i, _ := slices.BinarySearch(n.instants, at)
+func (iv intervals) place(at time.Duration) float64 {
+	i, _ := slices.BinarySearch(iv.instants, at)
 	return float64(i)
 }
 
 // ticks labels as many instants as there is room for.
-func (n intervals) ticks(room int) plot.ConstantTicks {
-	every := (len(n.instants) + room - 1) / room
+func (iv intervals) ticks(room int) plot.ConstantTicks {
+	every := (len(iv.instants) + room - 1) / room
 	var ticks plot.ConstantTicks
-	for i, at := range n.instants {
+	for i, at := range iv.instants {
 		t := plot.Tick{Value: float64(i)}
 		if i%every == 0 {
-			t.Label = fmt.Sprintf("%.3f", n.v.Since(at))
+			t.Label = fmt.Sprintf("%.3f", iv.v.Since(at))
 		}
 		ticks = append(ticks, t)
 	}
 	return ticks
 }
 
-func (n intervals) Plot(c draw.Canvas, p *plot.Plot) {
+func (iv intervals) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
-	for i, o := range n.ops {
-		at := y(float64(len(n.ops) - 1 - i))
-		x0, x1 := x(n.place(o.Call)), c.Max.X
+	for i, o := range iv.ops {
+		at := y(float64(len(iv.ops) - 1 - i))
+		x0, x1 := x(iv.place(o.Call)), c.Max.X
 		col := opColor(o)
 		c.StrokeLine2(draw.LineStyle{Color: canvas.Faint, Width: 0.4}, c.Min.X, at, c.Max.X, at)
 		if o.Outcome == history.Unknown {
@@ -159,7 +159,7 @@ func (n intervals) Plot(c draw.Canvas, p *plot.Plot) {
 			canvas.FillRect(c, col, x0, at-3, x0+2, at+3)
 			x1 = x0 + 2
 		} else {
-			x1 = x(n.place(o.Return))
+			x1 = x(iv.place(o.Return))
 			canvas.FillRect(c, col, x0, at-3, x1, at+3)
 		}
 		labelOp(c, o, x0, x1, at)

@@ -61,12 +61,12 @@ type proof struct {
 	ops []history.Op
 }
 
-func (d proof) Plot(c draw.Canvas, p *plot.Plot) {
+func (pr proof) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
-	for i, o := range d.ops {
-		at := y(float64(len(d.ops) - 1 - i))
+	for i, o := range pr.ops {
+		at := y(float64(len(pr.ops) - 1 - i))
 		place := func(t float64) vg.Length { return x(min(max(t, p.X.Min), p.X.Max)) }
-		x0, x1 := place(d.v.Since(o.Call)), place(d.v.Since(o.Return))
+		x0, x1 := place(pr.v.Since(o.Call)), place(pr.v.Since(o.Return))
 		if x0 > c.Max.X-2 {
 			x0 = c.Max.X - 2
 		}

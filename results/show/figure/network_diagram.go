@@ -38,21 +38,21 @@ func (c condition) disc() canvas.Entry {
 	return canvas.Entry{Text: c.String(), Mark: canvas.MarkDisc, Color: conditions[c].color}
 }
 
-func (h reachability) discOf(host string) canvas.Entry {
+func (r reachability) discOf(host string) canvas.Entry {
 	switch {
-	case slices.Contains(h.dead, host):
+	case slices.Contains(r.dead, host):
 		return deadDisc
-	case slices.Contains(h.paused, host):
+	case slices.Contains(r.paused, host):
 		return pausedDisc
-	case host == h.leader:
+	case host == r.leader:
 		return leaderDisc
 	}
 	return plainDisc
 }
 
-func (h reachability) lineOf(e edge) canvas.Entry {
-	switch s := h.between(e.a.host, e.b.host); {
-	case h.discOf(e.a.host) == deadDisc || h.discOf(e.b.host) == deadDisc:
+func (r reachability) lineOf(e edge) canvas.Entry {
+	switch s := r.between(e.a.host, e.b.host); {
+	case r.discOf(e.a.host) == deadDisc || r.discOf(e.b.host) == deadDisc:
 		return unusedLine
 	case s == linkState{cutPath, cutPath}:
 		return cutLine

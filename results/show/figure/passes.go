@@ -254,10 +254,10 @@ const (
 	minPassWidth    = vg.Length(0.5)
 )
 
-func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
+func (pc passChart) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
-	at := drawLanes(c, k.nodes, y, 0.3)
-	for _, part := range k.parts {
+	at := drawLanes(c, pc.nodes, y, 0.3)
+	for _, part := range pc.parts {
 		for _, w := range part.waits {
 			if from, to := max(w.From, p.X.Min), min(w.To, p.X.Max); from < to {
 				c.StrokeLine2(waitLine, x(from), at[part.node], x(to), at[part.node])
@@ -266,7 +266,7 @@ func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 	for _, r := range passResults {
 		half := r.height * (y(1) - y(0)) / 2
-		for _, part := range k.parts {
+		for _, part := range pc.parts {
 			active := part.active()
 			if part.result != r || (hasLongWait(part) && active.From >= p.X.Max) {
 				continue
@@ -292,11 +292,11 @@ func (k passChart) Plot(c draw.Canvas, p *plot.Plot) {
 // finalVerify draws a box for each worker in the margin right of the time axis, which ends with the load.
 type finalVerify passChart
 
-func (k finalVerify) Plot(c draw.Canvas, p *plot.Plot) {
+func (v finalVerify) Plot(c draw.Canvas, p *plot.Plot) {
 	const gap, size = 2, 6
 	_, y := p.Transforms(&c)
-	for _, part := range slices.SortedStableFunc(slices.Values(k.parts), byOutcome) { // worse ones lie on top
-		at := y(float64(len(k.nodes) - 1 - slices.Index(k.nodes, part.node)))
+	for _, part := range slices.SortedStableFunc(slices.Values(v.parts), byOutcome) { // worse ones lie on top
+		at := y(float64(len(v.nodes) - 1 - slices.Index(v.nodes, part.node)))
 		part.result.mark.Box(c, part.result.color, c.Max.X+gap, at-size/2, c.Max.X+gap+size, at+size/2)
 	}
 }

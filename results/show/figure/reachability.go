@@ -87,9 +87,9 @@ func addReachability(all []reachability, now reachability, s *replay.State) []re
 }
 
 // same reports whether both states have the same faults in effect, whatever their times and leaders are.
-func (h reachability) same(o reachability) bool {
-	return slices.Equal(h.dead, o.dead) && slices.Equal(h.paused, o.paused) &&
-		maps.Equal(h.links, o.links) && slices.Equal(h.details, o.details)
+func (r reachability) same(o reachability) bool {
+	return slices.Equal(r.dead, o.dead) && slices.Equal(r.paused, o.paused) &&
+		maps.Equal(r.links, o.links) && slices.Equal(r.details, o.details)
 }
 
 // A linkState is what faults do to both paths between two hosts: "cut", an impairment, or "" for nothing.
@@ -97,12 +97,12 @@ type linkState struct{ there, back string }
 
 const cutPath = "cut"
 
-func (h reachability) between(a, b string) linkState {
+func (r reachability) between(a, b string) linkState {
 	effect := func(l history.Layer) string {
 		if l.Cut {
 			return cutPath
 		}
 		return l.Shape
 	}
-	return linkState{effect(h.links[link.Path{From: a, To: b}]), effect(h.links[link.Path{From: b, To: a}])}
+	return linkState{effect(r.links[link.Path{From: a, To: b}]), effect(r.links[link.Path{From: b, To: a}])}
 }

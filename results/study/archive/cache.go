@@ -59,13 +59,13 @@ func recall(root string) *Index {
 }
 
 // keep writes the index for the next time. Where that fails, the next time takes longer.
-func (x *Index) keep() {
-	path := cacheFile(x.Root)
+func (idx *Index) keep() {
+	path := cacheFile(idx.Root)
 	if path == "" || os.MkdirAll(filepath.Dir(path), 0o700) != nil {
 		return
 	}
 	var b bytes.Buffer
-	if gob.NewEncoder(&b).Encode(kept{version, results.DefinitionsVersion, results.CurrentFormat, names(), x}) == nil {
+	if gob.NewEncoder(&b).Encode(kept{version, results.DefinitionsVersion, results.CurrentFormat, names(), idx}) == nil {
 		_ = atomicfile.ReplaceFile(path, b.Bytes(), 0o600)
 	}
 }

@@ -47,11 +47,11 @@ type row struct {
 
 // looksLike reports whether two rows of a cell would give nearly the same figure. One outage is often the value of
 // several measures.
-func (w row) looksLike(other row) bool {
+func (r row) looksLike(other row) bool {
 	const tolerance = 0.1
 	near := func(a, b Number) bool { return min(a, b) >= (1-tolerance)*max(a, b) }
-	return w.Cell == other.Cell && w.Unit == other.Unit && w.Class == other.Class &&
-		near(w.A.Median, other.A.Median) && near(w.B.Median, other.B.Median)
+	return r.Cell == other.Cell && r.Unit == other.Unit && r.Class == other.Class &&
+		near(r.A.Median, other.A.Median) && near(r.B.Median, other.B.Median)
 }
 
 // PageRender returns the page of a comparison of recorded runs. home is the address of the list of runs, or "".

@@ -278,22 +278,22 @@ func (r *Result) remarks() string {
 }
 
 // runCountText returns how many runs the side has: "5 runs (1 invalid); 2 left out".
-func (a RunCounts) runCountText() string {
-	s := runCountText(a.Runs)
-	if a.Runs == 1 {
+func (c RunCounts) runCountText() string {
+	s := runCountText(c.Runs)
+	if c.Runs == 1 {
 		s = "1 run"
 	}
 	var parts []string
-	if n := len(a.Invalid); n > 0 {
+	if n := len(c.Invalid); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d invalid", n))
 	}
-	if n := len(a.Unknown); n > 0 {
+	if n := len(c.Unknown); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d undecided", n))
 	}
 	if len(parts) > 0 {
 		s += " (" + strings.Join(parts, ", ") + ")"
 	}
-	if n := len(a.Left); n > 0 {
+	if n := len(c.Left); n > 0 {
 		s += fmt.Sprintf("; %d left out", n)
 	}
 	return s

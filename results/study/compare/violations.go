@@ -140,12 +140,12 @@ func listOfDirs(runs []Run) string {
 }
 
 // noneInvalid reports whether none of the side's runs is invalid, including those that were left out.
-func (a RunCounts) noneInvalid() bool { return len(a.Invalid)+a.excludedInvalid() == 0 }
+func (c RunCounts) noneInvalid() bool { return len(c.Invalid)+c.excludedInvalid() == 0 }
 
 // excludedInvalid returns how many of the excluded runs are invalid. Their measurements do not count, but their
 // violations do.
-func (a RunCounts) excludedInvalid() int {
-	return countFunc(a.Left, func(l Left) bool { return l.Verdict == results.StatusInvalid })
+func (c RunCounts) excludedInvalid() int {
+	return countFunc(c.Left, func(l Left) bool { return l.Verdict == results.StatusInvalid })
 }
 
 // CountInvalid returns how many of the side's runs violated a guarantee, whether or not their measurements count.

@@ -92,37 +92,37 @@ type nightly struct {
 	parsed map[string][]*matrix.Cell
 }
 
-func (w *nightly) must(err error) {
-	w.Helper()
+func (ny *nightly) must(err error) {
+	ny.Helper()
 	if err != nil {
-		w.Fatal(err)
+		ny.Fatal(err)
 	}
 }
 
 // next makes and compares the next night. It returns nil if the night is missing.
-func (w *nightly) next(adjust func(night int, s *settings)) *index.Index {
-	w.count++
+func (ny *nightly) next(adjust func(night int, s *settings)) *index.Index {
+	ny.count++
 	s := settings{
-		request: index.Baseline{Dir: w.root, Gate: true, MinChange: 0.1}, rates: "100, 200, 400", repeats: 3,
-		seed: uint64(w.count), noise: 0.1, speed: 1, timeout: 1, definitions: results.DefinitionsVersion,
+		request: index.Baseline{Dir: ny.root, Gate: true, MinChange: 0.1}, rates: "100, 200, 400", repeats: 3,
+		seed: uint64(ny.count), noise: 0.1, speed: 1, timeout: 1, definitions: results.DefinitionsVersion,
 	}
-	if adjust(w.count, &s); s.missing {
+	if adjust(ny.count, &s); s.missing {
 		return nil
 	}
-	cells := w.cells(s)
-	n := w.newNight(s, cells)
+	cells := ny.cells(s)
+	n := ny.newNight(s, cells)
 	switch {
 	case s.killed:
 	case s.notCompared:
 		n.Baseline = nil
-	case w.root != "":
-		w.must(Compare(n.dir, n.Index, cells))
+	case ny.root != "":
+		ny.must(Compare(n.dir, n.Index, cells))
 	default:
 		c := newComparer(n)
-		c.earlier = w.kept
-		w.must(c.compare(cells))
-		old := slices.Clone(w.kept[:max(0, len(w.kept)-29)])
-		w.kept = slices.DeleteFunc(w.kept, func(n *night) bool {
+		c.earlier = ny.kept
+		ny.must(c.compare(cells))
+		old := slices.Clone(ny.kept[:max(0, len(ny.kept)-29)])
+		ny.kept = slices.DeleteFunc(ny.kept, func(n *night) bool {
 			return slices.Contains(old, n) && !slices.Contains(c.Needed, n.path)
 		})
 	}
@@ -134,13 +134,13 @@ func (w *nightly) next(adjust func(night int, s *settings)) *index.Index {
 	}
 	n.assignChanges()
 	n.Settle()
-	w.kept = append(w.kept, n)
-	w.write(n.dir, index.IndexFile, n.Index)
-	w.write(n.dir, index.MatrixFile, "")
+	ny.kept = append(ny.kept, n)
+	ny.write(n.dir, index.IndexFile, n.Index)
+	ny.write(n.dir, index.MatrixFile, "")
 	return n.Index
 }
 
-func (w *nightly) cells(s settings) []*matrix.Cell {
+func (ny *nightly) cells(s settings) []*matrix.Cell {
 	text := fmt.Sprintf(matrixText, s.rates, s.repeats, cmp.Or(s.limits, usualLimits))
 	if s.loop != "" {
 		text = fmt.Sprintf(strings.Replace(ungatedText, "LOOP", s.loop, 1), s.rates, s.repeats, s.limits)
@@ -151,21 +151,21 @@ func (w *nightly) cells(s settings) []*matrix.Cell {
 	if s.systems != "" {
 		text = strings.Replace(text, "system: etcd", "system: ["+s.systems+"]", 1)
 	}
-	if w.parsed[text] == nil {
+	if ny.parsed[text] == nil {
 		f, err := matrix.Parse("nightly.yaml", []byte(text))
-		w.must(err)
+		ny.must(err)
 		cells, err := f.Cells()
-		w.must(err)
-		w.parsed = map[string][]*matrix.Cell{text: cells}
+		ny.must(err)
+		ny.parsed = map[string][]*matrix.Cell{text: cells}
 	}
-	return w.parsed[text]
+	return ny.parsed[text]
 }
 
-func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
+func (ny *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 	x := &index.Index{
-		Version: index.Version, File: cmp.Or(s.file, "nightly.yaml"), Tag: fmt.Sprint("c", w.count),
+		Version: index.Version, File: cmp.Or(s.file, "nightly.yaml"), Tag: fmt.Sprint("c", ny.count),
 		Simulated: s.simulated,
-		Started:   time.Date(2027, 1, w.count, 2, 0, 0, 0, time.UTC), Baseline: &s.request,
+		Started:   time.Date(2027, 1, ny.count, 2, 0, 0, 0, time.UTC), Baseline: &s.request,
 		Dimensions: matrix.Dimensions(cells), Shard: s.shard,
 	}
 	for _, cell := range cells {
@@ -175,7 +175,7 @@ func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 			x.OtherCells = append(x.OtherCells, cell)
 		}
 	}
-	n := newNight(filepath.Join(w.root, x.Tag), x)
+	n := newNight(filepath.Join(ny.root, x.Tag), x)
 	n.path = x.Tag
 	for _, cell := range x.Cells {
 		r := n.resultNamed(cell.Configuration(x.Dimensions), cell.Args)
@@ -190,13 +190,13 @@ func (w *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 		if isTarget && cell.Repeat == 1 && s.outcome != nil {
 			s.outcome(cell.Outcome)
 		}
-		dir, record := filepath.Join(n.dir, index.CellsDir, cell.Name), w.record(s, cell, isTarget)
-		w.must(r.add(dir, record))
+		dir, record := filepath.Join(n.dir, index.CellsDir, cell.Name), ny.record(s, cell, isTarget)
+		ny.must(r.add(dir, record))
 		if s.median == 0 {
 			delete(r.runs[len(r.runs)-1].Values, "p50")
 		}
-		w.write(dir, results.PlanName, record.Plan)
-		w.write(dir, results.SummaryFile, record.Summary)
+		ny.write(dir, results.PlanName, record.Plan)
+		ny.write(dir, results.SummaryFile, record.Summary)
 	}
 	return n
 }
@@ -243,9 +243,9 @@ func (s settings) numbers(rng *rand.Rand, rate float64, isTarget bool) numbers {
 	return v
 }
 
-func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive.Record) {
+func (ny *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive.Record) {
 	rate, err := strconv.ParseFloat(cell.Flags["rate"][0], 64)
-	w.must(err)
+	ny.must(err)
 	r.Plan = archive.Plan{
 		Format: results.CurrentFormat, Args: cell.Args, Seed: s.seed<<32 + cell.Seed,
 		Flags:   plan.Flags{"failure-timeout": {fmt.Sprint(s.timeout, "s")}},
@@ -264,7 +264,7 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	if s.loop != "" && cell.Args.Fault == "none" {
 		draw = s.calmNumbers
 	}
-	rng := rand.New(rand.NewPCG(w.seed, r.Plan.Seed))
+	rng := rand.New(rand.NewPCG(ny.seed, r.Plan.Seed))
 	v := draw(rng, rate, isTarget)
 	const sent = 100_000_000 // so many that shares of errors do not tie
 	o := &r.Summary
@@ -294,9 +294,9 @@ func (w *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archive
 	return r
 }
 
-func (w *nightly) write(dir, name string, v any) {
-	if w.root != "" {
+func (ny *nightly) write(dir, name string, v any) {
+	if ny.root != "" {
 		content, err := json.Marshal(v)
-		w.must(errors.Join(err, os.MkdirAll(dir, 0o777), os.WriteFile(filepath.Join(dir, name), content, 0o666)))
+		ny.must(errors.Join(err, os.MkdirAll(dir, 0o777), os.WriteFile(filepath.Join(dir, name), content, 0o666)))
 	}
 }

@@ -131,12 +131,12 @@ func (s *series) beginsDefault(e candidate) bool {
 	return isMeasured && wasGood && e.leftUngated(s.test)
 }
 
-func (e candidate) isOrdinary() bool { return !isPending(e.stored) && e.stored.BetterFor == 0 }
+func (c candidate) isOrdinary() bool { return !isPending(c.stored) && c.stored.BetterFor == 0 }
 
 // fillsBaseline reports whether that many ordinary results, down to the candidate, are enough. Older results are needed
 // to tell whether one of an older release missed a regression.
-func (e candidate) fillsBaseline(ordinary int) bool {
-	if e.stored.MeasureName == "" {
+func (c candidate) fillsBaseline(ordinary int) bool {
+	if c.stored.MeasureName == "" {
 		return ordinary >= 2*maxResults
 	}
 	return ordinary >= maxResults

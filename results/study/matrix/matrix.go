@@ -115,12 +115,12 @@ func (v value) String() string { return strings.Join(v, " ") }
 func isArgAxis(name string) bool { return slices.Contains(kinds, name) }
 
 // axis returns the product's axis of that name.
-func (b product) axis(name string) (axis, bool) {
-	i := slices.IndexFunc(b.axes, func(a axis) bool { return a.name == name })
+func (p product) axis(name string) (axis, bool) {
+	i := slices.IndexFunc(p.axes, func(a axis) bool { return a.name == name })
 	if i < 0 {
 		return axis{}, false
 	}
-	return b.axes[i], true
+	return p.axes[i], true
 }
 
 // names returns all arguments and flags that the file sets, in order.

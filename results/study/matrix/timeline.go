@@ -23,15 +23,15 @@ func (p *parser) setting(n *yaml.Node, name string) string {
 
 // implyTimeline lets the flag faults replace the fault, as on the command line. It leaves alone a fault that the
 // product's own entries name, and inherited ones that take the flag.
-func (b *product) implyTimeline(flag axis, own []entry) {
+func (p *product) implyTimeline(flag axis, own []entry) {
 	const timeline = "timeline"
 	namesFault := slices.ContainsFunc(own, func(e entry) bool { return e.key == "fault" })
 	if flag.name != conditions.TimelineFlag || namesFault {
 		return
 	}
 	hasTimeline := func(v value) bool { return slices.Contains(strings.Split(v.String(), ","), timeline) }
-	if inherited, _ := b.axis("fault"); inherited.set == "" && !slices.ContainsFunc(inherited.values, hasTimeline) {
-		b.set(axis{name: "fault", line: flag.line, values: []value{{timeline}}})
+	if inherited, _ := p.axis("fault"); inherited.set == "" && !slices.ContainsFunc(inherited.values, hasTimeline) {
+		p.set(axis{name: "fault", line: flag.line, values: []value{{timeline}}})
 	}
 }
 

@@ -419,10 +419,10 @@ type curve struct {
 	isTail bool // it shows the percentage that is above x
 }
 
-func (v curve) Plot(c draw.Canvas, p *plot.Plot) {
+func (cv curve) Plot(c draw.Canvas, p *plot.Plot) {
 	// Values below the axis, such as 0 on a logarithmic one, stand at its start.
 	steps := plotter.XYs{{X: p.X.Min}}
-	for _, pt := range v.points {
+	for _, pt := range cv.points {
 		if pt.X <= p.X.Max {
 			steps = append(steps, plotter.XY{X: max(pt.X, p.X.Min), Y: pt.Y})
 		}
@@ -435,7 +435,7 @@ func (v curve) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 	x, toY := p.Transforms(&c)
 	y := func(percent float64) vg.Length {
-		if v.isTail {
+		if cv.isTail {
 			percent = 100 - percent
 		}
 		return toY(clampY(p, percent))
@@ -447,5 +447,5 @@ func (v curve) Plot(c draw.Canvas, p *plot.Plot) {
 		}
 		line = append(line, vg.Point{X: x(pt.X), Y: y(pt.Y)})
 	}
-	v.style.stroke(c, [][]vg.Point{line}, alongSteps)
+	cv.style.stroke(c, [][]vg.Point{line}, alongSteps)
 }

@@ -41,9 +41,9 @@ type textBox struct {
 }
 
 // overlaps reports whether no edge of either box separates them.
-func (a textBox) overlaps(b textBox) bool {
+func (t textBox) overlaps(b textBox) bool {
 	for _, edge := range []vg.Point{
-		a.corners[1].Sub(a.corners[0]), a.corners[2].Sub(a.corners[1]),
+		t.corners[1].Sub(t.corners[0]), t.corners[2].Sub(t.corners[1]),
 		b.corners[1].Sub(b.corners[0]), b.corners[2].Sub(b.corners[1]),
 	} {
 		project := func(box textBox) (all []vg.Length) {
@@ -52,7 +52,7 @@ func (a textBox) overlaps(b textBox) bool {
 			}
 			return all
 		}
-		if p, q := project(a), project(b); slices.Max(p) <= slices.Min(q) || slices.Max(q) <= slices.Min(p) {
+		if p, q := project(t), project(b); slices.Max(p) <= slices.Min(q) || slices.Max(q) <= slices.Min(p) {
 			return false
 		}
 	}

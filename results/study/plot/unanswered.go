@@ -25,16 +25,16 @@ type latencyPoints struct {
 	anyOwnLabel      bool // such a point leaves out nothing, so no note replaces its label
 }
 
-func (o *latencyPoints) add(p point) {
-	o.points++
+func (l *latencyPoints) add(p point) {
+	l.points++
 	if p.omits() {
-		o.omitting++
-		o.largestShare = max(o.largestShare, p.omitted)
+		l.omitting++
+		l.largestShare = max(l.largestShare, p.omitted)
 	}
 }
 
 // areCommon reports whether most points leave out operations. One note then replaces their crosses and labels.
-func (o *latencyPoints) areCommon() bool { return 2*o.omitting > o.points }
+func (l *latencyPoints) areCommon() bool { return 2*l.omitting > l.points }
 
 // explainUnanswered adds the keys or the note for the unanswered operations of all panels.
 func (s *sheet) explainUnanswered() {

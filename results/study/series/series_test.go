@@ -70,12 +70,12 @@ type runs struct {
 	tried map[string]int
 }
 
-func (f *runs) plan(name string, verdicts ...results.Status) Plan {
+func (r *runs) plan(name string, verdicts ...results.Status) Plan {
 	return Plan{Name: name, Start: func(_ context.Context, dir string) Exit {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		v := verdicts[min(f.tried[name], len(verdicts)-1)]
-		f.tried[name]++
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		v := verdicts[min(r.tried[name], len(verdicts)-1)]
+		r.tried[name]++
 		if v == "" {
 			return Exit{Status: 2, Why: "exit status 2, after: panic"}
 		}

@@ -76,8 +76,8 @@ type snapshotWriter struct {
 	left   int64
 }
 
-func (p *snapshotWriter) Write(b []byte) (int, error) {
-	p.left -= int64(len(b))
+func (w *snapshotWriter) Write(b []byte) (int, error) {
+	w.left -= int64(len(b))
 	blob := bytes.Clone(b) // gRPC may hold it for longer than the call
-	return len(b), p.stream.Send(&pb.SnapshotResponse{RemainingBytes: uint64(max(p.left, 0)), Blob: blob, Version: version})
+	return len(b), w.stream.Send(&pb.SnapshotResponse{RemainingBytes: uint64(max(w.left, 0)), Blob: blob, Version: version})
 }

@@ -25,8 +25,8 @@ type kept struct {
 	all []*pb.SnapshotResponse
 }
 
-func (p *kept) Send(r *pb.SnapshotResponse) error {
-	p.all = append(p.all, r)
+func (k *kept) Send(r *pb.SnapshotResponse) error {
+	k.all = append(k.all, r)
 	return nil
 }
 

@@ -79,53 +79,53 @@ type watch struct {
 	sentSeq int64 // the sequence number up to which the client has got the events
 }
 
-func (t *watchStream) send(a *pb.WatchResponse) error {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.stream.Send(a)
+func (s *watchStream) send(a *pb.WatchResponse) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.stream.Send(a)
 }
 
 // progress responds with the revision up to which all watches of the stream have sent their events.
-func (t *watchStream) progress() error {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	info := t.s.Info()
+func (s *watchStream) progress() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	info := s.s.Info()
 	at := info.Seq
-	for _, w := range t.watches {
-		if rest, _, known := t.s.Hub().Since(w.sentSeq, 1); known && len(rest) > 0 {
+	for _, w := range s.watches {
+		if rest, _, known := s.s.Hub().Since(w.sentSeq, 1); known && len(rest) > 0 {
 			at = min(at, w.sentSeq)
 		}
 	}
 	info.Seq = at
-	return t.stream.Send(&pb.WatchResponse{Header: header(info), WatchId: -1})
+	return s.stream.Send(&pb.WatchResponse{Header: header(info), WatchId: -1})
 }
 
 // create begins a watch. The answer carries the present revision, from which the watch goes on
 // unless another was asked for.
-func (t *watchStream) create(q *pb.WatchCreateRequest) error {
-	t.mu.Lock()
+func (s *watchStream) create(q *pb.WatchCreateRequest) error {
+	s.mu.Lock()
 	id := q.WatchId
 	if id == 0 {
-		for id = t.next; t.watches[id] != nil; id++ {
+		for id = s.next; s.watches[id] != nil; id++ {
 		}
-		t.next = id + 1
+		s.next = id + 1
 	}
-	_, taken := t.watches[id]
-	full := len(t.watches) >= maxWatchesPerStream
-	ctx, cancel := context.WithCancel(t.ctx)
+	_, taken := s.watches[id]
+	full := len(s.watches) >= maxWatchesPerStream
+	ctx, cancel := context.WithCancel(s.ctx)
 	w := &watch{stop: cancel}
 	if !taken && !full {
-		t.watches[id] = w
+		s.watches[id] = w
 	}
-	t.mu.Unlock()
-	info := t.s.Info()
+	s.mu.Unlock()
+	info := s.s.Info()
 	created := &pb.WatchResponse{Header: header(info), WatchId: id, Created: true}
 	if taken || full {
 		cancel()
 		created.WatchId, created.Canceled, created.CancelReason = -1, true, "gossip: too many watches, or one with this id"
-		return t.send(created)
+		return s.send(created)
 	}
-	if err := t.send(created); err != nil {
+	if err := s.send(created); err != nil {
 		cancel()
 		return err
 	}
@@ -136,52 +136,52 @@ func (t *watchStream) create(q *pb.WatchCreateRequest) error {
 			w.sentSeq = -1 // from another member, whose changes cannot be reconstructed here
 		}
 	}
-	t.wait.Go(func() {
+	s.wait.Go(func() {
 		defer cancel()
-		t.follow(ctx, id, q, w, info.Index)
+		s.follow(ctx, id, q, w, info.Index)
 	})
 	return nil
 }
 
-func (t *watchStream) cancel(id int64) error {
-	t.mu.Lock()
-	w := t.watches[id]
-	delete(t.watches, id)
-	t.mu.Unlock()
+func (s *watchStream) cancel(id int64) error {
+	s.mu.Lock()
+	w := s.watches[id]
+	delete(s.watches, id)
+	s.mu.Unlock()
 	if w == nil {
 		return nil
 	}
 	w.stop()
-	return t.send(&pb.WatchResponse{Header: header(t.s.Info()), WatchId: id, Canceled: true})
+	return s.send(&pb.WatchResponse{Header: header(s.s.Info()), WatchId: id, Canceled: true})
 }
 
 // sendEvents sends the watch's events up to a sequence number, if there are any.
-func (t *watchStream) sendEvents(w *watch, to int64, a *pb.WatchResponse) error {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+func (s *watchStream) sendEvents(w *watch, to int64, a *pb.WatchResponse) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	w.sentSeq = to
 	if len(a.Events) == 0 {
 		return nil
 	}
-	return t.stream.Send(a)
+	return s.stream.Send(a)
 }
 
 // follow sends the changes that the watch has not got yet, until it ends.
-func (t *watchStream) follow(ctx context.Context, id int64, q *pb.WatchCreateRequest, w *watch, index uint8) {
+func (s *watchStream) follow(ctx context.Context, id int64, q *pb.WatchCreateRequest, w *watch, index uint8) {
 	progress := time.NewTicker(progressInterval)
 	defer progress.Stop()
 	for {
-		changes, more, known := t.s.Hub().Since(w.sentSeq, watchBatch)
-		info := t.s.Info()
+		changes, more, known := s.s.Hub().Since(w.sentSeq, watchBatch)
+		info := s.s.Info()
 		if !known || info.Index != index {
-			t.cancelAsCompacted(id, info)
+			s.cancelAsCompacted(id, info)
 			return
 		}
 		if len(changes) > 0 {
 			to := changes[len(changes)-1].Entry.Mod
 			info.Seq = max(info.Seq, to)
 			events := eventsOf(q, changes, index)
-			if t.sendEvents(w, to, &pb.WatchResponse{Header: header(info), WatchId: id, Events: events}) != nil {
+			if s.sendEvents(w, to, &pb.WatchResponse{Header: header(info), WatchId: id, Events: events}) != nil {
 				return
 			}
 			continue
@@ -195,7 +195,7 @@ func (t *watchStream) follow(ctx context.Context, id int64, q *pb.WatchCreateReq
 				continue
 			}
 			info.Seq = max(w.sentSeq, 1)
-			if t.send(&pb.WatchResponse{Header: header(info), WatchId: id}) != nil {
+			if s.send(&pb.WatchResponse{Header: header(info), WatchId: id}) != nil {
 				return
 			}
 		}
@@ -204,11 +204,11 @@ func (t *watchStream) follow(ctx context.Context, id int64, q *pb.WatchCreateReq
 
 // cancelAsCompacted ends a watch whose changes are no longer kept, or whose revision is another member's. The client
 // has to list again.
-func (t *watchStream) cancelAsCompacted(id int64, info APIInfo) {
-	t.mu.Lock()
-	delete(t.watches, id)
-	t.mu.Unlock()
-	_ = t.send(&pb.WatchResponse{Header: header(info), WatchId: id, Canceled: true, CompactRevision: header(info).Revision})
+func (s *watchStream) cancelAsCompacted(id int64, info APIInfo) {
+	s.mu.Lock()
+	delete(s.watches, id)
+	s.mu.Unlock()
+	_ = s.send(&pb.WatchResponse{Header: header(info), WatchId: id, Canceled: true, CompactRevision: header(info).Revision})
 }
 
 // eventsOf returns the events of changes that the watch wants.

@@ -28,65 +28,65 @@ type Tuning struct {
 }
 
 // Bind declares the flags.
-func (u *Tuning) Bind(fs *pflag.FlagSet) {
-	flags.ChoiceVar(fs, &u.Ack, "ack", "local", core.Acks,
+func (t *Tuning) Bind(fs *pflag.FlagSet) {
+	flags.ChoiceVar(fs, &t.Ack, "ack", "local", core.Acks,
 		"how many durable copies a write waits for: the node's own, one more, a majority, or all")
-	flags.ChoiceVar(fs, &u.Reconcile, "reconcile", "riblt", recon.Methods,
+	flags.ChoiceVar(fs, &t.Reconcile, "reconcile", "riblt", recon.Methods,
 		"the method by which nodes find their differences")
-	flags.ChoiceVar(fs, &u.Durability, "durability", "sync", walDurabilities,
+	flags.ChoiceVar(fs, &t.Durability, "durability", "sync", walDurabilities,
 		"what a write waits for: the disk, or the page cache, synced every 100 ms or never")
-	flags.LatencyVar(fs, &u.Interval, "gossip-interval", 250*time.Millisecond, "time between two rounds of anti-entropy")
-	fs.IntVar(&u.Contacts, "gossip-contacts", 2, "members with whom a round reconciles")
-	fs.IntVar(&u.Fanout, "gossip-fanout", 3, "members to whom a new entry is pushed")
-	flags.LatencyVar(fs, &u.MaxOffset, "max-clock-offset", 500*time.Millisecond,
+	flags.LatencyVar(fs, &t.Interval, "gossip-interval", 250*time.Millisecond, "time between two rounds of anti-entropy")
+	fs.IntVar(&t.Contacts, "gossip-contacts", 2, "members with whom a round reconciles")
+	fs.IntVar(&t.Fanout, "gossip-fanout", 3, "members to whom a new entry is pushed")
+	flags.LatencyVar(fs, &t.MaxOffset, "max-clock-offset", 500*time.Millisecond,
 		"how far a timestamp may be ahead of the local clock")
-	flags.LatencyVar(fs, &u.AckTimeout, "ack-timeout", time.Second,
+	flags.LatencyVar(fs, &t.AckTimeout, "ack-timeout", time.Second,
 		"how long a write waits for other members' copies until its outcome is unknown")
-	fs.StringVar(&u.Defect, "gossip-defect", "",
+	fs.StringVar(&t.Defect, "gossip-defect", "",
 		"build in a defect, to show that the checks detect it: "+fmt.Sprint(core.Defects))
 	_ = fs.MarkHidden("gossip-defect") // the flag is there
 }
 
 // Args returns the flags that set these options.
-func (u *Tuning) Args() []string {
+func (t *Tuning) Args() []string {
 	args := []string{
-		"--ack=" + u.Ack, "--reconcile=" + u.Reconcile, "--durability=" + u.Durability,
-		"--gossip-interval=" + u.Interval.String(),
-		fmt.Sprint("--gossip-contacts=", u.Contacts), fmt.Sprint("--gossip-fanout=", u.Fanout),
-		"--max-clock-offset=" + u.MaxOffset.String(), "--ack-timeout=" + u.AckTimeout.String(),
+		"--ack=" + t.Ack, "--reconcile=" + t.Reconcile, "--durability=" + t.Durability,
+		"--gossip-interval=" + t.Interval.String(),
+		fmt.Sprint("--gossip-contacts=", t.Contacts), fmt.Sprint("--gossip-fanout=", t.Fanout),
+		"--max-clock-offset=" + t.MaxOffset.String(), "--ack-timeout=" + t.AckTimeout.String(),
 	}
-	if u.Defect != "" {
-		args = append(args, "--gossip-defect="+u.Defect)
+	if t.Defect != "" {
+		args = append(args, "--gossip-defect="+t.Defect)
 	}
 	return args
 }
 
 // apply copies the tuning into the options.
-func (u *Tuning) apply(o *Options) {
-	o.Ack, o.Reconcile, o.Durability = u.Ack, u.Reconcile, u.Durability
-	o.Interval, o.Contacts, o.Fanout = u.Interval, u.Contacts, u.Fanout
-	o.MaxOffset, o.AckTimeout, o.Defect = u.MaxOffset, u.AckTimeout, u.Defect
+func (t *Tuning) apply(o *Options) {
+	o.Ack, o.Reconcile, o.Durability = t.Ack, t.Reconcile, t.Durability
+	o.Interval, o.Contacts, o.Fanout = t.Interval, t.Contacts, t.Fanout
+	o.MaxOffset, o.AckTimeout, o.Defect = t.MaxOffset, t.AckTimeout, t.Defect
 }
 
 // Core returns the tuning as the configuration of a member's state machine.
-func (u *Tuning) Core() core.Config {
+func (t *Tuning) Core() core.Config {
 	var o Options
-	u.apply(&o)
+	t.apply(&o)
 	c, _ := o.config() // only a list of members can be wrong
 	return c
 }
 
 // Valid returns an error if the tuning is invalid.
-func (u *Tuning) Valid() error {
+func (t *Tuning) Valid() error {
 	o := Options{Name: "n", Dir: "d", ListenPeer: "h:1", ListenClient: "h:2"}
-	u.apply(&o)
+	t.apply(&o)
 	switch {
-	case u.Interval < 4*time.Millisecond:
-		return fmt.Errorf("--gossip-interval %v: must be at least 4ms", u.Interval)
-	case u.Contacts < 1 || u.Fanout < 1:
-		return fmt.Errorf("--gossip-contacts %d, --gossip-fanout %d: must be at least 1", u.Contacts, u.Fanout)
-	case u.AckTimeout < 4*time.Millisecond:
-		return fmt.Errorf("--ack-timeout %v: must be at least 4ms", u.AckTimeout)
+	case t.Interval < 4*time.Millisecond:
+		return fmt.Errorf("--gossip-interval %v: must be at least 4ms", t.Interval)
+	case t.Contacts < 1 || t.Fanout < 1:
+		return fmt.Errorf("--gossip-contacts %d, --gossip-fanout %d: must be at least 1", t.Contacts, t.Fanout)
+	case t.AckTimeout < 4*time.Millisecond:
+		return fmt.Errorf("--ack-timeout %v: must be at least 4ms", t.AckTimeout)
 	}
 	return o.Fill()
 }

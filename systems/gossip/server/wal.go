@@ -105,35 +105,35 @@ func openWAL(o walOptions, load func(record []byte) error) (*wal, error) {
 }
 
 // lockDir locks the directory for this process.
-func (l *wal) lockDir() error {
-	f, err := os.OpenFile(filepath.Join(l.o.Dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
+func (w *wal) lockDir() error {
+	f, err := os.OpenFile(filepath.Join(w.o.Dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
 	}
 	if err := lockFile(f); err != nil {
 		f.Close()
-		return fmt.Errorf("open log %s: another process uses it", l.o.Dir)
+		return fmt.Errorf("open log %s: another process uses it", w.o.Dir)
 	}
-	l.lock = f
+	w.lock = f
 	return nil
 }
 
 // Submit queues a record. Run confirms it.
-func (l *wal) Submit(id uint64, data []byte) {
-	l.mu.Lock()
-	l.queue = append(l.queue, record{id, data})
-	l.mu.Unlock()
+func (w *wal) Submit(id uint64, data []byte) {
+	w.mu.Lock()
+	w.queue = append(w.queue, record{id, data})
+	w.mu.Unlock()
 	select {
-	case l.wake <- struct{}{}:
+	case w.wake <- struct{}{}:
 	default:
 	}
 }
 
 // Discard drops what is queued and not being written.
-func (l *wal) Discard() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.queue = nil
+func (w *wal) Discard() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.queue = nil
 }
 
 // walEvents are what Run calls, one at a time.
@@ -147,31 +147,31 @@ type walEvents struct {
 }
 
 // Run writes what is submitted until Close, and then returns nil; any error is fatal to the server.
-func (l *wal) Run(ev walEvents) error {
+func (w *wal) Run(ev walEvents) error {
 	ticker := time.NewTicker(syncInterval)
 	defer ticker.Stop()
 	for {
-		l.mu.Lock()
-		batch := l.queue
-		l.queue = nil
-		closed := l.closed
-		l.mu.Unlock()
+		w.mu.Lock()
+		batch := w.queue
+		w.queue = nil
+		closed := w.closed
+		w.mu.Unlock()
 		if len(batch) > 0 {
-			if err := l.commit(batch, ev); err != nil {
+			if err := w.commit(batch, ev); err != nil {
 				return err
 			}
-			if l.o.Durability == WALSync && len(batch) >= busyBatchSize {
+			if w.o.Durability == WALSync && len(batch) >= busyBatchSize {
 				time.Sleep(commitDelay)
 			}
 			continue
 		}
 		if closed {
-			return l.finish()
+			return w.finish()
 		}
 		select {
-		case <-l.wake:
+		case <-w.wake:
 		case <-ticker.C:
-			if err := l.syncIfDirty(); err != nil {
+			if err := w.syncIfDirty(); err != nil {
 				return err
 			}
 		}
@@ -179,51 +179,51 @@ func (l *wal) Run(ev walEvents) error {
 }
 
 // commit writes a batch, and begins a snapshot when one is due.
-func (l *wal) commit(batch []record, ev walEvents) error {
-	l.buffer = l.buffer[:0]
+func (w *wal) commit(batch []record, ev walEvents) error {
+	w.buffer = w.buffer[:0]
 	for _, r := range batch {
-		l.buffer = WALAppendFrame(l.buffer, r.data)
+		w.buffer = WALAppendFrame(w.buffer, r.data)
 	}
-	if _, err := l.file.WriteAt(l.buffer, l.size); err != nil {
-		if terr := l.file.Truncate(l.size); terr != nil {
+	if _, err := w.file.WriteAt(w.buffer, w.size); err != nil {
+		if terr := w.file.Truncate(w.size); terr != nil {
 			return fmt.Errorf("%w: write: %w; cut off what was written: %w", errWALFatal, err, terr)
 		}
 		ev.Failed(err)
 		return nil
 	}
-	if l.o.Durability == WALSync {
-		if err := syncData(l.file); err != nil {
+	if w.o.Durability == WALSync {
+		if err := syncData(w.file); err != nil {
 			return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 		}
 	}
-	l.dirty = l.o.Durability == WALInterval
-	l.size += int64(len(l.buffer))
-	l.sinceSnapshot += int64(len(l.buffer))
-	if cap(l.buffer) > 16<<20 {
-		l.buffer = nil
+	w.dirty = w.o.Durability == WALInterval
+	w.size += int64(len(w.buffer))
+	w.sinceSnapshot += int64(len(w.buffer))
+	if cap(w.buffer) > 16<<20 {
+		w.buffer = nil
 	}
 	ev.Written(batch[len(batch)-1].id)
-	if l.sinceSnapshot >= l.o.Compact && l.snapshotIdle() {
-		return l.snapshot(ev)
+	if w.sinceSnapshot >= w.o.Compact && w.snapshotIdle() {
+		return w.snapshot(ev)
 	}
 	return nil
 }
 
 // syncIfDirty carries out the syncs of the durability Interval.
-func (l *wal) syncIfDirty() error {
-	if !l.dirty {
+func (w *wal) syncIfDirty() error {
+	if !w.dirty {
 		return nil
 	}
-	l.dirty = false
-	if err := syncData(l.file); err != nil {
+	w.dirty = false
+	if err := syncData(w.file); err != nil {
 		return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 	}
 	return nil
 }
 
-func (l *wal) snapshotIdle() bool {
+func (w *wal) snapshotIdle() bool {
 	select {
-	case <-l.snapshotDone:
+	case <-w.snapshotDone:
 		return true
 	default:
 		return false
@@ -231,67 +231,67 @@ func (l *wal) snapshotIdle() bool {
 }
 
 // Close has Run write what was submitted and return.
-func (l *wal) Close() {
-	l.mu.Lock()
-	l.closed = true
-	l.mu.Unlock()
+func (w *wal) Close() {
+	w.mu.Lock()
+	w.closed = true
+	w.mu.Unlock()
 	select {
-	case l.wake <- struct{}{}:
+	case w.wake <- struct{}{}:
 	default:
 	}
 }
 
-func (l *wal) finish() error {
-	<-l.snapshotDone
-	defer l.lock.Close()
-	if err := syncData(l.file); err != nil {
+func (w *wal) finish() error {
+	<-w.snapshotDone
+	defer w.lock.Close()
+	if err := syncData(w.file); err != nil {
 		return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 	}
-	return l.file.Close()
+	return w.file.Close()
 }
 
 // snapshot begins the next segment, and writes the state before it to a snapshot file in the background.
-func (l *wal) snapshot(ev walEvents) error {
-	old, number := l.file, l.number+1
+func (w *wal) snapshot(ev walEvents) error {
+	old, number := w.file, w.number+1
 	if err := syncData(old); err != nil { // first, because only the last segment may have a torn end
 		return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 	}
-	if err := l.startSegment(number); err != nil {
-		l.o.Logf("begin a segment: %v; the log goes on growing", err)
-		l.sinceSnapshot = 0
+	if err := w.startSegment(number); err != nil {
+		w.o.Logf("begin a segment: %v; the log goes on growing", err)
+		w.sinceSnapshot = 0
 		return nil
 	}
 	old.Close()
-	l.sinceSnapshot = 0
-	l.snapshotDone = make(chan struct{})
+	w.sinceSnapshot = 0
+	w.snapshotDone = make(chan struct{})
 	state := ev.Snapshot()
 	go func(done chan struct{}) {
 		defer close(done)
-		if err := writeSnapshot(l.o, number, state); err != nil {
-			l.o.Logf("write a snapshot: %v; the log goes on growing", err)
+		if err := writeSnapshot(w.o, number, state); err != nil {
+			w.o.Logf("write a snapshot: %v; the log goes on growing", err)
 			return
 		}
-		if err := removeObsolete(l.o.Dir, number); err != nil {
-			l.o.Logf("remove old segments: %v", err)
+		if err := removeObsolete(w.o.Dir, number); err != nil {
+			w.o.Logf("remove old segments: %v", err)
 		}
-	}(l.snapshotDone)
+	}(w.snapshotDone)
 	return nil
 }
 
 // startSegment makes a new segment the open one.
-func (l *wal) startSegment(number uint64) error {
-	f, err := os.OpenFile(filepath.Join(l.o.Dir, logName(number)), os.O_CREATE|os.O_RDWR|os.O_TRUNC, 0o600)
+func (w *wal) startSegment(number uint64) error {
+	f, err := os.OpenFile(filepath.Join(w.o.Dir, logName(number)), os.O_CREATE|os.O_RDWR|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
-	head := walHeader(l.o.Cluster)
+	head := walHeader(w.o.Cluster)
 	if _, err := f.Write(head); err != nil {
 		return errors.Join(err, f.Close(), os.Remove(f.Name()))
 	}
-	if err := errors.Join(syncData(f), files.Sync(l.o.Dir)); err != nil {
+	if err := errors.Join(syncData(f), files.Sync(w.o.Dir)); err != nil {
 		return errors.Join(err, f.Close(), os.Remove(f.Name()))
 	}
-	l.file, l.number, l.size = f, number, int64(len(head))
+	w.file, w.number, w.size = f, number, int64(len(head))
 	return nil
 }
 

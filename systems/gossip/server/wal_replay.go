@@ -81,15 +81,15 @@ func WALFrames(r io.Reader, do func(record []byte) error) (validBytes int64, err
 }
 
 // replay loads the newest snapshot and all segments since, and opens the last.
-func (l *wal) replay(load func([]byte) error) error {
-	logs, snaps, err := listFiles(l.o.Dir)
+func (w *wal) replay(load func([]byte) error) error {
+	logs, snaps, err := listFiles(w.o.Dir)
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
 	}
 	var from uint64
 	if len(snaps) > 0 {
 		from = snaps[len(snaps)-1]
-		if err := l.loadSnapshot(from, load); err != nil {
+		if err := w.loadSnapshot(from, load); err != nil {
 			return fmt.Errorf("open log: %w", err)
 		}
 	}
@@ -98,27 +98,27 @@ func (l *wal) replay(load func([]byte) error) error {
 	}
 	for i, n := range logs {
 		if i > 0 && n != logs[i-1]+1 {
-			return fmt.Errorf("open log: %s is missing from %s", logName(logs[i-1]+1), l.o.Dir)
+			return fmt.Errorf("open log: %s is missing from %s", logName(logs[i-1]+1), w.o.Dir)
 		}
-		if err := l.loadSegment(n, i == len(logs)-1, load); err != nil {
+		if err := w.loadSegment(n, i == len(logs)-1, load); err != nil {
 			return fmt.Errorf("open log: %w", err)
 		}
 	}
-	if err := removeObsolete(l.o.Dir, from); err != nil {
-		l.o.Logf("remove old segments: %v", err)
+	if err := removeObsolete(w.o.Dir, from); err != nil {
+		w.o.Logf("remove old segments: %v", err)
 	}
 	if len(logs) == 0 {
-		if err := l.startSegment(max(from, 1)); err != nil {
+		if err := w.startSegment(max(from, 1)); err != nil {
 			return fmt.Errorf("begin log: %w", err)
 		}
 		return nil
 	}
-	l.sinceSnapshot = l.size
+	w.sinceSnapshot = w.size
 	return nil
 }
 
 // checkHeader reads a file's header, and returns an error unless its format and cluster match.
-func (l *wal) checkHeader(f *os.File, r io.Reader) error {
+func (w *wal) checkHeader(f *os.File, r io.Reader) error {
 	head := make([]byte, headerBytes)
 	if _, err := io.ReadFull(r, head); err != nil {
 		return io.ErrUnexpectedEOF
@@ -129,15 +129,15 @@ func (l *wal) checkHeader(f *os.File, r io.Reader) error {
 	case head[len(magic)-1] != magic[len(magic)-1]:
 		return fmt.Errorf("%s has version %d of the format: this program knows version %d",
 			f.Name(), head[len(magic)-1], magic[len(magic)-1])
-	case binary.LittleEndian.Uint64(head[len(magic):]) != l.o.Cluster:
+	case binary.LittleEndian.Uint64(head[len(magic):]) != w.o.Cluster:
 		return fmt.Errorf("%s belongs to another cluster", f.Name())
 	}
 	return nil
 }
 
 // loadSegment loads a segment, and opens it where it is the last.
-func (l *wal) loadSegment(number uint64, last bool, load func([]byte) error) error {
-	f, err := os.OpenFile(filepath.Join(l.o.Dir, logName(number)), os.O_RDWR, 0)
+func (w *wal) loadSegment(number uint64, last bool, load func([]byte) error) error {
+	f, err := os.OpenFile(filepath.Join(w.o.Dir, logName(number)), os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
@@ -148,9 +148,9 @@ func (l *wal) loadSegment(number uint64, last bool, load func([]byte) error) err
 		}
 	}()
 	r := bufio.NewReaderSize(f, 1<<20)
-	err = l.checkHeader(f, r)
+	err = w.checkHeader(f, r)
 	if last && errors.Is(err, io.ErrUnexpectedEOF) { // the crash came as it was begun
-		return l.startSegment(number)
+		return w.startSegment(number)
 	}
 	if err != nil {
 		return err
@@ -158,7 +158,7 @@ func (l *wal) loadSegment(number uint64, last bool, load func([]byte) error) err
 	validBytes, err := WALFrames(r, load)
 	switch {
 	case errors.Is(err, ErrWALDamaged) && last:
-		if err := l.cutTail(f, headerBytes+validBytes); err != nil {
+		if err := w.cutTail(f, headerBytes+validBytes); err != nil {
 			return err
 		}
 	case errors.Is(err, ErrWALDamaged):
@@ -173,14 +173,14 @@ func (l *wal) loadSegment(number uint64, last bool, load func([]byte) error) err
 			return err
 		}
 		keep = true
-		l.file, l.number, l.size = f, number, headerBytes+validBytes
+		w.file, w.number, w.size = f, number, headerBytes+validBytes
 	}
 	return nil
 }
 
 // cutTail cuts off what a crash left incomplete at the end of the segment, and keeps it in a file
 // for inspection.
-func (l *wal) cutTail(f *os.File, at int64) error {
+func (w *wal) cutTail(f *os.File, at int64) error {
 	if _, err := f.Seek(at, io.SeekStart); err != nil {
 		return err
 	}
@@ -193,7 +193,7 @@ func (l *wal) cutTail(f *os.File, at int64) error {
 	if err != nil {
 		return err
 	}
-	l.o.Logf("cut %d bytes off the end of %s, which a crash had torn; they are in %s", n, f.Name(), tail.Name())
+	w.o.Logf("cut %d bytes off the end of %s, which a crash had torn; they are in %s", n, f.Name(), tail.Name())
 	if err := f.Truncate(at); err != nil {
 		return err
 	}
@@ -234,14 +234,14 @@ func writeSnapshot(o walOptions, number uint64, state func(yield func([]byte) bo
 // snapshotEnd is the last record of a snapshot. It is a single byte with which no other record begins.
 const snapshotEnd = 0
 
-func (l *wal) loadSnapshot(number uint64, load func([]byte) error) error {
-	f, err := os.Open(filepath.Join(l.o.Dir, snapName(number)))
+func (w *wal) loadSnapshot(number uint64, load func([]byte) error) error {
+	f, err := os.Open(filepath.Join(w.o.Dir, snapName(number)))
 	if err != nil {
 		return err
 	}
 	defer f.Close()
 	r := bufio.NewReaderSize(f, 1<<20)
-	if err := l.checkHeader(f, r); err != nil {
+	if err := w.checkHeader(f, r); err != nil {
 		return err
 	}
 	complete := false

@@ -75,10 +75,10 @@ func (r *Report) privateReports(dir string) map[string]string {
 }
 
 // junit returns the test cases of any matrix, with the problems of each scenario as their text.
-func (d files) junit(x *index.Index) ([]byte, error) {
+func (f files) junit(x *index.Index) ([]byte, error) {
 	s := report.NewSuite(x)
-	for _, row := range d.Rows {
-		if slices.Contains(d.Unsupported, row.Name) {
+	for _, row := range f.Rows {
+		if slices.Contains(f.Unsupported, row.Name) {
 			why := &report.JUnitFailure{Message: history.Printable(row.Text), Type: string(results.StatusUnknown)}
 			s.Cases = append(s.Cases, report.JUnitCase{Class: s.Cases[0].Class, Name: row.Name, Took: "0", Error: why})
 		}
@@ -87,10 +87,10 @@ func (d files) junit(x *index.Index) ([]byte, error) {
 			continue
 		}
 		lines := []string{row.Outcome() + ": " + row.Text, ""}
-		for _, p := range d.ProblemsIn(row.Name) {
+		for _, p := range f.ProblemsIn(row.Name) {
 			lines = append(lines, p.String())
 		}
-		lines = slices.Concat(lines, CoverageLines(row.Result.Covered()), d.Notes, report.RerunLines(x.Cells[i]))
+		lines = slices.Concat(lines, CoverageLines(row.Result.Covered()), f.Notes, report.RerunLines(x.Cells[i]))
 		text := history.Printable(strings.Join(lines, "\n"))
 		if row.FailsByWarning {
 			s.Cases[i].Failure = &report.JUnitFailure{Type: "warning"}
@@ -104,29 +104,29 @@ func (d files) junit(x *index.Index) ([]byte, error) {
 	return s.Marshal()
 }
 
-func (d files) markdown(x *index.Index) ([]byte, error) {
+func (f files) markdown(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "## reckon drill: %s\n\n%s\n", d.Status(), human.MarkdownText(d.Headline))
+	fmt.Fprintf(&b, "## reckon drill: %s\n\n%s\n", f.Status(), human.MarkdownText(f.Headline))
 	report.WriteBaseline(&b, x.Baseline)
-	for _, p := range d.Problems[:min(len(d.Problems), report.MaxSummaryFailures)] {
+	for _, p := range f.Problems[:min(len(f.Problems), report.MaxSummaryFailures)] {
 		writeProblem(&b, p)
 	}
-	if more := len(d.Problems) - report.MaxSummaryFailures; more > 0 {
+	if more := len(f.Problems) - report.MaxSummaryFailures; more > 0 {
 		fmt.Fprintf(&b, "\nand %d more, in `%s`\n", more, index.PageFile)
 	}
-	if len(d.Problems) > 0 {
+	if len(f.Problems) > 0 {
 		fmt.Fprintf(&b, "\nWhat the application printed is in `%s/*/%s/*.private.log`, which is not published.\n",
 			index.CellsDir, results.LogsDir)
 	}
 	table := human.NewMarkdownTable("scenario", "result", "details")
-	for _, row := range d.Rows {
+	for _, row := range f.Rows {
 		table.AddRow(human.MarkdownTexts(row.Name, row.Mark+" "+row.Outcome(), row.Text)...)
 	}
 	fmt.Fprintf(&b, "\n### Scenarios\n\n%s", table)
-	if lines := CoverageLines(d.Covered); len(lines) > 0 {
+	if lines := CoverageLines(f.Covered); len(lines) > 0 {
 		fmt.Fprintf(&b, "\n%s\n", codeBlock(strings.Join(lines, "\n")))
 	}
-	for _, n := range d.Notes {
+	for _, n := range f.Notes {
 		fmt.Fprintf(&b, "\n> %s\n", human.MarkdownText(n))
 	}
 	return b.Bytes(), nil
@@ -177,10 +177,10 @@ func (s sheet) ShowsFigure(i int) bool {
 	return run.Figure != nil && !slices.ContainsFunc(s.Problems[:i], func(p *Problem) bool { return p.First == run })
 }
 
-func (d files) page(x *index.Index) ([]byte, error) {
+func (f files) page(x *index.Index) ([]byte, error) {
 	var b bytes.Buffer
 	took := time.Duration(x.Took * 1e9).Round(time.Second)
-	s := sheet{d.Report, x, "reckon drill", took.String(), report.ShownImages(x), d.privatePage, d.privateReports}
+	s := sheet{f.Report, x, "reckon drill", took.String(), report.ShownImages(x), f.privatePage, f.privateReports}
 	err := pageTemplate().ExecuteTemplate(&b, "drill", s)
 	return []byte(history.Printable(b.String())), err
 }

@@ -25,30 +25,30 @@ const (
 )
 
 // Compare adds the bytes in which got and want differ. Both begin at file offset at.
-func (x *Extents) Compare(got, want []byte, at int64) {
+func (e *Extents) Compare(got, want []byte, at int64) {
 	for i := range got {
 		if got[i] != want[i] {
-			x.addByte(at + int64(i))
+			e.addByte(at + int64(i))
 		}
 	}
 }
 
 // addByte adds one wrong byte.
-func (x *Extents) addByte(at int64) {
-	if k := len(*x); k > 0 {
-		last := &(*x)[k-1]
+func (e *Extents) addByte(at int64) {
+	if k := len(*e); k > 0 {
+		last := &(*e)[k-1]
 		if at < last.Off+last.Len+minExtentGap || k == MaxExtents {
 			last.Len = at + 1 - last.Off
 			return
 		}
 	}
-	*x = append(*x, Extent{at, 1})
+	*e = append(*e, Extent{at, 1})
 }
 
 // Overlap reports whether any extent overlaps [lo, hi).
-func (x Extents) Overlap(lo, hi int64) bool {
-	for _, e := range x {
-		if e.Off < hi && lo < e.Off+e.Len {
+func (e Extents) Overlap(lo, hi int64) bool {
+	for _, extent := range e {
+		if extent.Off < hi && lo < extent.Off+extent.Len {
 			return true
 		}
 	}

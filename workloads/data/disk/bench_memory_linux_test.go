@@ -51,13 +51,13 @@ func newRandomReads(b *testing.B) *randomReads {
 	return r
 }
 
-func (x *randomReads) round(b *testing.B, r rates) {
+func (rr *randomReads) round(b *testing.B, r rates) {
 	const reads = 100_000
 	buf := make([]byte, 4<<10)
 	draw := rand.New(rand.NewPCG(1, 1))
 	r.measure(b, "random", reads, func() error {
 		for range reads {
-			if _, err := x.late.ReadAt(buf, draw.Int64N(x.late.Size()-int64(len(buf)))); err != nil {
+			if _, err := rr.late.ReadAt(buf, draw.Int64N(rr.late.Size()-int64(len(buf)))); err != nil {
 				return err
 			}
 		}
@@ -65,15 +65,15 @@ func (x *randomReads) round(b *testing.B, r rates) {
 	})
 	const times = 100
 	names := 0
-	r.measure(b, "links", float64(times*len(x.files)), func() error {
+	r.measure(b, "links", float64(times*len(rr.files)), func() error {
 		for range times {
-			for _, e := range x.files {
-				names += x.tree.Links(e)
+			for _, e := range rr.files {
+				names += rr.tree.Links(e)
 			}
 		}
 		return nil
 	})
-	if names <= times*len(x.files) {
+	if names <= times*len(rr.files) {
 		b.Fatal("no file has several names")
 	}
 }

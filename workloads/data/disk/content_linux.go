@@ -89,20 +89,20 @@ func (c *checker) checkFile(
 	return append(found, c.checkAttributes(path, st, a, false)...), compared
 }
 
-// compare reads the first n bytes of r.file, and records in r.wrong where they differ from v.
-func (r *comparer) compare(v *stream.View, n int64) (done int64, err error) {
-	r.wrong = r.wrong[:0]
+// compare reads the first n bytes of c.file, and records in c.wrong where they differ from v.
+func (c *comparer) compare(v *stream.View, n int64) (done int64, err error) {
+	c.wrong = c.wrong[:0]
 	for done < n {
-		size := min(n-done, int64(len(r.want)))
-		got, want := r.got[:size], r.want[:size]
-		if _, err := r.file.ReadAt(got, done); err != nil {
+		size := min(n-done, int64(len(c.want)))
+		got, want := c.got[:size], c.want[:size]
+		if _, err := c.file.ReadAt(got, done); err != nil {
 			return done, err
 		}
 		if _, err := v.ReadAt(want, done); err != nil {
 			return done, err
 		}
 		if !bytes.Equal(got, want) {
-			r.wrong.Compare(got, want, done)
+			c.wrong.Compare(got, want, done)
 		}
 		done += size
 	}

@@ -32,31 +32,31 @@ type mirrored struct {
 	m *mirror
 }
 
-func (n *mirrored) WrapChild(_ context.Context, child fusefs.InodeEmbedder) fusefs.InodeEmbedder {
-	return &mirrored{child.(*fusefs.LoopbackNode), n.m}
+func (m *mirrored) WrapChild(_ context.Context, child fusefs.InodeEmbedder) fusefs.InodeEmbedder {
+	return &mirrored{child.(*fusefs.LoopbackNode), m.m}
 }
 
-func (n *mirrored) Lseek(_ context.Context, f fusefs.FileHandle, off uint64, whence uint32) (uint64, syscall.Errno) {
-	if n.m.noSeek {
+func (m *mirrored) Lseek(_ context.Context, f fusefs.FileHandle, off uint64, whence uint32) (uint64, syscall.Errno) {
+	if m.m.noSeek {
 		return 0, unix.ENOSYS
 	}
 	return f.(fusefs.FileLseeker).Lseek(context.Background(), off, whence)
 }
 
 // OpendirHandle lists the directory.
-func (n *mirrored) OpendirHandle(context.Context, uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
-	path := n.Path(n.Root())
-	entries, err := os.ReadDir(filepath.Join(n.m.path, path))
+func (m *mirrored) OpendirHandle(context.Context, uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
+	path := m.Path(m.Root())
+	entries, err := os.ReadDir(filepath.Join(m.m.path, path))
 	if err != nil {
 		return nil, 0, fusefs.ToErrno(err)
 	}
 	l := &listed{}
 	for _, e := range entries {
-		if n.m.unsaid == nil || !n.m.unsaid(filepath.Join(path, e.Name())) {
+		if m.m.unsaid == nil || !m.m.unsaid(filepath.Join(path, e.Name())) {
 			l.entries = append(l.entries, fuse.DirEntry{Name: e.Name(), Off: uint64(len(l.entries) + 1)})
 		}
 	}
-	if n.m.fails != nil && n.m.fails(path) {
+	if m.m.fails != nil && m.m.fails(path) {
 		l.entries, l.end = l.entries[:len(l.entries)/2], unix.EIO
 	}
 	return l, 0, 0

@@ -56,26 +56,26 @@ type jobTracker struct {
 	beforeJob  func(n int64) // called with each number before it is handed out
 }
 
-func (o *jobTracker) begin() int64 {
-	o.beforeJob(o.next) // only begin changes next, and one goroutine calls it
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.inProgress[o.next] = true
-	o.next++
-	return o.next - 1
+func (t *jobTracker) begin() int64 {
+	t.beforeJob(t.next) // only begin changes next, and one goroutine calls it
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.inProgress[t.next] = true
+	t.next++
+	return t.next - 1
 }
 
-func (o *jobTracker) end(n int64) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	delete(o.inProgress, n)
+func (t *jobTracker) end(n int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	delete(t.inProgress, n)
 }
 
 // state returns the jobs in progress, and the first number that has not been handed out.
-func (o *jobTracker) state() (doing []int64, next int64) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return slices.Sorted(maps.Keys(o.inProgress)), o.next
+func (t *jobTracker) state() (doing []int64, next int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.Sorted(maps.Keys(t.inProgress)), t.next
 }
 
 // entryChanged reports whether the entry is new, or differs between the two views.

@@ -20,26 +20,26 @@ type sharedDir struct {
 	users  int
 }
 
-func (f *sharedDir) hold() {
-	f.mu.Lock()
-	f.users++
-	f.mu.Unlock()
+func (d *sharedDir) hold() {
+	d.mu.Lock()
+	d.users++
+	d.mu.Unlock()
 }
 
-func (f *sharedDir) release() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.users--; f.users == 0 {
-		unix.Close(f.fd)
+func (d *sharedDir) release() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.users--; d.users == 0 {
+		unix.Close(d.fd)
 	}
 }
 
 // pathOf returns the path of a name in the directory, relative to the root.
-func (f *sharedDir) pathOf(name string) string {
-	if f.path == "." {
+func (d *sharedDir) pathOf(name string) string {
+	if d.path == "." {
 		return name
 	}
-	return f.path + "/" + name
+	return d.path + "/" + name
 }
 
 const dirFlags = unix.O_RDONLY | unix.O_DIRECTORY | unix.O_NOFOLLOW | unix.O_CLOEXEC

@@ -238,9 +238,9 @@ type offsetReader struct {
 	at int64
 }
 
-func (s offsetReader) ReadAt(b []byte, off int64) (int, error) {
-	if off < s.at || off+int64(len(b)) > s.at+int64(len(s.b)) {
+func (r offsetReader) ReadAt(b []byte, off int64) (int, error) {
+	if off < r.at || off+int64(len(b)) > r.at+int64(len(r.b)) {
 		return 0, fmt.Errorf("read %d bytes at %d: not among those that were written", len(b), off)
 	}
-	return copy(b, s.b[off-s.at:]), nil
+	return copy(b, r.b[off-r.at:]), nil
 }

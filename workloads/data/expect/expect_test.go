@@ -45,49 +45,49 @@ type restorer struct {
 	wrong error
 }
 
-func (x *restorer) must(err error) {
-	x.t.Helper()
+func (r *restorer) must(err error) {
+	r.t.Helper()
 	if err != nil {
 		if errors.Is(err, ErrWrong) {
-			x.wrong = err
+			r.wrong = err
 			return
 		}
-		x.t.Fatal(err)
+		r.t.Fatal(err)
 	}
 }
 
-func (x *restorer) directory(into *Node, number uint64) {
-	for e := range x.v.Entries(number) {
+func (r *restorer) directory(into *Node, number uint64) {
+	for e := range r.v.Entries(number) {
 		switch e.Kind {
 		case tree.Directory:
 			temporary := "tmp." + e.Name
 			n, err := into.Mkdir(temporary, 0o700)
-			x.must(err)
-			late := x.r.IntN(2) == 0
+			r.must(err)
+			late := r.r.IntN(2) == 0
 			if late {
-				x.directory(n, e.Number)
+				r.directory(n, e.Number)
 			}
-			x.must(into.Rename(temporary, into, e.Name, false))
+			r.must(into.Rename(temporary, into, e.Name, false))
 			if !late {
-				x.directory(n, e.Number)
+				r.directory(n, e.Number)
 			}
-			x.attributes(n, e)
+			r.attributes(n, e)
 		case tree.Symlink:
-			n, err := into.Symlink(e.Name, x.v.Target(e))
-			x.must(err)
-			x.attributes(n, e)
+			n, err := into.Symlink(e.Name, r.v.Target(e))
+			r.must(err)
+			r.attributes(n, e)
 		case tree.File:
-			if n := x.first[e.Number]; n != nil {
-				x.must(into.Link(e.Name, n))
+			if n := r.first[e.Number]; n != nil {
+				r.must(into.Link(e.Name, n))
 				continue
 			}
-			x.first[e.Number] = x.file(into, e)
+			r.first[e.Number] = r.file(into, e)
 		}
 	}
 }
 
-func (x *restorer) attributes(n *Node, e tree.Entry) {
-	a := x.v.Attributes(e)
+func (r *restorer) attributes(n *Node, e tree.Entry) {
+	a := r.v.Attributes(e)
 	n.SetAttributes(func(got *Attributes) {
 		got.Mode, got.UID, got.GID = a.Mode, a.UID, a.GID
 		if e.Kind != tree.Directory {
@@ -100,45 +100,45 @@ func (x *restorer) attributes(n *Node, e tree.Entry) {
 }
 
 // content are the entry's bytes, with whatever a test does to them.
-func (x *restorer) content(e tree.Entry) []byte {
-	f, err := x.v.File(e)
-	x.must(err)
+func (r *restorer) content(e tree.Entry) []byte {
+	f, err := r.v.File(e)
+	r.must(err)
 	b := make([]byte, f.Size())
 	_, err = f.ReadAt(b, 0)
-	x.must(err)
+	r.must(err)
 	return b
 }
 
-func (x *restorer) file(into *Node, e tree.Entry) *Node {
+func (r *restorer) file(into *Node, e tree.Entry) *Node {
 	name := e.Name
-	if x.r.IntN(2) == 0 {
+	if r.r.IntN(2) == 0 {
 		name = "." + e.Name + ".tmp"
 	}
 	n, err := into.Create(name, 0o600)
-	x.must(err)
-	b := x.content(e)
-	x.must(n.Truncate(int64(len(b))))
+	r.must(err)
+	b := r.content(e)
+	r.must(n.Truncate(int64(len(b))))
 	var starts []int
 	const part = 5000
 	for at := 0; at < len(b); at += part {
 		starts = append(starts, at)
 	}
-	x.r.Shuffle(len(starts), func(i, j int) { starts[i], starts[j] = starts[j], starts[i] })
+	r.r.Shuffle(len(starts), func(i, j int) { starts[i], starts[j] = starts[j], starts[i] })
 	for _, at := range starts {
-		lo, hi := max(0, at-x.r.IntN(100)), min(len(b), at+part+x.r.IntN(100))
-		if slices.Max(b[lo:hi]) > 0 || x.r.IntN(2) == 0 {
+		lo, hi := max(0, at-r.r.IntN(100)), min(len(b), at+part+r.r.IntN(100))
+		if slices.Max(b[lo:hi]) > 0 || r.r.IntN(2) == 0 {
 			_, err := n.WriteAt(b[lo:hi], int64(lo))
-			x.must(err)
+			r.must(err)
 		}
 	}
 	if name != e.Name {
-		x.must(into.Rename(name, into, e.Name, false))
+		r.must(into.Rename(name, into, e.Name, false))
 	}
 	got := make([]byte, len(b))
 	if k, err := n.ReadAt(got, 0); k != len(b) || err != nil && err != io.EOF || !bytes.Equal(got, b) {
-		x.t.Fatalf("%s reads back otherwise: %d of %d bytes, %v", e.Name, k, len(b), err)
+		r.t.Fatalf("%s reads back otherwise: %d of %d bytes, %v", e.Name, k, len(b), err)
 	}
-	x.attributes(n, e)
+	r.attributes(n, e)
 	return n
 }
 
@@ -306,13 +306,13 @@ func TestWhatIsNotSpooledIsNotRight(t *testing.T) {
 }
 
 // solid returns where the file has n bytes of data that generation 0 had not there, but others.
-func (x *restorer) solid(e tree.Entry, n int) int64 {
-	f, err := x.v.File(e)
-	x.must(err)
-	b := x.content(e)
+func (r *restorer) solid(e tree.Entry, n int) int64 {
+	f, err := r.v.File(e)
+	r.must(err)
+	b := r.content(e)
 	old := make([]byte, f.File.At(0).Size())
 	_, err = f.File.At(0).ReadAt(old, 0)
-	x.must(err)
+	r.must(err)
 	for at := 0; at+n < min(len(b), len(old)); at += 500 {
 		same, zeros := 0, 0
 		for i := at; i < at+n; i++ {

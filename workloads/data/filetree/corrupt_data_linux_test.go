@@ -39,11 +39,11 @@ type resting struct {
 	pass       func()
 }
 
-func (w *resting) Name() string { return "c1" }
+func (r *resting) Name() string { return "c1" }
 
-func (w *resting) AtRest(_ context.Context, do func(string) (string, error)) (err error) {
-	w.pass()
-	w.seen, err = do(w.tree)
+func (r *resting) AtRest(_ context.Context, do func(string) (string, error)) (err error) {
+	r.pass()
+	r.seen, err = do(r.tree)
 	return err
 }
 

@@ -69,16 +69,16 @@ func (r *registry) addRestore(x *expect.Restore) uint64 {
 }
 
 // LookupNode returns the node of an inode number.
-func (m *folderDir) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
-	if i, ok := m.reg.persistent[ino]; ok {
+func (f *folderDir) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
+	if i, ok := f.reg.persistent[ino]; ok {
 		return withAttributes(ctx, i, out)
 	}
-	if number := ino >> restoreShift; number > 0 && number <= uint64(len(m.reg.restores)) {
-		r := m.reg.restores[number-1]
-		return newRestoredNode(r.Root(), r, number, m.reg).lookupIno(ctx, &m.Inode, ino, out)
+	if number := ino >> restoreShift; number > 0 && number <= uint64(len(f.reg.restores)) {
+		r := f.reg.restores[number-1]
+		return newRestoredNode(r.Root(), r, number, f.reg).lookupIno(ctx, &f.Inode, ino, out)
 	}
 	at := viewNumber{ino >> treeShift & (maxTrees - 1), ino >> generationShift & generationMask}
-	v, ok := m.reg.views[at]
+	v, ok := f.reg.views[at]
 	if !ok {
 		return nil, syscall.ESTALE
 	}
@@ -91,8 +91,8 @@ func (m *folderDir) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryO
 		view:  v,
 		entry: e,
 		tree:  at.tree,
-		reg:   m.reg,
-	}).inode(ctx, &m.Inode, e), out)
+		reg:   f.reg,
+	}).inode(ctx, &f.Inode, e), out)
 }
 
 // withAttributes fills out with the attributes of i, and returns i.
@@ -117,8 +117,8 @@ func (d *directory) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fuse
 }
 
 // LookupParent returns the parent of a directory above the trees, and the directory's name in it.
-func (m *folderDir) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
-	return lookupPersistentParent(ctx, &m.Inode, out)
+func (f *folderDir) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
+	return lookupPersistentParent(ctx, &f.Inode, out)
 }
 
 // lookupPersistentParent implements LookupParent for an inode that lasts as long as the mount.
@@ -134,31 +134,31 @@ func lookupPersistentParent(
 }
 
 // LookupNode returns the node of an inode number, in a mount whose root is a restore.
-func (d *restoredNode) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
-	if ino == d.ino(d.node) {
+func (r *restoredNode) LookupNode(ctx context.Context, ino uint64, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
+	if ino == r.ino(r.node) {
 		return nil, syscall.ESTALE // the root has another number here
 	}
-	return d.lookupIno(ctx, &d.Inode, ino, out)
+	return r.lookupIno(ctx, &r.Inode, ino, out)
 }
 
 // lookupIno returns the node of the same restore that has the inode number.
-func (d *restoredNode) lookupIno(
+func (r *restoredNode) lookupIno(
 	ctx context.Context, creator *fusefs.Inode, ino uint64, out *fuse.EntryOut,
 ) (*fusefs.Inode, syscall.Errno) {
-	n, ok := d.restore.Node(ino & (1<<restoreShift - 1))
-	if !ok || d.ino(n) != ino {
+	n, ok := r.restore.Node(ino & (1<<restoreShift - 1))
+	if !ok || r.ino(n) != ino {
 		return nil, syscall.ESTALE
 	}
-	d.fillAttr(n, &out.Attr)
-	return d.inode(ctx, creator, n), 0
+	r.fillAttr(n, &out.Attr)
+	return r.inode(ctx, creator, n), 0
 }
 
 // LookupParent returns the parent of a restored directory, and the directory's name in it.
-func (d *restoredNode) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
-	parent, name, ok := d.node.Parent()
+func (r *restoredNode) LookupParent(ctx context.Context, out *fuse.EntryOut) (*fusefs.Inode, string, syscall.Errno) {
+	parent, name, ok := r.node.Parent()
 	if !ok {
-		return lookupPersistentParent(ctx, &d.Inode, out)
+		return lookupPersistentParent(ctx, &r.Inode, out)
 	}
-	d.fillAttr(parent, &out.Attr)
-	return d.inode(ctx, &d.Inode, parent), name, 0
+	r.fillAttr(parent, &out.Attr)
+	return r.inode(ctx, &r.Inode, parent), name, 0
 }

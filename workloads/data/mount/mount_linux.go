@@ -129,35 +129,35 @@ func (r *registry) addViews(folders []Folder) error {
 }
 
 // OnAdd creates the inodes of the folders, and a report file beside each restore.
-func (m *folderDir) OnAdd(ctx context.Context) {
-	for _, f := range m.folders {
+func (f *folderDir) OnAdd(ctx context.Context) {
+	for _, folder := range f.folders {
 		var child fusefs.InodeEmbedder
 		var ino uint64
 		switch {
-		case f.View != nil:
+		case folder.View != nil:
 			d := &directory{node{viewEntry: viewEntry{
-				view:  f.View,
+				view:  folder.View,
 				entry: tree.Root,
-				tree:  m.reg.trees[f.View.Tree()],
-				reg:   m.reg,
+				tree:  f.reg.trees[folder.View.Tree()],
+				reg:   f.reg,
 			}}}
 			child, ino = d, d.ino(tree.Root)
-		case f.Restore != nil:
-			d := newRestoredNode(f.Restore.Root(), f.Restore, m.reg.addRestore(f.Restore), m.reg)
+		case folder.Restore != nil:
+			d := newRestoredNode(folder.Restore.Root(), folder.Restore, f.reg.addRestore(folder.Restore), f.reg)
 			child, ino = d, d.ino(d.node)
-			attr := fusefs.StableAttr{Mode: syscall.S_IFREG, Ino: m.reg.nextIno()}
-			reportInode := m.NewPersistentInode(ctx, &reportFile{r: f.Restore}, attr)
-			m.reg.persistent[reportInode.StableAttr().Ino] = reportInode
-			m.AddChild(f.Name+reportSuffix, reportInode, true)
+			attr := fusefs.StableAttr{Mode: syscall.S_IFREG, Ino: f.reg.nextIno()}
+			reportInode := f.NewPersistentInode(ctx, &reportFile{r: folder.Restore}, attr)
+			f.reg.persistent[reportInode.StableAttr().Ino] = reportInode
+			f.AddChild(folder.Name+reportSuffix, reportInode, true)
 		default:
-			child, ino = &folderDir{folders: f.Folders, reg: m.reg}, m.reg.nextIno()
+			child, ino = &folderDir{folders: folder.Folders, reg: f.reg}, f.reg.nextIno()
 		}
-		m.reg.persistent[ino] = child.EmbeddedInode()
-		m.AddChild(f.Name, m.NewPersistentInode(ctx, child, fusefs.StableAttr{Mode: syscall.S_IFDIR, Ino: ino}), true)
+		f.reg.persistent[ino] = child.EmbeddedInode()
+		f.AddChild(folder.Name, f.NewPersistentInode(ctx, child, fusefs.StableAttr{Mode: syscall.S_IFDIR, Ino: ino}), true)
 	}
 }
 
-func (m *folderDir) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
+func (f *folderDir) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
 	out.Mode = syscall.S_IFDIR | 0o755
 	return 0
 }

@@ -29,13 +29,13 @@ type viewEntry struct {
 }
 
 // ino returns the inode number of an entry of the same view; see registry.
-func (n *viewEntry) ino(e tree.Entry) uint64 {
-	kind, generation := kindCodes[e.Kind], uint64(n.view.Generation())
+func (v *viewEntry) ino(e tree.Entry) uint64 {
+	kind, generation := kindCodes[e.Kind], uint64(v.view.Generation())
 	birth := uint64(0)
 	if e.Kind == tree.Symlink {
 		birth = uint64(e.Birth())
 	}
-	return kind<<kindShift | n.tree<<treeShift | generation<<generationShift | birth<<cohortShift | e.Number
+	return kind<<kindShift | v.tree<<treeShift | generation<<generationShift | birth<<cohortShift | e.Number
 }
 
 // blockSize is the I/O block size that the mount reports, and the size of each directory.
@@ -45,9 +45,9 @@ const blockSize = 4096
 func statBlocks(bytes int64) uint64 { return uint64(bytes+511) / 512 }
 
 // fillAttr sets out to the attributes of an entry of the same view.
-func (n *viewEntry) fillAttr(e tree.Entry, out *fuse.Attr) syscall.Errno {
-	a := n.view.Attributes(e)
-	out.Ino, out.Mode, out.Nlink = n.ino(e), typeBits[e.Kind]|a.Mode, uint32(n.view.Links(e))
+func (v *viewEntry) fillAttr(e tree.Entry, out *fuse.Attr) syscall.Errno {
+	a := v.view.Attributes(e)
+	out.Ino, out.Mode, out.Nlink = v.ino(e), typeBits[e.Kind]|a.Mode, uint32(v.view.Links(e))
 	out.Uid, out.Gid, out.Blksize = a.UID, a.GID, blockSize
 	if e.Kind == tree.Directory && e.Number == 0 {
 		out.Mode, out.Uid, out.Gid = syscall.S_IFDIR|0o755, 0, 0
@@ -59,12 +59,12 @@ func (n *viewEntry) fillAttr(e tree.Entry, out *fuse.Attr) syscall.Errno {
 	case tree.Directory:
 		out.Nlink, out.Size = 2, blockSize
 	case tree.Symlink:
-		out.Size = uint64(len(n.view.Target(e)))
+		out.Size = uint64(len(v.view.Target(e)))
 	case tree.File:
-		size := n.view.Size(e)
+		size := v.view.Size(e)
 		data := size
-		if n.view.Tree().Spec.Holes > 0 {
-			f, err := n.view.File(e)
+		if v.view.Tree().Spec.Holes > 0 {
+			f, err := v.view.File(e)
 			if err != nil {
 				return syscall.EIO
 			}
@@ -87,11 +87,11 @@ func (n *node) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut
 }
 
 // inode returns the inode of an entry of the same view. creator may be any inode of the mount.
-func (n *viewEntry) inode(ctx context.Context, creator *fusefs.Inode, e tree.Entry) *fusefs.Inode {
-	if i, ok := n.reg.persistent[n.ino(e)]; ok {
+func (v *viewEntry) inode(ctx context.Context, creator *fusefs.Inode, e tree.Entry) *fusefs.Inode {
+	if i, ok := v.reg.persistent[v.ino(e)]; ok {
 		return i
 	}
-	c := viewEntry{view: n.view, entry: e, tree: n.tree, reg: n.reg}
+	c := viewEntry{view: v.view, entry: e, tree: v.tree, reg: v.reg}
 	var ops fusefs.InodeEmbedder
 	switch e.Kind {
 	case tree.Directory:
@@ -101,7 +101,7 @@ func (n *viewEntry) inode(ctx context.Context, creator *fusefs.Inode, e tree.Ent
 	default:
 		ops = &file{node{viewEntry: c}}
 	}
-	return creator.NewInode(ctx, ops, fusefs.StableAttr{Mode: typeBits[e.Kind], Ino: n.ino(e)})
+	return creator.NewInode(ctx, ops, fusefs.StableAttr{Mode: typeBits[e.Kind], Ino: v.ino(e)})
 }
 
 type directory struct{ node }

@@ -29,20 +29,20 @@ func newRestoredNode(n *expect.Node, r *expect.Restore, number uint64, all *regi
 }
 
 // ino returns the inode number of a node of the same restore; see registry.
-func (d *restoredNode) ino(n *expect.Node) uint64 { return d.number<<restoreShift | n.ID() }
+func (r *restoredNode) ino(n *expect.Node) uint64 { return r.number<<restoreShift | n.ID() }
 
 // inode returns the inode of a node of the same restore. creator may be any inode of the mount.
-func (d *restoredNode) inode(ctx context.Context, creator *fusefs.Inode, n *expect.Node) *fusefs.Inode {
-	if i, ok := d.reg.persistent[d.ino(n)]; ok {
+func (r *restoredNode) inode(ctx context.Context, creator *fusefs.Inode, n *expect.Node) *fusefs.Inode {
+	if i, ok := r.reg.persistent[r.ino(n)]; ok {
 		return i
 	}
-	attr := fusefs.StableAttr{Mode: typeBits[n.Kind()], Ino: d.ino(n), Gen: d.reg.mountID}
-	return creator.NewInode(ctx, newRestoredNode(n, d.restore, d.number, d.reg), attr)
+	attr := fusefs.StableAttr{Mode: typeBits[n.Kind()], Ino: r.ino(n), Gen: r.reg.mountID}
+	return creator.NewInode(ctx, newRestoredNode(n, r.restore, r.number, r.reg), attr)
 }
 
-func (d *restoredNode) fillAttr(n *expect.Node, out *fuse.Attr) {
+func (r *restoredNode) fillAttr(n *expect.Node, out *fuse.Attr) {
 	a := n.Attributes()
-	out.Ino, out.Mode, out.Nlink = d.ino(n), typeBits[n.Kind()]|a.Mode, uint32(n.Links())
+	out.Ino, out.Mode, out.Nlink = r.ino(n), typeBits[n.Kind()]|a.Mode, uint32(n.Links())
 	out.Uid, out.Gid, out.Blksize = a.UID, a.GID, blockSize
 	out.SetTimes(&a.Time, &a.Time, &a.Time)
 	if n.Kind() == tree.Directory {
@@ -53,14 +53,14 @@ func (d *restoredNode) fillAttr(n *expect.Node, out *fuse.Attr) {
 }
 
 // childReply turns the result of looking up or creating a child into a FUSE reply.
-func (d *restoredNode) childReply(
+func (r *restoredNode) childReply(
 	ctx context.Context, n *expect.Node, err error, out *fuse.EntryOut,
 ) (*fusefs.Inode, syscall.Errno) {
 	if err != nil {
 		return nil, toErrno(err)
 	}
-	d.fillAttr(n, &out.Attr)
-	return d.inode(ctx, &d.Inode, n), 0
+	r.fillAttr(n, &out.Attr)
+	return r.inode(ctx, &r.Inode, n), 0
 }
 
 // setOwnerToCaller makes the caller of the request the owner of a new node.
@@ -70,35 +70,35 @@ func setOwnerToCaller(ctx context.Context, n *expect.Node) {
 	}
 }
 
-func (d *restoredNode) Lookup(ctx context.Context, name string, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
-	n, err := d.node.Lookup(name)
-	return d.childReply(ctx, n, err, out)
+func (r *restoredNode) Lookup(ctx context.Context, name string, out *fuse.EntryOut) (*fusefs.Inode, syscall.Errno) {
+	n, err := r.node.Lookup(name)
+	return r.childReply(ctx, n, err, out)
 }
 
-func (d *restoredNode) Readdir(context.Context) (fusefs.DirStream, syscall.Errno) {
+func (r *restoredNode) Readdir(context.Context) (fusefs.DirStream, syscall.Errno) {
 	var all []fuse.DirEntry
-	for _, name := range d.node.Names() {
-		if n, err := d.node.Lookup(name); err == nil {
-			all = append(all, fuse.DirEntry{Name: name, Ino: d.ino(n), Mode: typeBits[n.Kind()]})
+	for _, name := range r.node.Names() {
+		if n, err := r.node.Lookup(name); err == nil {
+			all = append(all, fuse.DirEntry{Name: name, Ino: r.ino(n), Mode: typeBits[n.Kind()]})
 		}
 	}
 	return fusefs.NewListDirStream(all), 0
 }
 
-func (d *restoredNode) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
-	d.fillAttr(d.node, &out.Attr)
+func (r *restoredNode) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
+	r.fillAttr(r.node, &out.Attr)
 	return 0
 }
 
-func (d *restoredNode) Setattr(
+func (r *restoredNode) Setattr(
 	_ context.Context, _ fusefs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut,
 ) syscall.Errno {
 	if size, ok := in.GetSize(); ok {
-		if err := d.node.Truncate(int64(size)); err != nil {
+		if err := r.node.Truncate(int64(size)); err != nil {
 			return toErrno(err)
 		}
 	}
-	d.node.SetAttributes(func(a *expect.Attributes) {
+	r.node.SetAttributes(func(a *expect.Attributes) {
 		if mode, ok := in.GetMode(); ok {
 			a.Mode = mode & 0o7777
 		}
@@ -112,171 +112,171 @@ func (d *restoredNode) Setattr(
 			a.Time = t
 		}
 	})
-	d.fillAttr(d.node, &out.Attr)
+	r.fillAttr(r.node, &out.Attr)
 	return 0
 }
 
-func (d *restoredNode) Mkdir(
+func (r *restoredNode) Mkdir(
 	ctx context.Context, name string, mode uint32, out *fuse.EntryOut,
 ) (*fusefs.Inode, syscall.Errno) {
-	n, err := d.node.Mkdir(name, mode&0o7777)
+	n, err := r.node.Mkdir(name, mode&0o7777)
 	if err == nil {
 		setOwnerToCaller(ctx, n)
 	}
-	return d.childReply(ctx, n, err, out)
+	return r.childReply(ctx, n, err, out)
 }
 
-func (d *restoredNode) Create(
+func (r *restoredNode) Create(
 	ctx context.Context, name string, _, mode uint32, out *fuse.EntryOut,
 ) (*fusefs.Inode, fusefs.FileHandle, uint32, syscall.Errno) {
-	n, err := d.node.Create(name, mode&0o7777)
+	n, err := r.node.Create(name, mode&0o7777)
 	if err == nil {
 		setOwnerToCaller(ctx, n)
 	}
-	i, status := d.childReply(ctx, n, err, out)
+	i, status := r.childReply(ctx, n, err, out)
 	return i, n, fuse.FOPEN_DIRECT_IO | fuse.FOPEN_NOFLUSH, status
 }
 
 // Mknod creates regular files only. tar uses it for files with extended attributes.
-func (d *restoredNode) Mknod(
+func (r *restoredNode) Mknod(
 	ctx context.Context, name string, mode, _ uint32, out *fuse.EntryOut,
 ) (*fusefs.Inode, syscall.Errno) {
 	if mode&syscall.S_IFMT != syscall.S_IFREG {
 		return nil, syscall.EPERM
 	}
-	n, err := d.node.Create(name, mode&0o7777)
+	n, err := r.node.Create(name, mode&0o7777)
 	if err == nil {
 		setOwnerToCaller(ctx, n)
 	}
-	return d.childReply(ctx, n, err, out)
+	return r.childReply(ctx, n, err, out)
 }
 
-func (d *restoredNode) Symlink(
+func (r *restoredNode) Symlink(
 	ctx context.Context, target, name string, out *fuse.EntryOut,
 ) (*fusefs.Inode, syscall.Errno) {
-	n, err := d.node.Symlink(name, target)
+	n, err := r.node.Symlink(name, target)
 	if err == nil {
 		setOwnerToCaller(ctx, n)
 	}
-	return d.childReply(ctx, n, err, out)
+	return r.childReply(ctx, n, err, out)
 }
 
-func (d *restoredNode) Link(
+func (r *restoredNode) Link(
 	_ context.Context, target fusefs.InodeEmbedder, name string, out *fuse.EntryOut,
 ) (*fusefs.Inode, syscall.Errno) {
 	t, ok := target.(*restoredNode)
-	if !ok || t.restore != d.restore {
+	if !ok || t.restore != r.restore {
 		return nil, syscall.EXDEV
 	}
-	if err := d.node.Link(name, t.node); err != nil {
+	if err := r.node.Link(name, t.node); err != nil {
 		return nil, toErrno(err)
 	}
-	d.fillAttr(t.node, &out.Attr)
+	r.fillAttr(t.node, &out.Attr)
 	return t.EmbeddedInode(), 0
 }
 
-func (d *restoredNode) Unlink(_ context.Context, name string) syscall.Errno {
-	return toErrno(d.node.Unlink(name))
+func (r *restoredNode) Unlink(_ context.Context, name string) syscall.Errno {
+	return toErrno(r.node.Unlink(name))
 }
 
-func (d *restoredNode) Rmdir(_ context.Context, name string) syscall.Errno {
-	return toErrno(d.node.Rmdir(name))
+func (r *restoredNode) Rmdir(_ context.Context, name string) syscall.Errno {
+	return toErrno(r.node.Rmdir(name))
 }
 
-func (d *restoredNode) Rename(
+func (r *restoredNode) Rename(
 	_ context.Context, name string, to fusefs.InodeEmbedder, as string, flags uint32,
 ) syscall.Errno {
 	t, ok := to.(*restoredNode)
-	if !ok || t.restore != d.restore {
+	if !ok || t.restore != r.restore {
 		return syscall.EXDEV
 	}
 	if flags&^unix.RENAME_NOREPLACE != 0 {
 		return syscall.EINVAL
 	}
-	return toErrno(d.node.Rename(name, t.node, as, flags&unix.RENAME_NOREPLACE != 0))
+	return toErrno(r.node.Rename(name, t.node, as, flags&unix.RENAME_NOREPLACE != 0))
 }
 
-func (d *restoredNode) Readlink(context.Context) ([]byte, syscall.Errno) {
-	return []byte(d.node.Target()), 0
+func (r *restoredNode) Readlink(context.Context) ([]byte, syscall.Errno) {
+	return []byte(r.node.Target()), 0
 }
 
 // Open bypasses the page cache, so that writes arrive as they are made and wrong ones fail at once.
-func (d *restoredNode) Open(_ context.Context, flags uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
+func (r *restoredNode) Open(_ context.Context, flags uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
 	if flags&syscall.O_TRUNC != 0 {
-		if err := d.node.Truncate(0); err != nil {
+		if err := r.node.Truncate(0); err != nil {
 			return nil, 0, toErrno(err)
 		}
 	}
-	return d.node, fuse.FOPEN_DIRECT_IO | fuse.FOPEN_NOFLUSH, 0
+	return r.node, fuse.FOPEN_DIRECT_IO | fuse.FOPEN_NOFLUSH, 0
 }
 
-func (d *restoredNode) Read(
+func (r *restoredNode) Read(
 	_ context.Context, _ fusefs.FileHandle, b []byte, off int64,
 ) (fuse.ReadResult, syscall.Errno) {
-	n, err := d.node.ReadAt(b, off)
+	n, err := r.node.ReadAt(b, off)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, toErrno(err)
 	}
 	return fuse.ReadResultData(b[:n]), 0
 }
 
-func (d *restoredNode) Write(_ context.Context, _ fusefs.FileHandle, b []byte, off int64) (uint32, syscall.Errno) {
-	n, err := d.node.WriteAt(b, off)
+func (r *restoredNode) Write(_ context.Context, _ fusefs.FileHandle, b []byte, off int64) (uint32, syscall.Errno) {
+	n, err := r.node.WriteAt(b, off)
 	return uint32(n), toErrno(err)
 }
 
 // Allocate punches holes and extends the file. Reserving space does nothing.
-func (d *restoredNode) Allocate(_ context.Context, _ fusefs.FileHandle, off, size uint64, mode uint32) syscall.Errno {
+func (r *restoredNode) Allocate(_ context.Context, _ fusefs.FileHandle, off, size uint64, mode uint32) syscall.Errno {
 	switch {
 	case mode&(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_ZERO_RANGE) != 0 && mode&unix.FALLOC_FL_KEEP_SIZE != 0:
-		return toErrno(d.node.Punch(int64(off), int64(size)))
-	case mode == 0 && int64(off+size) > d.node.Size():
-		return toErrno(d.node.Truncate(int64(off + size)))
+		return toErrno(r.node.Punch(int64(off), int64(size)))
+	case mode == 0 && int64(off+size) > r.node.Size():
+		return toErrno(r.node.Truncate(int64(off + size)))
 	case mode&^unix.FALLOC_FL_KEEP_SIZE != 0:
 		return syscall.EOPNOTSUPP
 	}
 	return 0
 }
 
-func (d *restoredNode) Fsync(context.Context, fusefs.FileHandle, uint32) syscall.Errno { return 0 }
+func (r *restoredNode) Fsync(context.Context, fusefs.FileHandle, uint32) syscall.Errno { return 0 }
 
-func (d *restoredNode) Getxattr(_ context.Context, name string, dest []byte) (uint32, syscall.Errno) {
-	value, ok := d.node.Xattr(name)
+func (r *restoredNode) Getxattr(_ context.Context, name string, dest []byte) (uint32, syscall.Errno) {
+	value, ok := r.node.Xattr(name)
 	if !ok {
 		return 0, syscall.ENODATA
 	}
 	return copyXattr(dest, value)
 }
 
-func (d *restoredNode) Listxattr(_ context.Context, dest []byte) (uint32, syscall.Errno) {
-	all := strings.Join(append(d.node.Xattrs(), ""), "\x00")
+func (r *restoredNode) Listxattr(_ context.Context, dest []byte) (uint32, syscall.Errno) {
+	all := strings.Join(append(r.node.Xattrs(), ""), "\x00")
 	return copyXattr(dest, all)
 }
 
-func (d *restoredNode) Setxattr(_ context.Context, name string, data []byte, flags uint32) syscall.Errno {
+func (r *restoredNode) Setxattr(_ context.Context, name string, data []byte, flags uint32) syscall.Errno {
 	if strings.HasPrefix(name, "system.") {
 		return syscall.EOPNOTSUPP // access control lists
 	}
-	_, exists := d.node.Xattr(name)
+	_, exists := r.node.Xattr(name)
 	switch {
 	case flags&unix.XATTR_CREATE != 0 && exists:
 		return syscall.EEXIST
 	case flags&unix.XATTR_REPLACE != 0 && !exists:
 		return syscall.ENODATA
 	}
-	d.node.SetXattr(name, string(data), false)
+	r.node.SetXattr(name, string(data), false)
 	return 0
 }
 
-func (d *restoredNode) Removexattr(_ context.Context, name string) syscall.Errno {
-	if _, exists := d.node.Xattr(name); !exists {
+func (r *restoredNode) Removexattr(_ context.Context, name string) syscall.Errno {
+	if _, exists := r.node.Xattr(name); !exists {
 		return syscall.ENODATA
 	}
-	d.node.SetXattr(name, "", true)
+	r.node.SetXattr(name, "", true)
 	return 0
 }
 
-func (d *restoredNode) Statfs(_ context.Context, out *fuse.StatfsOut) syscall.Errno {
+func (r *restoredNode) Statfs(_ context.Context, out *fuse.StatfsOut) syscall.Errno {
 	*out = fuse.StatfsOut{
 		Blocks: 1 << 40, Bfree: 1 << 40, Bavail: 1 << 40, Files: 1 << 32, Ffree: 1 << 32, Bsize: blockSize,
 		Frsize: blockSize, NameLen: 255,

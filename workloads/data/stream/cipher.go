@@ -73,20 +73,20 @@ func newByteCipher(number uint64) byteCipher {
 const groupBytes = 4 * cipherBlock
 
 // fillVAES implements fill with keystream, which is several times as fast as the standard library.
-func (r byteCipher) fillVAES(b []byte, tag uint16, s Source) {
+func (bc byteCipher) fillVAES(b []byte, tag uint16, s Source) {
 	high := uint64(tag)<<48 | uint64(s.Generation)<<32 | uint64(s.Stream)
 	index := uint64(s.Offset) / cipherBlock
 	var part [groupBytes]byte
 	if skip := s.Offset % cipherBlock; skip != 0 {
-		r.keystream(&part[0], 1, high, index)
+		bc.keystream(&part[0], 1, high, index)
 		b, index = b[copy(b, part[skip:]):], index+groupBytes/cipherBlock
 	}
 	if n := len(b) / groupBytes; n > 0 {
-		r.keystream(&b[0], n, high, index)
+		bc.keystream(&b[0], n, high, index)
 		b, index = b[n*groupBytes:], index+uint64(n)*(groupBytes/cipherBlock)
 	}
 	if len(b) > 0 {
-		r.keystream(&part[0], 1, high, index)
+		bc.keystream(&part[0], 1, high, index)
 		copy(b, part[:])
 	}
 }
@@ -95,40 +95,40 @@ func (r byteCipher) fillVAES(b []byte, tag uint16, s Source) {
 const maxBlockwiseBytes = 8 * cipherBlock
 
 // fill fills b with the bytes of the source, whose offset may lie inside an AES block.
-func (r byteCipher) fill(b []byte, tag uint16, s Source) {
-	if r.keys != nil {
-		r.fillVAES(b, tag, s)
+func (bc byteCipher) fill(b []byte, tag uint16, s Source) {
+	if bc.keys != nil {
+		bc.fillVAES(b, tag, s)
 		return
 	}
 	if skip := int(s.Offset % cipherBlock); skip != 0 {
 		whole := newCounter(tag, s)
-		r.block.Encrypt(whole[:], whole[:])
+		bc.block.Encrypt(whole[:], whole[:])
 		n := copy(b, whole[skip:])
 		b, s.Offset = b[n:], s.Offset+int64(n)
 	}
 	c := newCounter(tag, s)
 	if len(b) > maxBlockwiseBytes {
 		clear(b)
-		cipher.NewCTR(r.block, c[:]).XORKeyStream(b, b)
+		cipher.NewCTR(bc.block, c[:]).XORKeyStream(b, b)
 		return
 	}
 	for index := uint64(s.Offset) / cipherBlock; len(b) > 0; index++ {
 		binary.BigEndian.PutUint64(c[8:], index)
 		if len(b) >= cipherBlock {
-			r.block.Encrypt(b, c[:])
+			bc.block.Encrypt(b, c[:])
 			b = b[cipherBlock:]
 			continue
 		}
 		var last counter
-		r.block.Encrypt(last[:], c[:])
+		bc.block.Encrypt(last[:], c[:])
 		b = b[copy(b, last[:]):]
 	}
 }
 
 // open implements Content.Open, and returns the counter's tag.
-func (r byteCipher) open(b []byte) (tag uint16, s Source, ok bool) {
+func (bc byteCipher) open(b []byte) (tag uint16, s Source, ok bool) {
 	var c counter
-	r.block.Decrypt(c[:], b[:cipherBlock])
+	bc.block.Decrypt(c[:], b[:cipherBlock])
 	tag = binary.BigEndian.Uint16(c[0:])
 	index := binary.BigEndian.Uint64(c[8:])
 	const indexLimit = 1 << 59 // from here on, the offset in bytes overflows an int64

@@ -26,10 +26,10 @@ func keystream512(dst *byte, groups int, keys *roundKeys, high, index uint64)
 //go:noescape
 func keystream256(dst *byte, groups int, keys *roundKeys, high, index uint64)
 
-func (r byteCipher) keystream(dst *byte, groups int, high, index uint64) {
-	if r.kernel == vaes512 {
-		keystream512(dst, groups, r.keys, high, index)
+func (bc byteCipher) keystream(dst *byte, groups int, high, index uint64) {
+	if bc.kernel == vaes512 {
+		keystream512(dst, groups, bc.keys, high, index)
 		return
 	}
-	keystream256(dst, groups, r.keys, high, index)
+	keystream256(dst, groups, bc.keys, high, index)
 }

@@ -72,8 +72,8 @@ type changeSchedule struct {
 }
 
 // isDue reports whether generation g changes group k.
-func (t *changeSchedule) isDue(k, g uint64) bool {
-	others := t.perGeneration - 1
+func (c *changeSchedule) isDue(k, g uint64) bool {
+	others := c.perGeneration - 1
 	return k == 0 || (k-1+g*others)%(groups-1) < others
 }
 
@@ -113,15 +113,15 @@ func compoundGrowth(growth uint64, rate stream.DrawRate, generation int) (uint64
 }
 
 // changeCount returns how often group k changes in the generations (from, to].
-func (t *changeSchedule) changeCount(k uint64, from, to uint16) uint16 {
-	return t.count[to][k] - t.count[from][k]
+func (c *changeSchedule) changeCount(k uint64, from, to uint16) uint16 {
+	return c.count[to][k] - c.count[from][k]
 }
 
 // grownSize returns the size that the first x bytes of a group have after a number of changes. It applies the
 // changes one by one. A rounded power would sometimes make a part of a group shrink.
-func (t *changeSchedule) grownSize(x uint64, changes uint16) uint64 {
+func (c *changeSchedule) grownSize(x uint64, changes uint16) uint64 {
 	for range changes {
-		hi, lo := bits.Mul64(x, t.growth)
+		hi, lo := bits.Mul64(x, c.growth)
 		x += hi<<32 | lo>>32
 	}
 	return x
@@ -152,6 +152,6 @@ func (c *cohort) span(inode uint64) span {
 }
 
 // fileSize returns the size in bytes of the file with span s after a number of changes.
-func (t *changeSchedule) fileSize(s span, changes uint16) int64 {
-	return int64(t.grownSize(s.hi, changes) - t.grownSize(s.lo, changes))
+func (c *changeSchedule) fileSize(s span, changes uint16) int64 {
+	return int64(c.grownSize(s.hi, changes) - c.grownSize(s.lo, changes))
 }

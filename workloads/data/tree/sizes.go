@@ -16,9 +16,9 @@ type fileSizes struct {
 const maxUnevenFiles = 4 << 10
 
 // leftShare returns how many of the spare bytes of the files [lo, hi) go to the files [lo, middle).
-func (z fileSizes) leftShare(lo, middle, hi, spare uint64) uint64 {
+func (s fileSizes) leftShare(lo, middle, hi, spare uint64) uint64 {
 	const one = 1 << 16
-	tilt := z.key.Sub(lo).At(hi) % (one * 3 / 2) // makes each weight range from 1/4 to 7/4 of one
+	tilt := s.key.Sub(lo).At(hi) % (one * 3 / 2) // makes each weight range from 1/4 to 7/4 of one
 	leftWeight, rightWeight := one/4+tilt, one/4+one*3/2-tilt
 	if hi-lo > maxUnevenFiles {
 		leftWeight, rightWeight = one+leftWeight/16, one+rightWeight/16
@@ -28,14 +28,14 @@ func (z fileSizes) leftShare(lo, middle, hi, spare uint64) uint64 {
 }
 
 // bytesBefore returns the total size of the first i files.
-func (z fileSizes) bytesBefore(i uint64) uint64 {
-	lo, hi, spare, sum := uint64(0), z.files, z.bytes-z.files, uint64(0)
+func (s fileSizes) bytesBefore(i uint64) uint64 {
+	lo, hi, spare, sum := uint64(0), s.files, s.bytes-s.files, uint64(0)
 	for i > lo {
 		if i == hi {
 			return sum + spare + i
 		}
 		middle := lo + (hi-lo)/2
-		left := z.leftShare(lo, middle, hi, spare)
+		left := s.leftShare(lo, middle, hi, spare)
 		if i < middle {
 			hi, spare = middle, left
 		} else {
@@ -46,11 +46,11 @@ func (z fileSizes) bytesBefore(i uint64) uint64 {
 }
 
 // fileAt returns the file that contains byte x of all files laid end to end. x must be below their total size.
-func (z fileSizes) fileAt(x uint64) uint64 {
-	lo, hi, spare, sum := uint64(0), z.files, z.bytes-z.files, uint64(0)
+func (s fileSizes) fileAt(x uint64) uint64 {
+	lo, hi, spare, sum := uint64(0), s.files, s.bytes-s.files, uint64(0)
 	for hi-lo > 1 {
 		middle := lo + (hi-lo)/2
-		left := z.leftShare(lo, middle, hi, spare)
+		left := s.leftShare(lo, middle, hi, spare)
 		if x < sum+left+middle {
 			hi, spare = middle, left
 		} else {

@@ -21,36 +21,36 @@ const (
 )
 
 // aggregate makes this worker the aggregator whenever there is no other, until its lease is lost.
-func (c *activeWorker) aggregate(ctx context.Context, s session) {
-	defer c.aggregating.Store(false)
+func (a *activeWorker) aggregate(ctx context.Context, s session) {
+	defer a.aggregating.Store(false)
 	for ctx.Err() == nil {
-		elected, err := c.campaign(ctx, s)
+		elected, err := a.campaign(ctx, s)
 		if err != nil {
-			c.logAndBackOff(ctx, "cannot stand for the aggregator", err)
+			a.logAndBackOff(ctx, "cannot stand for the aggregator", err)
 			continue
 		}
 		if elected > 0 {
-			c.aggregating.Store(true)
-			c.wakeups.set(elected)
-			c.Log.Info("aggregates the results")
-			c.aggregateAll(ctx, s)
-			c.aggregating.Store(false)
+			a.aggregating.Store(true)
+			a.wakeups.set(elected)
+			a.Log.Info("aggregates the results")
+			a.aggregateAll(ctx, s)
+			a.aggregating.Store(false)
 			continue
 		}
 		select {
-		case <-c.vacant:
+		case <-a.vacant:
 		case <-ctx.Done():
 		}
 	}
 }
 
 // campaign takes the aggregator's key if nobody has it. If this worker has it, it returns the present revision.
-func (c *activeWorker) campaign(ctx context.Context, s session) (elected int64, err error) {
-	n := c.nodes[0]
+func (a *activeWorker) campaign(ctx context.Context, s session) (elected int64, err error) {
+	n := a.nodes[0]
 	conditions := []clientv3.Cmp{createdAt(aggregatorKey, 0), createdAt(nodesPrefix+n.key, s.fence)}
 	put := clientv3.OpPut(aggregatorKey, n.name, clientv3.WithLease(s.lease))
 	get := clientv3.OpGet(aggregatorKey)
-	resp, err := c.store.txn(ctx, "stand for the aggregator", conditions, []clientv3.Op{put}, get)
+	resp, err := a.store.txn(ctx, "stand for the aggregator", conditions, []clientv3.Op{put}, get)
 	if err != nil {
 		return 0, err
 	}
@@ -67,21 +67,21 @@ func (c *activeWorker) campaign(ctx context.Context, s session) (elected int64, 
 }
 
 // aggregateAll aggregates until ctx ends or the aggregator's key is no longer this worker's.
-func (c *activeWorker) aggregateAll(ctx context.Context, s session) {
+func (a *activeWorker) aggregateAll(ctx context.Context, s session) {
 	var announcing sync.WaitGroup
 	defer announcing.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	announcing.Go(func() { c.store.announceElections(ctx) })
-	err := c.store.reconcile(ctx, prefixRange(root), func(w *watch) error {
-		resp, err := c.store.get(ctx, aggregatorKey)
+	announcing.Go(func() { a.store.announceElections(ctx) })
+	err := a.store.reconcile(ctx, prefixRange(root), func(w *watch) error {
+		resp, err := a.store.get(ctx, aggregatorKey)
 		if err != nil || len(resp.Kvs) == 0 || resp.Kvs[0].Lease != int64(s.lease) {
 			return err
 		}
-		return newAggregator(c.store).run(ctx, w)
+		return newAggregator(a.store).run(ctx, w)
 	})
 	if err != nil {
-		c.logAndBackOff(ctx, "cannot aggregate: reading everything again", err)
+		a.logAndBackOff(ctx, "cannot aggregate: reading everything again", err)
 	}
 }
 

@@ -55,19 +55,19 @@ func (o *operation) nodeKey() string   { return nodesPrefix + o.node.key }
 // execute carries out the command in a value of the control key, if it is for this node and has not
 // been done yet. Only errLeaseLost matters to the caller; the log and the operation's keys have the
 // rest.
-func (c *activeWorker) execute(ctx context.Context, s session, n *node, entry controlValue) error {
-	log := c.Log.With("node", n.name, "revision", entry.revision)
+func (a *activeWorker) execute(ctx context.Context, s session, n *node, entry controlValue) error {
+	log := a.Log.With("node", n.name, "revision", entry.revision)
 	command, err := decodeCommand(entry.value)
 	if err != nil {
 		log.Error("no command", "error", err, "op", command.OpID)
-		return c.reject(ctx, command.OpID, err)
+		return a.reject(ctx, command.OpID, err)
 	}
-	o := &operation{Command: command, node: n, session: s, store: c.store.withRetryCounter(), revision: entry.revision}
+	o := &operation{Command: command, node: n, session: s, store: a.store.withRetryCounter(), revision: entry.revision}
 	if o.Timeout == 0 {
-		o.Timeout = c.Limit
+		o.Timeout = a.Limit
 	}
 	log = log.With("op", o.OpID, "cmd", o.Cmd, "pass", o.Spec.Pass)
-	skipReason, err := c.join(ctx, o)
+	skipReason, err := a.join(ctx, o)
 	seen := err == nil && n.seen.add(o.fingerprint())
 	if seen && skipReason == "" && n.overdue == o.createRevision { // the aggregator is about to end it
 		skipReason = errDeadline.Error()
@@ -81,7 +81,7 @@ func (c *activeWorker) execute(ctx context.Context, s session, n *node, entry co
 		return o.putResult(ctx, o.earlierResult())
 	}
 	log.Info("begins")
-	err = c.runOperation(ctx, o, entry.seen.Add(o.Timeout))
+	err = a.runOperation(ctx, o, entry.seen.Add(o.Timeout))
 	if errors.Is(err, errDeadline) {
 		n.overdue = o.createRevision
 	}
@@ -102,7 +102,7 @@ func (o *operation) earlierResult() kibishii.Result {
 
 // reject marks the operation as failed, because its command is invalid. It does so even if the operation has ended: an
 // earlier command with the same number may have succeeded, and that must not count for this one.
-func (c *activeWorker) reject(ctx context.Context, opID string, why error) error {
+func (a *activeWorker) reject(ctx context.Context, opID string, why error) error {
 	if opID == "" {
 		return nil
 	}
@@ -111,7 +111,7 @@ func (c *activeWorker) reject(ctx context.Context, opID string, why error) error
 	// All nodes reject the command, but only one writes. A comparison with the value of a missing key always fails, so
 	// a missing key needs a condition of its own.
 	for _, unwritten := range []clientv3.Cmp{createdAt(key, 0), clientv3.Compare(clientv3.Value(key), "!=", value)} {
-		resp, err := c.store.txn(ctx, "reject "+opID, []clientv3.Cmp{unwritten}, []clientv3.Op{
+		resp, err := a.store.txn(ctx, "reject "+opID, []clientv3.Cmp{unwritten}, []clientv3.Op{
 			clientv3.OpPut(key, value), clientv3.OpDelete(runningPrefix + opID), clientv3.OpDelete(startingPrefix + opID),
 		})
 		if err != nil || resp.Succeeded {
@@ -130,8 +130,8 @@ func encode(v any) string {
 }
 
 // join finds or creates the operation. skipReason is not empty if this node takes no part in it.
-func (c *activeWorker) join(ctx context.Context, o *operation) (skipReason string, err error) {
-	wait := creationWait{worker: c, op: o, seen: o.revision, pause: o.store.ring.timeout()}
+func (a *activeWorker) join(ctx context.Context, o *operation) (skipReason string, err error) {
+	wait := creationWait{worker: a, op: o, seen: o.revision, pause: o.store.ring.timeout()}
 	if o.revision > o.session.fence { // otherwise the operation may have been created before this node listened
 		wait.sleep(ctx)
 	}
@@ -161,7 +161,7 @@ func (c *activeWorker) join(ctx context.Context, o *operation) (skipReason strin
 		case self != o.session.fence:
 			return "", errLeaseLost
 		case op != 0 && conflict != nil:
-			return conflict.Error(), c.reject(ctx, o.OpID, conflict)
+			return conflict.Error(), a.reject(ctx, o.OpID, conflict)
 		case op != 0 && running == 0:
 			return "it has ended", nil
 		case op != 0 && running < o.session.fence:
@@ -188,7 +188,7 @@ func (c *activeWorker) join(ctx context.Context, o *operation) (skipReason strin
 		case heldBack:
 			sleepJittered(ctx, thawPollInterval)
 		default:
-			if err := c.create(ctx, o, o.record != "" && conflict == nil); err != nil {
+			if err := a.create(ctx, o, o.record != "" && conflict == nil); err != nil {
 				return "", err
 			}
 		}
@@ -229,7 +229,7 @@ type startRecord struct {
 
 // create creates the operation with the registered nodes. It does nothing if another node is faster, if a node
 // registers meanwhile, or if etcd has lost the command. It also stores the command, unless the caller has done so.
-func (c *activeWorker) create(ctx context.Context, o *operation, stored bool) error {
+func (a *activeWorker) create(ctx context.Context, o *operation, stored bool) error {
 	resp, err := o.store.get(ctx, nodesPrefix, clientv3.WithPrefix())
 	if err != nil {
 		return err
@@ -276,12 +276,12 @@ func (r report) MarshalJSON() ([]byte, error) {
 }
 
 // runOperation does the work, reports progress, and puts the result.
-func (c *activeWorker) runOperation(ctx context.Context, o *operation, deadline time.Time) error {
+func (a *activeWorker) runOperation(ctx context.Context, o *operation, deadline time.Time) error {
 	work, cancel := context.WithDeadlineCause(ctx, deadline, errDeadline)
 	defer cancel()
 	options := o.node.options
 	options.Progress = new(kibishii.Progress)
-	unlock, err := lockRoot(work, o.node.root, c.Lease)
+	unlock, err := lockRoot(work, o.node.root, a.Lease)
 	if err != nil {
 		return o.putResult(work, kibishii.Result{Cmd: o.Cmd, Outcome: kibishii.Outcome{Error: err.Error()}})
 	}
@@ -296,14 +296,14 @@ func (c *activeWorker) runOperation(ctx context.Context, o *operation, deadline 
 		defer close(done)
 		var err error
 		begun := time.Now()
-		result, err = c.work(work, o, options)
+		result, err = a.work(work, o, options)
 		if err != nil && result.Error == "" {
 			result.Error = err.Error()
 		}
 		result.Cmd = o.Cmd
 		result.Worked = time.Since(begun)
 	}()
-	if err := c.reportProgress(work, o, options.Progress, done); err != nil {
+	if err := a.reportProgress(work, o, options.Progress, done); err != nil {
 		cancel()
 		<-done
 		return err
@@ -317,11 +317,11 @@ func (c *activeWorker) runOperation(ctx context.Context, o *operation, deadline 
 
 // reportProgress puts the status until done is closed, or until the registration or the command turns out to be lost.
 // It also does so at each wakeup, so that the work for a lost command ends at once.
-func (c *activeWorker) reportProgress(
+func (a *activeWorker) reportProgress(
 	ctx context.Context, o *operation, progress *kibishii.Progress, done <-chan struct{},
 ) error {
 	for {
-		_, woken := c.wakeups.load()
+		_, woken := a.wakeups.load()
 		select {
 		case <-done:
 			return nil

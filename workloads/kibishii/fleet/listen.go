@@ -30,19 +30,19 @@ var errUnregistered = fmt.Errorf("its key was deleted, or %w", errLeaseLost)
 
 // listen queues every value of the control key for every node, beginning with its value at the registration. It returns
 // when ctx ends, or with errLeaseLost when the key of one of the nodes is gone.
-func (c *activeWorker) listen(ctx context.Context, s session) error {
+func (a *activeWorker) listen(ctx context.Context, s session) error {
 	ranges := []*pb.WatchCreateRequest{{Key: []byte(controlKey), RangeEnd: []byte(sharedKeysEnd)}}
-	for _, n := range c.nodes {
+	for _, n := range a.nodes {
 		ranges = append(ranges, &pb.WatchCreateRequest{Key: []byte(nodesPrefix + n.key)})
 	}
 	for ctx.Err() == nil {
-		err := c.store.reconcile(ctx, ranges, func(w *watch) error {
-			revision, err := c.catchUp(ctx, s)
+		err := a.store.reconcile(ctx, ranges, func(w *watch) error {
+			revision, err := a.catchUp(ctx, s)
 			for err == nil {
 				var events []*clientv3.Event
 				events, err = w.next(revision, nil)
 				if err == nil {
-					err = c.applyChanges(ctx, events)
+					err = a.applyChanges(ctx, events)
 				}
 			}
 			return err
@@ -50,54 +50,54 @@ func (c *activeWorker) listen(ctx context.Context, s session) error {
 		if errors.Is(err, errLeaseLost) {
 			return err
 		}
-		c.logAndBackOff(ctx, "cannot read the control key", err)
+		a.logAndBackOff(ctx, "cannot read the control key", err)
 	}
 	return context.Cause(ctx)
 }
 
 // catchUp reads the keys that listen watches, and applies their values. It returns the revision of the read.
-func (c *activeWorker) catchUp(ctx context.Context, s session) (revision int64, err error) {
+func (a *activeWorker) catchUp(ctx context.Context, s session) (revision int64, err error) {
 	reads := []clientv3.Op{clientv3.OpGet(controlKey, clientv3.WithRange(sharedKeysEnd))}
-	for _, n := range c.nodes {
+	for _, n := range a.nodes {
 		reads = append(reads, clientv3.OpGet(nodesPrefix+n.key))
 	}
-	resp, err := c.store.txn(ctx, "read the control key", nil, reads)
+	resp, err := a.store.txn(ctx, "read the control key", nil, reads)
 	if err != nil {
 		return 0, err
 	}
-	for i := range c.nodes {
+	for i := range a.nodes {
 		if own := kvsAt(resp, i+1); len(own) == 0 || own[0].Lease != int64(s.lease) {
 			return 0, errUnregistered
 		}
 	}
-	c.wakeups.set(resp.Header.Revision)
+	a.wakeups.set(resp.Header.Revision)
 	otherAggregates := false
 	for _, kv := range kvsAt(resp, 0) {
 		switch string(kv.Key) {
 		case controlKey:
-			c.enqueueMissed(ctx, kv, s.fence)
+			a.enqueueMissed(ctx, kv, s.fence)
 		case fleetSizeKey:
-			c.setFleetSize(kv.Value)
+			a.setFleetSize(kv.Value)
 		case aggregatorKey:
 			otherAggregates = kv.Lease != int64(s.lease)
 		}
 	}
 	if !otherAggregates {
-		c.signalVacancy()
+		a.signalVacancy()
 	}
 	return resp.Header.Revision, nil
 }
 
 // enqueueMissed queues the latest value of the control key, after the earlier ones that etcd still has. It goes back to
 // the registration, or to a value that was queued before. That one is queued again, as etcd may have lost its results.
-func (c *activeWorker) enqueueMissed(ctx context.Context, latest *mvccpb.KeyValue, fence int64) {
+func (a *activeWorker) enqueueMissed(ctx context.Context, latest *mvccpb.KeyValue, fence int64) {
 	missed := []*mvccpb.KeyValue{latest}
 	for kv := latest; ; {
-		alreadyQueued := c.queued.add(fingerprintOf(kv.ModRevision, string(kv.Value)))
+		alreadyQueued := a.queued.add(fingerprintOf(kv.ModRevision, string(kv.Value)))
 		if alreadyQueued || kv.ModRevision <= fence {
 			break
 		}
-		resp, err := c.store.get(ctx, controlKey, clientv3.WithRev(kv.ModRevision-1))
+		resp, err := a.store.get(ctx, controlKey, clientv3.WithRev(kv.ModRevision-1))
 		if err != nil || len(resp.Kvs) == 0 { // the previous value was compacted, or there is none
 			break
 		}
@@ -105,13 +105,13 @@ func (c *activeWorker) enqueueMissed(ctx context.Context, latest *mvccpb.KeyValu
 		missed = append(missed, kv)
 	}
 	for _, kv := range slices.Backward(missed) {
-		c.enqueue(ctx, kv)
+		a.enqueue(ctx, kv)
 	}
 }
 
-func (c *activeWorker) enqueue(ctx context.Context, kv *mvccpb.KeyValue) {
-	c.queued.add(fingerprintOf(kv.ModRevision, string(kv.Value)))
-	for _, n := range c.nodes {
+func (a *activeWorker) enqueue(ctx context.Context, kv *mvccpb.KeyValue) {
+	a.queued.add(fingerprintOf(kv.ModRevision, string(kv.Value)))
+	for _, n := range a.nodes {
 		select {
 		case n.queue <- controlValue{kv.Value, kv.ModRevision, time.Now()}:
 		case <-ctx.Done():
@@ -120,30 +120,30 @@ func (c *activeWorker) enqueue(ctx context.Context, kv *mvccpb.KeyValue) {
 }
 
 // applyChanges applies changes of the keys that listen watches. After a deletion, it returns errStale.
-func (c *activeWorker) applyChanges(ctx context.Context, events []*clientv3.Event) error {
+func (a *activeWorker) applyChanges(ctx context.Context, events []*clientv3.Event) error {
 	for _, e := range events {
 		switch key := string(e.Kv.Key); {
 		case e.Type == clientv3.EventTypeDelete:
 			return errStale
 		case key == controlKey:
-			c.enqueue(ctx, e.Kv)
+			a.enqueue(ctx, e.Kv)
 		case key == fleetSizeKey:
-			c.setFleetSize(e.Kv.Value)
-			c.wakeups.set(e.Kv.ModRevision)
+			a.setFleetSize(e.Kv.Value)
+			a.wakeups.set(e.Kv.ModRevision)
 		}
 	}
 	return nil
 }
 
-func (c *activeWorker) setFleetSize(value []byte) {
+func (a *activeWorker) setFleetSize(value []byte) {
 	size, _ := strconv.ParseInt(string(value), 10, 32) // 0 is unknown
-	c.store.ring.fleetSize.Store(size)
+	a.store.ring.fleetSize.Store(size)
 }
 
 // signalVacancy makes this worker campaign for the role of aggregator.
-func (c *activeWorker) signalVacancy() {
+func (a *activeWorker) signalVacancy() {
 	select {
-	case c.vacant <- struct{}{}:
+	case a.vacant <- struct{}{}:
 	default: // a signal is already pending
 	}
 }

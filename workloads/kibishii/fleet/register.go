@@ -26,8 +26,8 @@ type session struct {
 // register creates the keys of all nodes, in one transaction and with one lease. If a name is taken,
 // it waits as long as the holder may be dead. timeout limits how long etcd may fail to answer; 0 is
 // no limit.
-func (c *activeWorker) register(ctx context.Context, timeout time.Duration) (session, error) {
-	s, err := c.grantLease(ctx, timeout)
+func (a *activeWorker) register(ctx context.Context, timeout time.Duration) (session, error) {
+	s, err := a.grantLease(ctx, timeout)
 	if err != nil {
 		return s, err
 	}
@@ -38,29 +38,29 @@ func (c *activeWorker) register(ctx context.Context, timeout time.Duration) (ses
 	for {
 		if renewed != s.lease { // claim replaces a lease that has expired
 			renewed = s.lease
-			go func(s session) { _ = c.store.keepAlive(alive, s.lease, s.ttl) }(s)
+			go func(s session) { _ = a.store.keepAlive(alive, s.lease, s.ttl) }(s)
 		}
-		resp, err := c.readRivals(ctx)
+		resp, err := a.readRivals(ctx)
 		if err != nil {
 			return s, err
 		}
-		taken, ours := c.findConflict(resp, s.lease)
+		taken, ours := a.findConflict(resp, s.lease)
 		restored := slices.IndexFunc(resp.Kvs, func(kv *mvccpb.KeyValue) bool {
-			return slices.Contains(c.leases, clientv3.LeaseID(kv.Lease))
+			return slices.Contains(a.leases, clientv3.LeaseID(kv.Lease))
 		})
 		switch {
-		case restored >= 0 && c.store.revoke(clientv3.LeaseID(resp.Kvs[restored].Lease)) == nil:
+		case restored >= 0 && a.store.revoke(clientv3.LeaseID(resp.Kvs[restored].Lease)) == nil:
 			continue // an earlier registration of this worker, which a restore has brought back
 		case ours != 0: // an earlier attempt, whose answer did not come
 			s.fence = ours
 			return s, nil
 		case taken != "":
-			if err := c.waitForName(ctx, &wait, taken); err != nil {
+			if err := a.waitForName(ctx, &wait, taken); err != nil {
 				return s, err
 			}
 			continue
 		}
-		done, err := c.claim(ctx, &s, resp)
+		done, err := a.claim(ctx, &s, resp)
 		if err != nil || done {
 			return s, err
 		}
@@ -68,23 +68,23 @@ func (c *activeWorker) register(ctx context.Context, timeout time.Duration) (ses
 }
 
 // readRivals reads the registrations that may have one of this worker's names. Their keys begin with its node ID.
-func (c *activeWorker) readRivals(ctx context.Context) (*clientv3.GetResponse, error) {
-	resp, err := c.store.get(ctx, nodesPrefix+c.Node, clientv3.WithPrefix())
-	if err == nil && createRevisionOf(resp, nodesPrefix+c.Node) != 0 { // only its sibling keys show that node's name
-		return c.store.get(ctx, nodesPrefix, clientv3.WithPrefix())
+func (a *activeWorker) readRivals(ctx context.Context) (*clientv3.GetResponse, error) {
+	resp, err := a.store.get(ctx, nodesPrefix+a.Node, clientv3.WithPrefix())
+	if err == nil && createRevisionOf(resp, nodesPrefix+a.Node) != 0 { // only its sibling keys show that node's name
+		return a.store.get(ctx, nodesPrefix, clientv3.WithPrefix())
 	}
 	return resp, err
 }
 
 // grantLease returns a session with a new lease and no fence yet. A timeout of 0 means none.
-func (c *activeWorker) grantLease(ctx context.Context, timeout time.Duration) (s session, err error) {
+func (a *activeWorker) grantLease(ctx context.Context, timeout time.Duration) (s session, err error) {
 	if timeout > 0 {
 		var cancel func()
-		cause := fmt.Errorf("no answer within %v from %s", timeout, strings.Join(c.Etcd.Endpoints, ", "))
+		cause := fmt.Errorf("no answer within %v from %s", timeout, strings.Join(a.Etcd.Endpoints, ", "))
 		ctx, cancel = context.WithTimeoutCause(ctx, timeout, cause)
 		defer cancel()
 	}
-	return c.store.grant(ctx, c.Lease)
+	return a.store.grant(ctx, a.Lease)
 }
 
 // grant returns a session with a new lease of at least that time to live.
@@ -101,14 +101,14 @@ func (s store) grant(ctx context.Context, ttl time.Duration) (granted session, e
 
 // findConflict returns the key of another worker that has one of our names, "" if none has, and the
 // revision of our own registration if it exists.
-func (c *activeWorker) findConflict(resp *clientv3.GetResponse, lease clientv3.LeaseID) (taken string, ours int64) {
+func (a *activeWorker) findConflict(resp *clientv3.GetResponse, lease clientv3.LeaseID) (taken string, ours int64) {
 	for i, m := range nodeRecords(resp.Kvs) {
 		kv := resp.Kvs[i]
 		if kv.Lease == int64(lease) {
 			return "", kv.CreateRevision
 		}
 		clash := func(n *node) bool { return n.key == m.Key || n.name == m.Name }
-		if string(kv.Value) == c.Node || slices.ContainsFunc(c.nodes, clash) {
+		if string(kv.Value) == a.Node || slices.ContainsFunc(a.nodes, clash) {
 			taken = string(kv.Key)
 		}
 	}
@@ -117,30 +117,30 @@ func (c *activeWorker) findConflict(resp *clientv3.GetResponse, lease clientv3.L
 
 // claim registers the worker's nodes, unless one of their names was taken after read. etcd never satisfies a value
 // comparison on a prefix without keys, so if read has none, claim requires that the prefix still has no key.
-func (c *activeWorker) claim(ctx context.Context, s *session, read *clientv3.GetResponse) (done bool, err error) {
-	rivals := nodesPrefix + c.Node
+func (a *activeWorker) claim(ctx context.Context, s *session, read *clientv3.GetResponse) (done bool, err error) {
+	rivals := nodesPrefix + a.Node
 	var conditions []clientv3.Cmp
 	var puts []clientv3.Op
 	hasRivals := slices.ContainsFunc(read.Kvs, func(kv *mvccpb.KeyValue) bool {
 		return strings.HasPrefix(string(kv.Key), rivals)
 	})
-	for _, n := range c.nodes {
+	for _, n := range a.nodes {
 		conditions = append(conditions, createdAt(nodesPrefix+n.key, 0))
-		puts = append(puts, clientv3.OpPut(nodesPrefix+n.key, c.Node, clientv3.WithLease(s.lease)))
+		puts = append(puts, clientv3.OpPut(nodesPrefix+n.key, a.Node, clientv3.WithLease(s.lease)))
 		if hasRivals {
 			conditions = append(conditions, clientv3.Compare(clientv3.Value(rivals).WithPrefix(), "!=", n.name))
 		}
 	}
 	if hasRivals {
-		conditions = append(conditions, clientv3.Compare(clientv3.Value(rivals).WithPrefix(), "!=", c.Node))
+		conditions = append(conditions, clientv3.Compare(clientv3.Value(rivals).WithPrefix(), "!=", a.Node))
 	} else {
 		conditions = append(conditions, createdAt(rivals, 0).WithPrefix())
 	}
 	// Another worker's volume may get the name of this node.
-	conditions = append(conditions, createdAt(nodesPrefix+c.Node, createRevisionOf(read, nodesPrefix+c.Node)))
-	resp, err := c.store.txn(ctx, "register "+c.Node, conditions, puts)
+	conditions = append(conditions, createdAt(nodesPrefix+a.Node, createRevisionOf(read, nodesPrefix+a.Node)))
+	resp, err := a.store.txn(ctx, "register "+a.Node, conditions, puts)
 	if errors.Is(err, rpctypes.ErrLeaseNotFound) {
-		*s, err = c.grantLease(ctx, 0)
+		*s, err = a.grantLease(ctx, 0)
 		return false, err
 	}
 	if err != nil || !resp.Succeeded {
@@ -177,23 +177,23 @@ const (
 // waitForName sleeps for one poll interval if the key is still taken. It gives up after the time of one lease, within
 // which the lease of a dead holder expires. Each new leader of etcd restarts all leases, so the time counts from the
 // last election.
-func (c *activeWorker) waitForName(ctx context.Context, w *nameWait, key string) error {
-	h, err := c.readHolder(ctx, key)
+func (a *activeWorker) waitForName(ctx context.Context, w *nameWait, key string) error {
+	h, err := a.readHolder(ctx, key)
 	if err != nil || !h.exists {
 		return err
 	}
 	now := time.Now()
 	if w.began.IsZero() {
 		w.began = now
-		c.Log.Warn("the name is taken: waiting for its lease to expire", "key", key)
+		a.Log.Warn("the name is taken: waiting for its lease to expire", "key", key)
 	}
 	if h.term != w.term {
 		w.term, w.since = h.term, now
 	}
-	ttl := max(c.Lease, h.granted)
+	ttl := max(a.Lease, h.granted)
 	if now.Sub(w.since) > ttl+expirySlack || now.Sub(w.began) > maxLeases*(ttl+expirySlack) {
 		return fmt.Errorf("node %s: %w: the key %s still exists after %v; stop the other worker, or use another name",
-			c.Node, errTaken, key, now.Sub(w.began).Round(time.Second))
+			a.Node, errTaken, key, now.Sub(w.began).Round(time.Second))
 	}
 	sleepJittered(ctx, namePollInterval)
 	return ctx.Err()
@@ -206,8 +206,8 @@ type holderState struct {
 	term    uint64        // the Raft term of etcd's leader, which times the leases
 }
 
-func (c *activeWorker) readHolder(ctx context.Context, key string) (h holderState, err error) {
-	resp, err := c.store.get(ctx, key)
+func (a *activeWorker) readHolder(ctx context.Context, key string) (h holderState, err error) {
+	resp, err := a.store.get(ctx, key)
 	if err != nil || len(resp.Kvs) == 0 {
 		return h, err
 	}
@@ -216,8 +216,8 @@ func (c *activeWorker) readHolder(ctx context.Context, key string) (h holderStat
 	if id == clientv3.NoLease {
 		return h, nil
 	}
-	err = c.store.retry(ctx, "ask for the lease of "+key, func(ctx context.Context) error {
-		ttl, err := c.store.client.TimeToLive(ctx, id)
+	err = a.store.retry(ctx, "ask for the lease of "+key, func(ctx context.Context) error {
+		ttl, err := a.store.client.TimeToLive(ctx, id)
 		if err == nil {
 			h.granted = time.Duration(ttl.GrantedTTL) * time.Second
 		}
@@ -227,9 +227,9 @@ func (c *activeWorker) readHolder(ctx context.Context, key string) (h holderStat
 }
 
 // deregister releases the names at once. If that fails, they become free when the lease expires.
-func (c *activeWorker) deregister(s session) {
-	if err := c.store.revoke(s.lease); err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) {
-		c.Log.Warn("the names stay until the lease expires", "error", err)
+func (a *activeWorker) deregister(s session) {
+	if err := a.store.revoke(s.lease); err != nil && !errors.Is(err, rpctypes.ErrLeaseNotFound) {
+		a.Log.Warn("the names stay until the lease expires", "error", err)
 	}
 }
 

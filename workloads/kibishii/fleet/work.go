@@ -11,21 +11,21 @@ import (
 )
 
 // work does a node's part of the operation on its tree.
-func (c *activeWorker) work(ctx context.Context, o *operation, options kibishii.Options) (kibishii.Result, error) {
+func (a *activeWorker) work(ctx context.Context, o *operation, options kibishii.Options) (kibishii.Result, error) {
 	options.Cached, options.Snapshot = o.Cached, o.Snapshot
 	switch o.Cmd {
 	case cmdFreeze:
 		return emptyResult(), kibishii.Sync(o.node.root)
 	case kibishii.CmdVerify:
-		return c.verify(ctx, o, options)
+		return a.verify(ctx, o, options)
 	}
-	found, err := c.recheck(ctx, o)
+	found, err := a.recheck(ctx, o)
 	if err == nil {
 		err = o.recordFleet(ctx)
 	}
 	result := emptyResult()
 	if err == nil {
-		result, err = c.Content(ctx, o.Cmd, o.node.root, o.Spec, options)
+		result, err = a.Content(ctx, o.Cmd, o.node.root, o.Spec, options)
 	}
 	if err == nil {
 		o.node.generatedIn = o.session.lease
@@ -42,7 +42,7 @@ func emptyResult() kibishii.Result {
 // recheck verifies the tree of a node that was restarted, lost its lease or missed a pass. Otherwise the generate would
 // overwrite whatever the node lost meanwhile. Damage is an error too, so the tree stays until the caller knows of it.
 // found is nil if there was nothing to verify.
-func (c *activeWorker) recheck(ctx context.Context, o *operation) (found *kibishii.VerifyCounts, err error) {
+func (a *activeWorker) recheck(ctx context.Context, o *operation) (found *kibishii.VerifyCounts, err error) {
 	held, known := o.Trees[o.node.name]
 	if o.After != "" {
 		held, known = kibishii.PassRange{Oldest: o.Spec.Pass - 1, Newest: o.Spec.Pass - 1}, true
@@ -58,8 +58,8 @@ func (c *activeWorker) recheck(ctx context.Context, o *operation) (found *kibish
 	}
 	spec, options := o.Spec, o.node.options
 	spec.Pass, options.Snapshot = held.Oldest, held.Newest > held.Oldest
-	r, err := c.Content(ctx, kibishii.CmdVerify, o.node.root, spec, options)
-	c.Log.Info("verified its tree before writing", "completed", held.Oldest, "found", r.Passes)
+	r, err := a.Content(ctx, kibishii.CmdVerify, o.node.root, spec, options)
+	a.Log.Info("verified its tree before writing", "completed", held.Oldest, "found", r.Passes)
 	if err == nil && r.Damaged() {
 		err = errors.New("it is damaged")
 	}
@@ -90,13 +90,13 @@ func (o *operation) isAddedNode(ctx context.Context) (bool, error) {
 }
 
 // verify verifies the tree, and compares the fleet that it records with the operation's nodes.
-func (c *activeWorker) verify(ctx context.Context, o *operation, options kibishii.Options) (kibishii.Result, error) {
+func (a *activeWorker) verify(ctx context.Context, o *operation, options kibishii.Options) (kibishii.Result, error) {
 	if held, known := o.Trees[o.node.name]; o.Trees != nil && (!known || held.Oldest != o.Spec.Pass) {
 		return emptyResult(), fmt.Errorf("it is behind: it did not complete pass %d", o.Spec.Pass)
 	}
 	r, err := emptyResult(), error(nil)
 	if !o.RollCall {
-		r, err = c.Content(ctx, o.Cmd, o.node.root, o.Spec, options)
+		r, err = a.Content(ctx, o.Cmd, o.node.root, o.Spec, options)
 	}
 	if err == nil {
 		r.AbsentNodes, err = o.absentNodes(ctx)

@@ -185,31 +185,31 @@ func (w Worker) activate(ctx context.Context) (*activeWorker, error) {
 	return c, err
 }
 
-func (c *activeWorker) names() (all []string) {
-	for _, n := range c.nodes {
+func (a *activeWorker) names() (all []string) {
+	for _, n := range a.nodes {
 		all = append(all, n.name)
 	}
 	return all
 }
 
 // serve executes commands until the registration is lost or ctx ends. It waits for all its goroutines.
-func (c *activeWorker) serve(ctx context.Context, s session) error {
+func (a *activeWorker) serve(ctx context.Context, s session) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var wg sync.WaitGroup
-	for _, n := range c.nodes {
+	for _, n := range a.nodes {
 		n.queue = make(chan controlValue, queueLength)
 	}
-	wg.Go(func() { cancel(c.store.keepAlive(ctx, s.lease, s.ttl)) })
-	wg.Go(func() { cancel(c.listen(ctx, s)) })
-	wg.Go(func() { c.aggregate(ctx, s) })
-	for _, n := range c.nodes {
+	wg.Go(func() { cancel(a.store.keepAlive(ctx, s.lease, s.ttl)) })
+	wg.Go(func() { cancel(a.listen(ctx, s)) })
+	wg.Go(func() { a.aggregate(ctx, s) })
+	for _, n := range a.nodes {
 		wg.Go(func() {
 			for {
 				select {
 				case <-ctx.Done():
 					return
 				case entry := <-n.queue:
-					if err := c.execute(ctx, s, n, entry); errors.Is(err, errLeaseLost) {
+					if err := a.execute(ctx, s, n, entry); errors.Is(err, errLeaseLost) {
 						cancel(err)
 					}
 				}
@@ -221,9 +221,9 @@ func (c *activeWorker) serve(ctx context.Context, s session) error {
 }
 
 // logAndBackOff logs a persistent error, and pauses before the next attempt.
-func (c *activeWorker) logAndBackOff(ctx context.Context, what string, err error) {
+func (a *activeWorker) logAndBackOff(ctx context.Context, what string, err error) {
 	if ctx.Err() == nil {
-		c.Log.Error(what, "error", err)
+		a.Log.Error(what, "error", err)
 		sleepJittered(ctx, maxBackoff)
 	}
 }

@@ -25,20 +25,20 @@ type Thresholds struct {
 }
 
 // Bind declares --threshold.
-func (l *Thresholds) Bind(fs *pflag.FlagSet) {
-	fs.StringArrayVar(&l.texts, "threshold", nil,
+func (th *Thresholds) Bind(fs *pflag.FlagSet) {
+	fs.StringArrayVar(&th.texts, "threshold", nil,
 		"a limit on a measure, such as 'outage < 5s' or 'unanswered < 1%'. A miss gives exit status 1. "+
 			"Repeatable, and writes junit.xml. See reckon list measures")
 }
 
 // Parse returns the thresholds. It is called before anything is started.
-func (l *Thresholds) Parse() (all []measure.Threshold, err error) {
-	for _, text := range l.texts {
+func (th *Thresholds) Parse() (all []measure.Threshold, err error) {
+	for _, text := range th.texts {
 		t, err := measure.ParseThreshold(text)
 		if err != nil {
 			return nil, fmt.Errorf("--%w", err)
 		}
-		t.Calm = l.Control
+		t.Calm = th.Control
 		all = append(all, t)
 	}
 	return all, nil
@@ -46,13 +46,13 @@ func (l *Thresholds) Parse() (all []measure.Threshold, err error) {
 
 // Check returns an error if a threshold cannot be read, is ambiguous, or selects a region, client or node that the plan
 // lacks. A matrix decides which thresholds of its cells are ambiguous.
-func (l *Thresholds) Check(p *plan.Plan) error {
-	all, err := l.Parse()
+func (th *Thresholds) Check(p *plan.Plan) error {
+	all, err := th.Parse()
 	if err != nil {
 		return err
 	}
 	err = measure.CheckThresholds(all, p.Setting)
-	if err == nil && !l.isStored && !p.Origin.Cell {
+	if err == nil && !th.isStored && !p.Origin.Cell {
 		err = measure.CheckUnambiguous(all, p.Options.SLO != nil)
 		if err == nil {
 			err = measure.CheckClosedLoop(all, p)
@@ -65,33 +65,35 @@ func (l *Thresholds) Check(p *plan.Plan) error {
 }
 
 // Given reports whether there is any threshold. Nil Limits have none.
-func (l *Thresholds) Given() bool { return l != nil && len(l.texts) > 0 }
+func (th *Thresholds) Given() bool { return th != nil && len(th.texts) > 0 }
 
 // LoadStored loads the run's stored thresholds if the command line has none.
-func (l *Thresholds) LoadStored(dir *results.Dir) error {
-	if len(l.texts) > 0 {
+func (th *Thresholds) LoadStored(dir *results.Dir) error {
+	if len(th.texts) > 0 {
 		return nil
 	}
 	stored, err := dir.ReadThresholds()
 	for _, t := range stored {
-		l.texts = append(l.texts, t.Name)
+		th.texts = append(th.texts, t.Name)
 	}
 	file, _ := dir.ReadPlan() // the caller reports an unreadable plan
-	l.Control = file.Origin.Control
-	l.isStored = true
+	th.Control = file.Origin.Control
+	th.isStored = true
 	return err
 }
 
 // AddTo records the thresholds in the plan's file, so that a run that is killed keeps them.
-func (l *Thresholds) AddTo(file *results.PlanFile) { file.SetThresholds(l.Func(0)(results.Summary{})) }
+func (th *Thresholds) AddTo(file *results.PlanFile) {
+	file.SetThresholds(th.Func(0)(results.Summary{}))
+}
 
 // Func returns a function that checks a run against the thresholds. election is the system's election timeout.
-func (l *Thresholds) Func(election time.Duration) judge.ThresholdFunc {
+func (th *Thresholds) Func(election time.Duration) judge.ThresholdFunc {
 	return func(s results.Summary) []check.Result {
-		if !l.Given() {
+		if !th.Given() {
 			return nil
 		}
-		all, err := l.Parse()
+		all, err := th.Parse()
 		if err != nil { // it was parsed before
 			return nil
 		}

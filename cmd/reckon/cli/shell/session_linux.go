@@ -55,12 +55,12 @@ const interruptGrace = 2 * time.Second
 
 // Run runs the line on the host as sh -c would, and interrupts it when ctx ends. A command of a script has no input,
 // because the input is the script.
-func (b *liveSession) Run(ctx context.Context, name, line string) error {
+func (s *liveSession) Run(ctx context.Context, name, line string) error {
 	c := host.Command{
-		Path: "/bin/sh", Args: []string{"sh", "-c", line}, Env: append(slices.Clone(b.env), "RECKON_HOST="+name),
+		Path: "/bin/sh", Args: []string{"sh", "-c", line}, Env: append(slices.Clone(s.env), "RECKON_HOST="+name),
 		Stdout: os.Stdout, Stderr: os.Stderr,
 	}
-	t := b.console.terminal
+	t := s.console.terminal
 	switch {
 	case t != nil && line == "":
 		c.Args[2] = `exec "${SHELL:-/bin/sh}"`
@@ -68,14 +68,14 @@ func (b *liveSession) Run(ctx context.Context, name, line string) error {
 		return fmt.Errorf("want %s COMMAND", name)
 	}
 	if t != nil {
-		c.Stdin = b.console.in
+		c.Stdin = s.console.in
 	}
 	began := time.Now()
-	p, err := b.Start(name, c)
+	p, err := s.Start(name, c)
 	if err != nil {
 		return err
 	}
-	defer func() { b.Typed(name, cmp.Or(line, "sh"), time.Since(began), exitStatus(p.Err())) }()
+	defer func() { s.Typed(name, cmp.Or(line, "sh"), time.Since(began), exitStatus(p.Err())) }()
 	if t != nil {
 		if err := t.lend(p.PID()); err != nil && !errors.Is(err, unix.EPERM) && !errors.Is(err, unix.ESRCH) { // it has ended already
 			return errors.Join(err, p.Kill())
@@ -124,12 +124,12 @@ func awaitCommand(ctx context.Context, p *host.Process) error {
 }
 
 // Capture implements Session. It overwrites the file.
-func (b *liveSession) Capture(name, path string) (stop func() (string, error), err error) {
+func (s *liveSession) Capture(name, path string) (stop func() (string, error), err error) {
 	f, err := os.Create(path)
 	if err != nil {
 		return nil, err
 	}
-	end, err := b.Session.Capture(name, f, int64(b.console.plan.Options.PcapLimit))
+	end, err := s.Session.Capture(name, f, int64(s.console.plan.Options.PcapLimit))
 	if err != nil {
 		return nil, err
 	}

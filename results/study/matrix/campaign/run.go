@@ -122,25 +122,25 @@ type session struct {
 }
 
 // plans hands out the cells to begin, with the plans of their runs.
-func (r *session) plans(yield func(*index.Cell, series.Plan) bool) {
+func (s *session) plans(yield func(*index.Cell, series.Plan) bool) {
 	first := true
-	for _, c := range RunOrder(r.Index) {
+	for _, c := range RunOrder(s.Index) {
 		if !c.Pending() {
 			continue
 		}
-		if r.Within > 0 && !first && time.Since(r.began)+c.Estimate() > r.Within {
+		if s.Within > 0 && !first && time.Since(s.began)+c.Estimate() > s.Within {
 			return
 		}
 		first = false
-		if r.Watch != nil {
-			r.Watch(c)
+		if s.Watch != nil {
+			s.Watch(c)
 		}
 		if !yield(c, series.Plan{
 			Name: c.Name, Tried: len(c.Attempts),
 			Start: func(ctx context.Context, dir string) Exit {
-				return r.Start(ctx, c, dir, r.Path(index.LogsDir, c.Name+".log"))
+				return s.Start(ctx, c, dir, s.Path(index.LogsDir, c.Name+".log"))
 			},
-			Counts: func(s results.Summary) bool { return settled(c, s) },
+			Counts: func(summary results.Summary) bool { return settled(c, summary) },
 		}) {
 			return
 		}
@@ -148,11 +148,11 @@ func (r *session) plans(yield func(*index.Cell, series.Plan) bool) {
 }
 
 // again records an inconclusive attempt, so that it is not lost where the next one is interrupted.
-func (r *session) again(run series.Run, err error, aside string) error {
-	i := slices.IndexFunc(r.Index.Cells, func(c *index.Cell) bool { return c.Name == run.Name })
-	c := r.Index.Cells[i]
-	c.Attempts = append(c.Attempts, r.attempt(outcome(c, run, err), aside))
-	return r.saveProgress()
+func (s *session) again(run series.Run, err error, aside string) error {
+	i := slices.IndexFunc(s.Index.Cells, func(c *index.Cell) bool { return c.Name == run.Name })
+	c := s.Index.Cells[i]
+	c.Attempts = append(c.Attempts, s.attempt(outcome(c, run, err), aside))
+	return s.saveProgress()
 }
 
 // outcome returns what came of the cell's run, which has ended.
@@ -177,7 +177,7 @@ func settled(c *index.Cell, s results.Summary) bool {
 }
 
 // finish records what the cell came to and writes the index.
-func (r *session) finish(c *index.Cell, run series.Run, err error) error {
+func (s *session) finish(c *index.Cell, run series.Run, err error) error {
 	if errors.Is(err, series.ErrInterrupted) {
 		c.State = index.Interrupted
 		if _, err := os.Lstat(run.Dir); err != nil { // it recorded nothing
@@ -187,14 +187,14 @@ func (r *session) finish(c *index.Cell, run series.Run, err error) error {
 		c.State, c.Outcome = index.Finished, outcome(c, run, err)
 		c.Outcome.Attempts, c.Attempts = c.Attempts, nil
 	}
-	r.Index.Took = r.before + seconds(time.Since(r.began))
-	enough := r.FailFast && c.State == index.Finished && !c.Passed()
+	s.Index.Took = s.before + seconds(time.Since(s.began))
+	enough := s.FailFast && c.State == index.Finished && !c.Passed()
 	if enough {
-		r.Index.Note(stoppedNote+"%s (--fail-fast)", c.Name)
+		s.Index.Note(stoppedNote+"%s (--fail-fast)", c.Name)
 	}
-	err = r.saveProgress()
-	if r.Watch != nil {
-		r.Watch(c)
+	err = s.saveProgress()
+	if s.Watch != nil {
+		s.Watch(c)
 	}
 	if err == nil && enough {
 		return series.ErrEnough

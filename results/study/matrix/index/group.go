@@ -15,10 +15,10 @@ type Group struct {
 }
 
 // Groups returns the cells by configuration, in the order of the file.
-func (x *Index) Groups() (all []*Group) {
+func (idx *Index) Groups() (all []*Group) {
 	by := map[string]*Group{}
-	for _, c := range x.Cells {
-		name := c.Configuration(x.Dimensions)
+	for _, c := range idx.Cells {
+		name := c.Configuration(idx.Dimensions)
 		g := by[name]
 		if g == nil {
 			g = &Group{Name: name, Flags: strings.TrimSpace(strings.TrimPrefix(name, c.Args.String()))}
@@ -30,9 +30,9 @@ func (x *Index) Groups() (all []*Group) {
 }
 
 // Flags returns the flags that any of the cells sets, in order of name.
-func (x *Index) Flags() []string {
+func (idx *Index) Flags() []string {
 	set := map[string]bool{}
-	for _, c := range x.Cells {
+	for _, c := range idx.Cells {
 		for f := range c.Flags {
 			set[f] = true
 		}

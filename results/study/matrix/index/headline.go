@@ -32,22 +32,22 @@ func (b *Baseline) Headline() string { return strings.Join(b.HeadlineLines(), " 
 
 // GateLeads reports whether the gate's headline begins the matrix's reason. It does if the gate stops the matrix, and
 // no cell has a worse status. A violated guarantee always comes first.
-func (x *Index) GateLeads() bool {
-	status := x.Baseline.Status()
-	return status != results.StatusValid && status == x.Worst() && x.Verdict != results.StatusInvalid
+func (idx *Index) GateLeads() bool {
+	status := idx.Baseline.Status()
+	return status != results.StatusValid && status == idx.Worst() && idx.Verdict != results.StatusInvalid
 }
 
 // addHeadline adds the gate's headline to the reason.
-func (x *Index) addHeadline() {
-	if x.GateLeads() {
-		x.Reason = x.Baseline.Headline() + " " + x.Reason
-	} else if x.Baseline != nil {
-		x.Reason += " " + x.Baseline.Headline()
+func (idx *Index) addHeadline() {
+	if idx.GateLeads() {
+		idx.Reason = idx.Baseline.Headline() + " " + idx.Reason
+	} else if idx.Baseline != nil {
+		idx.Reason += " " + idx.Baseline.Headline()
 	}
 }
 
 // ReasonLines returns the reason as banners show it.
-func (x *Index) ReasonLines() []string { return x.Baseline.SplitReason(x.Reason) }
+func (idx *Index) ReasonLines() []string { return idx.Baseline.SplitReason(idx.Reason) }
 
 // SplitReason divides a matrix's reason into lines. A headline that stops the gate has lines of its own.
 func (b *Baseline) SplitReason(reason string) []string {

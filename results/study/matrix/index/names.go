@@ -13,39 +13,39 @@ import (
 // ShortNames returns what people read in place of each configuration's name, which is the key. A short name has the
 // arguments that vary, and the flags that tell it from the configurations with the same arguments. It changes when
 // the file gains a configuration, so it identifies nothing.
-func (x *Index) ShortNames() map[string]string {
+func (idx *Index) ShortNames() map[string]string {
 	siblings := map[plan.Args][]*matrix.Cell{} // one cell of each configuration, in all shards
 	names := map[string]string{}
-	for _, c := range x.allCells() {
-		name := c.Configuration(x.Dimensions)
+	for _, c := range idx.allCells() {
+		name := c.Configuration(idx.Dimensions)
 		if names[name] == "" {
 			names[name] = name
 			siblings[c.Args] = append(siblings[c.Args], c)
 		}
 	}
-	arguments := slices.DeleteFunc(slices.Clone(x.Dimensions), func(d matrix.Dimension) bool { return !d.IsArgument() })
+	arguments := slices.DeleteFunc(slices.Clone(idx.Dimensions), func(d matrix.Dimension) bool { return !d.IsArgument() })
 	for _, cells := range siblings {
-		dims := slices.Concat(arguments, x.distinguishingFlags(cells))
+		dims := slices.Concat(arguments, idx.distinguishingFlags(cells))
 		for _, c := range cells {
-			names[c.Configuration(x.Dimensions)] = cmp.Or(c.Label, joinLabels(c, dims), c.Args.String())
+			names[c.Configuration(idx.Dimensions)] = cmp.Or(c.Label, joinLabels(c, dims), c.Args.String())
 		}
 	}
 	return names
 }
 
 // ShortTitles returns a function that names a cell for people: its configuration's short name, and its repeat.
-func (x *Index) ShortTitles() func(*Cell) string {
-	names := x.ShortNames()
-	return func(c *Cell) string { return fmt.Sprintf("%s #%d", names[c.Configuration(x.Dimensions)], c.Repeat) }
+func (idx *Index) ShortTitles() func(*Cell) string {
+	names := idx.ShortNames()
+	return func(c *Cell) string { return fmt.Sprintf("%s #%d", names[c.Configuration(idx.Dimensions)], c.Repeat) }
 }
 
 // distinguishingFlags returns flags that are enough to tell the cells apart. Of flags that vary together, the one with
 // the shortest values stays.
-func (x *Index) distinguishingFlags(cells []*matrix.Cell) []matrix.Dimension {
+func (idx *Index) distinguishingFlags(cells []*matrix.Cell) []matrix.Dimension {
 	dims := matrix.Dimensions(cells)
 	for i, d := range dims {
 		dims[i].Usual = ""
-		dims[i].Alias = x.Aliases[d.Name]
+		dims[i].Alias = idx.Aliases[d.Name]
 	}
 	width := func(d matrix.Dimension) int { return len(d.ShownName()) + len(slices.MaxFunc(d.Values, byLength)) }
 	longestFirst := slices.Clone(dims)

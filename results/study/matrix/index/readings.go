@@ -33,11 +33,11 @@ func marksOf(readings map[string]measure.Reading) map[string]Mark {
 	return marks
 }
 
-func (k Mark) reading() measure.Reading {
+func (m Mark) reading() measure.Reading {
 	unbounded := new(math.Inf(1))
 	return measure.Reading{
-		State: k.State, Value: *cmp.Or(k.Value, unbounded),
-		Low: *cmp.Or(k.Low, new(math.NaN())), High: *cmp.Or(k.High, unbounded),
+		State: m.State, Value: *cmp.Or(m.Value, unbounded),
+		Low: *cmp.Or(m.Low, new(math.NaN())), High: *cmp.Or(m.High, unbounded),
 	}
 }
 

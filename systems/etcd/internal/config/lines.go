@@ -20,13 +20,13 @@ func newLineIndex(text string) *lineIndex {
 }
 
 // firstLine returns the number of the first line that has the part, or 0 if none does.
-func (x *lineIndex) firstLine(part string) int {
-	if line, ok := x.found[part]; ok {
+func (i *lineIndex) firstLine(part string) int {
+	if line, ok := i.found[part]; ok {
 		return line
 	}
-	if offsets := x.text.Lookup([]byte(part), -1); len(offsets) > 0 {
-		before, _ := slices.BinarySearch(x.newlines, slices.Min(offsets))
-		x.found[part] = before + 1
+	if offsets := i.text.Lookup([]byte(part), -1); len(offsets) > 0 {
+		before, _ := slices.BinarySearch(i.newlines, slices.Min(offsets))
+		i.found[part] = before + 1
 	}
-	return x.found[part]
+	return i.found[part]
 }

@@ -24,20 +24,20 @@ var unsetValues = map[string][]string{
 
 // mayLackVariables reports whether the launch, whose arguments have these flags, may have had variables that the log
 // does not show.
-func (p *launch) mayLackVariables(flags []Setting) bool {
-	return len(p.variables) == 0 && (p.mayBeInLogFile(flags) || p.hasUnexplainedSetting(flags))
+func (l *launch) mayLackVariables(flags []Setting) bool {
+	return len(l.variables) == 0 && (l.mayBeInLogFile(flags) || l.hasUnexplainedSetting(flags))
 }
 
 // mayBeInLogFile reports whether the flags send the log to another place than standard error. A journal has both.
-func (p *launch) mayBeInLogFile(flags []Setting) bool {
+func (l *launch) mayBeInLogFile(flags []Setting) bool {
 	isOther := func(output string) bool { return !slices.Contains([]string{"", "default", "stderr"}, output) }
-	return p.host == "" && slices.ContainsFunc(strings.Split(findSetting(flags, "log-outputs").Value(), ","), isOther)
+	return l.host == "" && slices.ContainsFunc(strings.Split(findSetting(flags, "log-outputs").Value(), ","), isOther)
 }
 
 // hasUnexplainedSetting reports whether startMessage shows a value that is neither the default nor set by a flag.
-func (p *launch) hasUnexplainedSetting(flags []Setting) bool {
+func (l *launch) hasUnexplainedSetting(flags []Setting) bool {
 	isUnexplained := func(field, flag string, defaults ...string) bool {
-		value := scalar(p.fields[field])
+		value := scalar(l.fields[field])
 		maySet := func(s Setting) bool { return maySetField(s.Name, flag) }
 		return value != "" && !slices.Contains(defaults, value) && !slices.ContainsFunc(flags, maySet)
 	}

@@ -95,13 +95,13 @@ type Filters []uint64
 
 // Answer lists the ids of the range that the filter does not have, with a filter of all that are
 // there. Where there are too many, the range ends earlier.
-func (v Filters) Answer(query []byte) ([]byte, error) {
+func (f Filters) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	from, to, theirs := r.Uint64(), r.Uint64(), bloom(r.Rest())
 	if r.Err() != nil || to < from || len(theirs) == 0 {
 		return nil, errMalformed
 	}
-	ids := idsBetween(v, from, to)
+	ids := idsBetween(f, from, to)
 	if len(ids) > pageIDs {
 		ids = ids[:pageIDs]
 		to = ids[pageIDs-1]

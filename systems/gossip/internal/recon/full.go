@@ -26,14 +26,14 @@ func (f *fullIndex) Find(int) Finder { return NewFull(sortedIDs(f.ids)) }
 type Sorted []uint64
 
 // Answer returns the page that begins at the id that is asked for.
-func (v Sorted) Answer(query []byte) ([]byte, error) {
+func (s Sorted) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
 	from := r.Uint64()
 	if r.End() != nil {
 		return nil, errMalformed
 	}
-	at, _ := slices.BinarySearch(v, from)
-	rest := v[at:]
+	at, _ := slices.BinarySearch(s, from)
+	rest := s[at:]
 	page := rest[:min(len(rest), pageIDs)]
 	b := codec.AppendBool(nil, len(page) == len(rest))
 	return codec.AppendIDs(b, page), nil

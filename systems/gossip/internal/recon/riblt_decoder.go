@@ -88,12 +88,12 @@ type walker struct {
 // walks is a heap of walkers by their next index.
 type walks []walker
 
-func (h walks) Len() int           { return len(h) }
-func (h walks) Less(i, j int) bool { return h[i].index < h[j].index }
-func (h walks) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *walks) Push(x any)        { *h = append(*h, x.(walker)) }
-func (h *walks) Pop() any {
-	last := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
+func (w walks) Len() int           { return len(w) }
+func (w walks) Less(i, j int) bool { return w[i].index < w[j].index }
+func (w walks) Swap(i, j int)      { w[i], w[j] = w[j], w[i] }
+func (w *walks) Push(x any)        { *w = append(*w, x.(walker)) }
+func (w *walks) Pop() any {
+	last := (*w)[len(*w)-1]
+	*w = (*w)[:len(*w)-1]
 	return last
 }
