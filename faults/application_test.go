@@ -36,7 +36,9 @@ func (c clusterWithApp) AppNode() (string, error) { return c.used, nil }
 
 func TestAppNodeIsTheOneThatTheApplicationUses(t *testing.T) {
 	s := setting(3, 30*time.Second)
-	s.HasApp, s.Traced, s.Target = true, true, "app-node"
+	s.HasApp = true
+	s.Traced = true
+	s.Target = "app-node"
 	for _, used := range s.Nodes {
 		c := &cluster{names: s.Nodes, leader: "n1", dead: map[string]int{}, paused: map[string]int{}}
 		_, err := firstInjection(t, s, "pause").Inject(t.Context(), clusterWithApp{c, used})
@@ -49,8 +51,10 @@ func TestAppNodeIsTheOneThatTheApplicationUses(t *testing.T) {
 func TestGraceIsShortenedOnlyIfClientsMayWatch(t *testing.T) {
 	for _, c := range []struct{ watches, workers bool }{{false, false}, {true, false}, {false, true}} {
 		s := setting(3, 30*time.Second)
-		s.HasWatches, s.HasWorkers = c.watches, c.workers
-		first, want := firstInjection(t, s, "rolling", "--signal=term"), c.watches || c.workers
+		s.HasWatches = c.watches
+		s.HasWorkers = c.workers
+		first := firstInjection(t, s, "rolling", "--signal=term")
+		want := c.watches || c.workers
 		if strings.Contains(first.Name, "SIGKILL after") != want || (first.ShortGrace > 0) != want {
 			t.Errorf("%+v: got %q with a grace period of %v, want a shortened one: %v", c, first.Name, first.ShortGrace, want)
 		}

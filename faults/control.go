@@ -51,6 +51,7 @@ func (c *optionalCount) Set(s string) error {
 	if err != nil || n < 0 || n > c.limit {
 		return fmt.Errorf("want a whole number from 0 to %d", c.limit)
 	}
-	c.n, c.given = n, true
+	c.n = n
+	c.given = true
 	return nil
 }

@@ -70,7 +70,10 @@ func patched(b []byte, at int, patch []byte) []byte {
 }
 
 func TestDamageChangesExactlyWhatItSays(t *testing.T) {
-	a, b, c, d := ramp(0, 1000), ramp(50, 600), ramp(100, 256), ramp(150, 255)
+	a := ramp(0, 1000)
+	b := ramp(50, 600)
+	c := ramp(100, 256)
+	d := ramp(150, 255)
 	for _, tc := range []struct {
 		damage  damage
 		detail  string
@@ -102,7 +105,8 @@ func TestDamageChangesExactlyWhatItSays(t *testing.T) {
 		},
 	} {
 		t.Run(tc.detail, func(t *testing.T) {
-			dir, files := t.TempDir(), fileTree{"a": a, "b": b, "c": c, "d": d}
+			dir := t.TempDir()
+			files := fileTree{"a": a, "b": b, "c": c, "d": d}
 			files.write(t, dir)
 			fileTree{".state": a}.write(t, dir)
 			detail, evidence, err := tc.damage.apply(dir, namedWorker{})
@@ -117,12 +121,14 @@ func TestDamageChangesExactlyWhatItSays(t *testing.T) {
 }
 
 func TestLostWriteRestoresTheFirstChangedBlock(t *testing.T) {
-	old, same := ramp(0, 2*blockBytes+100), ramp(7, 2*blockBytes)
+	old := ramp(0, 2*blockBytes+100)
+	same := ramp(7, 2*blockBytes)
 	for detail, changedAt := range map[string]int{
 		"lost the last write of 4096 bytes at 4096 of a of c1": blockBytes,
 		"lost the last write of 100 bytes at 8192 of a of c1":  2*blockBytes + 99,
 	} {
-		dir, d := t.TempDir(), damage{kind: "lose", file: 1, before: map[string][]byte{}}
+		dir := t.TempDir()
+		d := damage{kind: "lose", file: 1, before: map[string][]byte{}}
 		fileTree{"a": old, "b": same, "c": old}.write(t, dir)
 		if _, err := d.saveContents(dir); err != nil {
 			t.Fatal(err)
@@ -136,7 +142,8 @@ func TestLostWriteRestoresTheFirstChangedBlock(t *testing.T) {
 }
 
 func TestDamageNeedsSuitableFiles(t *testing.T) {
-	a, hole := ramp(0, 300), make([]byte, 300)
+	a := ramp(0, 300)
+	hole := make([]byte, 300)
 	for _, tc := range []struct {
 		kind  string
 		files fileTree

@@ -114,7 +114,8 @@ func acceptor(w reckon.Word[reckon.Fault]) func(nodes int, target string) bool {
 		s.Target, s.Simulated = target, onlySimulated(f)
 		s.HasApp, s.Traced = needsApp(w) != "", needsApp(w) != ""
 		s.HasTrees = true
-		s.Certified.Members, s.Certified.Clients = true, true
+		s.Certified.Members = true
+		s.Certified.Clients = true
 		return f.(reckon.Validator).Validate(s) == nil
 	}
 }
@@ -138,10 +139,12 @@ func acceptsInPlaceOfEnds(w reckon.Word[reckon.Fault], nodes int, target string)
 func nodesAndTargets(w reckon.Word[reckon.Fault]) (nodes, target string) {
 	needs := acceptor(w)
 	const most = 9
-	least, last := 0, 0
+	least := 0
+	last := 0
 	for n := most; n > 0; n-- {
 		if needs(n, "") {
-			least, last = n, max(last, n)
+			least = n
+			last = max(last, n)
 		}
 	}
 	if least == 0 { // a timeline is nothing without its file

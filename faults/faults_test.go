@@ -129,12 +129,18 @@ func newTrial(t *testing.T, d *datadriven.TestData) *trial {
 		s.FaultFor = &length
 	}
 	base := setting(nodes, s.Duration)
-	s.Nodes, s.Clients, s.Links, s.HasWorkers, s.MovesLeader, s.Administered = base.Nodes, base.Clients, base.Links, base.HasWorkers, base.MovesLeader, base.Administered
+	s.Nodes = base.Nodes
+	s.Clients = base.Clients
+	s.Links = base.Links
+	s.HasWorkers = base.HasWorkers
+	s.MovesLeader = base.MovesLeader
+	s.Administered = base.Administered
 	s.Rate = base.Rate
 	if seconds["latency"] == 0 {
 		s.Links = link.Matrix{}
 	}
-	c.names, c.links = s.Nodes, s.Links
+	c.names = s.Nodes
+	c.links = s.Links
 	return x
 }
 
@@ -222,9 +228,11 @@ func (t *trial) play(ctx context.Context) string {
 			}
 		} else {
 			in, err := all[m.injection].Inject(ctx, t.cluster)
-			heals[m.injection], said = in.Heal, in.Detail
+			heals[m.injection] = in.Heal
+			said = in.Detail
 			if err != nil {
-				said, heals[m.injection] = "missed: "+err.Error(), nil
+				said = "missed: " + err.Error()
+				heals[m.injection] = nil
 			} else {
 				t.cluster.leader = cmp.Or(t.later, t.cluster.leader)
 			}

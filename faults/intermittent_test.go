@@ -24,7 +24,8 @@ func cutsAndPauses(planned []reckon.Strike) (lengths []time.Duration) {
 
 func TestJitterSpreadsLengthsAroundTheMTBF(t *testing.T) {
 	for _, percent := range []int{0, 1, 50, 99} {
-		f, s := made(t, "intermittent-full", fmt.Sprint("mtbf-jitter=", percent)), setting(3, time.Hour)
+		f := made(t, "intermittent-full", fmt.Sprint("mtbf-jitter=", percent))
+		s := setting(3, time.Hour)
 		spread := time.Second * time.Duration(percent) / 100
 		for s.Seed = range uint64(10) {
 			planned := f.Strikes(s, seed.Stream(1, "test"))

@@ -155,7 +155,8 @@ func (e linkEnds) describeLinks(s reckon.Setting, hosts [][]string) string {
 	if e.hasAllNodesAlone(s) {
 		rest = "every host"
 	}
-	senders, receivers := phrases[:len(e.from)], phrases[len(e.from):]
+	senders := phrases[:len(e.from)]
+	receivers := phrases[len(e.from):]
 	switch {
 	case len(senders) == 0:
 		return e.describeDirection(rest, joinNames(receivers))
@@ -193,7 +194,8 @@ func (e linkEnds) resolveEnds(ctx context.Context, r *resolver) ([]link.Path, st
 	if len(e.between) > 0 {
 		m = linksBetween(groups)
 	} else {
-		senders, receivers := slices.Concat(groups[:len(e.from)]...), slices.Concat(groups[len(e.from):]...)
+		senders := slices.Concat(groups[:len(e.from)]...)
+		receivers := slices.Concat(groups[len(e.from):]...)
 		m = e.directedLinks(r.setting, senders, receivers)
 	}
 	if len(m) == 0 {
@@ -266,7 +268,8 @@ func (r *resolver) hostsOfNames(ctx context.Context, names []string) (groups [][
 		if name != roleRandom {
 			continue
 		}
-		live, named := nodeNames(r.liveNodes()), slices.Concat(groups...)
+		live := nodeNames(r.liveNodes())
+		named := slices.Concat(groups...)
 		if len(live) == 0 {
 			return nil, errors.New("no node is alive")
 		}

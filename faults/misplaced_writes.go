@@ -82,7 +82,8 @@ func (d damage) loseWrite(tree string, files []string, w worker.Worker) (detail,
 		saved := d.before[path]
 		saved = saved[:min(len(saved), len(current))]
 		for at := 0; at < len(saved); at += blockBytes {
-			oldBlock, newBlock := saved[at:min(at+blockBytes, len(saved))], current[at:min(at+blockBytes, len(saved))]
+			oldBlock := saved[at:min(at+blockBytes, len(saved))]
+			newBlock := current[at:min(at+blockBytes, len(saved))]
 			if bytes.Equal(oldBlock, newBlock) {
 				continue
 			}

@@ -54,7 +54,8 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 	dir := copied(t)
 	run := func(tests string, args ...string) string {
 		cmd := exec.Command(os.Args[0], append([]string{"-test.v", "-test.run", "^(" + tests + ")$"}, args...)...)
-		cmd.Dir, cmd.Env = filepath.Join(dir, "faults"), append(os.Environ(), newFault+"=brand-new")
+		cmd.Dir = filepath.Join(dir, "faults")
+		cmd.Env = append(os.Environ(), newFault+"=brand-new")
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			return string(out)
@@ -78,7 +79,8 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 		t.Errorf("with a new fault: %s", out)
 	}
 	changed := func(name string) (added, removed []string) {
-		written, original := filepath.Join(dir, name), testenv.Path(name)
+		written := filepath.Join(dir, name)
+		original := testenv.Path(name)
 		return linesBeyond(t, written, original), linesBeyond(t, original, written)
 	}
 	if added, removed := changed(table); len(removed) != 0 || len(added) != 1 || added[0] != "| `brand-new` | is injected, and does nothing |  |" {

@@ -33,7 +33,8 @@ func (w *idleWorker) Ready(context.Context) error { return nil }
 var _ worker.GenerateWatcher = (*idleWorker)(nil)
 
 func (w *idleWorker) AwaitWriting(_ context.Context, _ string, limit time.Duration) {
-	w.waited, w.waits = w.waited+limit, w.waits+1
+	w.waited = w.waited + limit
+	w.waits = w.waits + 1
 }
 
 func (w *idleWorker) Hold(context.Context, reckon.State) (func(context.Context) error, error) {
@@ -47,7 +48,8 @@ func TestPowerCutsWaitForAWorkersWritesWithinTheLoad(t *testing.T) {
 		HasWorkers: true, HasTrees: true,
 	}
 	for _, times := range []int{0, 1, 5} {
-		w, f := new(idleWorker), powerCut{times: optionalCount{n: times, given: times > 0}, off: time.Second}
+		w := new(idleWorker)
+		f := powerCut{times: optionalCount{n: times, given: times > 0}, off: time.Second}
 		for i, cut := range f.Strikes(s, rand.New(rand.NewPCG(1, 2))) {
 			_, err := cut.Inject(t.Context(), w)
 			if err != nil || w.waits != i+1 || w.cuts != i+1 || w.waited <= 0 || cut.To+w.waited > s.Duration {

@@ -161,7 +161,8 @@ func (r *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 	count := cmp.Or(r.count.n, defaultRandomCount)
 	from, to := r.window(s)
 	if to-from < s.ElectionTimeout { // a recorded run, for which the window did not matter
-		from, to = s.ElectionTimeout, s.Duration-s.ElectionTimeout
+		from = s.ElectionTimeout
+		to = s.Duration - s.ElectionTimeout
 	}
 	for i := range count {
 		timeouts := 1 + 7*rng.Float64()
@@ -169,13 +170,15 @@ func (r *random) Strikes(s reckon.Setting, rng *rand.Rand) (all []reckon.Strike)
 		length = min(length, to-from)
 		at := from + time.Duration(rng.Float64()*float64(to-from-length)).Truncate(time.Millisecond)
 		faultSetting := s
-		faultSetting.FaultAt, faultSetting.FaultFor = &at, &length
+		faultSetting.FaultAt = &at
+		faultSetting.FaultFor = &length
 		drawn, ok := r.drawFault(faultSetting, rng)
 		if !ok {
 			return nil
 		}
 		for _, planned := range drawn.fault.Strikes(faultSetting, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))) {
-			planned.Word, planned.Line = drawn.name, fmt.Sprintf("%d %s", i, planned.Line)
+			planned.Word = drawn.name
+			planned.Line = fmt.Sprintf("%d %s", i, planned.Line)
 			planned.Inject = skipOnError(planned.Inject)
 			all = append(all, planned)
 		}

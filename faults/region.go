@@ -119,7 +119,8 @@ func (reg *region) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 			if err != nil {
 				return reckon.Injection{}, err
 			}
-			inside, outside := groups[0], groups[1]
+			inside := groups[0]
+			outside := groups[1]
 			detail := fmt.Sprintf("cut %s (%s) from all others", name, joinNames(inside))
 			injection, err := inject(ctx, detail, cut(c, link.Cut(inside, outside).Paths(), reg.mode))
 			injection.Region = name

@@ -172,7 +172,8 @@ func (r *rolling) stopNode(
 			return reckon.Injection{}, err
 		}
 	}
-	detail, acts := pastTense+" "+name, holdAll(c, victims, r.signal)
+	detail := pastTense + " " + name
+	acts := holdAll(c, victims, r.signal)
 	if grace > 0 {
 		acts = []action{withTimeout(grace, acts)}
 	}

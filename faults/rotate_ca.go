@@ -87,7 +87,8 @@ func (a *rotateCA) rollingRestart(s reckon.Setting, from, length time.Duration, 
 		rounds = 1
 	}
 	grace := shortenedGrace(s, rounds*len(s.Nodes))
-	s.FaultAt, s.FaultFor = &from, &length
+	s.FaultAt = &from
+	s.FaultFor = &length
 	r := rolling{signal: reckon.Terminated, order: byName, steps: []admin.Step{step}, noWait: a.how == atOnce}
 	return r.restarts(s, grace)
 }

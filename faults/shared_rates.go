@@ -15,7 +15,8 @@ const maxNamedQueues = 4
 // degradeLinks returns the action that applies the overlay. A rate that covers all paths from one region to another
 // limits the queue that they share, and the returned detail then names that queue.
 func degradeLinks(c reckon.Cluster, s reckon.Setting, detail string, overlay link.Matrix) (string, action) {
-	hosts, regions := allHosts(s), maps.Clone(s.Regions)
+	hosts := allHosts(s)
+	regions := maps.Clone(s.Regions)
 	maps.DeleteFunc(regions, func(host, _ string) bool { return !slices.Contains(hosts, host) }) // they send nothing
 	overlay = overlay.ShareRates(regions)
 	var names []string

@@ -61,7 +61,8 @@ func (t *linkTrace) Set(s string) error {
 	trace, err := readTrace(read)
 	name := "--fault-trace"
 	if err == nil && !input.Inline(s) { // a recorded plan must still open
-		name, err = s, trace.checkBareNumbers()
+		name = s
+		err = trace.checkBareNumbers()
 	}
 	if err == nil {
 		*t = trace
@@ -267,7 +268,8 @@ func readTraceColumns(header input.Row, rows []input.Row) (all []traceColumn, er
 
 // isNumeric reports whether at least half of the column's values begin as numbers do, and are not sentences.
 func isNumeric(rows []input.Row, column int) bool {
-	numbers, others := 0, 0
+	numbers := 0
+	others := 0
 	for _, r := range rows {
 		cell := r.Cell(column)
 		isRate := strings.HasSuffix(cell, "/s") || strings.HasSuffix(cell, "/sec") // such as "10 MB/s"

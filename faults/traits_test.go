@@ -43,7 +43,8 @@ func TestDrawsOfStoredRunsAreKept(t *testing.T) {
 		}
 		for i := range 24 {
 			s := setting([]int{3, 5}[i%2], 10*time.Minute)
-			s.Simulated, s.Disk = i%3 == 0 || name == "random", []reckon.DiskKind{"", reckon.DiskFS, reckon.DiskBlock}[i/8]
+			s.Simulated = i%3 == 0 || name == "random"
+			s.Disk = []reckon.DiskKind{"", reckon.DiskFS, reckon.DiskBlock}[i/8]
 			for _, k := range newFaultOf(w).Strikes(s, seed.Stream(uint64(i), name)) {
 				fmt.Fprintln(digest, k.Word, k.From, k.To)
 			}

@@ -15,14 +15,20 @@ import (
 
 // features change a setting, by name.
 var features = map[string]func(*reckon.Setting){
-	"app":         func(s *reckon.Setting) { s.HasApp = true },
-	"traced":      func(s *reckon.Setting) { s.Traced = true },
-	"service":     func(s *reckon.Setting) { s.Services = map[string][]string{"web": {"c1"}} },
-	"trees":       func(s *reckon.Setting) { s.HasTrees = true },
-	"recorded":    func(s *reckon.Setting) { s.Recorded = true },
-	"peer-tls":    func(s *reckon.Setting) { s.Certified.Members = true },
-	"tls":         func(s *reckon.Setting) { s.Certified.Members, s.Certified.Clients = true, true },
-	"no-admin":    func(s *reckon.Setting) { s.Administered, s.MovesLeader = false, false },
+	"app":      func(s *reckon.Setting) { s.HasApp = true },
+	"traced":   func(s *reckon.Setting) { s.Traced = true },
+	"service":  func(s *reckon.Setting) { s.Services = map[string][]string{"web": {"c1"}} },
+	"trees":    func(s *reckon.Setting) { s.HasTrees = true },
+	"recorded": func(s *reckon.Setting) { s.Recorded = true },
+	"peer-tls": func(s *reckon.Setting) { s.Certified.Members = true },
+	"tls": func(s *reckon.Setting) {
+		s.Certified.Members = true
+		s.Certified.Clients = true
+	},
+	"no-admin": func(s *reckon.Setting) {
+		s.Administered = false
+		s.MovesLeader = false
+	},
 	"two-clients": func(s *reckon.Setting) { s.Clients = []string{"c1", "c2"} },
 }
 
@@ -36,7 +42,8 @@ func parseLine(t *testing.T, line string) (reckon.Fault, reckon.Setting, error) 
 		t.Fatal(err)
 	}
 	fs := pflag.NewFlagSet(reg.Name, pflag.ContinueOnError)
-	f, s := reg.New(fs), setting(3, 30*time.Second)
+	f := reg.New(fs)
+	s := setting(3, 30*time.Second)
 	for _, arg := range args[1:] {
 		name, value, _ := strings.Cut(arg, "=")
 		d, _ := time.ParseDuration(value)

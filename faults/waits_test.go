@@ -44,7 +44,8 @@ func condition(t *testing.T, text string) (c reckon.Trigger) {
 // not for the condition to hold a second time.
 func TestWhatWaits(t *testing.T) {
 	s := setting(3, 2*time.Minute)
-	many, change := condition(t, "ops > 500"), condition(t, "leader-change")
+	many := condition(t, "ops > 500")
+	change := condition(t, "leader-change")
 	for _, c := range []struct {
 		fault reckon.Fault
 		want  map[string]reckon.Trigger // by a part of the injection's name
@@ -125,8 +126,10 @@ func TestRandomWindow(t *testing.T) {
 	if got := strings.Join(times(s)[:3], ", "); got != "failing-disk 3.128s-4.77s, lossy 8.046s-15.483s, full-disk 9.663s-13.823s" {
 		t.Errorf("%s", got)
 	}
-	at, length := 30*time.Second, 10*time.Second
-	s.FaultAt, s.FaultFor = &at, &length
+	at := 30 * time.Second
+	length := 10 * time.Second
+	s.FaultAt = &at
+	s.FaultFor = &length
 	if got := times(s); len(got) < 12 {
 		t.Errorf("%d injections", len(got))
 	}

@@ -87,7 +87,9 @@ func TestDamageIsDrawn(t *testing.T) {
 
 // A tree that cannot be damaged in the way that is wanted is an injection that misses, with the reason.
 func TestNothingToDamage(t *testing.T) {
-	empty, one, blank := t.TempDir(), t.TempDir(), t.TempDir()
+	empty := t.TempDir()
+	one := t.TempDir()
+	blank := t.TempDir()
 	for path, content := range map[string]string{filepath.Join(one, "file0"): "content", filepath.Join(blank, "file0"): ""} {
 		if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
 			t.Fatal(err)

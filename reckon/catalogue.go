@@ -130,7 +130,8 @@ func relatedName(name string, known []string) (related string) {
 			}
 		}
 		if fraction := float64(shared) / float64(len(parts)+len(others)-shared); fraction > best {
-			best, related = fraction, k
+			best = fraction
+			related = k
 		}
 	}
 	return related

@@ -59,10 +59,12 @@ type Strike struct {
 // wait. The default limit is the time from the end of the line to the end of the load. If the line ends with the load,
 // it is half the length of the first injection.
 func Once(c Trigger, within *time.Duration, planned []Strike, load time.Duration) ([]Strike, error) {
-	lineEnd, seenLine := map[string]time.Duration{}, map[string]bool{}
+	lineEnd := map[string]time.Duration{}
+	seenLine := map[string]bool{}
 	for i, s := range planned {
 		if s.Joins != "" {
-			s.Line, planned[i].Line = s.Joins, s.Joins
+			s.Line = s.Joins
+			planned[i].Line = s.Joins
 		}
 		lineEnd[s.Line] = max(lineEnd[s.Line], s.To)
 	}
@@ -87,7 +89,8 @@ func Once(c Trigger, within *time.Duration, planned []Strike, load time.Duration
 			return nil, fmt.Errorf("it cannot wait up to %v for %q: want a wait above 0 and at most %v, "+
 				"so that it fits in the load", s.Within, c, room.Round(time.Millisecond))
 		}
-		s.Once, s.Name = c, fmt.Sprintf("once %s: %s", c, s.Name)
+		s.Once = c
+		s.Name = fmt.Sprintf("once %s: %s", c, s.Name)
 	}
 	return planned, nil
 }

@@ -73,7 +73,8 @@ func ParseTrigger(text string) (c Trigger, err error) {
 	}
 	switch {
 	case metric, strings.Contains(m[1], "_"): // as all names of etcd's metrics do
-		c.Kind, c.Name = TriggerMetric, m[1]
+		c.Kind = TriggerMetric
+		c.Name = m[1]
 	case c.Kind != TriggerTerm && c.Kind != TriggerRevision && c.Kind != TriggerOps:
 		return Trigger{}, errors.New(usage)
 	}

@@ -120,7 +120,10 @@ func (f PlanFile) storedLinks(today link.Matrix) link.Matrix {
 
 // restoreHosts replaces the plan's hosts, members and clients with the recorded ones.
 func (f PlanFile) restoreHosts(p *plan.Plan) {
-	p.Hosts, p.Members, p.Setting.Nodes, p.Setting.Clients = f.Hosts, nil, nil, nil
+	p.Hosts = f.Hosts
+	p.Members = nil
+	p.Setting.Nodes = nil
+	p.Setting.Clients = nil
 	for _, h := range f.Hosts {
 		switch h.Role {
 		case "member":

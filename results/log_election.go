@@ -64,7 +64,8 @@ func separateWait(e *Election, s Summary) {
 	for _, m := range s.Outages.Members {
 		j := slices.IndexFunc(m.Unable, hasElection)
 		if m.Name == node && j >= 0 && slices.ContainsFunc(s.Injections, hitsNode) {
-			e.Awaited, e.Wait = node, min(e.CatchUp, stats.Round(1e3*(m.Unable[j][1]-e.Elected), 3))
+			e.Awaited = node
+			e.Wait = min(e.CatchUp, stats.Round(1e3*(m.Unable[j][1]-e.Elected), 3))
 			e.CatchUp = stats.Round(e.CatchUp-e.Wait, 3)
 		}
 	}
@@ -86,7 +87,8 @@ func (l *Logs) Elections(outages []Downtime, noMajority [][2]float64) (all []Ele
 		if won < 1 || slices.ContainsFunc(lines[won+1:], LogLine.BecameLeader) {
 			continue
 		}
-		campaigned, elected := lines[0].At.Seconds(), stats.Round(lines[won].At.Seconds(), 9)
+		campaigned := lines[0].At.Seconds()
+		elected := stats.Round(lines[won].At.Seconds(), 9)
 		if slices.ContainsFunc(all, func(e Election) bool { return e.Elected == elected }) {
 			continue // the writes, for example, have a longer outage around the same election
 		}

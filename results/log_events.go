@@ -26,13 +26,17 @@ func (l *Logs) eventLines(yield func(LogLine) bool) {
 		case e.Kind == history.Missed:
 			line.Message = "missed " + e.Subject + ": " + e.Detail
 		case e.Kind == history.Phase:
-			line.Level, line.Message = "info", "phase "+e.Subject
+			line.Level = "info"
+			line.Message = "phase " + e.Subject
 		case e.Kind == history.Ended, e.Kind == apprecord.Kind && e.Step == apprecord.Exited:
-			line.Level, line.Message = "warn", e.Subject+" exited"
+			line.Level = "warn"
+			line.Message = e.Subject + " exited"
 		case e.Kind == history.Leads && showsLeaders && e.Subject == "":
-			line.Level, line.Message = "warn", "no leader"
+			line.Level = "warn"
+			line.Message = "no leader"
 		case e.Kind == history.Leads && showsLeaders:
-			line.Level, line.Message = "info", fmt.Sprintf("%s is leader at term %d", e.Subject, e.Term())
+			line.Level = "info"
+			line.Message = fmt.Sprintf("%s is leader at term %d", e.Subject, e.Term())
 		default:
 			continue
 		}

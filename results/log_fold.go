@@ -17,7 +17,8 @@ func FoldLogs(lines iter.Seq[LogLine]) iter.Seq[LogLine] {
 	key := func(l *LogLine) [4]string { return [4]string{l.Source, l.Level, l.Message, l.subject} }
 	return func(yield func(LogLine) bool) {
 		var pending []*LogLine
-		byKey, previous := map[[4]string]*LogLine{}, map[string]*LogLine{}
+		byKey := map[[4]string]*LogLine{}
+		previous := map[string]*LogLine{}
 		flushUntil := func(at time.Duration) bool {
 			for len(pending) > maxPending || (len(pending) > 0 && pending[0].At <= at) {
 				if !yield(*pending[0]) {

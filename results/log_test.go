@@ -157,7 +157,9 @@ func TestFailoverOfPinnedClients(t *testing.T) {
 	}
 	caughtUp := Election{Leader: "n2", Elected: 2.47, Detection: 1350, Voting: 120, CatchUp: 3030}
 	waited := caughtUp
-	waited.Awaited, waited.Wait, waited.CatchUp = "n1", 2830, 200
+	waited.Awaited = "n1"
+	waited.Wait = 2830
+	waited.CatchUp = 200
 	for through, want := range map[string]Election{"n1": waited, "n3": caughtUp, "": caughtUp} {
 		s.Unavailability.Outages = []Outage{{At: [2]float64{1, 5.5}, Through: through}}
 		if got := logs.Failovers(s, nil); len(got) != 1 || got[0] != want {
@@ -174,7 +176,8 @@ func TestFailoverOfPinnedClients(t *testing.T) {
 func FuzzLines(f *testing.F) {
 	f.Add(entry(5, "a\nb", `,"x":[1]`)+"\xff\n{", "0 9\n4 3\n")
 	f.Fuzz(func(t *testing.T, log, times string) {
-		logs, last := open(t, false, map[string]string{"n1.log": log, "n2.log": log, "n2.times": times}), LogBeginning
+		logs := open(t, false, map[string]string{"n1.log": log, "n2.log": log, "n2.times": times})
+		last := LogBeginning
 		for line := range FoldLogs(logs.Lines(LogBeginning, LogEnd)) {
 			if line.At < last || strings.ContainsFunc(line.Level+line.Text(80), unicode.IsControl) {
 				t.Fatalf("after %v: %+v", last, line)

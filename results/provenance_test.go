@@ -34,7 +34,8 @@ func TestBuildVersions(t *testing.T) {
 			},
 		}
 	}
-	directory, fork := &debug.Module{Version: "(devel)"}, &debug.Module{Version: "v1.2.1"}
+	directory := &debug.Module{Version: "(devel)"}
+	fork := &debug.Module{Version: "v1.2.1"}
 	for _, tc := range []struct {
 		name                       string
 		info                       debug.BuildInfo

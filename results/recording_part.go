@@ -94,7 +94,8 @@ func (r *partReader) Read(to []byte) (n int, err error) {
 			r.next()
 		}
 		m := copy(to[n:], r.rest)
-		n, r.rest = n+m, r.rest[m:]
+		n = n + m
+		r.rest = r.rest[m:]
 	}
 	if n == 0 && len(to) > 0 {
 		return 0, r.err

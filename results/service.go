@@ -138,7 +138,8 @@ func (u Unavailability) Total() Gap {
 		g.Outages = make([][2]float64, 0, len(u.Outages))
 	}
 	for _, o := range u.Outages {
-		g.Outages, g.Answered = append(g.Outages, o.At), append(g.Answered, o.Answered)
+		g.Outages = append(g.Outages, o.At)
+		g.Answered = append(g.Answered, o.Answered)
 	}
 	return g
 }
@@ -153,7 +154,8 @@ func (u Unavailability) Slowest() (injection int, ms float64) {
 		case i < len(u.Censored) && u.Censored[i]:
 			return i, math.Inf(1)
 		case ttr != nil && (injection < 0 || *ttr > ms):
-			injection, ms = i, *ttr
+			injection = i
+			ms = *ttr
 		}
 	}
 	return injection, ms

@@ -57,11 +57,15 @@ func TestSystems(t *testing.T) {
 // writes were.
 func writeThenRead(c *systemtest.Cluster, client reckon.Client, pairs [][2]string) (changes []history.Change) {
 	c.T.Helper()
-	versions, created, revision := map[string]int64{}, map[string]int64{}, int64(1)
+	versions := map[string]int64{}
+	created := map[string]int64{}
+	revision := int64(1)
 	for _, p := range pairs {
-		key, value := p[0], p[1]
+		key := p[0]
+		value := p[1]
 		versions[key]++
-		w, r := c.Write(client, key, value), c.Read(client, key)
+		w := c.Write(client, key, value)
+		r := c.Read(client, key)
 		if w.Revision != revision+1 {
 			c.T.Errorf("%v: want revision %d", w, revision+1)
 		}

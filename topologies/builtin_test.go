@@ -47,7 +47,8 @@ func TestCloudMatricesFitTheGlobe(t *testing.T) {
 			}
 		}
 		for path, there := range l.Links {
-			back, apart := l.Links[path.Back()], l.Regions[path.From] != l.Regions[path.To]
+			back := l.Links[path.Back()]
+			apart := l.Regions[path.From] != l.Regions[path.To]
 			if (there.Delay > 0) != apart || (there.Delay-back.Delay).Abs() > there.Delay/10+5*time.Millisecond {
 				t.Errorf("%s, from %s to %s: got %v, and %v back",
 					cloud, l.Regions[path.From], l.Regions[path.To], there.Delay, back.Delay)

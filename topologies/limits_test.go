@@ -12,7 +12,8 @@ import (
 
 func parseWAN(t *testing.T, args string) *wan {
 	t.Helper()
-	w, fs := &wan{}, pflag.NewFlagSet("", pflag.ContinueOnError)
+	w := &wan{}
+	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	w.bind(fs)
 	if err := fs.Parse(strings.Fields(args)); err != nil {
 		t.Fatal(err)
@@ -32,7 +33,8 @@ func TestNumberOfRegions(t *testing.T) {
 	for n, ok := range map[int]bool{maxRegions: true, maxRegions + 1: false} {
 		var names, pairs []string
 		for i := 1; i < n; i++ {
-			names, pairs = append(names, fmt.Sprint("r", i)), append(pairs, fmt.Sprintf("a,r%d,5", i))
+			names = append(names, fmt.Sprint("r", i))
+			pairs = append(pairs, fmt.Sprintf("a,r%d,5", i))
 		}
 		for _, text := range []string{"rtt,a," + strings.Join(names, ",") + ";a,,5", strings.Join(pairs, ";")} {
 			if err := new(matrixValue).Set(text); (err == nil) != ok {

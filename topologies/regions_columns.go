@@ -68,7 +68,8 @@ func readPairColumns(header []string, from, to int) (pairColumns, error) {
 	if len(times) != 1 {
 		return c, errors.New("this is a list of pairs with several columns: want exactly one called rtt or one-way")
 	}
-	c.time, c.timeHeading = times[0], header[times[0]]
+	c.time = times[0]
+	c.timeHeading = header[times[0]]
 	for _, i := range others {
 		if i != c.time && header[i] != "" {
 			c.unused = append(c.unused, header[i])

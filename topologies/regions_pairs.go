@@ -135,7 +135,8 @@ func (p pair) key() [2]string { return [2]string{flags.FoldRegion(p.from), flags
 func readPairs(t *input.Table) (m regions, err error) {
 	from, to, areNamed := namedRegionColumns(t.Rows)
 	if !areNamed {
-		from, to = 0, 1
+		from = 0
+		to = 1
 	}
 	rows := t.Rows[firstFullRow(t.Rows):]
 	all := pairCells(rows)
@@ -174,7 +175,8 @@ func readPairs(t *input.Table) (m regions, err error) {
 
 // addPairs reads the rows, which have these cells, and builds the matrix from them.
 func (r *regions) addPairs(columns pairColumns, rows []input.Row, cells [][]string) error {
-	indexByName, times := map[string]int{}, map[[2]int]float64{}
+	indexByName := map[string]int{}
+	times := map[[2]int]float64{}
 	r.overrides = map[[2]string]link.Overrides{}
 	for n, row := range rows {
 		p, err := r.readPair(columns, cells[n])
@@ -187,7 +189,8 @@ func (r *regions) addPairs(columns pairColumns, rows []input.Row, cells [][]stri
 		if before, twice := r.overrides[p.key()]; twice && before != p.overrides {
 			return fmt.Errorf("line %d: a second row from %s to %s: want one", row.Line, p.from, p.to)
 		}
-		r.pairs, r.overrides[p.key()] = append(r.pairs, p), p.overrides
+		r.pairs = append(r.pairs, p)
+		r.overrides[p.key()] = p.overrides
 		if math.IsNaN(p.millis) {
 			continue
 		}
@@ -238,7 +241,8 @@ func (r *regions) fill(times map[[2]int]float64) {
 		r.millis[i] = slices.Repeat([]float64{math.NaN()}, len(r.names))
 	}
 	for pair, ms := range times {
-		from, to := pair[0], pair[1]
+		from := pair[0]
+		to := pair[1]
 		r.millis[from][to] = ms
 		if _, listed := times[[2]int{to, from}]; !listed && r.kind != oneWay {
 			r.millis[to][from] = ms

@@ -42,7 +42,8 @@ func readRegions(t *input.Table) (m regions, err error) {
 	if err != nil {
 		return m, err
 	}
-	head, rows := t.Rows[at], t.Rows[at+1:]
+	head := t.Rows[at]
+	rows := t.Rows[at+1:]
 	if err := t.Numbers(rows, func(column int) bool { return column == 0 }); err != nil {
 		return m, err
 	}
@@ -56,7 +57,8 @@ func readRegions(t *input.Table) (m regions, err error) {
 	if len(m.names) > maxRegions {
 		return m, fmt.Errorf("%d regions: must be at most %d", len(m.names), maxRegions)
 	}
-	m.millis, m.invalid = make([][]float64, len(m.names)), map[[2]int]string{}
+	m.millis = make([][]float64, len(m.names))
+	m.invalid = map[[2]int]string{}
 	for i := range m.millis {
 		m.millis[i] = slices.Repeat([]float64{math.NaN()}, len(m.names))
 	}
@@ -110,7 +112,8 @@ func (r *regions) addRegions(head input.Row, rows []input.Row) (columnRegions, r
 		if seen[index] {
 			return nil, nil, fmt.Errorf("line %d: region %s has two rows", row.Line, name)
 		}
-		rowRegions[i], seen[index] = index, true
+		rowRegions[i] = index
+		seen[index] = true
 	}
 	return columnRegions, rowRegions, nil
 }
@@ -151,11 +154,13 @@ func (r *regions) withUnit(cell, inHeader string) string {
 
 // looksLikeSeconds reports whether the table has no unit, and times that are very short as milliseconds.
 func (r regions) looksLikeSeconds() bool {
-	lowest, highest := math.Inf(1), 0.
+	lowest := math.Inf(1)
+	highest := 0.
 	for from, row := range r.millis {
 		for to, ms := range row {
 			if from != to && ms > 0 && !math.IsNaN(r.millis[to][from]) { // totals have no way back
-				lowest, highest = min(lowest, ms), max(highest, ms)
+				lowest = min(lowest, ms)
+				highest = max(highest, ms)
 			}
 		}
 	}

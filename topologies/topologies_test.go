@@ -92,8 +92,10 @@ func TestFlagsPrintWhatTheyTake(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		first, again := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
-		one, other := w.New(first), w.New(again)
+		first := pflag.NewFlagSet("", pflag.ContinueOnError)
+		again := pflag.NewFlagSet("", pflag.ContinueOnError)
+		one := w.New(first)
+		other := w.New(again)
 		if err := first.Parse(strings.Fields(line)); err != nil {
 			t.Fatal(err)
 		}

@@ -56,7 +56,8 @@ func (w *wan) regionsOf(places []string) (all []string) {
 	seen := map[string]bool{}
 	for _, place := range places {
 		if region := w.regionOf(place); !seen[flags.FoldRegion(region)] {
-			all, seen[flags.FoldRegion(region)] = append(all, region), true
+			all = append(all, region)
+			seen[flags.FoldRegion(region)] = true
 		}
 	}
 	return all
@@ -94,7 +95,8 @@ func (w *wan) zoneNotes() []string {
 	first := map[string]string{} // of the places in each region
 	var shared []string
 	for _, name := range slices.Concat(w.places, w.clientRegions) {
-		place, region := flags.FoldRegion(name), flags.FoldRegion(w.regionOf(name))
+		place := flags.FoldRegion(name)
+		region := flags.FoldRegion(w.regionOf(name))
 		first[region] = cmp.Or(first[region], place)
 		if first[region] != place {
 			shared = append(shared, name)

@@ -110,7 +110,8 @@ func (w *apiWorkload) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq
 	return func(yield func(reckon.Op) bool) {
 		large := 0 // how many of the large steps have been taken
 		for n := client; ; n += len(s.Clients) {
-			kind, due := drawAPIKind(rng), pace.Due(n)
+			kind := drawAPIKind(rng)
+			due := pace.Due(n)
 			step := largeSteps[large%len(largeSteps)]
 			if client == 0 && due >= time.Duration(large/len(largeSteps))*largePeriod+step.after {
 				kind = step.kind

@@ -12,7 +12,8 @@ import (
 
 func TestAPIPlansEveryKindAndFewLargeValues(t *testing.T) {
 	s := reckon.Setting{Clients: []string{"c1", "c2"}, Duration: 2 * time.Minute}
-	kinds, names := map[etcdapi.Kind]int{}, map[string]bool{}
+	kinds := map[etcdapi.Kind]int{}
+	names := map[string]bool{}
 	for client := range s.Clients {
 		for op := range (&apiWorkload{rate: 50}).Ops(s, client, rand.New(rand.NewPCG(1, uint64(client)))) {
 			if op.Due >= s.Duration {

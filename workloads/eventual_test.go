@@ -55,7 +55,8 @@ func TestEventualLoads(t *testing.T) {
 			for op := range w.(reckon.FinalReader).Final(s) {
 				final[op.Key] = true
 			}
-			values, first := map[string]bool{}, map[string]time.Duration{}
+			values := map[string]bool{}
+			first := map[string]time.Duration{}
 			slices.SortStableFunc(all, func(a, b reckon.Op) int { return int(a.Due - b.Due) })
 			deleted := map[string]time.Duration{}
 			for _, op := range all {
@@ -73,7 +74,8 @@ func TestEventualLoads(t *testing.T) {
 					if _, gone := deleted[op.Key]; values[op.Value] || gone {
 						t.Fatalf("%s: %v repeats a value, or follows a deletion", name, op)
 					}
-					values[op.Value], first[op.Key] = true, min(op.Due, first[op.Key]+op.Due)
+					values[op.Value] = true
+					first[op.Key] = min(op.Due, first[op.Key]+op.Due)
 				}
 			}
 			if (len(deleted) > 100) != (name == "sessions") {

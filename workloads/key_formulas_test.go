@@ -20,7 +20,8 @@ func readRanks(u *Uniform, clients int, byAge bool) (ranks []int) {
 		ops = append(ops, until(u.Ops(setting(clients), c, seed.Stream(1, strconv.Itoa(c))), 10*time.Second)...)
 	}
 	slices.SortFunc(ops, func(a, b reckon.Op) int { return cmp.Compare(a.Due, b.Due) })
-	writes, writtenAt := 0, map[int]int{}
+	writes := 0
+	writtenAt := map[int]int{}
 	for key := range u.maxKey + 1 { // the preload
 		writes++
 		writtenAt[key] = writes

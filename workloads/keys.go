@@ -30,7 +30,9 @@ func (k *keyChooser) bind(fs *pflag.FlagSet) {
 	flags.ChoiceVar(fs, &k.distribution, "key-distribution", "uniform", distributions,
 		"which keys are popular: none (uniform), the lowest (zipfian), the last written (latest) or a few "+
 			"(hotspot). Add --help-all to see the parameters of a distribution")
-	k.zipfian, k.hotKeys, k.hotOps = 0.99, 0.2, 0.8
+	k.zipfian = 0.99
+	k.hotKeys = 0.2
+	k.hotOps = 0.8
 	with := func(of ...string) flagCondition { return flagCondition{"key-distribution", &k.distribution, of} }
 	parameterVar(fs, &k.zipfian, with("zipfian", "latest"), "zipfian-constant",
 		"exponent of zipfian and latest, above 0 and below 1 (default 0.99)")

@@ -25,7 +25,8 @@ func keepDamagedFiles(content fleet.Content, dir string, maxBytes int64, log *sl
 	) (kibishii.Result, error) {
 		r, err := content(ctx, cmd, root, s, o)
 		for _, d := range r.Damage {
-			from, to := filepath.Join(root, d.Path), filepath.Join(dir, d.Path)
+			from := filepath.Join(root, d.Path)
+			to := filepath.Join(dir, d.Path)
 			size, exists := regularFileSize(from)
 			if _, copied := regularFileSize(to); copied || !exists || size > room {
 				continue

@@ -26,7 +26,8 @@ func (g *workerGroup) Hold(client string, s reckon.State) (seen string, release 
 
 // NextGenerate implements worker.GenerateWatcher.
 func (g *workerGroup) NextGenerate(worker string) func(context.Context) error {
-	h, begun := g.findWorker(worker), g.lastPass.Load()
+	h := g.findWorker(worker)
+	begun := g.lastPass.Load()
 	return func(ctx context.Context) error {
 		return h.await(ctx, "complete a generate pass", func() bool { return h.generated > begun })
 	}
@@ -53,7 +54,10 @@ func (h *workerHandle) hold(s reckon.State) (seen string, release func() (string
 	defer h.starting.Unlock()
 	kills := false
 	if s != reckon.Paused {
-		h.update(func() { kills, h.killed = !h.killed, true })
+		h.update(func() {
+			kills = !h.killed
+			h.killed = true
+		})
 	}
 	if seen, err = h.supervisor.Hold(s); err != nil {
 		_, undoErr := h.supervisor.Release(s)
@@ -85,7 +89,9 @@ func (h *workerHandle) abandonPass() (when string) {
 		if h.writing {
 			when += ", while it was writing"
 		}
-		h.currentOp, h.currentPass, h.writing = "", "", false
+		h.currentOp = ""
+		h.currentPass = ""
+		h.writing = false
 	})
 	return when
 }

@@ -13,7 +13,8 @@ import (
 
 // liveLeases counts the leases that were granted by then, and whose client still acts on them or has just renewed them.
 func liveLeases(ops []reckon.Op, at, ttl time.Duration) (n int) {
-	granted, end := map[int64]time.Duration{}, map[int64]time.Duration{}
+	granted := map[int64]time.Duration{}
+	end := map[int64]time.Duration{}
 	for _, op := range ops {
 		switch op.Verb {
 		case history.Grant:
@@ -35,9 +36,11 @@ func liveLeases(ops []reckon.Op, at, ttl time.Duration) (n int) {
 func TestThePromisedNumberOfLeasesIsAlive(t *testing.T) {
 	for seed := range uint64(30) {
 		rng := rand.New(rand.NewPCG(seed, 0))
-		count, ttl := 1+rng.IntN(40), time.Duration(2+rng.IntN(9))*time.Second
+		count := 1 + rng.IntN(40)
+		ttl := time.Duration(2+rng.IntN(9)) * time.Second
 		s := setting(1 + rng.IntN(4))
-		s.Nodes, s.Sticky = []string{"n1", "n2", "n3"}, seed%2 == 0
+		s.Nodes = []string{"n1", "n2", "n3"}
+		s.Sticky = seed%2 == 0
 		w := workload(t, "lease", fmt.Sprintf("--leases=%d --lease-ttl=%v", count, ttl))
 		var all []reckon.Op
 		for client := range s.Clients {

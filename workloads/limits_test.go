@@ -35,7 +35,8 @@ func TestLeasesFollowTheElectionTimeout(t *testing.T) {
 		time.Second: 2 * time.Second, 1500 * time.Millisecond: 3 * time.Second, 2 * time.Second: 3 * time.Second, 10 * time.Second: 15 * time.Second,
 	} {
 		s := setting(1)
-		s.ElectionTimeout, s.OpTimeout = election, least+2500*time.Millisecond
+		s.ElectionTimeout = election
+		s.OpTimeout = least + 2500*time.Millisecond
 		l := named(t, "lock")
 		if err := l.(reckon.Validator).Validate(s); err != nil {
 			t.Errorf("%v: %v", election, err)
@@ -73,7 +74,8 @@ func TestValuesFitRequests(t *testing.T) {
 		{"uniform", "1048576", true}, {"mixed", "1048576", false}, {"watch", "1048576", false}, {"mixed", "785000", true}, {"watch", "785000", true},
 	} {
 		s := setting(1)
-		s.Revisions, s.LargestRequest = reckon.GlobalRevisions, 3<<19
+		s.Revisions = reckon.GlobalRevisions
+		s.LargestRequest = 3 << 19
 		w := named(t, c.workload, "--payload-size="+c.size)
 		if err := w.(reckon.Validator).Validate(s); (err == nil) != c.want {
 			t.Errorf("%s with values of %s bytes: %v", c.workload, c.size, err)

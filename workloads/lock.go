@@ -78,7 +78,8 @@ func (l *lock) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon
 	return func(yield func(reckon.Op) bool) {
 		for n := client; ; n += len(s.Clients) {
 			i := rng.IntN(l.locks)
-			key, value := fmt.Sprintf("locked/%d", i), fmt.Sprintf("K%d", n)
+			key := fmt.Sprintf("locked/%d", i)
+			value := fmt.Sprintf("K%d", n)
 			name := history.LockPrefix
 			if i/2%2 == 1 {
 				name = history.ElectionPrefix
@@ -93,7 +94,8 @@ func (l *lock) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon
 			if i%2 == 0 {
 				op.Txn = &history.Txn{Then: []history.Action{{Do: history.Put, Key: key, Value: value}}}
 			} else {
-				op.Key, op.Value = key, value
+				op.Key = key
+				op.Value = value
 			}
 			if !yield(op) {
 				return

@@ -82,7 +82,8 @@ func (m *mixed) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[recko
 			if a.write {
 				op = m.write(rng, a)
 			}
-			op.Stage, op.Due = history.Load, a.due
+			op.Stage = history.Load
+			op.Due = a.due
 			if !yield(op) {
 				return
 			}
@@ -122,9 +123,11 @@ func (m *mixed) write(rng *rand.Rand, a arrival) reckon.Op {
 	}
 	switch chance := rng.IntN(10); {
 	case chance < 5:
-		op.Key, op.Value = key, put.Value
+		op.Key = key
+		op.Value = put.Value
 	case chance < 6:
-		op.Key, op.Delete = key, true
+		op.Key = key
+		op.Delete = true
 	case chance < 8: // compare-and-swap on the revision last seen; reads the key if that fails
 		op.Txn = &history.Txn{
 			If:   []history.Compare{{Key: key, What: history.ModifiedOf, Is: "=", Number: history.LastSeen}},

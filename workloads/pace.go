@@ -27,7 +27,8 @@ type spike struct {
 
 // NewPace returns the pace of a workload that sends rate operations per second outside the setting's spikes.
 func NewPace(s reckon.Setting, rate float64) Pace {
-	p, gained := Pace{rate: rate}, 0.0
+	p := Pace{rate: rate}
+	gained := 0.0
 	for _, k := range s.Spikes {
 		from := k.From.Seconds() + gained
 		gained += float64((k.To - k.From).Seconds() * (k.Rate/rate - 1)) // the conversion prevents a fused multiply-add

@@ -26,7 +26,8 @@ func TestEachSecondHasItsRate(t *testing.T) {
 	for i := range uint64(50) {
 		rng := seed.Stream(i, "spikes")
 		rate := 1 + 99*rng.Float64()
-		s, want := reckon.Setting{Duration: seconds * time.Second}, [seconds]float64{}
+		s := reckon.Setting{Duration: seconds * time.Second}
+		want := [seconds]float64{}
 		for at := range want {
 			if want[at] = rate; rng.IntN(3) == 0 { // some spikes are adjacent, or lie at an end of the load
 				want[at] = rate * (1 + 9*rng.Float64())
@@ -34,7 +35,9 @@ func TestEachSecondHasItsRate(t *testing.T) {
 				s.Spikes = append(s.Spikes, reckon.Spike{From: from, To: from + time.Second, Rate: want[at]})
 			}
 		}
-		p, got, n := NewPace(s, rate), [seconds]float64{}, 0
+		p := NewPace(s, rate)
+		got := [seconds]float64{}
+		n := 0
 		for ; p.Due(n) < s.Duration; n++ {
 			got[p.Due(n)/time.Second]++
 			if p.Due(n+1) <= p.Due(n) {

@@ -119,7 +119,9 @@ func TestScriptRefusesANodeThatItsClientCannotUse(t *testing.T) {
 		{text: "put a; via n3: watch a", pinnedNode: "n2", recorded: true, want: "<nil>"},
 	} {
 		w, s := scriptOf(t, tc.text)
-		s.Pinned, s.PinnedNode, s.Recorded = true, tc.pinnedNode, tc.recorded
+		s.Pinned = true
+		s.PinnedNode = tc.pinnedNode
+		s.Recorded = tc.recorded
 		s.Nearest = map[string]string{"c1": "n1", "c2": "n2"}
 		if got := fmt.Sprint(w.(reckon.Validator).Validate(s)); !strings.Contains(got, tc.want) {
 			t.Errorf("%+v: got %s", tc, got)

@@ -83,15 +83,21 @@ func (ss *sessions) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[r
 			switch step, turn := seq%opsPerTurn, seq/opsPerTurn; step {
 			case 0, 2:
 				shared = "r" + strconv.Itoa(rng.IntN(sharedKeys))
-				op.Kind, op.Key, op.Value = history.Write, shared, "v"+strconv.Itoa(n)
+				op.Kind = history.Write
+				op.Key = shared
+				op.Value = "v" + strconv.Itoa(n)
 			case 1, 3:
 				op.Key = shared
 			case 4:
-				op.Kind, op.Key, op.Value = history.Write, ownKey(client, turn), "v"+strconv.Itoa(n)
+				op.Kind = history.Write
+				op.Key = ownKey(client, turn)
+				op.Value = "v" + strconv.Itoa(n)
 			case 5:
 				op.Key = ownKey(client, turn)
 			case 6:
-				op.Kind, op.Delete, op.Key = history.Write, true, ownKey(client, max(0, turn-keyLifetimeTurns))
+				op.Kind = history.Write
+				op.Delete = true
+				op.Key = ownKey(client, max(0, turn-keyLifetimeTurns))
 			case 7:
 				op.Key = ownKey(client, rng.IntN(max(0, turn-keyLifetimeTurns)+1))
 			}

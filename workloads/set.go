@@ -68,7 +68,9 @@ func (st *set) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[reckon
 		for n := client; ; n += len(s.Clients) {
 			op := reckon.Op{Stage: history.Load, Due: p.Due(n)}
 			if n%2 == 0 {
-				op.Kind, op.Key, op.Value = history.Write, elementKey(n/2), "v"+strconv.Itoa(n/2)
+				op.Kind = history.Write
+				op.Key = elementKey(n / 2)
+				op.Value = "v" + strconv.Itoa(n/2)
 			} else {
 				op.Key = elementKey(rng.IntN(n/2 + 1))
 			}

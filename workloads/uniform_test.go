@@ -60,7 +60,8 @@ func TestArrivals(t *testing.T) {
 		{"--rate=1000 --arrival-process=poisson", 4, 1},
 	} {
 		t.Run(c.flags, func(t *testing.T) {
-			u, s := newUniform(t, c.flags), setting(c.clients)
+			u := newUniform(t, c.flags)
+			s := setting(c.clients)
 			total := 0
 			for client := range c.clients {
 				ops := until(u.Ops(s, client, seed.Stream(1, strconv.Itoa(client))), end)
@@ -71,7 +72,8 @@ func TestArrivals(t *testing.T) {
 					if gap < 0 {
 						t.Fatalf("operation %d is due before the one before it", i)
 					}
-					sum, squares = sum+gap, squares+gap*gap
+					sum = sum + gap
+					squares = squares + gap*gap
 				}
 				n := float64(len(ops) - 1)
 				mean := sum / n
@@ -90,7 +92,8 @@ func TestArrivals(t *testing.T) {
 
 func TestValuesAreUniqueAndOfTheirSize(t *testing.T) {
 	for _, size := range []int{4, 10, 100} {
-		u, s := newUniform(t, "--write-ratio=1 --payload-size="+strconv.Itoa(size)), setting(3)
+		u := newUniform(t, "--write-ratio=1 --payload-size="+strconv.Itoa(size))
+		s := setting(3)
 		if err := u.Validate(s); err != nil {
 			t.Fatal(err)
 		}
@@ -122,8 +125,10 @@ func TestValuesStayUniqueWhenAbridged(t *testing.T) {
 }
 
 func TestKeysAndMix(t *testing.T) {
-	u, s := newUniform(t, "--max-key=9 --write-ratio=0.2 --rate=1000"), setting(1)
-	keys, writes := map[string]int{}, 0
+	u := newUniform(t, "--max-key=9 --write-ratio=0.2 --rate=1000")
+	s := setting(1)
+	keys := map[string]int{}
+	writes := 0
 	ops := until(u.Ops(s, 0, seed.Stream(1, "mix")), s.Duration)
 	for _, op := range ops {
 		keys[op.Key]++
@@ -148,7 +153,8 @@ func TestKeysAndMix(t *testing.T) {
 }
 
 func TestPreloadAndFinalCoverEveryKey(t *testing.T) {
-	u, s := newUniform(t, "--max-key=10"), setting(3)
+	u := newUniform(t, "--max-key=10")
+	s := setting(3)
 	written := map[string]int{}
 	for client := range s.Clients {
 		for op := range u.Preload(s, client, 0) {
@@ -167,7 +173,8 @@ func TestPreloadAndFinalCoverEveryKey(t *testing.T) {
 }
 
 func TestSameSeedSameLoad(t *testing.T) {
-	u, s := newUniform(t, "--arrival-process=poisson"), setting(2)
+	u := newUniform(t, "--arrival-process=poisson")
+	s := setting(2)
 	a := until(u.Ops(s, 1, seed.Stream(7, "x")), time.Minute)
 	b := until(u.Ops(s, 1, seed.Stream(7, "x")), time.Minute)
 	if len(a) == 0 || len(a) != len(b) {

@@ -127,7 +127,8 @@ var (
 // leases, and its abridged values have no order.
 func conditionsOf(q *pb.TxnRequest) (all []answers.Condition) {
 	for _, c := range q.Compare {
-		what, is := targets[c.Target], operators[c.Result]
+		what := targets[c.Target]
+		is := operators[c.Result]
 		ordersValues := what == history.ValueOf && (is == "<" || is == ">")
 		if what == "" || ordersValues {
 			return nil
@@ -225,7 +226,8 @@ func (s *stream) watchAnswer(r *pb.WatchResponse) answers.Answer {
 		defer s.mu.Unlock()
 		first := min(1, len(s.requested))
 		a.Kind = answers.Created
-		a.Ranges, s.requested = s.requested[:first], s.requested[first:]
+		a.Ranges = s.requested[:first]
+		s.requested = s.requested[first:]
 	}
 	for _, e := range r.Events {
 		key := keyOf(e.Kv)

@@ -141,7 +141,8 @@ func (s *scheduler) keep(lease clientv3.LeaseID) error {
 		}
 		expiry = sent.Add(leaseTTL)
 		s.mu.Lock()
-		s.validUntil, s.elected = expiry, elected
+		s.validUntil = expiry
+		s.elected = elected
 		s.mu.Unlock()
 	}
 	return errors.New("lease lost")

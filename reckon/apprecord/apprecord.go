@@ -72,7 +72,8 @@ type Probe struct {
 // NewProbe returns the event of a probe, whose step is Probed or LeaderProbe. answer is for people.
 func NewProbe(step history.Step, instance string, p Probe, answer string) history.Event {
 	e := New(step, instance, answer)
-	e.At, e.Data = p.Return, map[string]float64{"took_ns": float64(p.Return - p.Call)}
+	e.At = p.Return
+	e.Data = map[string]float64{"took_ns": float64(p.Return - p.Call)}
 	if p.OK {
 		e.Data["ok"] = 1
 	}

@@ -10,7 +10,8 @@ import (
 
 func TestCheck(t *testing.T) {
 	name := Instance("app", "c1")
-	ready, gaveUp := New(Ready, name, ""), New(GaveUp, name, "exited")
+	ready := New(Ready, name, "")
+	gaveUp := New(GaveUp, name, "exited")
 	finish := history.Event{At: 10, Kind: history.Phase, Subject: "finish app"}
 	probe := func(call time.Duration, ok bool) history.Event {
 		return NewProbe(Probed, name, Probe{Call: call, Return: call + 5, OK: ok}, "")

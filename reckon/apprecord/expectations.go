@@ -158,7 +158,8 @@ func (e *Expectations) UnmarshalText(text []byte) error {
 		if expectation.Count > MaxExpected-total {
 			return fmt.Errorf("want at most %d holdings", MaxExpected)
 		}
-		e.Holdings, total = append(e.Holdings, expectation), total+expectation.Count
+		e.Holdings = append(e.Holdings, expectation)
+		total = total + expectation.Count
 	}
 	return nil
 }

@@ -51,7 +51,8 @@ func (r Rule) Judge(problems ...Problem) Finding {
 	first := problems[0]
 	for i, p := range slices.Backward(problems) {
 		if f.Problems[i].Rule = r; !p.Warning {
-			f.Outcome, first = RuleBroken, p
+			f.Outcome = RuleBroken
+			first = p
 		}
 	}
 	if f.Detail = first.String(); len(problems) > 1 {

@@ -56,7 +56,8 @@ func (r *Recorder) Add(in Input) {
 	}
 	line := recordLine{Input: in}
 	if in.Kind == SnapshotTaken {
-		line.Stored, r.previous = storeSnapshot(in.Snapshot, r.previous), in.Snapshot
+		line.Stored = storeSnapshot(in.Snapshot, r.previous)
+		r.previous = in.Snapshot
 	}
 	r.writeLine(line)
 }
@@ -75,7 +76,8 @@ func (r *Recorder) Close() error { return r.out.Close() }
 func CopyWithExpectations(to io.Writer, record io.Reader, x Expectations) error {
 	var r *Recorder
 	begin := func(c Config) {
-		x.Hosts, x.Requests = c.Expected.Hosts, c.Expected.Requests
+		x.Hosts = c.Expected.Hosts
+		x.Requests = c.Expected.Requests
 		c.Expected = x
 		r = NewRecorder(to, c)
 	}

@@ -35,7 +35,8 @@ func storeSnapshot(s, previous Snapshot) *storedSnapshot {
 		stored.Leases = append(stored.Leases, lease)
 	}
 	for r, current := range s.Keys {
-		old, changes := previous.Keys[r], map[Range][2]int64{}
+		old := previous.Keys[r]
+		changes := map[Range][2]int64{}
 		for _, keys := range []map[string]KeyState{old, current} {
 			for key := range keys {
 				if state := current[key]; state != old[key] {

@@ -30,7 +30,9 @@ func FuzzExpectationsSurviveText(f *testing.F) {
 		var got Expectations
 		_ = got.UnmarshalText([]byte(text)) // must not panic
 		want := Expectations{Holdings: []Expectation{{2, KeyWatch, "/" + text}}}
-		want.Measured, want.Watchers, want.LockTime = true, 3, 1
+		want.Measured = true
+		want.Watchers = 3
+		want.LockTime = 1
 		if err := got.UnmarshalText([]byte(want.String())); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%v became %v: %v", want, got, err)
 		}

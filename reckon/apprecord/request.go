@@ -61,7 +61,8 @@ type Operation struct {
 func NewRequest(condition string, ops ...Operation) (r Request) {
 	var parts []string
 	for _, op := range ops {
-		parts, r.Keys = append(parts, op.Name+" "+escapeKey(op.Keys.Key)), append(r.Keys, op.Keys)
+		parts = append(parts, op.Name+" "+escapeKey(op.Keys.Key))
+		r.Keys = append(r.Keys, op.Keys)
 	}
 	r.Kind = joinOperations(parts, condition, maxTracedBytes)
 	return r

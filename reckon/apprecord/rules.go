@@ -114,7 +114,8 @@ func checkRules(h *history.History, deciding []Rule, mustUseEtcd bool) check.Res
 		return check.Result{Name: RulesCheckName, Verdict: v, Detail: detail}
 	}
 	var failures, broken, outcomes []string
-	usedEtcd, judged := false, 0
+	usedEtcd := false
+	judged := 0
 	for _, e := range h.Events {
 		if e.Kind != Kind {
 			continue

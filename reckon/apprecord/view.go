@@ -83,12 +83,14 @@ type ViewComparer struct {
 // AddFresh adds a view of the restarted instance, and reports whether the old instance had the same.
 func (c *ViewComparer) AddFresh(v ViewRecorder, at time.Duration) bool {
 	if c.firstAt == 0 {
-		c.firstAt, c.changedAt = at, at
+		c.firstAt = at
+		c.changedAt = at
 	}
 	if !v.Equal(c.fresh) {
 		c.changedAt = at
 	}
-	c.fresh, c.lastAt = v, at
+	c.fresh = v
+	c.lastAt = at
 	return slices.ContainsFunc(c.Old, v.Equal)
 }
 

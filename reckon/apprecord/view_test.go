@@ -74,7 +74,9 @@ func TestViewThatTheChangeDidNotAlterIsStale(t *testing.T) {
 }
 
 func TestWorstInstanceDecides(t *testing.T) {
-	same, unknown, stale := ViewComparison{}.Event(), ViewComparison{Obstacle: "x"}.Event(), ViewComparison{Stale: 1}.Event()
+	same := ViewComparison{}.Event()
+	unknown := ViewComparison{Obstacle: "x"}.Event()
+	stale := ViewComparison{Stale: 1}.Event()
 	for want, events := range map[history.Step][]history.Event{
 		RuleUnchecked: {unknown, same}, RuleBroken: {stale, unknown, same},
 	} {
@@ -87,7 +89,8 @@ func TestWorstInstanceDecides(t *testing.T) {
 func FuzzView(f *testing.F) {
 	f.Add("a\nb\nb", "b,\r\nc")
 	f.Fuzz(func(t *testing.T, old, fresh string) {
-		a, b := NewView(old, ""), NewView(fresh, "")
+		a := NewView(old, "")
+		b := NewView(fresh, "")
 		if !a.without(a.without(b)).Equal(b.without(b.without(a))) {
 			t.Errorf("%q and %q disagree about their common lines", a, b)
 		}

@@ -16,7 +16,8 @@ func AppendsOf(in Recording) Result {
 	var places []int32
 	for i, o := range in.Ops() {
 		if o.Txn != nil && hasAppend(o.Txn.Then) {
-			txns, places = append(txns, appendTxn(o)), append(places, i)
+			txns = append(txns, appendTxn(o))
+			places = append(places, i)
 		}
 	}
 	if err := in.Err(); err != nil {

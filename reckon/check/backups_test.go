@@ -11,7 +11,8 @@ import (
 
 func TestBackups(t *testing.T) {
 	heal := func() history.Event { return history.NewVerified(0, history.EndHealed, "n2", "it has arrived") }
-	whole, damaged := heal().WithBackup(false), heal().WithBackup(true)
+	whole := heal().WithBackup(false)
+	damaged := heal().WithBackup(true)
 	log := []history.Change{
 		{Revision: 2, Version: 1, Key: "a", Value: "1"},
 		{Revision: 3, Version: 1, Key: "b", Value: "2"},

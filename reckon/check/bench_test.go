@@ -61,7 +61,8 @@ func BenchmarkDurable(b *testing.B) {
 // which history-MB.
 func BenchmarkRevisions(b *testing.B) {
 	million := mixed{ops: 1_000_000, groups: 1000, keys: 10, latency: 20 * time.Millisecond, gap: 50 * time.Microsecond, account: true}
-	hot, unknown := million, million
+	hot := million
+	unknown := million
 	hot.hot = true
 	unknown.unknown = 20
 	for _, c := range []struct {
@@ -86,7 +87,8 @@ func BenchmarkRevisions(b *testing.B) {
 
 // exact returns the history without the room that it grew in, which would count as the check's.
 func exact(h *history.History) *history.History {
-	h.Ops, h.Changes = slices.Clone(h.Ops), slices.Clone(h.Changes)
+	h.Ops = slices.Clone(h.Ops)
+	h.Changes = slices.Clone(h.Changes)
 	debug.FreeOSMemory()
 	return h
 }

@@ -104,7 +104,8 @@ func Unseen(h *history.History) (unseen, writes int) {
 	p := newValueIndex(h)
 	for _, key := range p.keys {
 		n, total := p.unseenWrites(key)
-		unseen, writes = unseen+n, writes+total
+		unseen = unseen + n
+		writes = writes + total
 	}
 	return unseen, writes
 }
@@ -130,7 +131,8 @@ func (v *valueIndex) unseenWrites(key string) (unseen, writes int) {
 // withoutSkipped returns the events without those of injections that had no effect: they degraded no path and held no
 // member.
 func withoutSkipped(events []history.Event) []history.Event {
-	empty, acted := map[int]bool{}, map[int]bool{}
+	empty := map[int]bool{}
+	acted := map[int]bool{}
 	for _, e := range events {
 		if i, ofInjection := e.InjectionNumber(); ofInjection {
 			empty[i] = empty[i] || (e.Kind == history.Degraded && len(e.Overlay) == 0)

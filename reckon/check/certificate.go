@@ -102,10 +102,12 @@ func (m *model) asTxn(o *history.Op) *history.Txn {
 	if o.Txn != nil {
 		return o.Txn
 	}
-	action, answer := history.Action{Do: history.Get, Key: o.Key}, history.Answer{}
+	action := history.Action{Do: history.Get, Key: o.Key}
+	answer := history.Answer{}
 	switch {
 	case o.Delete:
-		action.Do, answer.Count = history.Delete, min(o.Revision, 1)
+		action.Do = history.Delete
+		answer.Count = min(o.Revision, 1)
 	case o.Kind == history.Write:
 		action = history.Action{Do: history.Put, Key: o.Key, Value: o.Value, Lease: o.Lease}
 	case o.Version != 0:
@@ -166,14 +168,18 @@ func checkAnswer(got, want history.Answer) error {
 // applyAction applies one action at the revision. It returns whether the action changed anything, and its response.
 func (m *model) applyAction(a history.Action, revision int64) (changed bool, answer history.Answer) {
 	if a.Do == history.Append {
-		a.Do, a.Value = history.Put, history.Appended(m.keys[a.Key].Value, a.Value)
+		a.Do = history.Put
+		a.Value = history.Appended(m.keys[a.Key].Value, a.Value)
 	}
 	if a.Do == history.Put {
 		kv := m.keys[a.Key]
 		if kv.Version == 0 {
 			kv = history.KV{Key: a.Key, Created: revision}
 		}
-		kv.Value, kv.Lease, kv.Modified, kv.Version = history.Abridge(a.Value), a.Lease, revision, kv.Version+1
+		kv.Value = history.Abridge(a.Value)
+		kv.Lease = a.Lease
+		kv.Modified = revision
+		kv.Version = kv.Version + 1
 		m.keys[a.Key] = kv
 		return true, answer
 	}
@@ -200,11 +206,13 @@ func (m *model) applyAction(a history.Action, revision int64) (changed bool, ans
 // matches.
 func (m *model) holds(c history.Compare) bool {
 	if c.Prefix {
-		single, matched := c, false
+		single := c
+		matched := false
 		single.Prefix = false
 		for key := range m.keys {
 			if strings.HasPrefix(key, c.Key) {
-				matched, single.Key = true, key
+				matched = true
+				single.Key = key
 				if !m.holds(single) {
 					return false
 				}

@@ -37,7 +37,8 @@ func TestCertificateIsVerifiedIndependently(t *testing.T) {
 
 // Both models have the keys a1 and a2, which were written at the revisions 2 and 3.
 func TestModelsEvaluateComparisons(t *testing.T) {
-	k, m := newKeyspace(), model{keys: map[string]history.KV{}}
+	k := newKeyspace()
+	m := model{keys: map[string]history.KV{}}
 	for key, revision := range map[string]int64{"a1": 2, "a2": 3} {
 		k.put(key, "v", 0, revision, 0)
 		m.applyAction(history.Action{Do: history.Put, Key: key, Value: "v"}, revision)
@@ -75,7 +76,8 @@ func TestCertificateChecksConditions(t *testing.T) {
 		{history.Op{Outcome: history.Unknown, Txn: &history.Txn{If: []history.Compare{never}}}, false, true},
 	} {
 		m := model{keys: map[string]history.KV{}}
-		tc.op.Txn.Then, tc.op.Txn.Answers = []history.Action{{Do: history.Put, Key: "k"}}, make([]history.Answer, 1)
+		tc.op.Txn.Then = []history.Action{{Do: history.Put, Key: "k"}}
+		tc.op.Txn.Answers = make([]history.Answer, 1)
 		err := m.step(&tc.op, Placed{Action: wholeOp, Revision: 2})
 		expectEqual(t, tc.op, [2]bool{err != nil, len(m.keys) == 1}, [2]bool{tc.wrong, tc.put})
 	}

@@ -13,7 +13,10 @@ import (
 func ahead(h *history.History, by time.Duration) {
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Process%2 == 1 {
-			o.Client, o.Due, o.Call, o.Return = "c2", o.Due+by, o.Call+by, o.Return+by
+			o.Client = "c2"
+			o.Due = o.Due + by
+			o.Call = o.Call + by
+			o.Return = o.Return + by
 		}
 	}
 }
@@ -39,7 +42,8 @@ func TestClientWhoseClockIsOff(t *testing.T) {
 						registers = append(registers, o)
 					}
 				}
-				h.Log, h.Ops = nil, registers
+				h.Log = nil
+				h.Ops = registers
 			}
 			ahead(h, time.Second)
 			if r := judge(h); r.Verdict == Invalid {
@@ -69,7 +73,8 @@ func TestClockThatIsSlightlyOff(t *testing.T) {
 	if r := AllowForClockSkew(h, found, DurableInOrder); found.Verdict != Invalid || r.Verdict != Unknown {
 		t.Errorf("as recorded %v\nexcused %v", found, r)
 	}
-	early, late := &h.Ops[0], &h.Ops[len(h.Ops)-1]
+	early := &h.Ops[0]
+	late := &h.Ops[len(h.Ops)-1]
 	early.Revision, early.Store, late.Revision, late.Store = late.Revision, late.Store, early.Revision, early.Store
 	if r := AllowForClockSkew(h, DurableInOrder(h), DurableInOrder); r.Verdict != Invalid {
 		t.Errorf("no clock explains that the last write has the first revision: %v", r)

@@ -22,7 +22,8 @@ func Converges(h *history.History, members []string) Result {
 		asked[o.Key] = asked[o.Key] || o.Kind == history.Read
 	}
 	var diverged, missing []string
-	answered, changed := false, 0
+	answered := false
+	changed := 0
 	for _, key := range slices.Sorted(maps.Keys(asked)) {
 		finals := p.finalReads(key)
 		answered = answered || len(finals) > 0
@@ -31,7 +32,8 @@ func Converges(h *history.History, members []string) Result {
 			return differs(o) && !late.explain(finals[0], o) && !late.explain(o, finals[0])
 		}
 		if i := slices.IndexFunc(finals, unexplained); i >= 0 {
-			diverged, r.Evidence = append(diverged, key), append(r.Evidence, *finals[0], *finals[i])
+			diverged = append(diverged, key)
+			r.Evidence = append(r.Evidence, *finals[0], *finals[i])
 		} else if slices.ContainsFunc(finals, differs) {
 			changed++
 		}
@@ -43,10 +45,12 @@ func Converges(h *history.History, members []string) Result {
 	}
 	switch {
 	case len(diverged) > 0:
-		r.Verdict, r.Evidence = Invalid, r.Evidence[:2]
+		r.Verdict = Invalid
+		r.Evidence = r.Evidence[:2]
 		r.Detail = fmt.Sprintf("members hold different values of %s: %s",
 			count(len(diverged), "key"), joinFirstFew(diverged))
-		a, b := &r.Evidence[0], &r.Evidence[1]
+		a := &r.Evidence[0]
+		b := &r.Evidence[1]
 		r.withBrief("%s and %s ended with different values of key %s", a.Client, b.Client, a.Key)
 	case !answered || len(members) == 0:
 		r.Detail = nothingToJudge("no final read was answered").Detail

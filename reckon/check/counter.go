@@ -46,7 +46,8 @@ func Counter(ops []CounterOp, initial int64) (Result, int) {
 		o := &ops[i]
 		up, down := certain.totalsAt(o.Call - 1)
 		possibleUp, possibleDown := possible.totalsAt(o.Return)
-		lower, upper := initial+up+possibleDown, initial+possibleUp+down
+		lower := initial + up + possibleDown
+		upper := initial + possibleUp + down
 		if o.N < lower || o.N > upper {
 			detail := fmt.Sprintf("a read returned %d, and the counter was from %d to %d then", o.N, lower, upper)
 			return Result{Name: "counter", Verdict: Invalid, Detail: detail}, i

@@ -34,7 +34,10 @@ func TestKeysThatChangeDuringTheFinalReads(t *testing.T) {
 		h := historyOf(t, fmt.Sprintf(`c1/0 write k=b [1,2] unknown
 			final n1/0 read k -> a [%d,15] ok @2; final n2/0 read k -> b [12,13] ok @3
 			final n1/1 read j -> x [16,17] ok @1; final n2/1 read j -> x [10,11] ok @1`, tc.call))
-		h.Ops[1].Store, h.Ops[2].Store, h.Ops[3].Store, h.Ops[4].Store = tc.first, 4, 4, 2
+		h.Ops[1].Store = tc.first
+		h.Ops[2].Store = 4
+		h.Ops[3].Store = 4
+		h.Ops[4].Store = 2
 		r := Converges(h, []string{"n1", "n2"})
 		expectResult(t, tc, &r, tc.want, tc.detail)
 	}
@@ -189,7 +192,8 @@ func TestCountsAndDamageOfAPass(t *testing.T) {
 	}{{history.OK, 2, 0}, {history.OK, 1, 1}, {history.Failed, 1, 0}, {history.Failed, 3, 1}} {
 		var p passChecker
 		x := pass("1", "generate", 1)
-		x.Outcome, x.Counts = tc.outcome, &history.PassCounts{Starting: 2, Completed: tc.completed}
+		x.Outcome = tc.outcome
+		x.Counts = &history.PassCounts{Starting: 2, Completed: tc.completed}
 		p.checkLists("", &x)
 		expectEqual(t, tc, len(p.violations), tc.violations)
 	}
@@ -202,7 +206,8 @@ func TestCountsAndDamageOfAPass(t *testing.T) {
 		p := passChecker{reportedDamage: map[string]bool{nodeKey("", "a"): true}}
 		expectEqual(t, tc.node, p.hasNewDamage(&tc.node), tc.want)
 	}
-	p, x := passChecker{trees: map[string]tree{"a": {number: 1, files: 3}}}, pass("2", "verify", 2)
+	p := passChecker{trees: map[string]tree{"a": {number: 1, files: 3}}}
+	x := pass("2", "verify", 2)
 	p.checkNode("", &x, &x.Nodes[0])
 	expectEqual(t, "the tree of another pass", p.violations, nil)
 }

@@ -134,7 +134,8 @@ func (o *appendOrder) indexAuthors() (duplicate string) {
 			if previous, ok := last[p.Key]; ok {
 				nth = o.author[previous].nth + 1
 			}
-			o.author[e], last[p.Key] = author{txn: i, nth: nth}, e
+			o.author[e] = author{txn: i, nth: nth}
+			last[p.Key] = e
 		}
 		for _, e := range last {
 			a := o.author[e]
@@ -175,7 +176,8 @@ func (o *appendOrder) recoverOrder() (string, []int) {
 	_, _ = o.eachRead(func(i int, p *AppendPart) string {
 		o.listsRead++
 		if best, read := o.longest[p.Key]; !read || len(p.List) > len(best) {
-			o.longest[p.Key], longestReader[p.Key] = p.List, i
+			o.longest[p.Key] = p.List
+			longestReader[p.Key] = i
 		}
 		return ""
 	})
@@ -217,7 +219,8 @@ func (o *appendOrder) checkElements() (string, []int) {
 			if anomaly != "" {
 				return anomaly, append(o.findReader(key, v), a.txn)
 			}
-			read[v], last = true, a
+			read[v] = true
+			last = a
 		}
 	}
 	return "", nil
@@ -247,7 +250,8 @@ func (o *appendOrder) checkReads() (string, []int) {
 	for _, v := range o.views {
 		if n := len(v.list); n > 0 {
 			if a := o.author[element{v.key, v.list[n-1]}]; !a.last {
-				reader, writer := o.txns[v.txn].Name, o.txns[a.txn].Name
+				reader := o.txns[v.txn].Name
+				writer := o.txns[a.txn].Name
 				anomaly := fmt.Sprintf("G1b: %s read %s up to %s, from the middle of %s",
 					reader, v.key, v.list[n-1], writer)
 				return anomaly, []int{v.txn, a.txn}
@@ -260,13 +264,16 @@ func (o *appendOrder) checkReads() (string, []int) {
 // checkInternal records the views of transaction i, and describes how it contradicts itself, if it does. Each list that
 // it reads must consist of what it saw there before, followed by all of its own appends.
 func (o *appendOrder) checkInternal(i int) (anomaly string) {
-	name, own, viewed := o.txns[i].Name, map[string][]string{}, map[string][]string{}
+	name := o.txns[i].Name
+	own := map[string][]string{}
+	viewed := map[string][]string{}
 	for _, p := range o.txns[i].Parts {
 		if !p.Read {
 			own[p.Key] = append(own[p.Key], p.Value)
 			continue
 		}
-		appended, read := own[p.Key], fmt.Sprintf("%s read %s as [%s]", name, p.Key, strings.Join(p.List, " "))
+		appended := own[p.Key]
+		read := fmt.Sprintf("%s read %s as [%s]", name, p.Key, strings.Join(p.List, " "))
 		others := len(p.List) - len(appended)
 		if others < 0 || !slices.Equal(p.List[others:], appended) {
 			return fmt.Sprintf("%s after it had appended %s", read, strings.Join(appended, " "))

@@ -29,14 +29,18 @@ func appendTxns(text string) (all []AppendTxn) {
 		i, ok := at[t.Name]
 		if !ok {
 			i = len(all)
-			at[t.Name], all = i, append(all, t)
+			at[t.Name] = i
+			all = append(all, t)
 		}
 		p := AppendPart{}
 		if key, value, is := strings.Cut(part, "+"); is {
-			p.Key, p.Value = key, value
+			p.Key = key
+			p.Value = value
 		} else {
 			key, list, _ := strings.Cut(part, "[")
-			p.Key, p.Read, p.List = key, true, strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ']' })
+			p.Key = key
+			p.Read = true
+			p.List = strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ']' })
 		}
 		all[i].Parts = append(all[i].Parts, p)
 	}
@@ -95,7 +99,8 @@ func drawnTxns(rng *rand.Rand) []AppendTxn {
 	timed := rng.IntN(3) > 0
 	for i := range txns {
 		t := &txns[i]
-		t.Name, t.Outcome = string(rune('a'+i)), history.OK
+		t.Name = string(rune('a' + i))
+		t.Outcome = history.OK
 		if chance := rng.IntN(12); chance < 2 {
 			t.Outcome = []history.Outcome{history.Unknown, history.Failed}[chance]
 		}
@@ -147,7 +152,8 @@ func explained(left []AppendTxn, lists map[string][]string) bool {
 		if slices.ContainsFunc(left, func(o AppendTxn) bool { return o.Outcome == history.OK && o.Return < t.Call }) {
 			continue
 		}
-		now, fits := map[string][]string{"x": lists["x"], "y": lists["y"]}, true
+		now := map[string][]string{"x": lists["x"], "y": lists["y"]}
+		fits := true
 		for _, p := range t.Parts {
 			if !p.Read {
 				now[p.Key] = append(slices.Clone(now[p.Key]), p.Value)

@@ -108,7 +108,8 @@ func (l *memberLog) indexChanges(d *findings) {
 			continue
 		}
 		previous := l.lastChange[key]
-		l.lastChange[key], l.previous[i] = int32(i)+1, previous
+		l.lastChange[key] = int32(i) + 1
+		l.previous[i] = previous
 		l.checkAuthor(d, i, key)
 		if previous != 0 {
 			l.checkSuccessor(d, &l.changes[previous-1], c)

@@ -44,8 +44,10 @@ func (r *register) bestProof(a, b int32, abFirst, abSecond, baFirst, baSecond []
 // proveConflict returns a proof that clusters a and b conflict, or nil if they do not. Their earliest and latest
 // operations always suffice. The writes are tried too, because they are part of the proof anyway.
 func (r *register) proveConflict(a, b int32) *proof {
-	earlyA, lateA := r.proofCandidates(a, r.clusters[a].early), r.proofCandidates(a, r.clusters[a].late)
-	earlyB, lateB := r.proofCandidates(b, r.clusters[b].early), r.proofCandidates(b, r.clusters[b].late)
+	earlyA := r.proofCandidates(a, r.clusters[a].early)
+	lateA := r.proofCandidates(a, r.clusters[a].late)
+	earlyB := r.proofCandidates(b, r.clusters[b].early)
+	lateB := r.proofCandidates(b, r.clusters[b].late)
 	return r.bestProof(a, b, earlyA, lateB, earlyB, lateA)
 }
 
@@ -68,9 +70,12 @@ func (r *register) smallestProof(p *proof) *proof {
 			p = q
 		}
 	}
-	a, b := p.a, p.b
-	earlyA, lateA := r.proofCandidates(a, r.clusters[a].early), r.proofCandidates(a, r.clusters[a].late)
-	earlyB, lateB := r.proofCandidates(b, r.clusters[b].early), r.proofCandidates(b, r.clusters[b].late)
+	a := p.a
+	b := p.b
+	earlyA := r.proofCandidates(a, r.clusters[a].early)
+	lateA := r.proofCandidates(a, r.clusters[a].late)
+	earlyB := r.proofCandidates(b, r.clusters[b].early)
+	lateB := r.proofCandidates(b, r.clusters[b].late)
 	for i := range r.ops {
 		switch o := &r.ops[i]; {
 		case o.write:
@@ -103,7 +108,8 @@ func (r *register) findingOf(p *proof) *finding {
 	stale, order := r.stalePair(p.ab, p.ba)
 	f := newFinding(time.Duration(r.ops[stale.second].call), r.key, r.explain(stale, order), evidence...)
 	f.staleRead = true
-	read, seen := r.op(stale.second), r.op(stale.first)
+	read := r.op(stale.second)
+	seen := r.op(stale.first)
 	after := formatDuration(read.Call - seen.Return)
 	if foundAbsent(read) {
 		return f.withBrief("%s did not find key %s, %s after a value was %s", nodeOf(read), r.key, after, knownBy(seen))
@@ -132,7 +138,8 @@ func (r *register) distinctOps(places ...int) []int {
 // called, and so before y is called, because x is no earlier than its write v. But u is no earlier than its write y. If
 // both are reads, the later one is the stale one.
 func (r *register) stalePair(ab, ba pair) (stale, order pair) {
-	v, y := &r.ops[ba.second], &r.ops[ab.second]
+	v := &r.ops[ba.second]
+	y := &r.ops[ab.second]
 	if v.write || (!y.write && y.call > v.call) {
 		return ab, ba
 	}
@@ -141,7 +148,8 @@ func (r *register) stalePair(ab, ba pair) (stale, order pair) {
 
 // explain describes a conflict in one sentence.
 func (r *register) explain(stale, order pair) string {
-	read, seen := r.op(stale.second), r.op(stale.first)
+	read := r.op(stale.second)
+	seen := r.op(stale.first)
 	s := describeRead(read)
 	ago := formatDuration(read.Call - seen.Return)
 	if seen.Kind == history.Write {
@@ -150,7 +158,8 @@ func (r *register) explain(stale, order pair) string {
 		s += fmt.Sprintf(" although %s had read %s %s before", processName(seen), seen.Value, ago)
 	}
 	// Two writes one after the other need no explanation, nor does a write after absence.
-	x, y := &r.ops[order.first], &r.ops[order.second]
+	x := &r.ops[order.first]
+	y := &r.ops[order.second]
 	if x.op < 0 || (x.write && y.write) {
 		return s
 	}

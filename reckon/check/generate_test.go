@@ -54,7 +54,9 @@ func (s *store) run() *history.History {
 		switch {
 		case s.when[i] == never:
 		case o.Kind == history.Read:
-			o.Value, o.Version, o.Revision = was.Value, was.Version, was.Revision
+			o.Value = was.Value
+			o.Version = was.Version
+			o.Revision = was.Revision
 		default:
 			revision++
 			c := history.Change{Key: o.Key, Value: o.Value, Revision: revision, Version: was.Version + 1}
@@ -74,7 +76,8 @@ func (s *store) run() *history.History {
 // instants.
 func small(seed uint64) *history.History {
 	s := newStore(seed)
-	n, span := 2+s.rng.IntN(11), 4+s.rng.IntN(40)
+	n := 2 + s.rng.IntN(11)
+	span := 4 + s.rng.IntN(40)
 	for range n {
 		call := time.Duration(s.rng.IntN(span))
 		ret := call + time.Duration(s.rng.IntN(1+span/3))
@@ -82,7 +85,8 @@ func small(seed uint64) *history.History {
 		point := call + time.Duration(s.rng.Int64N(int64(ret-call)+1))
 		switch chance := s.rng.IntN(20); {
 		case chance < 1:
-			o.Outcome, point = history.Failed, never
+			o.Outcome = history.Failed
+			point = never
 		case chance < 4 && o.Kind == history.Write:
 			o.Outcome = history.Unknown
 			if point = never; s.rng.IntN(3) > 0 {
@@ -101,9 +105,11 @@ func mutate(h *history.History, rng *rand.Rand) {
 		other := h.Ops[rng.IntN(len(h.Ops))]
 		switch chance := rng.IntN(10); {
 		case chance < 4 && o.Kind == history.Read && o.Outcome == history.OK:
-			o.Value, o.Version = other.Value, 1
+			o.Value = other.Value
+			o.Version = 1
 		case chance < 5 && o.Kind == history.Read && o.Outcome == history.OK:
-			o.Value, o.Version = "", 0
+			o.Value = ""
+			o.Version = 0
 		case chance < 8:
 			length := o.Return - o.Call
 			o.Call = other.Call
@@ -138,7 +144,8 @@ func (l load) history(seed uint64) *history.History {
 			key = z.Uint64()
 		}
 		call := time.Duration(i) * time.Second / time.Duration(l.rate)
-		from, took := call, 1+time.Duration(s.rng.Int64N(int64(l.latency)))
+		from := call
+		took := 1 + time.Duration(s.rng.Int64N(int64(l.latency)))
 		o := history.Op{Key: fmt.Sprint(key), Kind: history.Kind(s.rng.IntN(2)), Call: call, Outcome: history.OK}
 		down := call+took >= mid && call < mid+l.outage
 		if down {

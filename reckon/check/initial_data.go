@@ -31,7 +31,8 @@ func InitialData(in Recording, hasOtherWriters bool) (r Result, applies bool) {
 			worstNode = e.Subject
 		}
 	}
-	differing, explained := worst.Missing+worst.Changed, 0
+	differing := worst.Missing + worst.Changed
+	explained := 0
 	if differing > 0 {
 		explained = initialKeysChanged(in, hasOtherWriters)
 	}

@@ -11,13 +11,15 @@ import (
 func Invariants(h *history.History) Result {
 	r := Result{Name: "invariants"}
 	if v := eventOf(h, history.Violated); v != nil {
-		r.Verdict, r.Detail = Invalid, fmt.Sprintf("%s, at step %d: %s", v.Subject, v.ViolatedAt(), v.Detail)
+		r.Verdict = Invalid
+		r.Detail = fmt.Sprintf("%s, at step %d: %s", v.Subject, v.ViolatedAt(), v.Detail)
 		return r
 	}
 	if _, done := h.PhaseStart("done"); !done {
 		r.Detail = "the run was cut short"
 		return r
 	}
-	r.Verdict, r.Detail = Valid, "held at every step"
+	r.Verdict = Valid
+	r.Detail = "held at every step"
 	return r
 }

@@ -174,7 +174,8 @@ func (l *leaseChecker) boundDeletionTimes() {
 	}
 	for key, d := range l.deletions {
 		n, _ := slices.BinarySearch(revisions, d.revision)
-		d.at, d.seen = min(d.at, first[n]), seen[n]
+		d.at = min(d.at, first[n])
+		d.seen = seen[n]
 		l.deletions[key] = d
 	}
 }
@@ -198,7 +199,8 @@ func (l *leaseChecker) addOp(o *history.Op) {
 		x.session = x.session || (o.Verb == history.Grant && o.Key != "")
 		x.ttl, x.lastArrival = max(x.ttl, time.Duration(o.TTL)*time.Second), max(x.lastArrival, l.latestArrival(o))
 		if o.Outcome == history.OK {
-			x.firstAck, x.lastAck = cmp.Or(x.firstAck, o.Return), max(x.lastAck, o.Return)
+			x.firstAck = cmp.Or(x.firstAck, o.Return)
+			x.lastAck = max(x.lastAck, o.Return)
 		}
 		startsTTL := o.Outcome == history.OK || o.Verb == history.Grant
 		if startsTTL && (x.renewal == nil || o.Call > x.renewal.Call) {

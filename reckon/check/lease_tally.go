@@ -29,7 +29,9 @@ type leaseTally struct {
 
 // result returns the verdict. ungranted counts refusals for leases whose grant had not been acknowledged.
 func (t leaseTally) result(ungranted int) Result {
-	outlived, remain, early := t.outlived, t.remain, t.earlyEnds
+	outlived := t.outlived
+	remain := t.remain
+	early := t.earlyEnds
 	detail := fmt.Sprintf("%s, none ended within its time to live; of their keys, %d were revoked and %d expired",
 		count(t.granted, "lease"), t.revoked, t.expired)
 	leases := &Leases{Kept: t.granted, Ended: len(early), Lapsed: &t.lapsed, Leaving: t.leaving, Denied: t.wrongRefusals}
@@ -41,7 +43,8 @@ func (t leaseTally) result(ungranted int) Result {
 			formatDuration(max(0, outlived[len(outlived)/2])), formatDuration(longest))
 	}
 	if len(remain) > 0 {
-		leases.Remain, leases.Overdue = len(remain), human.Millis(slices.Max(remain))
+		leases.Remain = len(remain)
+		leases.Overdue = human.Millis(slices.Max(remain))
 		leases.Outlived = max(leases.Outlived, leases.Overdue)
 		detail += fmt.Sprintf("; %d had outlived it by up to %s at the last answer",
 			len(remain), formatDuration(slices.Max(remain)))
@@ -63,7 +66,8 @@ func (t leaseTally) result(ungranted int) Result {
 	if len(early) > 0 {
 		detail += fmt.Sprintf("; %s ended although the client lived", count(len(early), "session"))
 		if first, last := slices.Min(early), slices.Max(early); first > 0 {
-			leases.First, leases.Last = human.Millis(first), human.Millis(last)
+			leases.First = human.Millis(first)
+			leases.Last = human.Millis(last)
 			bounds := slices.Compact([]string{formatDuration(first), formatDuration(last)})
 			detail += ", " + strings.Join(bounds, " to ") + " after the start of the preceding fault"
 		}
@@ -129,13 +133,15 @@ func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
 	switch revoke := x.revokeAttempt; {
 	case revoke != nil && revoke.Lapsed > 0:
 		wantedUntil = revoke.Call
-		at, ended = revoke.Call-revoke.Lapsed, true
+		at = revoke.Call - revoke.Lapsed
+		ended = true
 	case revoke != nil:
 		wantedUntil = revoke.Call
 		// A refusal alone is not enough: the revocation may overtake the grant, or be called in time and then wait
 		// until the lease has expired.
 		calledAfterExpiry := x.firstAck > 0 && max(x.firstAck, x.renewal.Call+x.ttl) <= revoke.Call
-		at, ended = revoke.Return, revoke.NoLease() && calledAfterExpiry
+		at = revoke.Return
+		ended = revoke.NoLease() && calledAfterExpiry
 	case x.session: // wanted until it is revoked
 	case x.lastAttempt <= x.renewal.Call: // nobody tried to renew it any more
 		return 0, false
@@ -146,7 +152,8 @@ func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
 	}
 	refusedWhileWanted := x.refusedAt > x.lastAck && (x.revokeAttempt == nil || x.refusedAt < wantedUntil)
 	if refusedWhileWanted && (!ended || x.refusedAt < at) {
-		at, ended = x.refusedAt, true
+		at = x.refusedAt
+		ended = true
 	}
 	for _, put := range x.puts {
 		limit := wantedUntil
@@ -154,7 +161,8 @@ func (l *leaseChecker) earlyEnd(x *leaseRecord) (at time.Duration, ended bool) {
 			limit = at
 		}
 		if d, gone := l.deletions[put.Key]; gone && d.at < limit {
-			at, ended = d.at, true
+			at = d.at
+			ended = true
 		}
 	}
 	return at, ended

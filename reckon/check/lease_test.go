@@ -22,10 +22,15 @@ type leasing struct {
 func (l leasing) history() *history.History {
 	const end = 60 * time.Second
 	h := &history.History{Events: []history.Event{history.NewLeads("n1", 2), history.NewPhase("load")}}
-	revision, process := int64(1), 0
+	revision := int64(1)
+	process := 0
 	do := func(at time.Duration, o history.Op) {
 		process++
-		o.Client, o.Process, o.Call, o.Return, o.Outcome = "c1", process, at, at+time.Millisecond, history.OK
+		o.Client = "c1"
+		o.Process = process
+		o.Call = at
+		o.Return = at + time.Millisecond
+		o.Outcome = history.OK
 		if o.Kind == history.Write && o.Verb == history.Data {
 			revision++
 			o.Revision = revision
@@ -100,7 +105,11 @@ func TestOnlyTheLogProvesALeaseOverdue(t *testing.T) {
 	} {
 		h := leasing{leases: 1, busy: [2]time.Duration{0, 30 * time.Second}, went: 30 * time.Second}.history()
 		o := tc.op
-		o.Client, o.Outcome, o.Store, o.Call, o.Return = "c2", history.OK, 2, late, late+time.Millisecond
+		o.Client = "c2"
+		o.Outcome = history.OK
+		o.Store = 2
+		o.Call = late
+		o.Return = late + time.Millisecond
 		h.Ops = append(h.Ops, o)
 		if r := Lease(h, time.Second); r.Verdict != tc.want {
 			t.Errorf("%+v: got %v, want %v", tc.op, r, tc.want)
@@ -158,7 +167,11 @@ func TestSessionsThatEnd(t *testing.T) {
 }
 
 // timedOut has the operation time out, although it took effect.
-func timedOut(o *history.Op) { o.Outcome, o.Revision, o.Store = history.Unknown, 0, 0 }
+func timedOut(o *history.Op) {
+	o.Outcome = history.Unknown
+	o.Revision = 0
+	o.Store = 0
+}
 
 // When a key went does not depend on a stream that was cut off, or that compaction spared the deletion; and a lease is
 // held to its time to live whichever of its operations were not answered.
@@ -203,7 +216,8 @@ func TestRevokedUnseen(t *testing.T) {
 		h := leasing{leases: 1, went: 2 * time.Second}.history()
 		revoke := onLease(history.Revoke, 1999, history.OK)
 		revoke.Store = h.Notices[0].Changes[0].Revision - before
-		h.Ops, h.Notices = append(h.Ops, revoke), h.Notices[1:]
+		h.Ops = append(h.Ops, revoke)
+		h.Notices = h.Notices[1:]
 		if r := Lease(h, time.Second); r.Verdict != want {
 			t.Errorf("revoked %d revisions before the key went: %v; want %v", before, r, want)
 		}
@@ -284,7 +298,11 @@ func TestKeysThatRemain(t *testing.T) {
 		{Verb: history.Revoke, Lease: 9, Call: 63 * time.Second}, // which is not answered, and never takes effect
 		{Verb: history.Grant, Lease: 10, TTL: 4, Store: last, Call: 71 * time.Second},
 	} {
-		o.Client, o.Process, o.Kind, o.Outcome, o.Return = "c2", 9000+i, history.Write, history.OK, o.Call
+		o.Client = "c2"
+		o.Process = 9000 + i
+		o.Kind = history.Write
+		o.Outcome = history.OK
+		o.Return = o.Call
 		if o.Verb == history.Revoke {
 			o.Outcome = history.Unknown
 		}
@@ -297,7 +315,10 @@ func TestKeysThatRemain(t *testing.T) {
 	// So has one that went in the end, by that revocation or not.
 	h.Changes = append(h.Changes, history.Change{Revision: last + 1, Key: "late", Deleted: true})
 	later := h.Ops[len(h.Ops)-1]
-	later.Lease, later.Store, later.Call, later.Return = 11, last+1, 80*time.Second, 80*time.Second
+	later.Lease = 11
+	later.Store = last + 1
+	later.Call = 80 * time.Second
+	later.Return = 80 * time.Second
 	h.Ops = append(h.Ops, later)
 	if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Remain != 0 || r.Leases.Outlived != 6000 {
 		t.Errorf("%v, %+v; want a key that went 6 s late", r, r.Leases)

@@ -49,7 +49,8 @@ func (n *nodeRenewals) add(o *history.Op) {
 	if n.byNode[o.Via] == nil {
 		n.byNode[o.Via] = map[time.Duration]nodeSecond{}
 	}
-	at, took := o.Call.Truncate(time.Second), o.Return-o.Call
+	at := o.Call.Truncate(time.Second)
+	took := o.Return - o.Call
 	s := n.byNode[o.Via][at]
 	switch isKeepAlive := o.Verb == history.KeepAlive; {
 	case isKeepAlive && o.Answered():
@@ -84,7 +85,8 @@ func (n *nodeRenewals) stuckNode(events []history.Event) (node, detail string) {
 				if seconds >= minFailingSeconds && slices.ContainsFunc(starts, beganSince) {
 					break
 				}
-				failed, seconds = 0, 0
+				failed = 0
+				seconds = 0
 			} else if s.failed > 0 && served && !slices.ContainsFunc(excused, overlaps) {
 				failed += s.failed
 				seconds++

@@ -23,9 +23,15 @@ func TestANodeThatFailsEveryKeepAlive(t *testing.T) {
 	}
 	writes := func(change edit) edit { return between(0, time.Minute, history.Data, change) }
 	keepAlives := func(change edit) edit { return between(20*s, time.Minute, history.KeepAlive, change) }
-	answer := func(o *history.Op) { o.Outcome, o.Return = history.OK, o.Call+time.Millisecond }
+	answer := func(o *history.Op) {
+		o.Outcome = history.OK
+		o.Return = o.Call + time.Millisecond
+	}
 	answered := func(from, to time.Duration) edit { return between(from, to, history.KeepAlive, answer) }
-	lose := func(o *history.Op) { o.Outcome, o.Return = history.Unknown, o.Call+5*s }
+	lose := func(o *history.Op) {
+		o.Outcome = history.Unknown
+		o.Return = o.Call + 5*s
+	}
 	fault := func(from, to time.Duration, effects ...history.Event) (all []history.Event) {
 		for _, e := range append(effects, history.NewInjected(history.Injection{})) {
 			all = append(all, e.When(from))
@@ -59,7 +65,8 @@ func TestANodeThatFailsEveryKeepAlive(t *testing.T) {
 		{"for nine seconds", answered(0, 51*s), nil, Valid},
 		{"a stall that ends by itself", answered(42*s, 60*s), fault(10*s, 14*s, kill), Valid},
 		{"their leases are gone", keepAlives(func(o *history.Op) {
-			o.Outcome, o.Error = history.Failed, "requested lease not found"
+			o.Outcome = history.Failed
+			o.Error = "requested lease not found"
 		}), nil, Valid},
 		{"it answers a retry", func(o *history.Op) {
 			if o.Stage == history.Retry && o.Call == 55*s {
@@ -89,7 +96,8 @@ func TestANodeThatFailsEveryKeepAlive(t *testing.T) {
 			answer(&renewal)
 			if at >= 20*s {
 				retry := renewal
-				retry.Stage, retry.Via = history.Retry, "n3"
+				retry.Stage = history.Retry
+				retry.Via = "n3"
 				h.Ops = append(h.Ops, retry)
 				lose(&renewal)
 			}

@@ -32,9 +32,11 @@ func readLedger(in Recording) (best ledger) {
 			}
 		}
 		if l.changes == l.recorded && c.Revision >= l.last {
-			l.changes, l.last = l.changes+1, c.Revision
+			l.changes = l.changes + 1
+			l.last = c.Revision
 		}
-		l.recorded, l.end = l.recorded+1, c.Revision
+		l.recorded = l.recorded + 1
+		l.end = c.Revision
 	}
 	for _, l := range byMember {
 		if l.end > best.end || (l.end == best.end && l.member < best.member) {

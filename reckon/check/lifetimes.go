@@ -14,7 +14,9 @@ import (
 // members.
 func membersUndisturbed(events []history.Event, from, to time.Duration) bool {
 	probed := false
-	mild, injected, healed := map[int]bool{}, map[int]time.Duration{}, map[int]time.Duration{}
+	mild := map[int]bool{}
+	injected := map[int]time.Duration{}
+	healed := map[int]time.Duration{}
 	for _, e := range events {
 		n, _ := e.InjectionNumber()
 		switch {
@@ -80,7 +82,8 @@ type denial struct{ renewed, refused *history.Op }
 // and renews leases that its successor has ended.
 func (l *leaseChecker) checkDenials(x *leaseRecord, put *history.Op) *Result {
 	for _, d := range x.denials {
-		from, to := d.renewed.Call, d.refused.Return
+		from := d.renewed.Call
+		to := d.refused.Return
 		i := slices.IndexFunc(l.tenures, func(t tenure) bool { return t.from <= from && to < t.to-leaderDetectionLag })
 		renewedAfter := x.renewal.Client == d.refused.Client && x.renewal.Call >= to
 		if i < 0 || l.tenures[i].vacant || !renewedAfter {
@@ -114,10 +117,12 @@ func (l *leaseChecker) aliveAfter(x *leaseRecord, put *history.Op, at time.Durat
 // oldLeadersSteppedDown reports whether all leaders before the tenure that began at from had stepped down by the time
 // by. The evidence is that each of them answered a request that needs a majority.
 func (l *leaseChecker) oldLeadersSteppedDown(from, by time.Duration) bool {
-	former, leader := map[string]bool{}, ""
+	former := map[string]bool{}
+	leader := ""
 	for _, e := range l.in.Events() {
 		if e.Kind == history.Leads && e.Subject != "" && e.At <= from {
-			former[e.Subject], leader = true, e.Subject
+			former[e.Subject] = true
+			leader = e.Subject
 		}
 	}
 	delete(former, leader)

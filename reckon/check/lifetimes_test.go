@@ -75,7 +75,8 @@ func TestMemberGoesBack(t *testing.T) {
 
 func TestLiveLeaseNotFound(t *testing.T) {
 	record := func(run leasing, why string, renewed ...int) *history.History {
-		h, refused := run.history(), onLease(history.KeepAlive, 2500, history.Unknown)
+		h := run.history()
+		refused := onLease(history.KeepAlive, 2500, history.Unknown)
 		refused.Error = "through n1: etcdserver: " + why
 		h.Ops = append(h.Ops, refused)
 		for _, ms := range renewed {

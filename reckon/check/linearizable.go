@@ -142,7 +142,8 @@ func reconcileVerdicts(key string, decided, searched Verdict) (v Verdict, reason
 // verdict becomes Unknown.
 func confirmEvidence(j judgement) judgement {
 	if j.verdict == Invalid && isLinearizable(j.finding.evidence) {
-		j.verdict, j.reason = Unknown, j.finding.detail+": but its evidence is legal by itself: a defect of this check"
+		j.verdict = Unknown
+		j.reason = j.finding.detail + ": but its evidence is legal by itself: a defect of this check"
 	}
 	if j.verdict == Invalid {
 		j.done = true // a proof stands even if the rest was cut short

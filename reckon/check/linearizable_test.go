@@ -109,7 +109,8 @@ func minimal(t *testing.T, h *history.History, f *finding) {
 // TestReductions: each reduction by itself, and all together, change no answer.
 func TestReductions(t *testing.T) {
 	t.Parallel()
-	tried, cut := 0, 0
+	tried := 0
+	cut := 0
 	eachHistory(t, func(t *testing.T, seed uint64, h *history.History, legal bool) {
 		r := newRecord(h)
 		g, f := r.register(r.keys[0])

@@ -71,7 +71,8 @@ func (l *Live) Take(o *history.Op) *Result {
 // checkLateAnswer checks a response whose revision is below those already applied. If that is legal, the response can
 // no longer be checked.
 func (l *Live) checkLateAnswer(p *place) *Result {
-	o, first := p.o, l.settled.o
+	o := p.o
+	first := l.settled.o
 	readsPast := p.revision != o.Store || p.action >= 0
 	if readsPast || answeredLocally(o) {
 		return nil
@@ -90,22 +91,27 @@ func (l *Live) trackHighest(o *history.Op, i int32) {
 	if o.Outcome != history.OK || !isHighest {
 		return
 	}
-	p, at := place{revision: o.Store, o: o, op: i}, o.Return
+	p := place{revision: o.Store, o: o, op: i}
+	at := o.Return
 	if n > 0 {
 		at = max(at, l.highestAt[n-1])
 	}
 	if n > 1 && at-l.highestAt[n-2] < liveStep {
-		l.highest, l.highestAt = l.highest[:n-1], l.highestAt[:n-1]
+		l.highest = l.highest[:n-1]
+		l.highestAt = l.highestAt[:n-1]
 	}
-	l.highest, l.highestAt = append(l.highest, p), append(l.highestAt, at)
+	l.highest = append(l.highest, p)
+	l.highestAt = append(l.highestAt, at)
 }
 
 // advanceWindow raises l.settled to the highest revision that was seen before the window began. It reports whether
 // l.settled advanced, in which case more operations can be applied.
 func (l *Live) advanceWindow() (further bool) {
 	for len(l.highestAt) > 0 && l.highestAt[0] < l.now-l.window {
-		l.settled, further = l.highest[0], true
-		l.highest, l.highestAt = l.highest[1:], l.highestAt[1:]
+		l.settled = l.highest[0]
+		further = true
+		l.highest = l.highest[1:]
+		l.highestAt = l.highestAt[1:]
 	}
 	return further
 }

@@ -27,11 +27,15 @@ func follow(h *history.History, window time.Duration) (int, *Result) {
 // unknown; a run with a lie in its first half mostly is, before its end, and only where the whole
 // record is invalid too.
 func TestLive(t *testing.T) {
-	runs, lied, found, early := fewer(400), 0, 0, 0
+	runs := fewer(400)
+	lied := 0
+	found := 0
+	early := 0
 	for seed := range uint64(runs) {
 		l := mixed{ops: 2000, groups: 1 + int(seed%20), keys: 5, latency: 20, gap: 3, hot: seed%5 == 0}
 		if seed%2 == 0 {
-			l.unknown, l.failed = int(seed%7)*30, 20
+			l.unknown = int(seed%7) * 30
+			l.failed = 20
 		}
 		h := l.history(seed)
 		if n, r := follow(h, 2*l.latency); r != nil {

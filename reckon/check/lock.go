@@ -133,7 +133,8 @@ func (l *lockChecker) applyChange(c *history.Change) {
 	case c.Deleted:
 		l.queues[lock] = slices.DeleteFunc(l.queues[lock], func(key string) bool { return key == c.Key })
 	case c.Version == 1:
-		l.queues[lock], l.createdAt[c.Key] = append(l.queues[lock], c.Key), c.Revision
+		l.queues[lock] = append(l.queues[lock], c.Key)
+		l.createdAt[c.Key] = c.Revision
 	}
 }
 

@@ -12,7 +12,8 @@ import (
 // comes and -a one that goes; w:a is a write by a without a fence, f:a one with a fence, and r:a one that the fence
 // refused. Each operation takes that long.
 func locking(steps string, took time.Duration) *history.History {
-	h, revision := &history.History{}, int64(1)
+	h := &history.History{}
+	revision := int64(1)
 	for n, step := range strings.Fields("+z f:z -z " + steps) {
 		key := history.LockPrefix + "1/" + step[len(step)-1:]
 		o := history.Op{Client: "c1", Process: n, Kind: history.Write, Lock: key, Outcome: history.OK, Return: took}
@@ -27,9 +28,11 @@ func locking(steps string, took time.Duration) *history.History {
 		c := history.Change{Revision: revision, Key: key, Version: 1}
 		switch step[0] {
 		case '-':
-			c.Deleted, c.Version = true, 0
+			c.Deleted = true
+			c.Version = 0
 		case 'w', 'f':
-			c.Key, o.Revision = "locked/1", revision
+			c.Key = "locked/1"
+			o.Revision = revision
 			h.Ops = append(h.Ops, o)
 		}
 		h.Changes = append(h.Changes, c)

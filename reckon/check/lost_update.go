@@ -20,17 +20,23 @@ func checkLostUpdate(h *history.History) Result {
 		return invalid.withName(r.Name)
 	}
 	var lost []string
-	judged, followed, gone, kept := 0, 0, 0, &Kept{}
+	judged := 0
+	followed := 0
+	gone := 0
+	kept := &Kept{}
 	for _, key := range p.keys {
 		finals := p.finalReads(key)
 		if len(finals) > 0 {
 			judged++
 			f := p.countWriteFates(key, finals)
-			followed, gone = followed+f.followed, gone+f.gone
+			followed = followed + f.followed
+			gone = gone + f.gone
 			if unseen, writes := p.unseenWrites(key); writes > 0 {
-				kept.Writes, kept.Unseen = kept.Writes+writes, kept.Unseen+unseen
+				kept.Writes = kept.Writes + writes
+				kept.Unseen = kept.Unseen + unseen
 			} else { // without a count of the key's writes, those that were overwritten cannot be followed
-				kept.Writes, kept.Overwritten = kept.Writes+f.followed, kept.Overwritten+f.overwritten
+				kept.Writes = kept.Writes + f.followed
+				kept.Overwritten = kept.Overwritten + f.overwritten
 			}
 		}
 		for _, final := range finals {

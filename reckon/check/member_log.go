@@ -106,7 +106,8 @@ type finalReadStatus struct{ asked, answered bool }
 
 func (f *finalReadStatus) observe(o *history.Op, member string) {
 	if o.Stage == history.Final && o.Client == member {
-		f.asked, f.answered = true, f.answered || o.Outcome == history.OK
+		f.asked = true
+		f.answered = f.answered || o.Outcome == history.OK
 	}
 }
 

@@ -80,7 +80,8 @@ func wrongEntry(list history.MemberList, possible map[string][]history.Role) str
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(possible)) {
-		roles, want := list[name], possible[name]
+		roles := list[name]
+		want := possible[name]
 		switch {
 		case len(roles) > 1:
 			return "lists " + name + " more than once"

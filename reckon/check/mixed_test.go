@@ -22,9 +22,11 @@ type mixed struct {
 }
 
 func (m mixed) key(rng *rand.Rand) (group, key string) {
-	g, k := rng.IntN(m.groups), rng.IntN(m.keys)
+	g := rng.IntN(m.groups)
+	k := rng.IntN(m.keys)
 	if m.hot && rng.IntN(10) > 0 {
-		g, k = 0, rng.IntN(min(3, m.keys))
+		g = 0
+		k = rng.IntN(min(3, m.keys))
 	}
 	group = fmt.Sprintf("g%d/", g)
 	return group, fmt.Sprintf("%s%d", group, k)
@@ -40,7 +42,9 @@ func (m mixed) request(rng *rand.Rand, value int) (o history.Op) {
 	case chance < 12:
 		o.Kind, o.Key, o.Value = history.Write, key, v("")
 	case chance < 14:
-		o.Kind, o.Delete, o.Key = history.Write, true, key
+		o.Kind = history.Write
+		o.Delete = true
+		o.Key = key
 	case chance < 16:
 		o.Txn = &history.Txn{Then: []history.Action{{Do: history.Get, Key: group, Prefix: true, Limit: int64(rng.IntN(3))}}}
 	case chance < 18:
@@ -74,7 +78,9 @@ func (m mixed) history(seed uint64) *history.History {
 	points := make([]point, 0, m.ops)
 	for i := range h.Ops {
 		o := m.request(rng, i)
-		o.Client, o.Process, o.Outcome = "c1", i, history.OK
+		o.Client = "c1"
+		o.Process = i
+		o.Outcome = history.OK
 		o.Call = time.Duration(i) * m.gap
 		took := 1 + time.Duration(rng.Int64N(int64(m.latency)))
 		o.Return = o.Call + took
@@ -82,12 +88,15 @@ func (m mixed) history(seed uint64) *history.History {
 		switch chance := rng.IntN(1000); {
 		case o.Kind == history.Read:
 		case chance < m.unknown:
-			o.Outcome, o.Error = history.Unknown, "timed out"
+			o.Outcome = history.Unknown
+			o.Error = "timed out"
 			if at = never; chance%2 == 0 {
 				at = o.Call + 2*time.Duration(rng.Int64N(int64(took)))
 			}
 		case chance < m.unknown+m.failed:
-			o.Outcome, o.Error, at = history.Failed, "refused", never
+			o.Outcome = history.Failed
+			o.Error = "refused"
+			at = never
 		}
 		h.Ops[i] = o
 		if at != never {
@@ -131,7 +140,10 @@ func (s *simulated) carryOut(o *history.Op, i int32) {
 		}
 	case o.Kind == history.Read:
 		if c := s.get(o.Key); c != nil {
-			o.Value, o.Revision, o.Version, o.Created = c.Value, c.Modified, c.Version, c.Created
+			o.Value = c.Value
+			o.Revision = c.Modified
+			o.Version = c.Version
+			o.Created = c.Created
 		}
 	case o.Delete:
 		if c := s.get(o.Key); c != nil {

@@ -13,7 +13,8 @@ func under(rng *rand.Rand, n int) []Interval {
 	instants := rng.Perm(2 * n)
 	all := make([]Interval, n)
 	for i := range all {
-		a, b := int64(instants[2*i]), int64(instants[2*i+1])
+		a := int64(instants[2*i])
+		b := int64(instants[2*i+1])
 		all[i] = Interval{min(a, b), max(a, b), []history.Outcome{history.OK, history.OK, history.Unknown, history.Failed}[rng.IntN(4)]}
 	}
 	return all
@@ -30,9 +31,11 @@ func TestCounterAgreesWithAllSetsOfAdditions(t *testing.T) {
 		}
 		read := &ops[rng.IntN(len(ops))]
 		read.Read, read.N, read.Outcome = true, int64(rng.IntN(12)-1), history.OK
-		least, most := int64(1000), int64(-1000)
+		least := int64(1000)
+		most := int64(-1000)
 		for set := range 1 << len(ops) {
-			sum, possible := int64(0), true
+			sum := int64(0)
+			possible := true
 			for i, o := range ops {
 				in := set>>i&1 == 1
 				must := !o.Read && o.Outcome == history.OK && o.Return < read.Call
@@ -43,7 +46,8 @@ func TestCounterAgreesWithAllSetsOfAdditions(t *testing.T) {
 				}
 			}
 			if possible {
-				least, most = min(least, sum), max(most, sum)
+				least = min(least, sum)
+				most = max(most, sum)
 			}
 		}
 		want := Valid
@@ -109,7 +113,8 @@ func TestSetFullAgreesWithItsDefinition(t *testing.T) {
 // was kept.
 func define(ops []SetOp, elements int) (lost, stale, kept bool) {
 	for e := range int32(elements) {
-		known, present := afterAll, int64(-1)
+		known := afterAll
+		present := int64(-1)
 		for _, o := range ops {
 			if has := slices.Contains(o.Elements, e); has && o.Outcome == history.OK {
 				known = min(known, o.Return)
@@ -118,14 +123,17 @@ func define(ops []SetOp, elements int) (lost, stale, kept bool) {
 				}
 			}
 		}
-		gone, missing := false, false
+		gone := false
+		missing := false
 		for _, o := range ops {
 			if o.Read && o.Outcome == history.OK && !slices.Contains(o.Elements, e) && o.Call > known {
 				missing = true
 				gone = gone || o.Call > present
 			}
 		}
-		lost, stale, kept = lost || gone, stale || missing, kept || present >= 0 && !gone
+		lost = lost || gone
+		stale = stale || missing
+		kept = kept || present >= 0 && !gone
 	}
 	return lost, stale, kept
 }

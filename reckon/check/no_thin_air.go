@@ -19,7 +19,8 @@ func checkNoThinAir(h *history.History) Result {
 			writeOfValue[o.Value] = i
 		}
 	}
-	wrong, reads := 0, 0
+	wrong := 0
+	reads := 0
 	for _, key := range p.keys {
 		for _, i := range p.reads[key] {
 			o := &h.Ops[i]
@@ -33,7 +34,8 @@ func checkNoThinAir(h *history.History) Result {
 			case w == nil:
 				problem = "that nobody wrote"
 				if j, ok := writeOfValue[o.Value]; ok {
-					problem, w = "that was written to another key", &h.Ops[j]
+					problem = "that was written to another key"
+					w = &h.Ops[j]
 				}
 			case w.Outcome == history.Failed:
 				problem = "whose write definitely failed"
@@ -60,7 +62,8 @@ func checkNoThinAir(h *history.History) Result {
 	if reads == 0 {
 		r.Detail = nothingToJudge("no read was answered").Detail
 	} else {
-		r.Verdict, r.Detail = Valid, fmt.Sprintf("all %s answered values that had been written", count(reads, "read"))
+		r.Verdict = Valid
+		r.Detail = fmt.Sprintf("all %s answered values that had been written", count(reads, "read"))
 	}
 	return r
 }

@@ -22,9 +22,11 @@ type clockOffset struct {
 func (o clockOffset) midpoint() time.Duration { return o.minAhead + (o.maxAhead-o.minAhead)/2 }
 
 func (o clockOffset) String() string {
-	by, side := o.midpoint(), "ahead of"
+	by := o.midpoint()
+	side := "ahead of"
 	if by < 0 {
-		by, side = -by, "behind"
+		by = -by
+		side = "behind"
 	}
 	return fmt.Sprintf("nothing contradicts the order of revisions if the clock of %s was %s %s the others",
 		o.client, formatDuration(by), side)
@@ -79,7 +81,8 @@ func (c *clockBounds) addOp(o *history.Op, revision int64, writes, orders bool) 
 		for _, r := range c.reads {
 			c.called[r.client] = max(c.called[r.client], r.at)
 		}
-		c.reads, c.revision = c.reads[:0], revision
+		c.reads = c.reads[:0]
+		c.revision = revision
 	}
 	client := c.clientIndex(o.Client)
 	if o.Outcome == history.OK {
@@ -147,7 +150,8 @@ func (c *clockBounds) smallestOffset() (found clockOffset, ok bool) {
 			return clockOffset{}, false
 		}
 		if !ok || o.midpoint().Abs() < found.midpoint().Abs() {
-			found, ok = o, true
+			found = o
+			ok = true
 		}
 	}
 	return found, ok
@@ -215,7 +219,8 @@ func AllowForClockSkew(h *history.History, r Result, judge func(*history.History
 				corrected = corrected.Packed()
 			}
 			if rechecked := judge(corrected); rechecked.Verdict != Invalid {
-				o.minAhead, o.maxAhead = d, d
+				o.minAhead = d
+				o.maxAhead = d
 				return clocksDisagree(o.String() + "; as recorded, " + r.Detail).withName(r.Name)
 			}
 		}
@@ -226,10 +231,13 @@ func AllowForClockSkew(h *history.History, r Result, judge func(*history.History
 // correctHistory returns a copy of h in which the client's times are moved back by the given duration.
 func (o clockOffset) correctHistory(h *history.History, by time.Duration) *history.History {
 	corrected := *h
-	corrected.Ops, corrected.Notices = slices.Clone(h.Ops), slices.Clone(h.Notices)
+	corrected.Ops = slices.Clone(h.Ops)
+	corrected.Notices = slices.Clone(h.Notices)
 	for i := range corrected.Ops {
 		if x := &corrected.Ops[i]; x.Client == o.client {
-			x.Due, x.Call, x.Return = x.Due-by, x.Call-by, x.Return-by
+			x.Due = x.Due - by
+			x.Call = x.Call - by
+			x.Return = x.Return - by
 		}
 	}
 	for i := range corrected.Notices {

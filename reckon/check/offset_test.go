@@ -81,7 +81,8 @@ func TestExcusedTriesOffsetsWithinTheBounds(t *testing.T) {
 		-20: "c1 was 20 ms behind", 40: "c1 was 40 ms ahead of", 60: "c1 was 60 ms ahead of", 30: "", 80: "",
 	} {
 		r := AllowForClockSkew(h, Result{Verdict: Invalid}, func(h *history.History) Result {
-			o, call := h.Ops[0], (100-shift)*milli
+			o := h.Ops[0]
+			call := (100 - shift) * milli
 			if o.Due == call && o.Call == call && o.Return == call+milli {
 				return Result{Verdict: Valid}
 			}

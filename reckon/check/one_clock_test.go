@@ -13,7 +13,8 @@ func TestOneClockExcusesNoStaleRead(t *testing.T) {
 		h := historyOf(t, `c1/0 write k=a [0,10] ok @2; c1/0 write k=b [100,140] ok @3
 			c2/0 read k -> a [150,190] ok @2 v1`)
 		for i := range h.Ops {
-			h.Ops[i].Store, h.Ops[i].Member = h.Ops[i].Revision, "n2"
+			h.Ops[i].Store = h.Ops[i].Revision
+			h.Ops[i].Member = "n2"
 		}
 		h.OneClock = oneClock
 		for name, r := range map[string]Result{"unpacked": Revisions(h), "packed": Revisions(h.Packed())} {

@@ -40,7 +40,8 @@ type JudgedPass struct {
 
 // PassOutcomeOf returns the outcomes of all passes of a run, which must be in order.
 func PassOutcomeOf(h *history.History) []JudgedPass {
-	passes, blocked := h.Passes, firstBlocked(h)
+	passes := h.Passes
+	blocked := firstBlocked(h)
 	workers := map[string]bool{}
 	for i := range passes {
 		for _, n := range passes[i].Nodes {
@@ -48,12 +49,14 @@ func PassOutcomeOf(h *history.History) []JudgedPass {
 		}
 	}
 	names := slices.Collect(maps.Keys(workers))
-	all, generated := make([]JudgedPass, len(passes)), map[string]int32{} // by worker: the last pass that it completed
+	all := make([]JudgedPass, len(passes))
+	generated := map[string]int32{} // by worker: the last pass that it completed
 	for i := range passes {
 		p := JudgedPass{Record: &passes[i], NeededHeal: i >= blocked && passes[i].Stage == history.Load.String()}
 		for k := range p.Record.Nodes {
 			part := partOutcome(p.Record, &p.Record.Nodes[k], generated)
-			p.Outcome, p.Parts = max(p.Outcome, part), append(p.Parts, part)
+			p.Outcome = max(p.Outcome, part)
+			p.Parts = append(p.Parts, part)
 		}
 		switch {
 		case p.Outcome != Passed:

@@ -33,7 +33,8 @@ func (c PassCauses) LostLease(p *history.Pass, n *history.PassNode) bool {
 // calmUntil returns when a fault, a user or maintenance first acted on the run. It returns 0 if the links dropped
 // packets by themselves, or did not report that they dropped none.
 func calmUntil(h *history.History) time.Duration {
-	until, isLossless := time.Duration(math.MaxInt64), false
+	until := time.Duration(math.MaxInt64)
+	isLossless := false
 	for _, e := range h.Events {
 		switch e.Kind {
 		case history.Links:

@@ -37,7 +37,9 @@ func TestOnlyAFaultOnTheWorkerExplainsAMissingResult(t *testing.T) {
 		"that in an earlier release":    {[]history.Event{rebuilt(5)}, ""},
 	} {
 		late := lostIn(pass("2", "verify", 1))
-		late.Call, late.Return, late.Nodes[0].State = 10*time.Second, 70*time.Second, "not completed"
+		late.Call = 10 * time.Second
+		late.Return = 70 * time.Second
+		late.Nodes[0].State = "not completed"
 		passes := []history.Pass{pass("1", "generate", 1), late, atLast(pass("3", "verify", 1))}
 		got := Passes(&history.History{Passes: passes, Events: slices.Concat(worked(passes...), tc.events)})
 		want := Unknown
@@ -72,7 +74,8 @@ func TestALeaseThatIsLostBeforeAnyFaultIsUnknown(t *testing.T) {
 		"links without a counter": {nil, Valid},
 	} {
 		lost := lostIn(pass("2", "verify", 1))
-		lost.Call, lost.Return = 10*time.Second, 20*time.Second
+		lost.Call = 10 * time.Second
+		lost.Return = 20 * time.Second
 		passes := []history.Pass{pass("1", "generate", 1), lost, atLast(pass("3", "verify", 1))}
 		got := Passes(&history.History{Passes: passes, Events: slices.Concat(worked(passes...), tc.events)})
 		named := strings.HasPrefix(got.Detail, "worker a lost its lease")
@@ -85,7 +88,8 @@ func TestALeaseThatIsLostBeforeAnyFaultIsUnknown(t *testing.T) {
 func TestWorkerThatEndedExcusesOnlyLaterPasses(t *testing.T) {
 	for exit, want := range map[time.Duration]Verdict{time.Second: Unknown, time.Minute: Invalid} {
 		passes := []history.Pass{pass("1", "generate", 1), pass("2", "verify", 1)}
-		passes[1].Outcome, passes[1].Return = history.Unknown, 2*time.Second
+		passes[1].Outcome = history.Unknown
+		passes[1].Return = 2 * time.Second
 		events := append(worked(passes...), history.NewWorkerExited("a", "exit status 2").When(exit))
 		got := Passes(&history.History{Passes: passes, Events: events})
 		if got.Verdict != want || (want == Unknown && got.Detail != "worker a ended by itself: exit status 2") {

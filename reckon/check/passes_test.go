@@ -33,8 +33,10 @@ func worked(ps ...history.Pass) (es []history.Event) {
 // damaged has the first node of the verify find damage.
 func damaged(p history.Pass) history.Pass {
 	p.Outcome = history.Failed
-	p.Successful, p.Failing = []string{"b"}, []string{"a"}
-	p.Nodes[0].State, p.Nodes[0].Corrupted = "failed", 1
+	p.Successful = []string{"b"}
+	p.Failing = []string{"a"}
+	p.Nodes[0].State = "failed"
+	p.Nodes[0].Corrupted = 1
 	p.Nodes[0].Damage = []history.Damage{{Path: "dir0/file1", What: "corrupt: block 7: sha1"}}
 	return p
 }
@@ -42,7 +44,9 @@ func damaged(p history.Pass) history.Pass {
 // lostIn has node a vanish in the middle of the pass.
 func lostIn(p history.Pass) history.Pass {
 	p.Outcome = history.Failed
-	p.Completed, p.Successful, p.Failing = []string{"a", "b"}, []string{"b"}, []string{"a"}
+	p.Completed = []string{"a", "b"}
+	p.Successful = []string{"b"}
+	p.Failing = []string{"a"}
 	p.Nodes[0] = history.PassNode{Node: "a", State: "lost"}
 	return p
 }
@@ -54,7 +58,8 @@ func atLast(p history.Pass) history.Pass {
 }
 
 func TestPasses(t *testing.T) {
-	g1, v1 := pass("1", "generate", 1), pass("2", "verify", 1)
+	g1 := pass("1", "generate", 1)
+	v1 := pass("2", "verify", 1)
 	cut := history.Event{Kind: history.Interrupted}
 	final := history.Event{Kind: history.Phase, Subject: "final"}
 	for name, c := range map[string]struct {
@@ -98,7 +103,8 @@ func TestPasses(t *testing.T) {
 		"a stranger's success":   {change: func(ps []history.Pass) []history.Pass { ps[0].Successful = []string{"a", "b", "c"}; return ps }, want: Invalid, detail: "counts c as successful, which was not there"},
 		"damage without a count": {change: func(ps []history.Pass) []history.Pass {
 			v := damaged(ps[1])
-			v.Nodes[0].Corrupted, v.Nodes[0].Damage[0] = 0, history.Damage{Path: "dir0", What: "unreadable: EIO"}
+			v.Nodes[0].Corrupted = 0
+			v.Nodes[0].Damage[0] = history.Damage{Path: "dir0", What: "unreadable: EIO"}
 			return []history.Pass{ps[0], v}
 		}, want: Invalid, detail: "the tree of a was acknowledged, and is damaged: dir0 (unreadable: EIO)"},
 		"unreadable": {change: func(ps []history.Pass) []history.Pass {
@@ -113,7 +119,10 @@ func TestPasses(t *testing.T) {
 			detail: "verify 1 (3), the last, after the load, failed: not every worker succeeded"},
 		"away at last": {events: []history.Event{final}, change: func(ps []history.Pass) []history.Pass {
 			v := atLast(pass("3", "verify", 1))
-			v.Starting, v.Completed, v.Successful, v.Nodes = v.Starting[:1], v.Completed[:1], v.Successful[:1], v.Nodes[:1]
+			v.Starting = v.Starting[:1]
+			v.Completed = v.Completed[:1]
+			v.Successful = v.Successful[:1]
+			v.Nodes = v.Nodes[:1]
 			return append(ps, v)
 		}, want: Unknown, detail: "the tree of b was acknowledged, and not verified after the load"},
 		"nobody started": {change: func(ps []history.Pass) []history.Pass {

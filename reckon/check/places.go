@@ -54,7 +54,8 @@ func (h *placeHeap) push(p place) {
 
 func (h *placeHeap) pop() place {
 	heap := *h
-	first, last := heap[0], heap[len(heap)-1]
+	first := heap[0]
+	last := heap[len(heap)-1]
 	heap[len(heap)-1] = place{} // so that its operation can be collected
 	heap = heap[:len(heap)-1]
 	*h = heap

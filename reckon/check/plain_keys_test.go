@@ -16,7 +16,8 @@ func inTurn(ops ...history.Op) *history.History {
 		o.Member = "n1"
 		o.Outcome = history.OK
 		o.Call = time.Duration(2*i+1) * time.Second
-		o.Due, o.Return = o.Call, o.Call+time.Second
+		o.Due = o.Call
+		o.Return = o.Call + time.Second
 	}
 	return &history.History{Ops: ops}
 }
@@ -30,8 +31,10 @@ func TestChecksOfPlainWritesLeaveOtherKeysAlone(t *testing.T) {
 	txn := func(a history.Action) history.Op {
 		return history.Op{Stage: history.Load, Kind: history.Write, Txn: &history.Txn{Else: []history.Action{a}}}
 	}
-	leased, deletion := write("k/1", "b"), write("k/1", "")
-	leased.Lease, deletion.Delete = 7, true
+	leased := write("k/1", "b")
+	deletion := write("k/1", "")
+	leased.Lease = 7
+	deletion.Delete = true
 	set := func(h *history.History) Result { return Set(h, false) }
 	sessions := func(h *history.History) Result { return Sessions(h, false) }
 	// Each history breaks its check, unless something else may have changed k/1.

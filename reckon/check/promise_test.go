@@ -348,7 +348,8 @@ func linearizableHistory(seed uint64) *history.History {
 	}
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	h := &history.History{}
-	state, versions := map[string]string{}, map[string]int64{}
+	state := map[string]string{}
+	versions := map[string]int64{}
 	for _, s := range steps {
 		if s.op.Kind == history.Write {
 			state[s.op.Key] = s.op.Value
@@ -356,7 +357,8 @@ func linearizableHistory(seed uint64) *history.History {
 				versions[s.op.Key] = 0
 			}
 		} else {
-			s.op.Value, s.op.Version = state[s.op.Key], versions[s.op.Key]
+			s.op.Value = state[s.op.Key]
+			s.op.Version = versions[s.op.Key]
 		}
 		h.Ops = append(h.Ops, s.op)
 	}

@@ -41,7 +41,9 @@ func TestWritesLostInARebuild(t *testing.T) {
 		{"a lost transaction", history.Op{Txn: txn(history.Put, "x"), Revision: 3}, counts{lost: 1}},
 		{"a surviving transaction", history.Op{Txn: txn(history.Put, "a"), Revision: 3}, counts{kept: 1}},
 	} {
-		tc.op.Kind, tc.op.Key, tc.op.Outcome = history.Write, "k", history.OK
+		tc.op.Kind = history.Write
+		tc.op.Key = "k"
+		tc.op.Outcome = history.OK
 		h := &history.History{Ops: []history.Op{tc.op}, Changes: []history.Change{{Key: "k", Value: "a"}}}
 		rest, lost, unplaced := withoutLostWrites(h, []history.Event{history.NewSalvaged("n1", 2).When(10)})
 		expectEqual(t, tc.name, counts{len(rest.Ops), lost, unplaced}, tc.want)
@@ -65,7 +67,8 @@ func TestReadsLostInARebuild(t *testing.T) {
 		{"a probe", history.Op{Value: "x", Stage: history.Probing}, counts{kept: 1}},
 		{"a transaction", history.Op{Value: "x", Txn: &history.Txn{}}, counts{kept: 1}},
 	} {
-		tc.op.Key, tc.op.Outcome = "k", history.OK
+		tc.op.Key = "k"
+		tc.op.Outcome = history.OK
 		h := &history.History{Ops: []history.Op{tc.op}, Changes: []history.Change{{Key: "k", Value: "a"}}}
 		rest, _, unplaced := withoutLostWrites(h, []history.Event{history.NewSalvaged("n1", 2).When(10)})
 		expectEqual(t, tc.name, counts{len(rest.Ops), unplaced}, tc.want)

@@ -46,10 +46,12 @@ func recordOf(h *history.History, places []int32) *record {
 	for _, o := range r.rows() {
 		opCounts[o.Key]++
 	}
-	backing, opsByKey := make([]int32, len(places)), make([][]int32, h.Keys())
+	backing := make([]int32, len(places))
+	opsByKey := make([][]int32, h.Keys())
 	for k, n := range opCounts {
 		if n > 0 {
-			opsByKey[k], backing = backing[:0:n], backing[n:]
+			opsByKey[k] = backing[:0:n]
+			backing = backing[n:]
 		}
 	}
 	for i, o := range r.rows() {
@@ -59,7 +61,8 @@ func recordOf(h *history.History, places []int32) *record {
 			continue
 		}
 		if first := r.writer[o.Value]; first != 0 && !r.hasDuplicate {
-			r.hasDuplicate, r.duplicates = true, [2]int32{first - 1, int32(i)}
+			r.hasDuplicate = true
+			r.duplicates = [2]int32{first - 1, int32(i)}
 		}
 		r.writer[o.Value] = int32(i) + 1
 	}
@@ -169,7 +172,8 @@ func (r *record) checkUniqueValues() *Result {
 	if !r.hasDuplicate {
 		return nil
 	}
-	first, second := r.at(r.duplicates[0]), r.at(r.duplicates[1])
+	first := r.at(r.duplicates[0])
+	second := r.at(r.duplicates[1])
 	if first.Key != second.Key {
 		return validityFailure("two keys got the same value, but this check needs unique values", first, second)
 	}
@@ -203,11 +207,13 @@ func (r *record) checkSequential() *Result {
 			cmp.Compare(a.call, b.call), cmp.Compare(a.ret, b.ret), cmp.Compare(a.op, b.op))
 	})
 	for i := 1; i < len(steps); i++ {
-		a, b := steps[i-1], steps[i]
+		a := steps[i-1]
+		b := steps[i]
 		if a.client != b.client || a.process != b.process {
 			continue
 		}
-		x, y := r.at(a.op), r.at(b.op)
+		x := r.at(a.op)
+		y := r.at(b.op)
 		if y.Call < x.Return {
 			return validityFailure("a process's operations overlap", x, y)
 		}
@@ -220,7 +226,8 @@ func (r *record) checkSequential() *Result {
 
 // validityFailure returns the Unknown result for a history that violates an assumption of a check.
 func validityFailure(what string, ops ...history.Op) *Result {
-	detail, separator := "validity check failed: "+what, ": "
+	detail := "validity check failed: " + what
+	separator := ": "
 	for _, o := range ops {
 		detail += separator + o.String()
 		separator = " and "

@@ -91,7 +91,8 @@ func startedUnhealed(h *history.History, ended *history.Event) bool {
 // Unknown, and the finding ends with the advice.
 func RecoversOnLimitedLinks(h *history.History, advice string) Result {
 	r := Recovers(h)
-	unsettled, lifted := eventOf(h, history.Unsettled), eventOf(h, history.Lifted)
+	unsettled := eventOf(h, history.Unsettled)
+	lifted := eventOf(h, history.Lifted)
 	switch {
 	case unsettled == nil || eventOf(h, history.Ended) != nil:
 		return r
@@ -136,7 +137,8 @@ func lastVainWait(h *history.History) *history.Event {
 // judgeUnsettled returns the result for a run whose cluster did not settle within the bound.
 func judgeUnsettled(h *history.History, unsettled *history.Event) Result {
 	var r Result
-	typed, missed := eventOf(h, history.Typed), eventOf(h, history.Missed)
+	typed := eventOf(h, history.Typed)
+	missed := eventOf(h, history.Missed)
 	inconclusive := eventOf(h, history.Inconclusive)
 	switch stalled := SettlingStall(h); {
 	case typed != nil:
@@ -253,7 +255,8 @@ const maxUnansweredShown = 10
 // some ("key 7 by n2").
 func unansweredFinalReads(h *history.History) []string {
 	type request struct{ member, key string }
-	answered, memberAnswered := map[request]bool{}, map[string]bool{}
+	answered := map[request]bool{}
+	memberAnswered := map[string]bool{}
 	var requests []request
 	for _, o := range h.In(history.Final) {
 		if o.Kind != history.Read {

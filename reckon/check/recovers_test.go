@@ -79,8 +79,12 @@ func TestRecoversByWhatClientsWereAnswered(t *testing.T) {
 		return history.Op{Stage: history.Probing, Client: "c1", Kind: k, Key: history.ServingKey, Via: member, Outcome: o, Call: at, Return: at + 1}
 	}
 	const before, after = 9 * time.Second, 11 * time.Second
-	read, write, ok, failed := history.Read, history.Write, history.OK, history.Failed
-	givenUpLate, answeredLate := probe("n1", write, history.Unknown, after), probe("n1", write, ok, after)
+	read := history.Read
+	write := history.Write
+	ok := history.OK
+	failed := history.Failed
+	givenUpLate := probe("n1", write, history.Unknown, after)
+	answeredLate := probe("n1", write, ok, after)
 	givenUpLate.Return += 2 * time.Second
 	answeredLate.Return += 2 * time.Second
 	for _, c := range []struct {
@@ -143,7 +147,10 @@ func TestProbesAreNoLoad(t *testing.T) {
 	want := []Result{Durable(h), Linearizable(t.Context(), h, Bounds{})}
 	probe := history.Op{Stage: history.Probing, Client: "c1", Process: 0, Kind: history.Write, Key: history.ServingKey, Value: "a", Call: 1, Return: 2, Outcome: history.OK, Revision: 3}
 	stale := probe
-	stale.Kind, stale.Value, stale.Call, stale.Return = history.Read, "never written", 5, 6
+	stale.Kind = history.Read
+	stale.Value = "never written"
+	stale.Call = 5
+	stale.Return = 6
 	h.Ops = append(h.Ops, probe, stale)
 	h.Changes = append(h.Changes, history.Change{Revision: 9, Version: 7, Key: history.ServingKey, Value: "b"})
 	for i, got := range []Result{Durable(h), Linearizable(t.Context(), h, Bounds{})} {
@@ -173,7 +180,8 @@ func TestExitAfterFailedHeal(t *testing.T) {
 	failed := func(node string) history.Event {
 		return history.NewUnseen(0, history.EndHealed, node, errors.New("it could not be added"))
 	}
-	started, ended := history.NewReleased(0, "n1", history.Dead), history.NewEnded("n1", "exit status 1")
+	started := history.NewReleased(0, "n1", history.Dead)
+	ended := history.NewEnded("n1", "exit status 1")
 	for name, c := range map[string]struct {
 		events []history.Event
 		want   Verdict

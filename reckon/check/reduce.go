@@ -66,7 +66,8 @@ func (r *register) merge(ops []operation) []operation {
 		case first < last:
 			kept = append(kept, o)
 		case o.write:
-			o.call, o.ret = last, first
+			o.call = last
+			o.ret = first
 			kept = append(kept, o)
 		}
 	}
@@ -91,9 +92,11 @@ func (r *register) separate(ops []operation) []operation {
 		if first, last := r.zone(o.cluster); first < last {
 			continue
 		}
-		call, ret := max(o.call, from[o.cluster]), min(o.ret, to[o.cluster])
+		call := max(o.call, from[o.cluster])
+		ret := min(o.ret, to[o.cluster])
 		if call <= ret {
-			o.call, o.ret = call, ret
+			o.call = call
+			o.ret = ret
 		}
 	}
 	return ops
@@ -104,7 +107,8 @@ func (r *register) separate(ops []operation) []operation {
 // not before their own latest call. Other clusters are treated as preceding and following themselves.
 func (r *register) clusterBounds() (from, to []int64) {
 	n := len(r.clusters)
-	first, last := make([]int64, n), make([]int64, n)
+	first := make([]int64, n)
+	last := make([]int64, n)
 	for c := range n {
 		first[c], last[c] = r.zone(int32(c))
 	}
@@ -202,7 +206,8 @@ func (r *register) split(ops []operation, size int) []segment {
 				break
 			}
 			segments = append(segments, segment{start, withClosingRead(ops[from:i], c, o.call)})
-			start, from = c, i
+			start = c
+			from = i
 		}
 		latest = max(latest, o.ret)
 		spanning[o.cluster] = true

@@ -25,9 +25,11 @@ func replicas(h *history.History, members []string) Result {
 	if len(members) == 1 {
 		return Result{Verdict: Valid, Detail: "there is only one member, " + members[0]}
 	}
-	who, asked := "all members", members
+	who := "all members"
+	asked := members
 	if e := lastVainWait(h); e != nil && len(e.Waived()) > 0 {
-		who, asked = "the members that served", slices.DeleteFunc(slices.Clone(members), func(m string) bool {
+		who = "the members that served"
+		asked = slices.DeleteFunc(slices.Clone(members), func(m string) bool {
 			return slices.Contains(e.Waived(), m)
 		})
 	}

@@ -11,7 +11,8 @@ func TestOnlyHashesOfOneCompactRevisionAreCompared(t *testing.T) {
 		return history.NewHash(member, revision, sum).WithCompactRevision(compacted)
 	}
 	type events = []history.Event
-	end1, end2 := hash("n1", 9, 5, 7), hash("n2", 9, 5, 7)
+	end1 := hash("n1", 9, 5, 7)
+	end2 := hash("n2", 9, 5, 7)
 	for name, tc := range map[string]struct {
 		events events
 		want   Verdict

@@ -119,7 +119,8 @@ func (s *sweep) result() (r Result) {
 	if r.Verdict == Invalid {
 		if repeated := s.repeatedValues(); len(repeated) > 0 {
 			retry := newSweep(s.in)
-			retry.certify, retry.repeated = s.certify, repeated
+			retry.certify = s.certify
+			retry.repeated = repeated
 			*s = *retry
 			r = s.judge()
 		}

@@ -156,9 +156,14 @@ func TestRevisionsNameTheAnswerThatWasWrong(t *testing.T) {
 	} {
 		h := withStoreRevisions(historyOf(t, "c1/0 write k=a [1,2] ok @2; change k=a @2 v1"))
 		o := tc.op
-		o.Client, o.Member, o.Kind, o.Outcome = "c1", "n1", history.Write, history.OK
-		o.Call, o.Return = 3*milli, 4*milli
-		h.Ops, h.Changes = append(h.Ops, o), append(h.Changes, tc.change)
+		o.Client = "c1"
+		o.Member = "n1"
+		o.Kind = history.Write
+		o.Outcome = history.OK
+		o.Call = 3 * milli
+		o.Return = 4 * milli
+		h.Ops = append(h.Ops, o)
+		h.Changes = append(h.Changes, tc.change)
 		got := Revisions(h)
 		expectEqual(t, name, got.Brief, tc.want)
 		expectEqual(t, name+": WrongBranch", got.WrongBranch, strings.HasPrefix(tc.want, "Wrong transaction"))
@@ -257,7 +262,10 @@ func TestMemberDoesNotGoBack(t *testing.T) {
 			{Store: 3, Via: tc.via, Verb: tc.verb, Call: 15, Return: tc.returned},
 		} {
 			expectResult(t, "the same revision", last, Valid, "")
-			o.Member, o.Outcome, o.Call, o.Return = "n1", history.OK, o.Call*milli, o.Return*milli
+			o.Member = "n1"
+			o.Outcome = history.OK
+			o.Call = o.Call * milli
+			o.Return = o.Return * milli
 			last = s.checkMemberMonotonic(&place{o: &o})
 		}
 		expectResult(t, tc, last, tc.want, tc.detail)

@@ -90,7 +90,8 @@ func TestRevisionsOfHonestStores(t *testing.T) {
 	for seed := range uint64(300) {
 		l := mixed{ops: 5 + int(seed), groups: 1 + int(seed%3), keys: 3, latency: 20, gap: 3, account: seed%2 == 0, hot: seed%5 == 0}
 		if seed%4 < 2 {
-			l.unknown, l.failed = 100, 50
+			l.unknown = 100
+			l.failed = 50
 		}
 		h := l.history(seed)
 		r, c := Certify(h)
@@ -113,7 +114,8 @@ func TestCertificateWithLongValues(t *testing.T) {
 		put := []history.Action{{Do: history.Put, Key: "k", Value: "new"}}
 		txn := &history.Txn{If: []history.Compare{{Key: "k", What: history.ValueOf, Is: is, Value: long}}, Then: put}
 		if held {
-			txn.Held, txn.Answers = true, []history.Answer{{}}
+			txn.Held = true
+			txn.Answers = []history.Answer{{}}
 		}
 		return txn
 	}
@@ -125,8 +127,10 @@ func TestCertificateWithLongValues(t *testing.T) {
 		h := &history.History{Ops: []history.Op{{Kind: history.Write, Key: "k", Value: long, Revision: 2, Store: 2}, second}}
 		for i := range h.Ops {
 			o := &h.Ops[i]
-			o.Client, o.Outcome = "c1", history.OK
-			o.Call, o.Return = time.Duration(2*i)*time.Second, time.Duration(2*i+1)*time.Second
+			o.Client = "c1"
+			o.Outcome = history.OK
+			o.Call = time.Duration(2*i) * time.Second
+			o.Return = time.Duration(2*i+1) * time.Second
 		}
 		r, c := Certify(h)
 		if r.Verdict != Valid {
@@ -152,7 +156,8 @@ func TestElseBranchWithoutConditions(t *testing.T) {
 // lieAbout changes an answer of the history; it returns false where there is nothing to change.
 func lieAbout(h *history.History, rng *rand.Rand) bool {
 	for range 100 {
-		o, other := &h.Ops[rng.IntN(len(h.Ops))], &h.Ops[rng.IntN(len(h.Ops))]
+		o := &h.Ops[rng.IntN(len(h.Ops))]
+		other := &h.Ops[rng.IntN(len(h.Ops))]
 		switch {
 		case o.Outcome != history.OK || other.Outcome != history.OK:
 		case o.Txn != nil && rng.IntN(2) == 0:
@@ -171,7 +176,10 @@ func lieAbout(h *history.History, rng *rand.Rand) bool {
 			o.Txn = &x
 			return true
 		case o.Kind == history.Read && o.Txn == nil && other.Kind == history.Read && other.Txn == nil && o.Value != other.Value:
-			o.Value, o.Revision, o.Version, o.Created = other.Value, other.Revision, other.Version, other.Created
+			o.Value = other.Value
+			o.Revision = other.Revision
+			o.Version = other.Version
+			o.Created = other.Created
 			return true
 		case rng.IntN(2) == 0:
 			length := o.Return - o.Call
@@ -190,7 +198,8 @@ func TestRevisionsAgreeWithPorcupine(t *testing.T) {
 	for seed := range uint64(2000) {
 		l := mixed{ops: 4 + int(seed%12), groups: 1, keys: 2, latency: 20, gap: 4, account: false}
 		if seed%3 == 0 {
-			l.unknown, l.failed = 150, 50
+			l.unknown = 150
+			l.failed = 50
 		}
 		h := l.history(seed)
 		rng := rand.New(rand.NewPCG(seed, 3))
@@ -226,8 +235,12 @@ func TestRangesOfThePast(t *testing.T) {
 		want     Verdict
 	}{{"a", 2, Valid}, {"b", 3, Invalid}} {
 		op := func(n int, o history.Op) history.Op {
-			o.Client, o.Process, o.Outcome = "c1", 1, history.OK
-			o.Due, o.Call, o.Return = time.Duration(n)*time.Second, time.Duration(n)*time.Second, time.Duration(n+1)*time.Second
+			o.Client = "c1"
+			o.Process = 1
+			o.Outcome = history.OK
+			o.Due = time.Duration(n) * time.Second
+			o.Call = time.Duration(n) * time.Second
+			o.Return = time.Duration(n+1) * time.Second
 			return o
 		}
 		h := &history.History{Ops: []history.Op{

@@ -41,7 +41,8 @@ func checkRevisionOrder(h *history.History) *Result {
 	slices.SortStableFunc(calls, func(a, b answer) int { return cmp.Compare(a.revision, b.revision) })
 	for i := 1; i < len(calls); i++ {
 		if calls[i-1].revision == calls[i].revision {
-			a, b := h.At(int(calls[i-1].op)), h.At(int(calls[i].op))
+			a := h.At(int(calls[i-1].op))
+			b := h.At(int(calls[i].op))
 			return invalidResult(fmt.Sprintf("%s and %s were both acknowledged at revision %d",
 				opPhrase(&a), opPhrase(&b), a.Revision), a, b).withSharedRevision(&a, &b, a.Revision)
 		}
@@ -57,7 +58,8 @@ func checkRevisionOrder(h *history.History) *Result {
 			returns = returns[1:]
 		}
 		if newest.revision >= w.revision {
-			first, second := h.At(int(newest.op)), h.At(int(w.op))
+			first := h.At(int(newest.op))
+			second := h.At(int(w.op))
 			return invalidResult(fmt.Sprintf("%s was acknowledged at revision %d, "+
 				"and called %s after revision %d had been answered",
 				opPhrase(&second), w.revision, formatDuration(w.at-newest.at), newest.revision), first, second).
@@ -97,7 +99,8 @@ func (d *Dates) Take(kind history.Kind, outcome history.Outcome, revision int64,
 		return
 	}
 	for int64(len(d.called)) <= revision {
-		d.called, d.answered = append(d.called, math.MinInt64), append(d.answered, math.MaxInt64)
+		d.called = append(d.called, math.MinInt64)
+		d.answered = append(d.answered, math.MaxInt64)
 	}
 	d.answered[revision] = min(d.answered[revision], ret)
 	if kind == history.Write {

@@ -40,7 +40,8 @@ func TestRevisionsAgainstTime(t *testing.T) {
 		t.Errorf("an honest history: %s", r.Detail)
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
-	found, clean := 0, 0
+	found := 0
+	clean := 0
 	for range 3000 {
 		h := ordered(12)
 		for range rng.IntN(3) {
@@ -79,7 +80,8 @@ func TestRevisionsAgainstTime(t *testing.T) {
 // The case that was found: 300 had been acknowledged before the write was called that got 203.
 func TestRevisionBeforeOneThatWasAcknowledged(t *testing.T) {
 	h := ordered(2)
-	h.Ops[0].Revision, h.Ops[1].Revision = 300, 203
+	h.Ops[0].Revision = 300
+	h.Ops[1].Revision = 203
 	h.Ops[1].Call, h.Ops[1].Return = h.Ops[0].Return+1, h.Ops[0].Return+2
 	if r := DurableInOrder(&h); r.Verdict != Invalid || len(r.Evidence) != 2 {
 		t.Errorf("%v", r)

@@ -190,7 +190,8 @@ func writeSurvived(o *history.Op, logged map[string]bool) bool {
 // beforeSalvage returns the history up to the first rebuild. Its change log has only the changes that every rebuild
 // kept.
 func beforeSalvage(h *history.History, rebuilds []history.Event) *history.History {
-	at, kept := rebuilds[0].At, rebuilds[0].Salvaged()
+	at := rebuilds[0].At
+	kept := rebuilds[0].Salvaged()
 	for _, e := range rebuilds {
 		kept = min(kept, e.Salvaged())
 	}

@@ -29,7 +29,9 @@ func salvage() *history.History {
 		}
 	}
 	for i, c := range []history.Change{{Key: "1", Value: "a"}, {Key: "2", Value: "b"}, {Key: "4", Value: "d"}, {Key: "3", Value: "e"}} {
-		c.Revision, c.Version, c.Member = int64(i+2), 1, "n1"
+		c.Revision = int64(i + 2)
+		c.Version = 1
+		c.Member = "n1"
 		h.Changes = append(h.Changes, c)
 	}
 	h.Events = []history.Event{
@@ -45,7 +47,11 @@ func TestReadsAfterSalvageAreCounted(t *testing.T) {
 	linear := func(ctx context.Context, h *history.History) Result { return Linearizable(ctx, h, Bounds{}) }
 	h := salvage()
 	back := h.Ops[6]
-	back.Process, back.Key, back.Value, back.Revision, back.Version = 9, "3", "", 0, 0 // the key was written before, and is gone
+	back.Process = 9
+	back.Key = "3"
+	back.Value = ""
+	back.Revision = 0
+	back.Version = 0 // the key was written before, and is gone
 	h.Ops = append(h.Ops, back)
 	for i := range h.Ops {
 		h.Ops[i].Stage = history.Load
@@ -64,7 +70,8 @@ func TestAfterSalvage(t *testing.T) {
 		return func(h *history.History) {
 			for i, c := range h.Changes {
 				if c.Value == value {
-					h.Changes[i].Key, h.Changes[i].Value = "foreign", "x"
+					h.Changes[i].Key = "foreign"
+					h.Changes[i].Value = "x"
 				}
 			}
 		}
@@ -94,26 +101,44 @@ func TestAfterSalvage(t *testing.T) {
 		{"it had another", without("b"), durable, Invalid, "write"},
 		{"one of the new cluster is lost", without("d"), durable, Invalid, "write"},
 		{"no cluster was made again", func(h *history.History) { h.Events = append(h.Events[:1:1], h.Events[2:]...) }, durable, Invalid, ""},
-		{"a stale read before", func(h *history.History) { h.Ops[3].Value, h.Ops[3].Version, h.Ops[3].Revision = "", 0, 0 }, linear, Invalid, "before the cluster was rebuilt"},
+		{"a stale read before", func(h *history.History) {
+			h.Ops[3].Value = ""
+			h.Ops[3].Version = 0
+			h.Ops[3].Revision = 0
+		}, linear, Invalid, "before the cluster was rebuilt"},
 		{"what it had was read, and is lost", func(h *history.History) { // nobody knows of the write but the reader
 			h.Ops[1].Outcome = history.Unknown
-			h.Ops[4].Key, h.Ops[4].Value, h.Ops[4].Revision = "2", "b", 3
+			h.Ops[4].Key = "2"
+			h.Ops[4].Value = "b"
+			h.Ops[4].Revision = 3
 			h.Ops = slices.Delete(h.Ops, 6, 7)
 			without("b")(h)
 		}, durable, Invalid, "b"},
 		{"a read goes back, later", func(h *history.History) {
 			stale := h.Ops[6]
-			stale.Process, stale.Call, stale.Return, stale.Key, stale.Value, stale.Revision, stale.Version, stale.Store = 9, 18*ms, 19*ms, "3", "", 0, 0, 5
+			stale.Process = 9
+			stale.Call = 18 * ms
+			stale.Return = 19 * ms
+			stale.Key = "3"
+			stale.Value = ""
+			stale.Revision = 0
+			stale.Version = 0
+			stale.Store = 5
 			h.Ops = append(h.Ops, stale)
 		}, linear, Invalid, ""},
 		{"revisions are not known", func(h *history.History) {
 			for i := range h.Ops {
-				h.Ops[i].Revision, h.Ops[i].Store = 0, 0
+				h.Ops[i].Revision = 0
+				h.Ops[i].Store = 0
 			}
 		}, durable, Unknown, "2 answers"},
 		{"a revision had another hash before", hashes(6*ms, 5, 5), replicas, Valid, ""},
 		{"replicas differed before", hashes(6*ms, 5, 6), replicas, Invalid, "before the cluster was rebuilt"},
-		{"a read of what was lost, later", func(h *history.History) { h.Ops[6].Key, h.Ops[6].Value, h.Ops[6].Revision = "3", "c", 4 }, linear, Invalid, ""},
+		{"a read of what was lost, later", func(h *history.History) {
+			h.Ops[6].Key = "3"
+			h.Ops[6].Value = "c"
+			h.Ops[6].Revision = 4
+		}, linear, Invalid, ""},
 	} {
 		h := salvage()
 		c.lie(h)

@@ -149,7 +149,8 @@ func isLinearizable(ops []history.Op) bool {
 	return porcupine.CheckOperations(porcupine.Model{
 		Init: func() any { return (*history.Op)(nil) },
 		Step: func(state, input, _ any) (bool, any) {
-			o, last := input.(*history.Op), state.(*history.Op)
+			o := input.(*history.Op)
+			last := state.(*history.Op)
 			switch {
 			case o.Kind == history.Write:
 				return true, o

@@ -42,9 +42,11 @@ func checkSessions(h *history.History, strict bool) Result {
 	r.Detail = fmt.Sprintf("pinned: %v; roaming: %v", &pinned, &roaming)
 	switch {
 	case pinned.total() > 0:
-		r.Verdict, r.Evidence = Invalid, pinned.evidence
+		r.Verdict = Invalid
+		r.Evidence = pinned.evidence
 	case strict && roaming.total() > 0:
-		r.Verdict, r.Evidence = Invalid, roaming.evidence
+		r.Verdict = Invalid
+		r.Evidence = roaming.evidence
 	case pinned.reads+roaming.reads == 0:
 		r.Detail = nothingToJudge("no session read anything").Detail
 	default:
@@ -103,7 +105,8 @@ func splitSessions(h *history.History) (all [][]*history.Op) {
 		n, ok := at[k]
 		if !ok {
 			n = len(all)
-			at[k], all = n, append(all, nil)
+			at[k] = n
+			all = append(all, nil)
 		}
 		all[n] = append(all[n], o)
 	}

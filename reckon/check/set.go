@@ -41,16 +41,19 @@ func checkSet(h *history.History, fresh bool) Result {
 		r.Detail = nothingToJudge("no acknowledged element was read in the end").Detail
 		return r
 	case fresh && t.stale > 0:
-		r.Verdict, r.Evidence = Invalid, t.staleEvidence
+		r.Verdict = Invalid
+		r.Evidence = t.staleEvidence
 		r.Detail = fmt.Sprintf("%s did not see an element that had been acknowledged", count(t.stale, "read"))
 		return p.checkClocks(r)
 	}
-	r.Verdict, r.Kept = Valid, &Kept{Writes: t.judged}
+	r.Verdict = Valid
+	r.Kept = &Kept{Writes: t.judged}
 	r.Detail = fmt.Sprintf("%s acknowledged, none lost; %d of %s after the acknowledgement did not see it",
 		count(t.judged, "element"), t.stale, count(t.reads, "read"))
 	if len(t.latency) > 0 {
 		slices.Sort(t.latency)
-		median, longest := t.latency[len(t.latency)/2], t.latency[len(t.latency)-1]
+		median := t.latency[len(t.latency)/2]
+		longest := t.latency[len(t.latency)-1]
 		r.Detail += fmt.Sprintf(", the last of them %s after it (median of %s; at most %s)",
 			milliseconds(median), count(len(t.latency), "element"), milliseconds(longest))
 	}

@@ -86,7 +86,8 @@ func (s *fullSet) indexElements() (Result, []int) {
 			case m.last == n:
 				return s.invalidElement("%s is twice in one read", e), []int{i}
 			}
-			m.last, m.seen = n, true
+			m.last = n
+			m.seen = true
 			m.knownAt = min(m.knownAt, s.ops[i].Return)
 		}
 	}
@@ -107,7 +108,8 @@ func (s *fullSet) judge(linearizable bool) (Result, []int) {
 		for _, e := range s.ops[i].Elements {
 			if m := &s.elements[e]; n > m.last {
 				if n > m.last+1 {
-					m.missed, m.stale = m.missed+n-m.last-1, n-1
+					m.missed = m.missed + n - m.last - 1
+					m.stale = n - 1
 				}
 				m.last = n
 			}

@@ -92,7 +92,8 @@ func readService(h *history.History) *service {
 		if o.Outcome != history.OK {
 			continue
 		}
-		r, second := route{o.Client, o.Member}, o.Return.Truncate(time.Second)
+		r := route{o.Client, o.Member}
+		second := o.Return.Truncate(time.Second)
 		if s.newest[r] == nil {
 			s.newest[r] = map[time.Duration]int64{}
 		}
@@ -116,7 +117,8 @@ func (s *service) timeServed(r route, revision int64, within history.Span) (serv
 // delayingFaults returns the spans of the faults that may delay a watch on a member that serves: all but kills. A
 // fault that was not healed has no end.
 func delayingFaults(events []history.Event) (all []history.Span) {
-	spans, kills := map[int]history.Span{}, map[int]bool{}
+	spans := map[int]history.Span{}
+	kills := map[int]bool{}
 	for _, e := range events {
 		n, _ := e.InjectionNumber()
 		switch {

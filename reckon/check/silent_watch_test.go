@@ -62,7 +62,9 @@ func TestASilentWatchIsUnknownUnlessSomethingExplainsIt(t *testing.T) {
 		}
 	}
 	insert := func(n history.Notice) edit {
-		n.Stream, n.Member, n.At = "c1/1", "n2", 29*s
+		n.Stream = "c1/1"
+		n.Member = "n2"
+		n.At = 29 * s
 		return func(h *history.History) { h.Notices = slices.Insert(h.Notices, 3, n) }
 	}
 	for _, tc := range []struct {
@@ -96,7 +98,8 @@ func TestASilentWatchIsUnknownUnlessSomethingExplainsIt(t *testing.T) {
 		{"a late cancellation", insert(history.Notice{Kind: history.WatchCanceled, Compacted: 3}), Unknown},
 		{"a late event", func(h *history.History) {
 			insert(history.Notice{Kind: history.WatchEvents, Store: 3, Changes: h.Changes[1:2]})(h)
-			h.Notices[5].From, h.Notices[7].Changes = 4, h.Changes[2:]
+			h.Notices[5].From = 4
+			h.Notices[7].Changes = h.Changes[2:]
 		}, Valid},
 		{"its keys do not change", func(h *history.History) {
 			for i := range h.Changes[1:] {

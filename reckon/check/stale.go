@@ -125,7 +125,8 @@ func (v *valueIndex) absentBefore(read, w *history.Op) bool { return v.readIsOld
 // faultPeriod returns when the first fault took effect and when the last was healed. Without faults, both are later
 // than any operation.
 func faultPeriod(h *history.History) (from, to time.Duration) {
-	from, to = math.MaxInt64, 0
+	from = math.MaxInt64
+	to = 0
 	for _, e := range withoutSkipped(h.Events) {
 		switch e.Kind {
 		case history.Injected:
@@ -145,7 +146,8 @@ func Stale(h *history.History) Result {
 		r.Detail = "no read followed an acknowledged write, so there is nothing to measure"
 		return r
 	}
-	r.Verdict, r.Reads = Valid, StaleReads(h)
+	r.Verdict = Valid
+	r.Reads = StaleReads(h)
 	r.Detail = fmt.Sprintf("%s of %s that followed a write were fresh",
 		percent(s.Fresh, s.Reads), count(s.Reads, "read"))
 	if s.Fresh == s.Reads {
@@ -182,10 +184,12 @@ func Stale(h *history.History) Result {
 // describeCatchUps describes how long after heals reads still returned older values.
 func describeCatchUps(heals []CaughtUp) (text string) {
 	for _, cut := range []bool{false, true} {
-		n, longest := 0, time.Duration(0)
+		n := 0
+		longest := time.Duration(0)
 		for _, c := range heals {
 			if c.Cut == cut {
-				n, longest = n+1, max(longest, c.After)
+				n = n + 1
+				longest = max(longest, c.After)
 			}
 		}
 		switch {

@@ -25,7 +25,8 @@ func StaleReads(h *history.History) *Reads {
 	h = h.Unpacked()
 	r := &Reads{Answered: answeredReads(h)}
 	EachStale(h, func(_ *history.Op, old time.Duration) {
-		r.Stale, r.Oldest = r.Stale+1, max(r.Oldest, human.Millis(old))
+		r.Stale = r.Stale + 1
+		r.Oldest = max(r.Oldest, human.Millis(old))
 	})
 	return r
 }
@@ -62,7 +63,8 @@ func (v *valueIndex) firstMissedWrite(o *history.Op) (since time.Duration, stale
 	for _, i := range v.writes[o.Key] {
 		w := &v.h.Ops[i]
 		if precedes(w, o) && v.writeIsNewer(w, got, o) && (!stale || w.Return < since) {
-			since, stale = w.Return, true
+			since = w.Return
+			stale = true
 		}
 	}
 	return since, stale

@@ -13,7 +13,8 @@ import (
 // final answer is certainly older than.
 func TestStaleAndLostAreCounted(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
-	stale, lost := 0, 0
+	stale := 0
+	lost := 0
 	for round := range 300 {
 		h := &history.History{}
 		var values []string
@@ -21,7 +22,8 @@ func TestStaleAndLostAreCounted(t *testing.T) {
 			o := history.Op{Client: "c1", Process: n, Key: fmt.Sprint(rng.IntN(3)), Stage: history.Load, Call: time.Duration(rng.IntN(100)), Outcome: history.Outcome(rng.IntN(3))}
 			o.Return = o.Call + time.Duration(1+rng.IntN(20))
 			if rng.IntN(2) == 0 {
-				o.Kind, o.Value = history.Write, fmt.Sprint("v", n)
+				o.Kind = history.Write
+				o.Value = fmt.Sprint("v", n)
 				if round%3 == 0 && rng.IntN(8) == 0 {
 					o.Value = ""
 				}

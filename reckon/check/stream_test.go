@@ -77,12 +77,16 @@ func recordCopies(tb testing.TB, h *history.History, copies int) *onDisk {
 		for i := range h.Ops {
 			o := m.op(h.Ops[i])
 			o.Process += n * len(h.Ops)
-			o.Call, o.Return = o.Call+time.Duration(n)*span, o.Return+time.Duration(n)*span
+			o.Call = o.Call + time.Duration(n)*span
+			o.Return = o.Return + time.Duration(n)*span
 			line = append(o.AppendJSON(line[:0]), '\n')
 			_, _ = ops.Write(line) // Flush returns the error
 		}
 		for _, c := range h.Changes {
-			c.Key, c.Value, c.Revision, c.Created = m.name(c.Key), m.name(c.Value), m.at(c.Revision), m.at(c.Created)
+			c.Key = m.name(c.Key)
+			c.Value = m.name(c.Value)
+			c.Revision = m.at(c.Revision)
+			c.Created = m.at(c.Created)
 			b, err := json.Marshal(c)
 			if err != nil {
 				tb.Fatal(err)
@@ -130,7 +134,11 @@ func (m mover) at(revision int64) int64 {
 }
 
 func (m mover) op(o history.Op) history.Op {
-	o.Key, o.Value, o.Revision, o.Store, o.Created = m.name(o.Key), m.name(o.Value), m.at(o.Revision), m.at(o.Store), m.at(o.Created)
+	o.Key = m.name(o.Key)
+	o.Value = m.name(o.Value)
+	o.Revision = m.at(o.Revision)
+	o.Store = m.at(o.Store)
+	o.Created = m.at(o.Created)
 	if o.Txn == nil {
 		return o
 	}
@@ -139,11 +147,15 @@ func (m mover) op(o history.Op) history.Op {
 		c.Key = m.name(c.Key)
 		t.If = append(t.If, c)
 	}
-	t.Then, t.Else = m.actions(o.Txn.Then), m.actions(o.Txn.Else)
+	t.Then = m.actions(o.Txn.Then)
+	t.Else = m.actions(o.Txn.Else)
 	for _, a := range o.Txn.Answers {
 		b := history.Answer{Count: a.Count}
 		for _, kv := range a.Keys {
-			kv.Key, kv.Value, kv.Created, kv.Modified = m.name(kv.Key), m.name(kv.Value), m.at(kv.Created), m.at(kv.Modified)
+			kv.Key = m.name(kv.Key)
+			kv.Value = m.name(kv.Value)
+			kv.Created = m.at(kv.Created)
+			kv.Modified = m.at(kv.Modified)
 			b.Keys = append(b.Keys, kv)
 		}
 		t.Answers = append(t.Answers, b)
@@ -154,7 +166,8 @@ func (m mover) op(o history.Op) history.Op {
 
 func (m mover) actions(all []history.Action) (moved []history.Action) {
 	for _, a := range all {
-		a.Key, a.Value = m.name(a.Key), m.name(a.Value)
+		a.Key = m.name(a.Key)
+		a.Value = m.name(a.Value)
 		moved = append(moved, a)
 	}
 	return moved
@@ -185,8 +198,10 @@ func TestRecordingInFiles(t *testing.T) {
 // MB is the most memory that the process held. porcupine-ops is how many operations of the same load
 // porcupine decides in ten seconds: at any time some 200 are under way, which it tries in all orders.
 func BenchmarkStream(b *testing.B) {
-	hot, unknown := streamLoad, streamLoad
-	hot.hot, unknown.unknown = true, 20
+	hot := streamLoad
+	unknown := streamLoad
+	hot.hot = true
+	unknown.unknown = 20
 	for _, c := range testenv.Few(1, []struct {
 		name     string
 		load     mixed

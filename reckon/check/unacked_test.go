@@ -104,7 +104,8 @@ func TestLiveFindsAViolationAfterItsWindow(t *testing.T) {
 		"c1/0 write j=c [130,131] ok @4; c2/0 read k -> b [131,132] ok @3 v2": -1,
 	} {
 		h := withStoreRevisions(historyOf(t, start+text))
-		live, got := NewLive(inMemory{h}, 100*milli), -1
+		live := NewLive(inMemory{h}, 100*milli)
+		got := -1
 		for i := range h.Ops {
 			if live.Take(&h.Ops[i]) != nil {
 				got = i
@@ -120,7 +121,8 @@ func TestLiveKeepsFewOfTheHighestRevisions(t *testing.T) {
 		{Store: 2, Return: 100}, {Store: 3, Return: 105}, {Store: 4, Return: 110}, {Store: 4, Return: 150},
 		{Store: 1, Return: 150}, {Store: 5, Return: 120},
 	} {
-		o.Outcome, o.Return = history.OK, o.Return*milli
+		o.Outcome = history.OK
+		o.Return = o.Return * milli
 		live.trackHighest(&o, 0)
 	}
 	expectEqual(t, "returns", live.highestAt, []time.Duration{100 * milli, 110 * milli, 120 * milli})

@@ -68,7 +68,8 @@ func TestEventsMissedAfterARebuild(t *testing.T) {
 		w.log = append(w.log, history.Change{Revision: revision})
 	}
 	for last, want := range map[int64]Watchers{3: {Open: 1}, 5: {Open: 1, Unaware: 1, Missed: 2}} {
-		s, got := stream{w: w, last: last}, Watchers{}
+		s := stream{w: w, last: last}
+		got := Watchers{}
 		s.applySalvage(history.NewSalvaged("n1", 3))
 		s.applySalvage(history.NewSalvaged("n2", 3))
 		got.add(&s)

@@ -63,7 +63,8 @@ func (s *stream) passSalvages(n *history.Notice) (problem string) {
 	switch {
 	case s.compactedBelow == 0:
 	case n.Kind == history.WatchCanceled && n.Compacted >= s.compactedBelow:
-		s.compactedBelow, s.toldCompacted = 0, true
+		s.compactedBelow = 0
+		s.toldCompacted = true
 	case n.Kind == history.WatchEvents, n.Kind == history.WatchProgress:
 		return fmt.Sprintf("went on from revision %d, and was not told that the store had been restored with all "+
 			"below revision %d compacted", s.position(), s.compactedBelow)
@@ -81,11 +82,14 @@ func (s *stream) position() int64 {
 
 // applySalvage updates the stream for a rebuild of the cluster. A restore has one event for each member.
 func (s *stream) applySalvage(e history.Event) {
-	kept, from := e.Salvaged(), s.position()
+	kept := e.Salvaged()
+	from := s.position()
 	if from == 0 {
 		return
 	}
-	s.sawRebuild, s.caughtUp, s.bookmark = true, false, min(s.bookmark, kept)
+	s.sawRebuild = true
+	s.caughtUp = false
+	s.bookmark = min(s.bookmark, kept)
 	switch {
 	case e.Resumed() > kept && from < e.Resumed():
 		s.compactedBelow = e.Resumed()
@@ -95,6 +99,7 @@ func (s *stream) applySalvage(e history.Event) {
 				s.missed++
 			}
 		}
-		s.unaware, s.countedBelow = true, from
+		s.unaware = true
+		s.countedBelow = from
 	}
 }

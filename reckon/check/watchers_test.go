@@ -18,9 +18,12 @@ func restored(bump int64, words string) *history.History {
 		h.Changes[i].Revision += bump
 	}
 	h.Events[1] = history.NewBumped("n1", 3, bump).When(h.Events[1].At)
-	at, next, store := time.Millisecond, int64(2), int64(4)
+	at := time.Millisecond
+	next := int64(2)
+	store := int64(4)
 	say := func(n history.Notice) {
-		n.Stream, n.At = "c1/1", at
+		n.Stream = "c1/1"
+		n.At = at
 		h.Notices = append(h.Notices, n)
 	}
 	open := func() {
@@ -31,7 +34,8 @@ func restored(bump int64, words string) *history.History {
 	for _, w := range words {
 		switch w {
 		case '|':
-			at, store = 11*time.Millisecond, 5+bump
+			at = 11 * time.Millisecond
+			store = 5 + bump
 			open()
 		case '!':
 			next = 3 + bump

@@ -134,7 +134,8 @@ func encode(m proto.Message) []byte {
 // lost or gained lines, because a change without a request would be blamed on the store. Unless streams is true, it
 // leaves out the messages of watch streams, which are most of the record.
 func Read(record io.Reader, streams bool, do func(*Exchange)) (map[string]Setup, error) {
-	setups, open := map[string]Setup{}, map[string]int{} // open counts the exchanges of clients that have not ended
+	setups := map[string]Setup{}
+	open := map[string]int{} // open counts the exchanges of clients that have not ended
 	errAltered := errors.New("it is not what was recorded: it has lost or gained lines")
 	_, err := history.EachLine(record, func(l *line) error {
 		exchanges, isOpen := open[l.Client]

@@ -15,7 +15,8 @@ import (
 // anybody waiting. A pipe with a writer is read to its end.
 func TestReadFile(t *testing.T) {
 	dir := t.TempDir()
-	fifo, plain := filepath.Join(dir, "fifo"), filepath.Join(dir, "plain")
+	fifo := filepath.Join(dir, "fifo")
+	plain := filepath.Join(dir, "plain")
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -39,7 +39,8 @@ func Nearest(name string, known []string) (nearest string) {
 	best := len(name)/2 + 1
 	for _, k := range known {
 		if d := levenshtein.ComputeDistance(name, k); d < best && sameParts(name, k) {
-			best, nearest = d, k
+			best = d
+			nearest = k
 		}
 	}
 	return nearest
@@ -47,7 +48,8 @@ func Nearest(name string, known []string) (nearest string) {
 
 // sameParts reports whether the names differ in letters or hyphens only, in no whole part.
 func sameParts(name, known string) bool {
-	a, b := strings.Split(name, "-"), strings.Split(known, "-")
+	a := strings.Split(name, "-")
+	b := strings.Split(known, "-")
 	if len(a) != len(b) {
 		joined := levenshtein.ComputeDistance(strings.Join(a, ""), strings.Join(b, ""))
 		return joined <= 1 && !isSubsequence(a, b) && !isSubsequence(b, a)

@@ -29,7 +29,8 @@ func NewRoundTrip() func(Op) (Op, error) {
 	var line []byte
 	var recorded Op // declared here so that it is allocated once
 	return func(o Op) (Op, error) {
-		line, recorded = o.AppendJSON(line[:0]), Op{}
+		line = o.AppendJSON(line[:0])
+		recorded = Op{}
 		err := d.decode(line, &recorded)
 		return recorded, err
 	}
@@ -253,9 +254,11 @@ func (e *Event) parseLegacyDetail() {
 		if e.Step == "" {
 			step, pass, _ := strings.Cut(e.Detail, " ")
 			if rest, gaveUp := strings.CutPrefix(e.Detail, "gave up on "); gaveUp {
-				step, pass = string(GaveUp), rest
+				step = string(GaveUp)
+				pass = rest
 			}
-			e.Step, e.Pass = Step(step), pass
+			e.Step = Step(step)
+			e.Pass = pass
 		}
 		if e.Step == WorkerExited {
 			e.parseLegacyFinding("; see logs/")

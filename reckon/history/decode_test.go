@@ -186,7 +186,9 @@ func BenchmarkReadOps(b *testing.B) {
 	for i := range n {
 		o := op(i)
 		if i%3 == 0 {
-			o.Key, o.Value, o.Txn = "", "", everyField()
+			o.Key = ""
+			o.Value = ""
+			o.Txn = everyField()
 		}
 		lines = append(o.AppendJSON(lines), '\n')
 	}

@@ -29,7 +29,8 @@ func (e Event) Traffic() Traffic {
 // NewPath records the fabric's counters for the path ("n1>n2").
 func NewPath(path string, t Traffic) Event {
 	e := Event{Kind: Path, Subject: path, Data: t.data()}
-	e.Data["duplicated"], e.Data["corrupted"] = float64(t.Duplicated), float64(t.Corrupted)
+	e.Data["duplicated"] = float64(t.Duplicated)
+	e.Data["corrupted"] = float64(t.Corrupted)
 	e.Data["reordered"] = float64(t.Reordered)
 	return e
 }
@@ -38,7 +39,9 @@ func NewPath(path string, t Traffic) Event {
 type Late struct{ P50, P99, Max float64 }
 
 func putLate(d data, name string, l Late) {
-	d[name+"_p50_us"], d[name+"_p99_us"], d[name+"_max_us"] = l.P50, l.P99, l.Max
+	d[name+"_p50_us"] = l.P50
+	d[name+"_p99_us"] = l.P99
+	d[name+"_max_us"] = l.Max
 }
 
 func (e Event) lateStats(name string) *Late {
@@ -95,13 +98,16 @@ func NewProbe(m Measurement) Event {
 	e := Event{Kind: Probe, Subject: m.Path, Detail: m.Shape}
 	e.Data = data{"sent": float64(m.Sent), "lost": float64(m.Lost)}
 	if m.Fewest != nil && m.Most != nil {
-		e.Data["fewest"], e.Data["most"] = float64(*m.Fewest), float64(*m.Most)
+		e.Data["fewest"] = float64(*m.Fewest)
+		e.Data["most"] = float64(*m.Most)
 	}
 	if m.Delay != nil {
-		e.Data["p50_ms"], e.Data["p99_ms"] = m.Delay.P50, m.Delay.P99
+		e.Data["p50_ms"] = m.Delay.P50
+		e.Data["p99_ms"] = m.Delay.P99
 	}
 	if m.Bounds != nil {
-		e.Data["floor_ms"], e.Data["ceiling_ms"] = m.Bounds.From, m.Bounds.To
+		e.Data["floor_ms"] = m.Bounds.From
+		e.Data["ceiling_ms"] = m.Bounds.To
 	}
 	return e
 }
@@ -110,7 +116,8 @@ func NewProbe(m Measurement) Event {
 func (e Event) Measurement() Measurement {
 	m := Measurement{Path: e.Subject, Shape: e.Detail, Sent: int(e.Data["sent"]), Lost: int(e.Data["lost"])}
 	if most, ok := e.Data["most"]; ok {
-		m.Fewest, m.Most = new(int(e.Data["fewest"])), new(int(most))
+		m.Fewest = new(int(e.Data["fewest"]))
+		m.Most = new(int(most))
 	}
 	if p50, ok := e.Data["p50_ms"]; ok {
 		m.Delay = &Delay{p50, e.Data["p99_ms"]}

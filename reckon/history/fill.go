@@ -30,7 +30,8 @@ func (t *Txn) Fill(seen func(key string) Sighting, past int64) (filled *Txn, the
 	then = slices.Clone(filled.Then)
 	for i := range then {
 		if a := &then[i]; a.Do == Append {
-			a.Do, a.Value = Put, Appended(compared[a.Key].Value, a.Value)
+			a.Do = Put
+			a.Value = Appended(compared[a.Key].Value, a.Value)
 		}
 	}
 	return filled, then

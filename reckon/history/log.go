@@ -70,8 +70,11 @@ func (l *Log) Add(o *Op) { l.add(o, o.Wrote()) }
 // figure needs them.
 func (l *Log) AddBrief(o *Op) {
 	brief := *o
-	brief.Key, brief.Value, brief.Txn = "", "", nil
-	brief.Lease, brief.TTL = 0, 0
+	brief.Key = ""
+	brief.Value = ""
+	brief.Txn = nil
+	brief.Lease = 0
+	brief.TTL = 0
 	if o.Verb != KeepAlive && o.Verb != Revoke {
 		brief.Verb = Data
 	}
@@ -132,14 +135,22 @@ func (l *Log) pack(o *Op, r *Row) bool {
 	if o.Txn != nil || usesLease || usesLock {
 		return false
 	}
-	client, member := l.names.intern(o.Client), l.names.intern(o.Member)
-	via, err := l.names.intern(o.Via), l.names.intern(o.Error)
+	client := l.names.intern(o.Client)
+	member := l.names.intern(o.Member)
+	via := l.names.intern(o.Via)
+	err := l.names.intern(o.Error)
 	if max(client, member, via, err) > math.MaxUint16 {
 		return false
 	}
-	r.client, r.member, r.via, r.err = uint16(client), uint16(member), uint16(via), uint16(err)
-	r.process, r.version = uint32(o.Process), uint32(o.Version)
-	r.revision, r.store, r.created = uint32(o.Revision), uint32(o.Store), uint32(o.Created)
+	r.client = uint16(client)
+	r.member = uint16(member)
+	r.via = uint16(via)
+	r.err = uint16(err)
+	r.process = uint32(o.Process)
+	r.version = uint32(o.Version)
+	r.revision = uint32(o.Revision)
+	r.store = uint32(o.Store)
+	r.created = uint32(o.Created)
 	revisionsFit := int64(r.revision) == o.Revision && int64(r.store) == o.Store && int64(r.created) == o.Created
 	return revisionsFit && int(r.process) == o.Process && int64(r.version) == o.Version
 }
@@ -330,7 +341,8 @@ func (h *History) Packed() *History {
 		return h
 	}
 	packed := *h
-	packed.Log, packed.Ops = &Log{}, nil
+	packed.Log = &Log{}
+	packed.Ops = nil
 	for i := range h.Ops {
 		packed.Log.Add(&h.Ops[i])
 	}

@@ -86,7 +86,8 @@ func TestRows(t *testing.T) {
 		o := op(i)
 		o.Stage = Stage(i % 4)
 		if i%3 == 0 {
-			o.Revision, o.Txn = 1<<40, everyField()
+			o.Revision = 1 << 40
+			o.Txn = everyField()
 		}
 		h.Add(o)
 	}

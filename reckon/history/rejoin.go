@@ -67,7 +67,9 @@ func (s *NodeService) Steady(healed, patience time.Duration, faults []time.Durat
 // wasIdle reports whether the requests say nothing about that time: none was waiting or came within the patience, and
 // the next one was answered promptly or followed a new fault. Its answer then only shows how rare requests are.
 func (s *NodeService) wasIdle(at, patience time.Duration, faults []time.Duration) bool {
-	calls, answers, later := from(s.Requests, at), from(s.Answers, at), from(faults, at)
+	calls := from(s.Requests, at)
+	answers := from(s.Answers, at)
+	later := from(faults, at)
 	if len(calls) == 0 || len(answers) == 0 || answers[0] < calls[0] || calls[0] <= at+patience {
 		return false
 	}

@@ -86,7 +86,8 @@ func (t *stringTable) storeString(s string) uint32 {
 			panic("the keys and values of a history take more than 4 GiB")
 		}
 	}
-	last, at := len(t.blocks)-1, t.builder.Len()
+	last := len(t.blocks) - 1
+	at := t.builder.Len()
 	if n := len(s); n < longLengthMarker {
 		t.builder.WriteByte(byte(n))
 	} else {

@@ -66,7 +66,8 @@ func (r GuestRegion) converse() {
 func (r GuestRegion) answer(line string) (status int, err error) {
 	cmd := exec.Command("/bin/sh", "-c", line)
 	cmd.Dir = guestOut
-	cmd.Stdout, cmd.Stderr = &stream{GuestRegion: r, number: guestAnswers}, &stream{GuestRegion: r, number: guestComplaints}
+	cmd.Stdout = &stream{GuestRegion: r, number: guestAnswers}
+	cmd.Stderr = &stream{GuestRegion: r, number: guestComplaints}
 	var exit *exec.ExitError
 	if err := r.within(GuestPatience, cmd); err != nil && !errors.As(err, &exit) {
 		return lost, err

@@ -20,18 +20,22 @@ func FuzzRegion(f *testing.F) {
 	r.set(endedAs, 1)
 	r.set(filesLength, 3)
 	const header = answered + 8
-	job, text := r[jobAt:][:r.get(jobLength)], r[textAt:][:r.get(textLength)]
+	job := r[jobAt:][:r.get(jobLength)]
+	text := r[textAt:][:r.get(textLength)]
 	f.Add(bytes.Clone(r[:header]), bytes.Clone(job), bytes.Clone(text))
 	f.Add(bytes.Repeat([]byte{0xff}, header), []byte("{}"), bytes.Repeat([]byte{0xff}, 8))
 	f.Add(binary.LittleEndian.AppendUint64(nil, 4), []byte("null"), []byte{})
 	f.Fuzz(func(t *testing.T, head, job, text []byte) {
-		head, job, text = head[:min(len(head), header)], job[:min(len(job), commandAt-jobAt)], text[:min(len(text), filesAt-textAt)]
+		head = head[:min(len(head), header)]
+		job = job[:min(len(job), commandAt-jobAt)]
+		text = text[:min(len(text), filesAt-textAt)]
 		clear(r[:header])
 		for at, b := range map[int][]byte{0: head, jobAt: job, textAt: text} {
 			copy(r[at:], b)
 			defer clear(r[at:][:len(b)])
 		}
-		written, total := r.get(textLength), uint64(0)
+		written := r.get(textLength)
+		total := uint64(0)
 		read := r.Text(0, func(_ uint32, b []byte) { total += frameHeader + uint64(len(b)) })
 		if uint64(read) != total || total > written || total > filesAt-textAt {
 			t.Fatalf("%d bytes of frames were read, up to %d, of %d", total, read, written)

@@ -127,7 +127,8 @@ func (r GuestRegion) run() (status int, err error) {
 	cmd := &exec.Cmd{Path: GuestProgram, Args: j.Args, Dir: guestOut}
 	cmd.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(group.Fd())}
 	cmd.Env = append([]string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "TMPDIR=/tmp"}, j.Env...)
-	cmd.Stdout, cmd.Stderr = &stream{GuestRegion: r, number: guestStdout}, &stream{GuestRegion: r, number: guestStderr}
+	cmd.Stdout = &stream{GuestRegion: r, number: guestStdout}
+	cmd.Stderr = &stream{GuestRegion: r, number: guestStderr}
 	var exit *exec.ExitError
 	switch err := cmd.Run(); {
 	case errors.As(err, &exit):

@@ -105,7 +105,8 @@ func (r GuestRegion) Text(from int, write func(stream uint32, b []byte)) int {
 	end := min(int(r.get(textLength)), filesAt-textAt)
 	for from+frameHeader <= end {
 		b := r[textAt+from:]
-		stream, n := binary.LittleEndian.Uint32(b), int(binary.LittleEndian.Uint32(b[4:]))
+		stream := binary.LittleEndian.Uint32(b)
+		n := int(binary.LittleEndian.Uint32(b[4:]))
 		if stream == 0 || from+frameHeader+n > end { // nothing was written there, whatever the length says
 			break
 		}

@@ -81,7 +81,8 @@ func fetch(ctx context.Context, dir, suite string, log io.Writer) error {
 	fmt.Fprintf(log, "lab: fetching the kernel of Debian %s, once\n", suite)
 	var complaint bytes.Buffer
 	cmd := exec.CommandContext(ctx, "bash", "-c", prepare, "kernel.sh", suite, dir)
-	cmd.Stdout, cmd.Stderr = io.Discard, &complaint
+	cmd.Stdout = io.Discard
+	cmd.Stderr = &complaint
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	cmd.Cancel = func() error { return unix.Kill(-cmd.Process.Pid, unix.SIGTERM) }
 	err = proc.Run(cmd, func(ended <-chan struct{}) { <-ended })
@@ -92,7 +93,8 @@ func fetch(ctx context.Context, dir, suite string, log io.Writer) error {
 }
 
 func read(dir string) (k Kernel, err error) {
-	k.Image, k.States = filepath.Join(dir, "vmlinuz"), filepath.Join(dir, "states")
+	k.Image = filepath.Join(dir, "vmlinuz")
+	k.States = filepath.Join(dir, "states")
 	image, err := os.ReadFile(k.Image)
 	if err != nil {
 		return k, err

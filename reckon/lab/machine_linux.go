@@ -154,7 +154,8 @@ func (m Machine) launch(ctx context.Context, files []*os.File, more ...string) (
 	if err != nil {
 		return nil, fmt.Errorf("reach the machine: %w", err)
 	}
-	ours, theirs := os.NewFile(uintptr(sockets[0]), "monitor"), os.NewFile(uintptr(sockets[1]), "monitor")
+	ours := os.NewFile(uintptr(sockets[0]), "monitor")
+	theirs := os.NewFile(uintptr(sockets[1]), "monitor")
 	g.files = append(g.files, ours)
 	g.cmd = exec.CommandContext(ctx, qemu, slices.Concat(m.Arguments(), []string{
 		"-kernel", m.Kernel.Image, "-serial", "file:/proc/self/fd/4",
@@ -162,7 +163,8 @@ func (m Machine) launch(ctx context.Context, files []*os.File, more ...string) (
 		"-chardev", "socket,id=monitor,fd=5", "-mon", "chardev=monitor,mode=control",
 	}, more)...)
 	g.cmd.ExtraFiles = append([]*os.File{shared, g.console, theirs}, files...)
-	g.cmd.Stdout, g.cmd.Stderr = &g.said, &g.said
+	g.cmd.Stdout = &g.said
+	g.cmd.Stderr = &g.said
 	g.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	started := make(chan struct{})
 	go func() {

@@ -90,7 +90,8 @@ func TestMachineRepeats(t *testing.T) {
 		t.Logf("%v up, %v idle, %v of a processor, %v of it to boot", o.Up, o.Idle, o.CPU, o.Boot)
 		return fmt.Sprintf("%s %x %s %v %v", out.String(), o.Files, o.Console, o.Up, o.Idle)
 	}
-	kept, never := t.TempDir(), time.Time{}
+	kept := t.TempDir()
+	never := time.Time{}
 	first := run(1, kept, never)
 	if again := run(1, "", never); again != first { // which boots again
 		t.Errorf("seed 1 gave\n%s\nand then\n%s", first[:200], again[:200])

@@ -15,7 +15,8 @@ func (g *Guest) Stopped() (bool, error) {
 	if err := g.monitor.discard(); err != nil {
 		return false, err
 	}
-	g.readThen, g.touches = g.read, nil
+	g.readThen = g.read
+	g.touches = nil
 	return true, g.monitor.save()
 }
 

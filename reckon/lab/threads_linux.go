@@ -54,6 +54,7 @@ func schedule(thread int, to unix.SchedAttr) {
 	if err != nil {
 		return
 	}
-	to.Size, to.Nice = unix.SizeofSchedAttr, is.Nice
+	to.Size = unix.SizeofSchedAttr
+	to.Nice = is.Nice
 	_ = unix.SchedSetAttr(thread, &to, 0)
 }

@@ -23,7 +23,8 @@ type CorrelatedSequence struct {
 // next returns the next number. The correlation is from 0 to 1.
 func (s *CorrelatedSequence) next(rng *rand.Rand, correlation float64) uint32 {
 	if !s.started {
-		s.last, s.started = rng.Uint32(), true
+		s.last = rng.Uint32()
+		s.started = true
 	}
 	weight := uint64(correlation * (1 << 32)) // in fixed point, so that every machine draws the same
 	s.last = uint32((weight*uint64(s.last) + (1<<32-weight)*uint64(rng.Uint32())) >> 32)
@@ -69,7 +70,8 @@ func correlatedShare(p, correlation float64) float64 {
 		return share.(float64)
 	}
 	const draws = 1 << 20
-	s, rng := CorrelatedSequence{last: 1 << 31, started: true}, rand.New(rand.NewPCG(1, 2))
+	s := CorrelatedSequence{last: 1 << 31, started: true}
+	rng := rand.New(rand.NewPCG(1, 2))
 	count := 0.
 	for range draws {
 		if s.Happens(rng, p, correlation) {

@@ -28,7 +28,8 @@ func TestShare(t *testing.T) {
 // Runs without a correlation keep the random numbers that they had before there was one.
 func TestNoCorrelationDrawsPlainNumbers(t *testing.T) {
 	var s CorrelatedSequence
-	rng, plain := rand.New(rand.NewPCG(3, 4)), rand.New(rand.NewPCG(3, 4))
+	rng := rand.New(rand.NewPCG(3, 4))
+	plain := rand.New(rand.NewPCG(3, 4))
 	for i := range 1000 {
 		if s.Happens(rng, 0, 0) || s.Happens(rng, 0.3, 0) != (plain.Float64() < 0.3) {
 			t.Fatalf("draw %d differs", i)
@@ -43,7 +44,8 @@ func TestDeviationCoversBothSides(t *testing.T) {
 		var low, high time.Duration
 		for range 10_000 {
 			d := s.Deviation(rng, nil, jitter, 0.1)
-			low, high = min(low, d), max(high, d)
+			low = min(low, d)
+			high = max(high, d)
 		}
 		if low < -jitter || low > -jitter*9/10 || high > jitter || high < jitter*9/10 {
 			t.Errorf("a jitter of %v gives %v to %v", jitter, low, high)

@@ -50,9 +50,11 @@ func (s Shape) Uncorrelated() Shape {
 // correlation per impairment. So an impairment that is in both shapes becomes uncorrelated, with the same long-run
 // rate.
 func combineChances(sum *Shape, a, b Shape) {
-	first, second := a.chances(), b.chances()
+	first := a.chances()
+	second := b.chances()
 	for i, c := range sum.chances() {
-		x, y := first[i], second[i]
+		x := first[i]
+		y := second[i]
 		inBoth := *x.probability != 0 && *y.probability != 0
 		besideBurst := c.probability == &sum.Loss && sum.Burst != (Burst{})
 		if inBoth || besideBurst {

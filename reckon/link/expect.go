@@ -98,7 +98,8 @@ func medianBounds(s Shape) (low, high time.Duration) {
 	if s.Correlation.Jitter != 0 { // all delays may be the same
 		return ProbeEarliest(s), ProbeLatest(s)
 	}
-	lowest, highest := -1., 1.
+	lowest := -1.
+	highest := 1.
 	if t := s.Distribution.Table(); t != nil {
 		t = slices.Clone(t)
 		slices.Sort(t)

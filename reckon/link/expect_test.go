@@ -97,9 +97,13 @@ func TestToProbe(t *testing.T) {
 	rng := func() *rand.Rand { return rand.New(rand.NewPCG(7, 7)) }
 	for _, c := range []struct{ hosts, want int }{{1, 0}, {2, 2}, {5, 20}, {17, 272}, {18, MaxProbed}, {100, MaxProbed}, {300, MaxProbed}} {
 		paths := ProbePaths(hosts(c.hosts), MaxProbed, rng())
-		from, to, seen := map[string]bool{}, map[string]bool{}, map[Path]bool{}
+		from := map[string]bool{}
+		to := map[string]bool{}
+		seen := map[Path]bool{}
 		for _, p := range paths {
-			from[p.From], to[p.To], seen[p] = true, true, true
+			from[p.From] = true
+			to[p.To] = true
+			seen[p] = true
 			if p.From == p.To {
 				t.Errorf("%d hosts: path %s", c.hosts, p)
 			}

@@ -43,13 +43,16 @@ func (v *rateValue) String() string {
 func (v *rateValue) Set(s string) error {
 	bits, unit, ok := tcQuantity(s, tcRates)
 	if inRange := bits >= 8 && bits <= maxRate; ok && inRange && strings.HasSuffix(unit, "bps") {
-		asBits, asBytes := rateValue(bits/8), rateValue(bits)
+		asBits := rateValue(bits / 8)
+		asBytes := rateValue(bits)
 		return fmt.Errorf("%s may mean bits or, as in tc, bytes; want %s or %s", unit, &asBits, &asBytes)
 	}
-	number, size := strings.ToLower(s), 1.
+	number := strings.ToLower(s)
+	size := 1.
 	for _, u := range rateUnits {
 		if rest, ok := strings.CutSuffix(number, u.name); ok {
-			number, size = rest, u.size
+			number = rest
+			size = u.size
 			break
 		}
 	}

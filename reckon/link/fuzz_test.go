@@ -43,7 +43,8 @@ func FuzzShapeFlags(f *testing.F) {
 		if a == "distribution" && len(x) < 200 || b == "distribution" && len(y) < 200 {
 			return // it may be a file's name
 		}
-		one, other := link.NewFlags(0), link.NewFlags(0)
+		one := link.NewFlags(0)
+		other := link.NewFlags(0)
 		if one.Set.Set(a, x) != nil || one.Set.Set(b, y) != nil || one.Validate() != nil {
 			return
 		}

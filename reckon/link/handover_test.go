@@ -21,8 +21,10 @@ func (f *logFabric) Apply(_ context.Context, m Matrix) error {
 }
 
 func TestAHandoverChangesAPathOnlyOnce(t *testing.T) {
-	kept, left := Path{From: "a", To: "b"}, Path{From: "a", To: "c"}
-	first, second := Shape{Rate: 200_000}, Shape{Delay: time.Second}
+	kept := Path{From: "a", To: "b"}
+	left := Path{From: "a", To: "c"}
+	first := Shape{Rate: 200_000}
+	second := Shape{Delay: time.Second}
 	fabric := new(logFabric)
 	n, err := NewNet(t.Context(), fabric, Matrix{})
 	if err != nil {

@@ -72,7 +72,8 @@ func (s shaper) String() string {
 // readShapers reads the rates of the queues, and leaves out those that have no limit.
 func readShapers(queues []queueLine) (all []shaper, err error) {
 	for _, q := range queues {
-		kind, option := q[0], rateOptions[q[0]]
+		kind := q[0]
+		option := rateOptions[q[0]]
 		word := q.option(option)
 		if word == "unlimited" {
 			continue

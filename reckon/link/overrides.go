@@ -37,7 +37,8 @@ func (o *Overrides) Set(part, value string) error {
 		flags.PercentVar(fs, &o.loss, part, 0, "")
 		return fs.Lookup(part).Value.Set(value)
 	}
-	o.rate, o.hasRate = 0, true
+	o.rate = 0
+	o.hasRate = true
 	if value == ZeroRate || value == UnlimitedRate {
 		return nil
 	}

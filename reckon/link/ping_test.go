@@ -60,7 +60,8 @@ func TestPingShapesAndNotes(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range 2 { // the file, and then what a plan records of it
-			f, fs := link.NewFlags(time.Second), pflag.NewFlagSet("", pflag.ContinueOnError)
+			f := link.NewFlags(time.Second)
+			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 			f.Bind(fs, "link-")
 			setErr := fs.Set("link-distribution", value)
 			shape, err := f.Shape()
@@ -87,7 +88,8 @@ func TestLostPingsBecomeTheLoss(t *testing.T) {
 	} {
 		value := file
 		for range 2 { // the file, and then what a plan records of it
-			f, fs := link.NewFlags(time.Second), pflag.NewFlagSet("", pflag.ContinueOnError)
+			f := link.NewFlags(time.Second)
+			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 			f.Bind(fs, "link-")
 			f.BindNetem(fs, "netem")
 			if err := fs.Parse([]string{"--link-distribution", value, args}); err != nil {
@@ -169,7 +171,8 @@ func TestLostPingsAreCounted(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range 2 { // the file, and then what a plan records of it
-			f, fs := link.NewFlags(time.Second), pflag.NewFlagSet("", pflag.ContinueOnError)
+			f := link.NewFlags(time.Second)
+			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 			f.Bind(fs, "link-")
 			f.BindNetem(fs, "netem")
 			if err := fs.Parse([]string{"--link-distribution", value, tc.flag}); err != nil {

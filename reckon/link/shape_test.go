@@ -19,7 +19,10 @@ var everything = link.Shape{
 }
 
 func TestThen(t *testing.T) {
-	slow, jittery, lossy, cut := link.Shape{Delay: 10 * ms}, link.Shape{Delay: 3 * ms, Jitter: ms}, link.Shape{Loss: 0.01}, link.Shape{Cut: true}
+	slow := link.Shape{Delay: 10 * ms}
+	jittery := link.Shape{Delay: 3 * ms, Jitter: ms}
+	lossy := link.Shape{Loss: 0.01}
+	cut := link.Shape{Cut: true}
 	normal := link.Shape{Delay: 5 * ms, Jitter: ms, Distribution: link.Normal}
 	burst := link.Shape{Burst: link.Burst{P: 0.1, R: 0.5, Bad: 1}}
 	for _, tt := range []struct {

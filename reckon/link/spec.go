@@ -70,13 +70,20 @@ func (s Shape) Spec() string {
 		return wordCut
 	}
 	f := NewFlags(0)
-	f.latency, f.jitter.time, f.spread.Distribution = s.Delay, s.Jitter, s.Distribution
+	f.latency = s.Delay
+	f.jitter.time = s.Jitter
+	f.spread.Distribution = s.Distribution
 	if s.Distribution.String() == strings.TrimSuffix(tracePrefix, ":") { // such a table has its own latency and jitter
 		f.spread.DelayTrace = DelayTrace{Distribution: s.Distribution, Mean: s.Delay, Jitter: s.Jitter, measured: true}
 	}
-	f.loss, f.duplicate, f.corrupt, f.reorder = s.Loss, s.Duplicate, s.Corrupt, s.Reorder
+	f.loss = s.Loss
+	f.duplicate = s.Duplicate
+	f.corrupt = s.Corrupt
+	f.reorder = s.Reorder
 	f.correlation = correlationValue(s.Correlation)
-	f.burst, f.rate, f.mtu = burstValue(s.Burst), rateValue(s.TopRate()), mtuValue(s.MTU)
+	f.burst = burstValue(s.Burst)
+	f.rate = rateValue(s.TopRate())
+	f.mtu = mtuValue(s.MTU)
 	var words []string
 	f.Set.VisitAll(func(part *pflag.Flag) {
 		if value := part.Value.String(); value != part.DefValue {

@@ -70,9 +70,11 @@ func ReadTrace(r io.Reader) (t DelayTrace, err error) {
 	m, sd := moments(table)
 	unit := max(sd, (table[len(table)-1]-m)*Scale/math.MaxInt16, (m-table[0])*Scale/math.MaxInt16)
 	t = DelayTrace{Mean: time.Duration(math.Round(m)), measured: true, fromProbes: file.fromHistogram}
-	t.warnings, t.isLossUnknown = file.warnings, file.isLossUnknown
+	t.warnings = file.warnings
+	t.isLossUnknown = file.isLossUnknown
 	if unit >= 1 {
-		t.Distribution, t.Jitter = traceDistribution(encode(table, m, unit)), time.Duration(math.Round(unit))
+		t.Distribution = traceDistribution(encode(table, m, unit))
+		t.Jitter = time.Duration(math.Round(unit))
 	}
 	t.notes = notes
 	if file.lost > 0 {
@@ -141,7 +143,8 @@ func equalParts(sorted []float64) []float64 {
 // than parts.
 func partMean(sorted []float64, i int) float64 {
 	n := float64(len(sorted))
-	from, to := float64(i)*n/traceSize, float64(i+1)*n/traceSize
+	from := float64(i) * n / traceSize
+	to := float64(i+1) * n / traceSize
 	sum := 0.
 	for k := int(from); float64(k) < to && k < len(sorted); k++ {
 		sum += sorted[k] * (min(to, float64(k+1)) - max(from, float64(k)))
@@ -207,7 +210,8 @@ func readDelayRows(t *input.Table) (m measuredDelays, err error) {
 	if len(m.delays) == 0 {
 		return m, errors.New("no delay in it")
 	}
-	m.kind, m.warnings = c.kind, t.RowWarnings()
+	m.kind = c.kind
+	m.warnings = t.RowWarnings()
 	if hasBareNumber && c.unit == "" {
 		err = t.CheckUnit(c.header, c.header.Cell(c.index), c.kind, "ms")
 	}

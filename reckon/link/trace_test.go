@@ -23,7 +23,9 @@ func TestTraceMeanAndJitter(t *testing.T) {
 		{"time,delay (us)\n1,300\n2,-\n3,100\n", 200 * time.Microsecond, 100 * time.Microsecond, -Scale, Scale},
 	} {
 		trace, err := ReadTrace(strings.NewReader(tc.text))
-		d, mean, jitter := trace.Distribution, trace.Mean, trace.Jitter
+		d := trace.Distribution
+		mean := trace.Mean
+		jitter := trace.Jitter
 		if err != nil || mean != tc.mean || jitter != tc.jitter {
 			t.Errorf("%.20q: got %v ± %v, %v, want %v ± %v", tc.text, mean, jitter, err, tc.mean, tc.jitter)
 			continue

@@ -34,8 +34,10 @@ func ReadTraffic(h *history.History) Traffic {
 	}
 	t := Traffic{Rates: map[Path][]float64{}}
 	for i, e := range samples {
-		end, span := (e.At - start).Seconds(), e.Data[spanKey]
-		t.From, t.To = append(t.From, max(0, end-span)), append(t.To, end)
+		end := (e.At - start).Seconds()
+		span := e.Data[spanKey]
+		t.From = append(t.From, max(0, end-span))
+		t.To = append(t.To, end)
 		t.Sockets = append(t.Sockets, backlogs[e.At])
 		for name, bytes := range e.Data {
 			from, to, isPath := strings.Cut(name, ">")
@@ -83,7 +85,8 @@ func groupOf(p Path) TrafficGroup {
 // Pairs returns the group's pairs in the order of their hosts. If there are more than limit, it returns the limit-1
 // busiest, and then Others.
 func (t Traffic) Pairs(g TrafficGroup, limit int) (all []TrafficPair) {
-	rates, totals := map[Path][]float64{}, map[Path]float64{}
+	rates := map[Path][]float64{}
+	totals := map[Path]float64{}
 	for _, path := range t.Paths() {
 		if groupOf(path) != g {
 			continue
@@ -105,7 +108,8 @@ func (t Traffic) Pairs(g TrafficGroup, limit int) (all []TrafficPair) {
 		for _, pair := range named[limit-1:] {
 			others = append(others, TrafficPair{Rates: rates[pair]})
 		}
-		named, others = named[:limit-1], []TrafficPair{{trafficOthers, highestRates(others)}}
+		named = named[:limit-1]
+		others = []TrafficPair{{trafficOthers, highestRates(others)}}
 	}
 	slices.SortFunc(named, comparePaths)
 	for _, pair := range named {

@@ -40,7 +40,8 @@ func (r *memoryRecord) kinds() (all []history.EventKind) {
 func recordedStay(r *memoryRecord) *Session {
 	j := conductor.NewJournal(r, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {})
 	s := &Session{journal: j, members: []Member{{Name: "n1"}}}
-	s.marks.journal, s.marks.silent = j, func() []string { return nil }
+	s.marks.journal = j
+	s.marks.silent = func() []string { return nil }
 	return s
 }
 

@@ -115,6 +115,7 @@ func (s *Session) lead(ctx context.Context, d direct) {
 
 // leaderless drops what an endpoint says of its own leading: each answer may be another member's.
 func leaderless(st reckon.Status) reckon.Status {
-	st.Leader, st.Term = false, 0
+	st.Leader = false
+	st.Term = 0
 	return st
 }

@@ -67,7 +67,8 @@ func (b *budget) reserve(bytes int) (r reservation, fullest string, mayFit bool)
 	least := int64(unlimited)
 	for member, room := range b.room {
 		if room < least {
-			fullest, least = member, room
+			fullest = member
+			least = room
 		}
 	}
 	if b.pending+r.growth > least {

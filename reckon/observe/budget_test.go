@@ -14,7 +14,8 @@ func TestBudgetKeepsALaggingStoreBelowItsLimit(t *testing.T) {
 	const limit, tick = 50 << 20, 10 * time.Millisecond
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 0))
-		bytes, perTick := 1<<(12+rng.IntN(9)), 1+rng.IntN(20)
+		bytes := 1 << (12 + rng.IntN(9))
+		perTick := 1 + rng.IntN(20)
 		var b budget
 		b.notePoll("n1", limit, 0)
 		var size, queued int64

@@ -24,7 +24,8 @@ func TestDetourAvoidsOnlyAStalledMember(t *testing.T) {
 		t.Cleanup(func() { conn.Close() })
 		return conn
 	}
-	first, second := connect("10.1.0.1:2379"), connect("10.1.0.2:2379")
+	first := connect("10.1.0.1:2379")
+	second := connect("10.1.0.2:2379")
 	d.setStalled(netip.MustParseAddr("10.1.0.1"), true)
 	d.setStalled(netip.MustParseAddr("10.1.0.2"), false)
 	if _, err := first.Read(make([]byte, 1)); !errors.Is(err, io.ErrClosedPipe) {

@@ -39,7 +39,8 @@ func (l *leaders) recordEvents(events []history.Event) {
 			if l.unseen && e.Term() <= l.term {
 				continue
 			}
-			l.term, l.unseen = max(l.term, e.Term()), false
+			l.term = max(l.term, e.Term())
+			l.unseen = false
 			l.last = claim{e.Subject, e.Term()}
 		}
 		l.record(e)
@@ -53,7 +54,8 @@ func (l *leaders) told(member string, term uint64) {
 	if term <= l.term {
 		return
 	}
-	l.term, l.unseen = term, true
+	l.term = term
+	l.unseen = true
 	if c := (claim{member, term}); c != l.last {
 		l.last = c
 		l.record(history.NewLeads(member, term))

@@ -185,7 +185,8 @@ func (s *Session) identify(list []listed) error {
 		}
 		switch {
 		case at >= 0:
-			m.ID, m.Called = unheard[at].id, unheard[at].name
+			m.ID = unheard[at].id
+			m.Called = unheard[at].name
 			unheard = slices.Delete(unheard, at, at+1)
 		case len(list) > 0 && (!elsewhere || len(unheard) == 0):
 			return fmt.Errorf("%s: %w, and no member has that address; the cluster has %s",

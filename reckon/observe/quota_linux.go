@@ -38,7 +38,8 @@ func (s *Session) checkPreloadFits() error {
 	for _, m := range s.members {
 		if limit := s.maxSize(m.Vitals); m.Down == nil && limit != unlimited {
 			if free := limit - cmp.Or(int64(m.Sample[inUseMetric]), m.Size); free < room {
-				fullest, room = m, free
+				fullest = m
+				room = free
 			}
 		}
 	}

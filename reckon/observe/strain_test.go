@@ -19,15 +19,22 @@ func TestStrain(t *testing.T) {
 		seen []window
 		want bool
 	}{
-		"too much":           {[]window{heavy, heavy}, true},
-		"no answer at all":   {[]window{with(func(w *window) { w.median = 0 }), with(func(w *window) { w.median = 0 })}, true},
-		"for a moment":       {[]window{heavy, with(func(w *window) { w.median = 5 * ms }), heavy}, false},
-		"a marked fault":     {[]window{heavy, with(func(w *window) { w.marked = true }), heavy}, false},
-		"others write more":  {[]window{with(func(w *window) { w.others = 30_000 }), with(func(w *window) { w.others = 30_000 })}, false},
-		"twenty a second":    {[]window{with(func(w *window) { w.asked, w.others = 50, 0 }), with(func(w *window) { w.asked, w.others = 50, 0 })}, false},
+		"too much":          {[]window{heavy, heavy}, true},
+		"no answer at all":  {[]window{with(func(w *window) { w.median = 0 }), with(func(w *window) { w.median = 0 })}, true},
+		"for a moment":      {[]window{heavy, with(func(w *window) { w.median = 5 * ms }), heavy}, false},
+		"a marked fault":    {[]window{heavy, with(func(w *window) { w.marked = true }), heavy}, false},
+		"others write more": {[]window{with(func(w *window) { w.others = 30_000 }), with(func(w *window) { w.others = 30_000 })}, false},
+		"twenty a second": {[]window{with(func(w *window) {
+			w.asked = 50
+			w.others = 0
+		}), with(func(w *window) {
+			w.asked = 50
+			w.others = 0
+		})}, false},
 		"as quick as before": {[]window{with(func(w *window) { w.median = 6 * ms }), with(func(w *window) { w.median = 6 * ms })}, false},
 	} {
-		s, why := strain{usual: 4 * ms}, ""
+		s := strain{usual: 4 * ms}
+		why := ""
 		for _, w := range c.seen {
 			why = s.look(w)
 		}

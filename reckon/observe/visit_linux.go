@@ -16,7 +16,8 @@ func Visit(ctx context.Context, c Config) (*Session, error) {
 		return nil, fmt.Errorf("reckon observe does not support system %s", c.Plan.Args.System)
 	}
 	s := &Session{Config: c, guest: g}
-	s.marks.begun, s.lost = make(chan struct{}), make(chan error, 1)
+	s.marks.begun = make(chan struct{})
+	s.lost = make(chan error, 1)
 	if err := g.Enter(c.Access, s.gone); err != nil {
 		return nil, err
 	}

@@ -29,7 +29,8 @@ func TestLagBoundFollowsTheLinks(t *testing.T) {
 		{"a short election timeout", 3, 20 * ms, 20 * ms, 300 * ms, 80 * ms, 30 * ms},
 	} {
 		p := &Plan{Links: link.Matrix{}, Setting: reckon.Setting{Clients: []string{"c1"}}}
-		p.Options.FailureTimeout, p.Setting.Links = c.election, p.Links
+		p.Options.FailureTimeout = c.election
+		p.Setting.Links = p.Links
 		p.Setting.Nodes = []string{"n1", "n2", "n3", "n4", "n5"}[:c.nodes]
 		for _, a := range p.Setting.Nodes {
 			for _, b := range append(p.Setting.Nodes, "c1") {
@@ -38,7 +39,8 @@ func TestLagBoundFollowsTheLinks(t *testing.T) {
 					s.Delay = c.near
 				}
 				if a != b {
-					p.Links[link.Path{From: a, To: b}], p.Links[link.Path{From: b, To: a}] = s, s
+					p.Links[link.Path{From: a, To: b}] = s
+					p.Links[link.Path{From: b, To: a}] = s
 				}
 			}
 		}
@@ -130,7 +132,10 @@ func TestBounds(t *testing.T) {
 			50 * ms, 90 * s, 90 * s, 92 * s, 213 * s,
 		},
 		{
-			"a client program", func(p *Plan) { p.Options.ClientCmd, p.Options.ClientReady = "client", 9*s },
+			"a client program", func(p *Plan) {
+				p.Options.ClientCmd = "client"
+				p.Options.ClientReady = 9 * s
+			},
 			50 * ms, 50 * s, 70 * s, 81 * s, 173 * s,
 		},
 		{"link rates", func(p *Plan) { rates(p, 0, 1_040_000, 2_080_000) }, 50 * ms, 50 * s, 70 * s, 76 * s, 173 * s},

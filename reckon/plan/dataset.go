@@ -77,12 +77,14 @@ func (p *Plan) PreloadSize() (keys int, bytes int64) {
 	// reads, and the size is extrapolated.
 	const sampleKeys = 1000
 	for _, w := range p.Preloaders() {
-		n, size := 0, int64(0)
+		n := 0
+		size := int64(0)
 		reader, hasFinals := w.Value.(reckon.FinalReader)
 		oneClient := p.Setting
 		oneClient.Clients = oneClient.Clients[:min(1, len(oneClient.Clients))] // a single client preloads all keys
 		for op := range w.Value.Preload(oneClient, 0, 0) {
-			n, size = n+1, size+int64(len(op.Value))
+			n = n + 1
+			size = size + int64(len(op.Value))
 			if n == sampleKeys && hasFinals && p.Front() == nil {
 				n = 0
 				for range reader.Final(p.Setting) {
@@ -92,7 +94,8 @@ func (p *Plan) PreloadSize() (keys int, bytes int64) {
 				break
 			}
 		}
-		keys, bytes = keys+n, bytes+size
+		keys = keys + n
+		bytes = bytes + size
 	}
 	return keys, bytes
 }

@@ -100,7 +100,8 @@ func LeaderAcrossSizes(rows [][]string) [][]string {
 // LeaderSharedCandidates returns the candidates of each row of a study. Rows with the same nodes get those that can lead in
 // all of them. If there is no such node, each row keeps its own.
 func LeaderSharedCandidates(rows []reckon.Setting) [][]string {
-	own, shared := make([][]string, len(rows)), map[string][]string{}
+	own := make([][]string, len(rows))
+	shared := map[string][]string{}
 	nodesOf := func(s reckon.Setting) string { return strings.Join(s.Nodes, " ") }
 	for i, s := range rows {
 		own[i] = LeaderCandidates(s)

@@ -19,7 +19,8 @@ const (
 
 // assembleObserved is Assemble for an existing cluster. given names the flags in values that the user set.
 func assembleObserved(w Args, values Flags, given []string) (Parts, error) {
-	w.Topology, w.Fault = ObservedTopology, observedFault
+	w.Topology = ObservedTopology
+	w.Fault = observedFault
 	p := Parts{Args: w, Given: given, Observed: true}
 	a := &assembler{flags: values, given: given, effective: Flags{}}
 	a.declare("", p.Options.BindObserved)

@@ -99,7 +99,8 @@ func (s star) Layout() (reckon.Layout, error) {
 	}
 	for i := range s.clients {
 		c := fmt.Sprintf("c%d", i+1)
-		l.Clients, l.Nearest[c] = append(l.Clients, c), l.Nodes[i%s.nodes]
+		l.Clients = append(l.Clients, c)
+		l.Nearest[c] = l.Nodes[i%s.nodes]
 	}
 	return l, nil
 }

@@ -57,9 +57,14 @@ func TestOnlyASecondWaitBlamesANodeBehindLimitedLinks(t *testing.T) {
 }
 
 func TestLiftedLinksKeepTheirDelay(t *testing.T) {
-	path, kept := link.Path{From: "n1", To: "n2"}, link.Shape{Delay: time.Second, Jitter: time.Millisecond}
+	path := link.Path{From: "n1", To: "n2"}
+	kept := link.Shape{Delay: time.Second, Jitter: time.Millisecond}
 	slow := kept
-	slow.Loss, slow.Correlation.Loss, slow.Corrupt, slow.Rate, slow.Burst = 0.1, 0.5, 0.1, 1e6, link.Burst{P: 0.1, R: 0.5}
+	slow.Loss = 0.1
+	slow.Correlation.Loss = 0.5
+	slow.Corrupt = 0.1
+	slow.Rate = 1e6
+	slow.Burst = link.Burst{P: 0.1, R: 0.5}
 	slow.MTU = 1400
 	if got := (&Plan{Links: link.Matrix{path: slow}}).LiftedLinks()[path]; got != kept {
 		t.Errorf("got %v, want %v", got, kept)

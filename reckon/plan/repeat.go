@@ -48,7 +48,8 @@ func RepeatedInjections(name string, f reckon.Fault, s reckon.Setting, wait Repe
 	if _, composite := f.(CompositeFault); composite || s.FaultEvery == nil {
 		return f.Strikes(s, rng), nil
 	}
-	every, end := *s.FaultEvery, s.Duration
+	every := *s.FaultEvery
+	end := s.Duration
 	if i, ok := f.(irreversible); (ok && i.Irreversible()) || trait.Has(name, reckon.Irreversible) {
 		return nil, fmt.Errorf("every %v: this fault changes the cluster for good; only faults that heal can repeat", every)
 	}
@@ -71,7 +72,8 @@ func repeatUntil(f reckon.Fault, s reckon.Setting, end time.Duration, rng *rand.
 	if every < minRepeatInterval || every >= maxLoad {
 		return nil, fmt.Errorf("must be at least %v, and shorter than the load of %v", minRepeatInterval, s.Duration)
 	}
-	given, wait := s, s.Duration-end
+	given := s
+	wait := s.Duration - end
 	if every >= s.Duration {
 		return nil, adviseDuration(f, given, wait)
 	}
@@ -83,7 +85,8 @@ func repeatUntil(f reckon.Fault, s reckon.Setting, end time.Duration, rng *rand.
 	if len(all) == 0 {
 		return nil, nil
 	}
-	from, to := *s.FaultAt, lastHeal(all)
+	from := *s.FaultAt
+	to := lastHeal(all)
 	if s.FaultFor != nil {
 		to = max(to, from+*s.FaultFor)
 	}
@@ -150,7 +153,9 @@ func withDefaultWindow(f reckon.Fault, s reckon.Setting) (reckon.Setting, error)
 	if len(own) == 0 {
 		return s, nil
 	}
-	from, to, half := own[0].From, lastHeal(own), *s.FaultEvery/2
+	from := own[0].From
+	to := lastHeal(own)
+	half := *s.FaultEvery / 2
 	if s.FaultAt == nil {
 		s.FaultAt = &from
 	}

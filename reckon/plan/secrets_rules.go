@@ -52,7 +52,8 @@ func (s *ruleSet) candidates(text string) (rules []rule) {
 	if len(s.rules) == 0 {
 		return nil
 	}
-	indexes, seen := slices.Clone(s.byKey[""]), map[string]bool{}
+	indexes := slices.Clone(s.byKey[""])
+	seen := map[string]bool{}
 	for word := range alphanumericWords(text) {
 		for _, n := range s.lengths {
 			for i := range len(word) - n + 1 {

@@ -29,7 +29,8 @@ func TestEachValueOfAFlagKeepsItsMask(t *testing.T) {
 // An earlier release did not know DB_PASS, so reading its run masks the command once more.
 func TestACommandThatWasMaskedInPartIsRevealedWhole(t *testing.T) {
 	const stored, plain = "DB_PASS=a TOKEN=REDACTED ./x", "DB_PASS=a TOKEN=b ./x"
-	secrets, today := Secrets{}, Secrets{}
+	secrets := Secrets{}
+	today := Secrets{}
 	flags := secrets.MaskFlags(RecordedFlags{"app": {stored}})
 	if _, err := secrets.Reveal(flags); err == nil {
 		t.Error("without the private file: got no error, want one for the missing token")

@@ -15,9 +15,11 @@ func TestTimeoutsFollowTheLongestRoundTripOfAsymmetricLinks(t *testing.T) {
 		links := link.Matrix{}
 		var longest time.Duration
 		for _, host := range []string{"n2", "n3", "n4", "c1"} {
-			there, back := time.Duration(rng.IntN(1e9)), time.Duration(rng.IntN(1e9))
+			there := time.Duration(rng.IntN(1e9))
+			back := time.Duration(rng.IntN(1e9))
 			path := link.Path{From: "n1", To: host}
-			links[path], links[path.Back()] = link.Shape{Delay: there}, link.Shape{Delay: back}
+			links[path] = link.Shape{Delay: there}
+			links[path.Back()] = link.Shape{Delay: back}
 			longest = max(longest, there+back)
 		}
 		alone := link.Matrix{{From: "n1", To: "n2"}: {Delay: longest}}

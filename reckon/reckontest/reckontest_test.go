@@ -95,7 +95,8 @@ func (l *listener) Fatalf(format string, args ...any) {
 
 // heard calls do with a listener, and returns the failures that it heard of.
 func heard(t *testing.T, do func(l *listener)) string {
-	l, done := &listener{TB: t}, make(chan struct{})
+	l := &listener{TB: t}
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		do(l)
@@ -119,9 +120,11 @@ func TestWhatHoldsCounts(t *testing.T) {
 	result := func(name string, v check.Verdict) check.Result {
 		return check.Result{Name: name, Verdict: v, Detail: "why"}
 	}
-	lost, kept := result("durable", check.Invalid), result("durable", check.Valid)
+	lost := result("durable", check.Invalid)
+	kept := result("durable", check.Valid)
 	open := result("durable", check.Unknown)
-	other, undecided := result("linearizable", check.Invalid), result("linearizable", check.Unknown)
+	other := result("linearizable", check.Invalid)
+	undecided := result("linearizable", check.Unknown)
 	ofTwo := []check.Result{result("set durable", check.Valid), result("uniform durable", check.Invalid)}
 	const none = "none of 2 runs decided durable"
 	for _, c := range []struct {
@@ -199,7 +202,8 @@ func TestTimeForARun(t *testing.T) {
 // An inconclusive run is repeated, twice at most, unless it was interrupted or the time is up. Of the runs only the last
 // is kept.
 func TestInconclusiveRunsAreRepeated(t *testing.T) {
-	busy, valid := results.Summary{Verdict: results.StatusInconclusive}, results.Summary{Verdict: results.StatusValid}
+	busy := results.Summary{Verdict: results.StatusInconclusive}
+	valid := results.Summary{Verdict: results.StatusValid}
 	cut := results.Summary{Verdict: results.StatusInconclusive, Interrupted: true}
 	for _, c := range []struct {
 		runs []results.Summary

@@ -19,7 +19,8 @@ import (
 
 // prefill gives every member the plan's dataset, before any of them starts.
 func (r *run) prefill(ctx context.Context) (err error) {
-	d, system := r.plan.Dataset(), r.plan.Prefiller()
+	d := r.plan.Dataset()
+	system := r.plan.Prefiller()
 	if d == nil {
 		return nil
 	}

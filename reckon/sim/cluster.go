@@ -93,7 +93,8 @@ type hold struct {
 
 // settle puts the node into the state that its holds require.
 func (h *hold) settle(boot time.Duration) {
-	dead, paused := len(h.By(reckon.Dead)) > 0, len(h.By(reckon.Paused)) > 0
+	dead := len(h.By(reckon.Dead)) > 0
+	paused := len(h.By(reckon.Paused)) > 0
 	if dead {
 		h.node.Kill()
 	}
@@ -112,7 +113,8 @@ func (h *hold) settle(boot time.Duration) {
 // observedState returns what can be observed of the node's state, by the node itself and not by its holds;
 // false where that contradicts the holds.
 func (h *hold) observedState() (string, bool) {
-	running, frozen := h.node.State() == node.Running, h.node.Frozen()
+	running := h.node.State() == node.Running
+	frozen := h.node.Frozen()
 	switch h.State() {
 	case reckon.Dead:
 		return "its program does not run", !running
@@ -268,7 +270,8 @@ func oneHost(paths []link.Path) error {
 // disconnect informs the receiver at the path's end that its connection with the other host is
 // closed.
 func (c *Cluster) disconnect(p link.Path) {
-	from, to := c.Network.Number(p.From), c.Network.Number(p.To)
+	from := c.Network.Number(p.From)
+	to := c.Network.Number(p.To)
 	if from >= 0 && to >= 0 {
 		c.Network.InjectNow(network.Packet{From: from, To: to, Payload: node.Closed{}})
 	}
@@ -354,7 +357,8 @@ func (n nodeView) back() {
 		n.verify(history.EndHealed)
 		return
 	}
-	s, released := n.v.s, n.v.s.Loop.Now()
+	s := n.v.s
+	released := n.v.s.Loop.Now()
 	s.Loop.Go("verify "+n.Name(), func(c *loop.Coroutine) {
 		runs := func() bool {
 			return s.over || n.hold.State() != reckon.Running || world.Member(n.node) != nil && !n.node.Frozen()

@@ -28,7 +28,8 @@ func TestSlowDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 100 {
-		before, err := l.Now(), errors.New("never answered")
+		before := l.Now()
+		err := errors.New("never answered")
 		n.Disk.Sync("wal/0", func(e error) { err = e })
 		if stopped := l.Run(loop.Stop{}); err != nil || stopped != nil {
 			t.Fatal(err, stopped)

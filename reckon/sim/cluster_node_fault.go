@@ -76,7 +76,8 @@ func (n nodeView) Inject(_ context.Context, h reckon.NodeFault) (func(context.Co
 	for _, call := range done.calls {
 		over = append(over, n.v.s.noteCall("%s", call))
 	}
-	v, state := n.v, history.State(h.String())
+	v := n.v
+	state := history.State(h.String())
 	v.s.Event(history.NewHeld(v.injection, n.Name(), state))
 	v.s.Event(history.NewVerified(v.injection, history.EndInjected, n.Name(), done.seen))
 	return v.s.ledger.Enter(v.injection, n.Name()+" "+h.String(), func(context.Context) error {

@@ -36,7 +36,8 @@ func TestWatchWrites(t *testing.T) {
 		{"after the limit", 0, 6 * s, false, 5 * s},
 		{"a follower only catches up", 1, 3 * s, false, 5 * s},
 	} {
-		l, members := loop.New(1), []*counter{{revision: 7}, {revision: 6}, {revision: 9}}
+		l := loop.New(1)
+		members := []*counter{{revision: 7}, {revision: 6}, {revision: 9}}
 		w := &world.World{Loop: l, Network: network.New(l, []string{"n1", "n2", "n3"})}
 		for i, m := range members {
 			w.Nodes = append(w.Nodes, node.New(l, w.Network, i, disk.New(l, i, w.Network.Host(i), disk.NVMe), m))
@@ -49,7 +50,8 @@ func TestWatchWrites(t *testing.T) {
 		var returned time.Duration
 		l.Go("fault", func(c *loop.Coroutine) {
 			c.Await(2*s, func() bool { return false })
-			got, returned = await(withTask(t.Context(), c), 3*s), l.Now()
+			got = await(withTask(t.Context(), c), 3*s)
+			returned = l.Now()
 		})
 		if err := l.Run(loop.Stop{}); err != nil || got != tc.want || returned != tc.returns {
 			t.Errorf("%s: got %t at %v, want %t at %v; %v", tc.name, got, returned, tc.want, tc.returns, err)

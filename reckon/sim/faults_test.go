@@ -50,7 +50,9 @@ func TestEveryFaultIsInjected(t *testing.T) {
 			if reckon.FaultInfoOf(w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError))).Only == reckon.RealOnly {
 				t.Skip("only real clusters support it")
 			}
-			topology, nodes, short := "simple", "5", "9s"
+			topology := "simple"
+			nodes := "5"
+			short := "9s"
 			switch w.Name {
 			case "chained":
 				nodes = "3"
@@ -191,7 +193,8 @@ func TestWhatCannotBeSimulatedIsRefusedByName(t *testing.T) {
 func TestChosenLinks(t *testing.T) {
 	flags := plan.Flags{"duration": {"30s"}, "rate": {"50"}, "seed": {"1"}, "fault-between": {"leader,follower"}}
 	checkInjected(t, planOf(t, "etcd simple uniform cut", flags))
-	flags["fault-loss"], flags["fault-latency"] = []string{"20"}, []string{"100ms"}
+	flags["fault-loss"] = []string{"20"}
+	flags["fault-latency"] = []string{"100ms"}
 	checkInjected(t, planOf(t, "etcd simple uniform shape", flags))
 }
 
@@ -206,7 +209,8 @@ func TestIsolatedNodeReturnsSoon(t *testing.T) {
 		t.Fatal(err)
 	}
 	start, _ := s.History.PhaseStart("load")
-	healed, served := start+22*time.Second, map[string]bool{}
+	healed := start + 22*time.Second
+	served := map[string]bool{}
 	for _, o := range s.History.Ops {
 		if o.Outcome == history.OK && o.Return > healed && o.Return < healed+6*time.Second {
 			served[o.Member] = true

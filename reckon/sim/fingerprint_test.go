@@ -42,7 +42,8 @@ var fingerprintRuns = []string{
 
 // fingerprint simulates a run, and returns a hash of its operations and events. It leaves out text for people.
 func fingerprint(t *testing.T, run string) string {
-	args, flags := strings.Fields(run), plan.Flags{"duration": {"9s"}}
+	args := strings.Fields(run)
+	flags := plan.Flags{"duration": {"9s"}}
 	for _, arg := range args[4:] {
 		name, value, _ := strings.Cut(arg, "=")
 		flags[name] = []string{value}

@@ -13,7 +13,8 @@ const maxFsyncSamples = 600
 // sampleFsyncs records each node's fsyncs about once a second, until the load ends. Like sampleTraffic, it schedules no
 // events.
 func (s *Simulation) sampleFsyncs() {
-	interval, next := max(time.Second, s.plan.Options.Duration/maxFsyncSamples), s.Loop.Now()
+	interval := max(time.Second, s.plan.Options.Duration/maxFsyncSamples)
+	next := s.Loop.Now()
 	s.Loop.AfterEach(func(loop.Event) {
 		if next > s.end || s.Loop.Now() < next {
 			return

@@ -29,8 +29,10 @@ func TestLeaderlessNodeDropsWritesThatTimedOut(t *testing.T) {
 			applied[change.Value] = true
 		}
 		start, _ := s.History.PhaseStart("load")
-		leaderless, healed := start+5*time.Second, start+22*time.Second
-		timedOut, late := 0, 0
+		leaderless := start + 5*time.Second
+		healed := start + 22*time.Second
+		timedOut := 0
+		late := 0
 		for _, o := range s.History.Ops {
 			if o.Kind == history.Write && o.Outcome == history.Unknown && o.Call > leaderless && o.Return < healed {
 				timedOut++

@@ -18,7 +18,9 @@ func (s *Simulation) placeLeader() error {
 	if i < 0 {
 		return nil
 	}
-	wanted, deadline, term := s.Nodes[i], s.Loop.Now()+s.plan.Bounds.Ready, s.newestTerm()
+	wanted := s.Nodes[i]
+	deadline := s.Loop.Now() + s.plan.Bounds.Ready
+	term := s.newestTerm()
 	isPlaced := func() bool { return s.Leader() == wanted && s.allFollow(wanted) }
 	for !isPlaced() {
 		if s.Loop.Now() >= deadline || !s.Ready(deadline) {

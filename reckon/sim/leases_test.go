@@ -46,7 +46,8 @@ func TestForwardedKeepAliveIsNotRedirected(t *testing.T) {
 		t.Fatal(err)
 	}
 	start, _ := s.History.PhaseStart("load")
-	cut, forwarded := start+5*time.Second, 0
+	cut := start + 5*time.Second
+	forwarded := 0
 	for _, o := range s.History.Ops {
 		if o.Verb != history.KeepAlive || o.Call < cut || o.Call > cut+500*time.Millisecond {
 			continue

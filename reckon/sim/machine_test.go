@@ -23,15 +23,19 @@ func TestMachine(t *testing.T) {
 		if err := s.RunPlan(); err != nil {
 			t.Fatal(err)
 		}
-		sum, n := time.Duration(0), 0
+		sum := time.Duration(0)
+		n := 0
 		for _, o := range s.History.Ops {
 			if o.Stage == history.Load && o.Kind == history.Write && o.Outcome == history.OK {
-				sum, n = sum+o.Return-o.Call, n+1
+				sum = sum + o.Return - o.Call
+				n = n + 1
 			}
 		}
 		return sum / time.Duration(n)
 	}
-	idle, flush, wait := latency(sim.Machine{}), latency(sim.Machine{Flush: 20 * time.Millisecond}), latency(sim.Machine{Wait: 10 * time.Millisecond})
+	idle := latency(sim.Machine{})
+	flush := latency(sim.Machine{Flush: 20 * time.Millisecond})
+	wait := latency(sim.Machine{Wait: 10 * time.Millisecond})
 	if more := flush - idle; more < 15*time.Millisecond || more > 60*time.Millisecond {
 		t.Errorf("flushes of 20 ms make writes %v slower", more)
 	}

@@ -81,7 +81,8 @@ func (s *Simulation) preload() error {
 				if !s.Until(s.Loop.Now()+2*s.timeouts.Preload, func() bool { return len(ended) > 0 }) {
 					return op, errEnded // an invariant was violated
 				}
-				op, ended = ended[0], ended[1:]
+				op = ended[0]
+				ended = ended[1:]
 				return op, nil
 			},
 			Pause: func(until time.Duration) { _ = s.Run(loop.Stop{Time: until}) }, // a failure is the loop's
@@ -103,7 +104,8 @@ func (s *Simulation) readAll() error {
 		readNext = func(history.Op) {
 			if len(ops) > 0 {
 				op := ops[0]
-				ops, op.Client = ops[1:], n.Name
+				ops = ops[1:]
+				op.Client = n.Name
 				s.BeginWithRetries(len(s.Clients)-1, n.ID, op, plan.FinalAttempts, readNext)
 			}
 		}
@@ -132,10 +134,12 @@ func (s *Simulation) recordAccount() {
 	}
 	s.Until(s.Loop.Now()+s.plan.Bounds.Settle, func() bool { return world.Agreed(s.checked) })
 	// On slow links, a member may still lack changes that the final reads through others returned.
-	furthest, newest := 0, int64(0)
+	furthest := 0
+	newest := int64(0)
 	for i, n := range s.checked {
 		if m := world.Member(n); m != nil && m.Status().Revision > newest {
-			furthest, newest = i, m.Status().Revision
+			furthest = i
+			newest = m.Status().Revision
 		}
 	}
 	for i, n := range s.checked {
@@ -147,7 +151,8 @@ func (s *Simulation) recordAccount() {
 		if i == furthest && s.plan.Setting.Historian {
 			changes := 0
 			for c := range m.Changes() {
-				c.Value, c.Member = history.Abridge(c.Value), n.Name
+				c.Value = history.Abridge(c.Value)
+				c.Member = n.Name
 				s.change(c)
 				changes++
 			}
@@ -188,7 +193,10 @@ func (s *Simulation) recordLinks() {
 			Packets: c.Packets, Lost: c.Lost, Cut: c.Cut, Overflow: c.Overflow,
 			Duplicated: c.Duplicated, Corrupted: c.Corrupted, Reordered: c.Reordered,
 		}))
-		sum.Packets, sum.Lost, sum.Cut, sum.Overflow = sum.Packets+c.Packets, sum.Lost+c.Lost, sum.Cut+c.Cut, sum.Overflow+c.Overflow
+		sum.Packets = sum.Packets + c.Packets
+		sum.Lost = sum.Lost + c.Lost
+		sum.Cut = sum.Cut + c.Cut
+		sum.Overflow = sum.Overflow + c.Overflow
 	}
 	s.Event(history.NewLinks("simulated", "in virtual time", sum, &history.Late{}))
 }

@@ -28,14 +28,19 @@ func (s *Simulation) Scenario() (scenario.Scenario, error) {
 	}
 	out.Cluster.StartFirst = s.plan.FirstLeader
 	if o, ok := etcdmodel.OptionsOf(s.System()); ok {
-		out.Cluster.PreVote, out.Cluster.Defect, out.Cluster.Segment = o.PreVote, o.Defect, o.Log.SegmentSize
+		out.Cluster.PreVote = o.PreVote
+		out.Cluster.Defect = o.Defect
+		out.Cluster.Segment = o.Log.SegmentSize
 		if o.SnapshotCount != etcdmodel.SnapshotCount || o.CatchUp != etcdmodel.CatchUp {
-			out.Cluster.SnapshotEvery, out.Cluster.SnapshotKeep = o.SnapshotCount, o.CatchUp
+			out.Cluster.SnapshotEvery = o.SnapshotCount
+			out.Cluster.SnapshotKeep = o.CatchUp
 		}
 	} else if lies, ok := world.MemoryLies(s.System()); ok {
-		out.Cluster.System, out.Cluster.Lies = "memory", lies
+		out.Cluster.System = "memory"
+		out.Cluster.Lies = lies
 	} else {
-		out.Cluster.System, out.Cluster.Options = s.plan.Args.System, world.StoreOptions(s.plan.Args.System, s.plan.Flags)
+		out.Cluster.System = s.plan.Args.System
+		out.Cluster.Options = world.StoreOptions(s.plan.Args.System, s.plan.Flags)
 	}
 	if s.OpTimeout != time.Second {
 		out.Cluster.OpTimeout = s.OpTimeout
@@ -101,7 +106,8 @@ func (s *Simulation) linkSpecs() (l scenario.Links) {
 		}
 		spec := shape.Spec()
 		same = same && (len(l.Paths) == 0 || spec == l.All)
-		l.All, l.Paths[p] = spec, spec
+		l.All = spec
+		l.Paths[p] = spec
 	}
 	if same {
 		l.Paths = nil

@@ -11,14 +11,16 @@ func (s *Simulation) sampleTraffic() {
 	read := func() link.TrafficReading {
 		return link.TrafficReading{At: s.Loop.Now(), Counters: s.Network.Delivered()}
 	}
-	interval, last := link.TrafficInterval(s.plan.Options.Duration, len(s.plan.Hosts)), read()
+	interval := link.TrafficInterval(s.plan.Options.Duration, len(s.plan.Hosts))
+	last := read()
 	sockets := s.Network.Sockets()
 	s.Loop.AfterEach(func(loop.Event) {
 		if last.At <= s.end-interval/2 && s.Loop.Now() >= min(last.At+interval, s.end) {
 			now := read()
 			s.Event(now.Since(last, s.plan.Links))
 			earlier := sockets
-			last, sockets = now, s.Network.Sockets()
+			last = now
+			sockets = s.Network.Sockets()
 			s.Event(link.NewBacklog(now.At, s.socketsSince(sockets, earlier)))
 		}
 	})

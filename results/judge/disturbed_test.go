@@ -232,7 +232,9 @@ func dropOut(state string, after float64) func(*history.History) {
 		p := &h.Passes[slices.IndexFunc(h.Passes, func(p history.Pass) bool {
 			return p.Command == "verify" && (p.Call-load).Seconds() > after
 		})]
-		p.Outcome, p.Successful, p.Failing = history.Failed, []string{"c1"}, []string{"c2"}
+		p.Outcome = history.Failed
+		p.Successful = []string{"c1"}
+		p.Failing = []string{"c2"}
 		p.Nodes[slices.IndexFunc(p.Nodes, func(n history.PassNode) bool { return n.Node == "c2" })].State = state
 	}
 }

@@ -20,7 +20,8 @@ func BenchmarkManyFaults(b *testing.B) {
 	var before time.Duration
 	for _, faults := range []int{100, 1000, 10_000} {
 		b.Run(fmt.Sprint("faults=", faults), func(b *testing.B) {
-			dir, window := filepath.Join(b.TempDir(), "run"), time.Duration(faults)*200*time.Millisecond
+			dir := filepath.Join(b.TempDir(), "run")
+			window := time.Duration(faults) * 200 * time.Millisecond
 			command(b, reckon, "simulate", "etcd", "simple", "uniform", "intermittent-full", "--mtbf", "100ms",
 				"--fault-at", "5s", "--fault-for", window.String(), "--duration", (window + 10*time.Second).String(),
 				"--rate", "10", "--seed", "1", "--record-only", "--result-location", dir)

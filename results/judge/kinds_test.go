@@ -74,7 +74,8 @@ func TestStaleReads(t *testing.T) {
 			ofNow := o.Txn == nil || isRange && o.Txn.Then[0].At == 0
 			answered := o.Stage == history.Load && o.Kind == history.Read && o.Outcome == history.OK
 			if answered && ofNow && !o.Serializable && late[isRange] == 0 {
-				o.Call, o.Return = o.Call+4*time.Second, o.Return+4*time.Second // when the store was further
+				o.Call = o.Call + 4*time.Second
+				o.Return = o.Return + 4*time.Second // when the store was further
 				late[isRange]++
 			}
 			lines = append(o.AppendJSON(lines), '\n')

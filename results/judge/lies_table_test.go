@@ -40,7 +40,10 @@ type tally struct {
 	of           []string
 }
 
-func (t *tally) add(r *row) { t.told, t.caught = t.told+r.told, t.caught+r.caught }
+func (t *tally) add(r *row) {
+	t.told = t.told + r.told
+	t.caught = t.caught + r.caught
+}
 
 // total returns the page with the counts of all lies in its sentence about them.
 func (t *tally) total(page string) string {
@@ -53,7 +56,8 @@ func (t *tally) total(page string) string {
 // and the counts of all.
 func liesPage(table map[string]*row) (string, tally) {
 	var all tally
-	reasons, records := map[string]*tally{}, map[string]*tally{}
+	reasons := map[string]*tally{}
+	records := map[string]*tally{}
 	at := func(m map[string]*tally, key string) *tally {
 		if m[key] == nil {
 			m[key] = &tally{}

@@ -117,7 +117,8 @@ func clone[T any](x T) *T {
 // verdict judges the history as Conclude does, with the checks in this process; violated are the
 // validity checks that it violates.
 func (s subject) verdict(t *testing.T, h *history.History) (v results.Status, why string, violated []validity.Defect) {
-	in, packed := summary.InfoOfPlan(s.p, s.file, nil), h.Packed()
+	in := summary.InfoOfPlan(s.p, s.file, nil)
+	packed := h.Packed()
 	in.FailedChecks = validity.Violated(s.p, packed)
 	if len(in.FailedChecks) > 0 { // it cannot be valid, whatever the checks find: TestPlantedDefects
 		return results.StatusInconclusive, in.FailedChecks[0].String(), in.FailedChecks
@@ -142,26 +143,32 @@ type lie struct {
 
 // adapt makes the counts that the record has of itself agree with it: whoever lies well does so.
 func adapt(h *history.History) {
-	loads, changes, newest := map[string]int{}, 0, int64(0)
+	loads := map[string]int{}
+	changes := 0
+	newest := int64(0)
 	for i := range h.Ops {
 		if h.Ops[i].Stage == history.Load {
 			loads[h.Ops[i].Client]++
 		}
 	}
 	for _, c := range h.Changes {
-		changes, newest = changes+1, max(newest, c.Revision)
+		changes = changes + 1
+		newest = max(newest, c.Revision)
 	}
 	for i := range h.Events {
 		switch e := &h.Events[i]; {
 		case e.Begins("done"):
-			e.Data["ops"], e.Data["changes"], e.Data["passes"] = float64(len(h.Ops)), float64(len(h.Changes)), float64(len(h.Passes))
+			e.Data["ops"] = float64(len(h.Ops))
+			e.Data["changes"] = float64(len(h.Changes))
+			e.Data["passes"] = float64(len(h.Passes))
 			if _, ok := e.Data["notices"]; ok {
 				e.Data["notices"] = float64(len(h.Notices))
 			}
 		case e.Kind == history.Driver:
 			e.Data["offered"] = float64(loads[e.Subject])
 		case e.Kind == history.Collected:
-			e.Data["changes"], e.Data["revision"] = float64(changes), float64(newest)
+			e.Data["changes"] = float64(changes)
+			e.Data["revision"] = float64(newest)
 		}
 	}
 	slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) }) // as the reader does
@@ -191,7 +198,8 @@ type telling struct {
 // listed as harmless, with a reason. It draws one lie for each row of the table by -seed, with -short for every
 // third row; with -all it tells all of them (make lies), and with -update it writes the table as well.
 func TestLies(t *testing.T) {
-	rows, visited := map[string][]*telling{}, map[string]bool{}
+	rows := map[string][]*telling{}
+	visited := map[string]bool{}
 	for _, s := range withSimulated(t) {
 		h := s.history(t)
 		if v, why, _ := s.verdict(t, h); v != results.StatusValid {
@@ -209,7 +217,8 @@ func TestLies(t *testing.T) {
 	if *about == "" {
 		unvisited(t, visited)
 	}
-	every, names := testenv.Exhaustive() || golden.Updating(), slices.Sorted(maps.Keys(rows))
+	every := testenv.Exhaustive() || golden.Updating()
+	names := slices.Sorted(maps.Keys(rows))
 	rng := rand.New(rand.NewPCG(*seed, 0))
 	for _, name := range names {
 		rng.Shuffle(len(rows[name]), func(i, j int) { rows[name][i], rows[name][j] = rows[name][j], rows[name][i] })
@@ -234,7 +243,9 @@ func TestLies(t *testing.T) {
 		})
 	}
 	_ = told.Wait() // none returns an error
-	table, used, violated := map[string]*row{}, map[string]bool{}, map[validity.Name]bool{}
+	table := map[string]*row{}
+	used := map[string]bool{}
+	violated := map[validity.Name]bool{}
 	for n, name := range names {
 		if r := judged(t, tried[n], used, violated); r.told > 0 {
 			table[name] = r
@@ -277,7 +288,8 @@ func judged(t *testing.T, lies []*telling, used map[string]bool, violated map[va
 			t.Errorf("%s stays valid: %s %s %s (%s)", x.name, x.class, x.field, x.how, x.why)
 			continue
 		}
-		used[at], r.harmless = true, reason
+		used[at] = true
+		r.harmless = reason
 	}
 	return &r
 }

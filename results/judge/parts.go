@@ -74,7 +74,8 @@ func (g *globalFacts) decideByKey(
 	var indexes []int
 	for i, c := range checks {
 		if c.ByKey && verdicts[i].Verdict == check.Unknown {
-			undecided, indexes = append(undecided, c), append(indexes, i)
+			undecided = append(undecided, c)
+			indexes = append(indexes, i)
 		}
 	}
 	if len(undecided) == 0 {
@@ -140,7 +141,9 @@ func mergeRank(v check.Verdict) int {
 // sumCounts adds up the counts of all parts. Kept and Reads are nil if any part lacks them, and Missing is nil if no
 // write is missing.
 func sumCounts(parts []check.Result) (*check.Kept, *check.Reads, *check.Missing) {
-	kept, reads, missing := &check.Kept{}, &check.Reads{}, &check.Missing{}
+	kept := &check.Kept{}
+	reads := &check.Reads{}
+	missing := &check.Missing{}
 	keptWrites := 0 // writes that could be followed
 	for _, r := range parts {
 		if r.Kept != nil {

@@ -153,7 +153,9 @@ var planted = []plant{
 		for i := range h.Passes {
 			for k := range h.Passes[i].Nodes {
 				n := &h.Passes[i].Nodes[k]
-				n.Files, n.Dirs, n.Bytes = 0, 0, 0
+				n.Files = 0
+				n.Dirs = 0
+				n.Bytes = 0
 			}
 		}
 	}},
@@ -276,14 +278,17 @@ func TestRevisionsAgainstTime(t *testing.T) {
 				writes = append(writes, i)
 			}
 		}
-		a, b := &h.Ops[writes[5]], &h.Ops[writes[len(writes)-5]]
+		a := &h.Ops[writes[5]]
+		b := &h.Ops[writes[len(writes)-5]]
 		a.Revision, b.Revision = b.Revision, a.Revision
 		for i := range h.Changes { // the store's own history agrees with the lie
 			switch c := &h.Changes[i]; c.Revision {
 			case a.Revision:
-				c.Key, c.Value = a.Key, history.Abridge(a.Value)
+				c.Key = a.Key
+				c.Value = history.Abridge(a.Value)
 			case b.Revision:
-				c.Key, c.Value = b.Key, history.Abridge(b.Value)
+				c.Key = b.Key
+				c.Value = history.Abridge(b.Value)
 			}
 		}
 		for _, c := range s.p.Checks() {

@@ -32,7 +32,8 @@ func TestOldRecords(t *testing.T) {
 			if _, err := testJudge.Conclude(dir); err != nil {
 				t.Fatal(err)
 			}
-			got, want := readAny(t, dir.Path("summary.json")), readAny(t, dir.Path("want.json"))
+			got := readAny(t, dir.Path("summary.json"))
+			want := readAny(t, dir.Path("want.json"))
 			delete(want.(map[string]any), "definitions")
 			for _, d := range differences("", want, got) {
 				t.Error(d)

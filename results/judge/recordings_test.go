@@ -119,7 +119,10 @@ func stale(h *history.History) bool {
 			}
 			i := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Client == r.Client && o.Process == r.Process && o.Call == r.Call })
 			o := &h.Ops[i]
-			o.Value, o.Revision, o.Version, o.Created = old.Value, old.Revision, old.Version, old.Created
+			o.Value = old.Value
+			o.Revision = old.Revision
+			o.Version = old.Version
+			o.Created = old.Created
 			return true
 		}
 	}
@@ -131,9 +134,12 @@ func stale(h *history.History) bool {
 func TestStreamed(t *testing.T) {
 	recordings(t, func(t *testing.T, from *results.Dir, h *history.History) {
 		dir := copied(t, from.Path())
-		verdicts, seeds, least := map[check.Verdict]int{}, 40, 10
+		verdicts := map[check.Verdict]int{}
+		seeds := 40
+		least := 10
 		if testing.Short() {
-			seeds, least = 10, 1
+			seeds = 10
+			least = 1
 		}
 		for seed := range uint64(seeds) {
 			rng := rand.New(rand.NewPCG(seed, 16))
@@ -171,7 +177,8 @@ func TestStreamed(t *testing.T) {
 // disturb exchanges what two operations of a kind answered, or moves one in time.
 func disturb(ops []history.Op, rng *rand.Rand) {
 	for range 1000 {
-		a, b := &ops[rng.IntN(len(ops))], &ops[rng.IntN(len(ops))]
+		a := &ops[rng.IntN(len(ops))]
+		b := &ops[rng.IntN(len(ops))]
 		if a.Kind != b.Kind || a.Outcome != history.OK || b.Outcome != history.OK || a.Txn != nil || b.Txn != nil || a.Key != b.Key || a.Revision == b.Revision {
 			continue
 		}
@@ -248,7 +255,9 @@ func TestStreamedLocks(t *testing.T) {
 	var lines []byte
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Stage == history.Load {
-			o.Lock, o.Waited, o.Return = "lock/1", waits, o.Return+waits
+			o.Lock = "lock/1"
+			o.Waited = waits
+			o.Return = o.Return + waits
 		}
 		lines = append(h.Ops[i].AppendJSON(lines), '\n')
 	}

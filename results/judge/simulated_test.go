@@ -48,7 +48,8 @@ func TestClockThatIsOff(t *testing.T) {
 		h := s.history(t)
 		for i := range h.Ops {
 			if o := &h.Ops[i]; o.Client == "c2" {
-				o.Call, o.Return = o.Call+ms*time.Millisecond, o.Return+ms*time.Millisecond
+				o.Call = o.Call + ms*time.Millisecond
+				o.Return = o.Return + ms*time.Millisecond
 			}
 		}
 		for _, c := range s.p.Checks() {
@@ -87,7 +88,8 @@ func TestRedrawOldVerdicts(t *testing.T) {
 	var old []check.Result
 	for i, r := range runChecks(t.Context(), p.Checks(), h) {
 		if old = append(old, r); r.Name == "revisions" {
-			now, old[i].Kept = r.Kept, nil
+			now = r.Kept
+			old[i].Kept = nil
 		}
 	}
 	if err := testJudge.Redraw(dir, old); err != nil {

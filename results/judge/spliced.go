@@ -29,7 +29,8 @@ func distrustChangeLog(checks []reckon.Check) []reckon.Check {
 // runWithoutLog runs the check on the answers alone. Only the final reads can then show that a write was lost.
 func runWithoutLog(ctx context.Context, c reckon.Check, h *reckon.History) check.Result {
 	answers := *h
-	answers.Changes, answers.Events = nil, withoutCollection(h.Events)
+	answers.Changes = nil
+	answers.Events = withoutCollection(h.Events)
 	if c.Kind == check.KindDurable {
 		if lost := check.LostUpdate(answers.Unpacked()); lost.Verdict == check.Invalid {
 			return lost

@@ -56,7 +56,9 @@ func TestFinalReadsShowALossBesideASplicedHistory(t *testing.T) {
 		first := h.Ops[slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Key == "3" && o.Wrote() })]
 		for i := range h.Ops {
 			if o := &h.Ops[i]; o.Stage == history.Final && o.Key == "3" {
-				o.Value, o.Revision, o.Version = first.Value, first.Revision, 1
+				o.Value = first.Value
+				o.Revision = first.Revision
+				o.Version = 1
 			}
 		}
 	})

@@ -206,7 +206,10 @@ func staleByLessThanATrip(h *history.History, copies int) (all [][]history.Op) {
 		o := &ops[c.read]
 		before := h.Changes[slices.IndexFunc(h.Changes,
 			func(c history.Change) bool { return c.Revision == o.Revision-1 })]
-		o.Value, o.Revision, o.Version, o.Store = before.Value, before.Revision, before.Version, before.Revision
+		o.Value = before.Value
+		o.Revision = before.Revision
+		o.Version = before.Version
+		o.Store = before.Revision
 		all = append(all, ops)
 	}
 	return all

@@ -45,7 +45,9 @@ var stories = []story{
 	{"a client's clock is ahead", string(validity.Clocks), func(h *history.History) bool {
 		return each(h, func(o *history.Op) bool {
 			if o.Process%2 == 1 {
-				o.Due, o.Call, o.Return = o.Due+time.Second, o.Call+time.Second, o.Return+time.Second
+				o.Due = o.Due + time.Second
+				o.Call = o.Call + time.Second
+				o.Return = o.Return + time.Second
 			}
 			return true
 		})
@@ -53,7 +55,9 @@ var stories = []story{
 	{"one of two clients' clocks is slightly ahead", "revisions is unknown", func(h *history.History) (done bool) {
 		for i := range h.Ops {
 			if o := &h.Ops[i]; o.Client == "c2" {
-				o.Call, o.Return, done = o.Call+150*time.Millisecond, o.Return+150*time.Millisecond, true
+				o.Call = o.Call + 150*time.Millisecond
+				o.Return = o.Return + 150*time.Millisecond
+				done = true
 			}
 		}
 		return done
@@ -85,7 +89,8 @@ var stories = []story{
 			if n == 0 {
 				first = *e
 			} else if e.Subject != "" && e.Subject != first.Subject {
-				e.Data["term"], done = first.Data["term"], true
+				e.Data["term"] = first.Data["term"]
+				done = true
 			}
 			return true
 		})
@@ -95,7 +100,8 @@ var stories = []story{
 		other := map[string]string{"n1": "n2", "n2": "n3", "n3": "n1"}
 		for _, k := range []history.EventKind{history.Held, history.Released, history.Verified, history.Served} {
 			edit(h, k, func(_ int, e *history.Event) bool {
-				e.Subject, done = cmp.Or(other[e.Subject], e.Subject), done || k == history.Held
+				e.Subject = cmp.Or(other[e.Subject], e.Subject)
+				done = done || k == history.Held
 				return true
 			})
 		}
@@ -120,7 +126,8 @@ var stories = []story{
 		for i := range h.Notices {
 			n := &h.Notices[i]
 			if n.Kind == history.WatchEvents {
-				n.At, done = last[n.Stream], true
+				n.At = last[n.Stream]
+				done = true
 			}
 			last[n.Stream] = n.At
 		}
@@ -132,7 +139,8 @@ var stories = []story{
 		last := 0.
 		edit(h, history.Leads, func(_ int, e *history.Event) bool {
 			if e.Subject != "" && last > 1 && !done {
-				e.Data["term"], done = last-1, true
+				e.Data["term"] = last - 1
+				done = true
 			}
 			last = e.Data["term"]
 			return true
@@ -159,8 +167,12 @@ func notFound(h *history.History) bool {
 			renewed[o.Lease] = append(renewed[o.Lease], o)
 			if all := renewed[o.Lease]; len(all) == 5 {
 				o = all[3]
-				o.Outcome, o.Error = history.Unknown, "through "+o.Via+": etcdserver: requested lease not found"
-				o.Process, o.Member, o.TTL, o.Store = 1_000_000, "", 0, 0
+				o.Outcome = history.Unknown
+				o.Error = "through " + o.Via + ": etcdserver: requested lease not found"
+				o.Process = 1_000_000
+				o.Member = ""
+				o.TTL = 0
+				o.Store = 0
 				return true
 			}
 		}
@@ -181,7 +193,9 @@ func goesBack(h *history.History) bool {
 			return false
 		}
 		by := h.Ops[i].Return + 1 - o.Call
-		o.Process, o.Call, o.Return = 1_000_000+o.Process, o.Call+by, o.Return+by
+		o.Process = 1_000_000 + o.Process
+		o.Call = o.Call + by
+		o.Return = o.Return + by
 		return true
 	})
 }
@@ -192,7 +206,8 @@ func neverKilled(h *history.History) bool {
 	if i < 0 {
 		return false
 	}
-	held, samples := h.Events[i], map[bool]int{}
+	held := h.Events[i]
+	samples := map[bool]int{}
 	var all []map[string]float64
 	for _, e := range h.Events {
 		if e.Kind == history.Metrics && e.Subject == held.Subject {
@@ -224,7 +239,10 @@ func answersWhile(h *history.History, s history.State) bool {
 	return each(h, func(o *history.Op) (done bool) {
 		for _, e := range h.Events {
 			if e.Kind == history.Held && e.State == s && o.Call > e.At && o.Call < e.At+300*time.Millisecond && lasts(h, e) {
-				o.Return, o.Member, o.Via, done = o.Call+100*time.Millisecond, e.Subject, e.Subject, true
+				o.Return = o.Call + 100*time.Millisecond
+				o.Member = e.Subject
+				o.Via = e.Subject
+				done = true
 			}
 		}
 		return done
@@ -237,7 +255,10 @@ func answersAtLast(h *history.History) bool {
 		for _, e := range h.Events {
 			before := e.At - o.Call
 			if e.Kind == history.Released && before < 400*time.Millisecond && before > 150*time.Millisecond {
-				o.Return, o.Member, o.Via, done = o.Call+100*time.Millisecond, e.Subject, e.Subject, true
+				o.Return = o.Call + 100*time.Millisecond
+				o.Member = e.Subject
+				o.Via = e.Subject
+				done = true
 			}
 		}
 		return done
@@ -259,7 +280,8 @@ func answersAlone(h *history.History) bool {
 				if o.Call < e.At || o.Return > e.At+2500*time.Millisecond {
 					return false
 				}
-				o.Member, o.Via = m, m
+				o.Member = m
+				o.Via = m
 				return true
 			})
 		}
@@ -345,12 +367,18 @@ func spared(h *history.History) bool {
 	}
 	n := h.Notices[i]
 	again := h.Notices[slices.IndexFunc(h.Notices, func(x history.Notice) bool { return x.Stream == n.Stream })]
-	again.At, again.From = n.At, n.Changes[len(n.Changes)-1].Revision+1
+	again.At = n.At
+	again.From = n.Changes[len(n.Changes)-1].Revision + 1
 	of := history.Notice{Stream: n.Stream, At: n.At, Member: n.Member}
-	canceled, lost, created := of, of, of
-	canceled.Kind, canceled.Compacted = history.WatchCanceled, again.From
-	lost.Kind, lost.Error = history.WatchLost, "canceled by the store"
-	created.Kind, created.Store = history.WatchCreated, n.Store
+	canceled := of
+	lost := of
+	created := of
+	canceled.Kind = history.WatchCanceled
+	canceled.Compacted = again.From
+	lost.Kind = history.WatchLost
+	lost.Error = "canceled by the store"
+	created.Kind = history.WatchCreated
+	created.Store = n.Store
 	h.Notices = slices.Replace(h.Notices, i, i+1, canceled, lost, again, created)
 	return true
 }
@@ -367,7 +395,8 @@ func cutShort(h *history.History) (done bool) {
 		}
 		kept = append(kept, n)
 		if n.Kind == history.WatchEvents && n.At > (from+to)/2 && n.At < to-time.Second {
-			ended[n.Stream], done = true, true
+			ended[n.Stream] = true
+			done = true
 			last := n.Changes[len(n.Changes)-1].Revision
 			kept = append(kept,
 				history.Notice{Stream: n.Stream, At: to, Kind: history.WatchProgress, Member: n.Member, Store: last},
@@ -389,14 +418,16 @@ func uncut(h *history.History) bool {
 	if len(cut) < 2 {
 		return false
 	}
-	one, other := h.Events[cut[0]].Data, h.Events[cut[1]].Data
+	one := h.Events[cut[0]].Data
+	other := h.Events[cut[1]].Data
 	other["cut"], other["packets"], one["packets"], one["cut"] = other["cut"]+one["cut"], other["packets"]+one["cut"], one["packets"]-one["cut"], 0
 	return true
 }
 
 // unrenewed has the longest lease that expired never have been renewed.
 func unrenewed(h *history.History) bool {
-	renewed, revoked := map[int64][]*history.Op{}, map[int64]bool{}
+	renewed := map[int64][]*history.Op{}
+	revoked := map[int64]bool{}
 	for i := range h.Ops {
 		switch o := &h.Ops[i]; {
 		case o.Verb == history.Revoke:
@@ -415,7 +446,10 @@ func unrenewed(h *history.History) bool {
 		return false
 	}
 	for _, o := range longest {
-		o.Outcome, o.Error, o.TTL, o.Store = history.Failed, "through "+o.Via+": refused", 0, 0
+		o.Outcome = history.Failed
+		o.Error = "through " + o.Via + ": refused"
+		o.TTL = 0
+		o.Store = 0
 	}
 	return true
 }

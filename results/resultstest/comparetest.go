@@ -34,7 +34,8 @@ type ComparedRun struct {
 // Write records the run in the directory, as far as a comparison reads it.
 func (r ComparedRun) Write(t testing.TB, dir string) {
 	t.Helper()
-	flags, given := map[string][]string{"seed": {"7"}, "duration": {"3s"}}, []string{}
+	flags := map[string][]string{"seed": {"7"}, "duration": {"3s"}}
+	given := []string{}
 	for k, v := range r.Flags {
 		flags[k] = []string{v}
 		given = append(given, k)
@@ -70,9 +71,14 @@ func (r ComparedRun) Write(t testing.TB, dir string) {
 		return &results.Quantiles{N: 1000, P50: x, P90: 1.1 * x, P99: 1.5 * x, P999: 2 * x}
 	}
 	s.Latency.Before, s.Latency.During, s.Latency.After = q(r.P50), q(3*r.P50), q(1.1*r.P50)
-	s.Ops.Offered, s.Throughput.Offered, s.Throughput.OK = 3000, 1000, r.Rate
-	from, to := 1.0, 2.0
-	s.FaultFrom, s.FaultTo, s.LoadEnd = &from, &to, 3
+	s.Ops.Offered = 3000
+	s.Throughput.Offered = 1000
+	s.Throughput.OK = r.Rate
+	from := 1.0
+	to := 2.0
+	s.FaultFrom = &from
+	s.FaultTo = &to
+	s.LoadEnd = 3
 	s.Leaders.Changes = r.Changes
 	if r.Edit != nil {
 		r.Edit(&s)
@@ -137,7 +143,8 @@ func ComparedMatrix(t testing.TB, root, name, system string, slower float64) (di
 					more = slower
 				}
 				m := ComparedLikeEtcd(rng, system, more)
-				m.Fault, m.Flags = fault, map[string]string{"link-latency": latency}
+				m.Fault = fault
+				m.Flags = map[string]string{"link-latency": latency}
 				return m
 			}))
 		}

@@ -75,7 +75,9 @@ func (rc *recount) flushesOf(member string, all []history.Event, shown pointer) 
 		want := rc.flushAt(all, i)
 		got := math.NaN()
 		for k := range max(0, len(shown.At)-1) {
-			s, a, b := rc.seconds(at), shown.Values[k], shown.Values[k+1]
+			s := rc.seconds(at)
+			a := shown.Values[k]
+			b := shown.Values[k+1]
 			if shown.At[k] > s || s >= shown.At[k+1] || a == nil || b == nil {
 				continue
 			}
@@ -95,14 +97,16 @@ func (rc *recount) flushesOf(member string, all []history.Event, shown pointer) 
 func (rc *recount) flushAt(all []history.Event, i int) float64 {
 	const flushes, process = "etcd_disk_wal_fsync_duration_seconds", "process_start_time_seconds"
 	as := func(k, other int) bool { return all[k].Data[process] == all[other].Data[process] }
-	from, to := i, i+1
+	from := i
+	to := i + 1
 	for from > 0 && as(from-1, i) && all[from-1].Data[flushes+"_count"] == all[i].Data[flushes+"_count"] {
 		from--
 	}
 	for to < len(all)-1 && as(to, i) && all[to].Data[flushes+"_count"] == all[i].Data[flushes+"_count"] {
 		to++
 	}
-	n, took := all[to].Data[flushes+"_count"]-all[from].Data[flushes+"_count"], all[to].Data[flushes+"_sum"]-all[from].Data[flushes+"_sum"]
+	n := all[to].Data[flushes+"_count"] - all[from].Data[flushes+"_count"]
+	took := all[to].Data[flushes+"_sum"] - all[from].Data[flushes+"_sum"]
 	if !as(to, i) || n <= 0 || took <= 0 {
 		return math.NaN()
 	}

@@ -13,7 +13,8 @@ func MainJob() results.Summary {
 	s.Degradation = &results.Degradation{Limit: 1220, Basis: "before"}
 	s.Degradation.WithinSLO.All = &results.Share{Ratio: 0.967}
 	s.Findings.Lost = &results.LostWrites{Of: 1595}
-	s.Kibishii.Outcomes.Passed, s.Kibishii.LoadOutcomes.Passed = 29, 28
+	s.Kibishii.Outcomes.Passed = 29
+	s.Kibishii.LoadOutcomes.Passed = 28
 	s.Kibishii.Standstill.All = new(2190.0)
 	return s
 }

@@ -101,7 +101,8 @@ func (rc *recount) seconds(at time.Duration) float64 { return float64(at-rc.star
 
 // instants finds when the load began and ended, and when faults were in effect.
 func (rc *recount) instants() {
-	last, drained := time.Duration(0), never
+	last := time.Duration(0)
+	drained := never
 	rc.injections = map[int]*recountedInjection{}
 	for _, e := range rc.h.Events {
 		last = max(last, e.At)
@@ -133,7 +134,8 @@ func (rc *recount) instants() {
 	})
 	for _, k := range rc.injections {
 		k.acted = rc.start + (k.acted - rc.start).Truncate(time.Microsecond) // as exact as a summary is
-		rc.faulty, rc.injectedAt = true, min(rc.injectedAt, k.acted)
+		rc.faulty = true
+		rc.injectedAt = min(rc.injectedAt, k.acted)
 		if k.healed != never {
 			k.healed = rc.start + (k.healed - rc.start).Truncate(time.Microsecond)
 		}

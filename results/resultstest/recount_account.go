@@ -17,8 +17,11 @@ func (rc *recount) countAllowedAnomalies(f results.Findings) {
 	if slices.ContainsFunc(rc.h.Events, func(e history.Event) bool { return e.Kind == history.Salvaged }) {
 		return
 	}
-	writers, changed, last := map[int64]*history.Op{}, map[string][]*history.Op{}, map[string]int64{}
-	written, keys := map[[2]string]int64{}, map[int64][]string{}
+	writers := map[int64]*history.Op{}
+	changed := map[string][]*history.Op{}
+	last := map[string]int64{}
+	written := map[[2]string]int64{}
+	keys := map[int64][]string{}
 	for i := range rc.h.Ops {
 		if o := &rc.h.Ops[i]; acknowledgedWrite(o) {
 			writers[o.Revision] = o
@@ -32,9 +35,11 @@ func (rc *recount) countAllowedAnomalies(f results.Findings) {
 		written[[2]string{x.Key, x.Value}], last[x.Key] = x.Revision, max(last[x.Key], x.Revision)
 	}
 	var late, said results.LateWrites
-	stale, oldest := 0, time.Duration(0)
+	stale := 0
+	oldest := time.Duration(0)
 	for _, o := range rc.load {
-		actions, revision := []history.Action{{Key: o.Key, Value: o.Value}}, int64(0)
+		actions := []history.Action{{Key: o.Key, Value: o.Value}}
+		revision := int64(0)
 		if o.Txn != nil {
 			actions = o.Txn.Then
 		}
@@ -43,7 +48,8 @@ func (rc *recount) countAllowedAnomalies(f results.Findings) {
 				revision = max(revision, written[[2]string{a.Key, a.Value}])
 			}
 		}
-		newer, over := func(w *history.Op) bool { return w.Call > o.Return && w.Revision < revision }, false
+		newer := func(w *history.Op) bool { return w.Call > o.Return && w.Revision < revision }
+		over := false
 		for _, key := range keys[revision] {
 			if slices.ContainsFunc(changed[key], newer) {
 				if over = true; last[key] == revision {
@@ -58,7 +64,8 @@ func (rc *recount) countAllowedAnomalies(f results.Findings) {
 		for _, w := range changed[o.Key] {
 			isSerializable := o.Serializable || (rc.info.Raft && rc.isLocalRead(o))
 			if isSerializable && o.Outcome == history.OK && o.Store > 0 && w.Revision > o.Store && w.Return < o.Call {
-				missed, oldest = true, max(oldest, o.Call-w.Return)
+				missed = true
+				oldest = max(oldest, o.Call-w.Return)
 			}
 		}
 		if missed {

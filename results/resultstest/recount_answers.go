@@ -38,13 +38,16 @@ func (rc *recount) findHeldUp() map[*history.Op]bool {
 
 // answers recounts the unanswered operations, and the quantiles in which they count as infinitely slow.
 func (rc *recount) answers() {
-	a, rated := rc.s.Answers, rc.opsForRates()
+	a := rc.s.Answers
+	rated := rc.opsForRates()
 	rc.worstNode(rated)
 	for name, got := range map[string]*results.AnswerStats{
 		"all": a.All, "before": a.Before, "during": a.During, "after": a.After, "reads": a.Reads, "writes": a.Writes,
 	} {
 		var ms []float64
-		unanswered, heldUp, inPart := 0, 0, rc.part(name)
+		unanswered := 0
+		heldUp := 0
+		inPart := rc.part(name)
 		for _, o := range rated {
 			switch {
 			case !inPart(o):
@@ -67,7 +70,8 @@ func (rc *recount) answers() {
 		for p, q := range map[float64]*float64{
 			0.5: got.P50, 0.9: got.P90, 0.95: got.P95, 0.99: got.P99, 0.999: got.P999, 1: got.Max,
 		} {
-			what, want := fmt.Sprintf("answers %s p%v", name, 100*p), smallest(ms, p)
+			what := fmt.Sprintf("answers %s p%v", name, 100*p)
+			want := smallest(ms, p)
 			if rc.same(what+" is null", q == nil, math.IsInf(want, 1)); q != nil {
 				rc.is(what, *q, want)
 			}

@@ -9,7 +9,8 @@ import (
 
 // clientCuts returns, by client, the times in which it reached no node while another client did.
 func (rc *recount) clientCuts() map[string][]away {
-	nodes, clients := rc.info.NodesIn(rc.h), rc.info.ClientsIn(rc.h)
+	nodes := rc.info.NodesIn(rc.h)
+	clients := rc.info.ClientsIn(rc.h)
 	sign := map[history.EventKind]int{history.Degraded: 1, history.Restored: -1}
 	cuts := map[[2]string]int{}
 	reachesNode := func(client string) bool {
@@ -55,7 +56,8 @@ func (rc *recount) missesNode(o *history.Op) bool {
 // findPassedOn returns the keep-alives that a node answered while it failed other requests. For each, it looks at the
 // requests that became due between the node's answers before and after it.
 func (rc *recount) findPassedOn() map[*history.Op]bool {
-	others, found := map[string][]*history.Op{}, map[*history.Op]bool{}
+	others := map[string][]*history.Op{}
+	found := map[*history.Op]bool{}
 	for i := range rc.h.Ops {
 		if o := &rc.h.Ops[i]; o.Verb != history.KeepAlive && o.Lock == "" && counts(o) && !rc.metClientCut(o) {
 			others[o.Via] = append(others[o.Via], o)
@@ -66,7 +68,8 @@ func (rc *recount) findPassedOn() map[*history.Op]bool {
 		if k.Verb != history.KeepAlive || !wasAnswered(k) {
 			continue
 		}
-		before, after := time.Duration(-1), never
+		before := time.Duration(-1)
+		after := never
 		for _, o := range others[k.Via] {
 			if wasAnswered(o) && o.Return <= k.Return {
 				before = max(before, o.Return)
@@ -74,7 +77,10 @@ func (rc *recount) findPassedOn() map[*history.Op]bool {
 				after = min(after, o.Return)
 			}
 		}
-		failed, lost, hadBegun, goesOn := 0, false, false, false
+		failed := 0
+		lost := false
+		hadBegun := false
+		goesOn := false
 		for _, o := range others[k.Via] {
 			if before <= o.Due && o.Due < after && (!wasAnswered(o) || o.Return-o.Due >= time.Second/2) {
 				failed++

@@ -55,7 +55,8 @@ func (rc *recount) findings() {
 	if f.Changes != nil {
 		rc.same("leader changes", *f.Changes, rc.s.Leaders.Changes)
 	}
-	done, reported := false, map[string]bool{}
+	done := false
+	reported := map[string]bool{}
 	for _, e := range rc.h.Events {
 		done = done || e.Begins("done")
 		reported[e.Subject] = reported[e.Subject] || e.Kind == history.Driver
@@ -107,7 +108,9 @@ func (rc *recount) countForgottenKeys(f results.Findings) {
 	if f.Stale.N == 0 || !rc.info.LocalReads {
 		return
 	}
-	byKey, reads, said := map[string][]history.Op{}, map[string]int{}, map[string]int{}
+	byKey := map[string][]history.Op{}
+	reads := map[string]int{}
+	said := map[string]int{}
 	for _, o := range rc.h.Ops {
 		byKey[o.Key] = append(byKey[o.Key], o)
 	}
@@ -237,7 +240,8 @@ func (rc *recount) countKeyWrites() (n int) {
 // away holds the first outage against the longest of all clients, of any client or region, and of the reads or writes of
 // these: it must not be shorter by half a second.
 func (rc *recount) away(f results.Findings) {
-	who, worst := "", away{}
+	who := ""
+	worst := away{}
 	for _, name := range append(append([]string{""}, rc.parts("client")...), rc.parts("region")...) {
 		mine := func(o *history.Op) bool { return name == "" || rc.belongs(o, name) }
 		reads := func(o *history.Op) bool { return servedAs(o) == history.Read }
@@ -246,7 +250,8 @@ func (rc *recount) away(f results.Findings) {
 			all, _ := rc.findGaps(func(o *history.Op) bool { return mine(o) && of(o) })
 			for _, a := range all {
 				if a.outage && a.length() > worst.length() {
-					who, worst = name+kind, a
+					who = name + kind
+					worst = a
 				}
 			}
 		}
@@ -302,7 +307,8 @@ func (rc *recount) stoppedMembers(f results.Findings) {
 
 // failing returns when the member of the outage first failed in it, in seconds.
 func (rc *recount) failing(d results.Downtime) float64 {
-	first, from := d.To(), d.From-1e-6
+	first := d.To()
+	from := d.From - 1e-6
 	for i := range rc.h.Ops { // d.From is rounded, and an operation may be due less than that before the answer
 		if o := &rc.h.Ops[i]; wasAnswered(o) && o.Via == d.Of && rc.seconds(o.Return) <= d.From+1e-6 {
 			from = max(from, rc.seconds(o.Return))
@@ -329,7 +335,8 @@ func (rc *recount) lateMember() {
 	}
 	w := rc.s.Watch.Worst
 	end := w.At + w.Late/1e3
-	waited, on := map[string]float64{}, ""
+	waited := map[string]float64{}
+	on := ""
 	for _, n := range rc.h.Notices {
 		if n.Stream == w.Stream && n.Kind == history.WatchOpened && n.Member != "" {
 			rest := max(0, end-max(w.At, rc.seconds(n.At))) // of the wait, which goes to the new member
@@ -355,7 +362,8 @@ func (rc *recount) evidence(d results.Downtime) {
 			for _, o := range rc.h.Ops {
 				if o.Stage == history.Probing && o.Via == m && d.From <= rc.seconds(o.Call) && rc.seconds(o.Call) < d.To() {
 					if at := rc.seconds(o.Return); o.Outcome == history.OK && p.From-1e-5 <= at && at < d.To()-0.499 {
-						answered, first = true, min(first, at)
+						answered = true
+						first = min(first, at)
 					}
 				}
 			}
@@ -370,7 +378,8 @@ func (rc *recount) evidence(d results.Downtime) {
 		rc.checkRoundedSum("the prober's first answer", 1e3*p.From, 1e3*first)
 	}
 	if at := d.Unwritten; at != nil {
-		due, acknowledged := false, false
+		due := false
+		acknowledged := false
 		for _, o := range rc.load {
 			if end := rc.seconds(o.Return); servedAs(o) == history.Write {
 				due = due || math.Abs(rc.seconds(o.Due)-at[0]) < 1e-5

@@ -71,7 +71,8 @@ func (rc *recount) staleReads() (n, early int, by map[string]bool) {
 		if read.Kind != history.Read || read.Outcome != history.OK || read.Unobserved || read.Txn != nil {
 			continue
 		}
-		written, known := time.Duration(-1), read.Value == "" // keys begin absent
+		written := time.Duration(-1)
+		known := read.Value == "" // keys begin absent
 		for _, w := range writes[read.Key] {
 			if w.Value != read.Value || w.Call > read.Return {
 				continue

@@ -16,7 +16,8 @@ func (rc *recount) noLeader(from, to time.Duration) (ms float64) {
 		case e.Subject == "" || !rc.info.Leaderless && rc.isDeposed(e):
 			since = min(since, e.At)
 		default:
-			ms, since = ms+millis(max(0, min(e.At, to)-max(since, from))), to
+			ms = ms + millis(max(0, min(e.At, to)-max(since, from)))
+			since = to
 		}
 	}
 	return ms + millis(max(0, to-max(since, from)))
@@ -66,7 +67,8 @@ func (rc *recount) lacking(from, to time.Duration, some ...string) (all []away) 
 
 // leaderPaused reports whether the member that was last seen to lead by then was paused or dead.
 func (rc *recount) leaderPaused(at time.Duration) bool {
-	leader, holds := "", map[string]int{}
+	leader := ""
+	holds := map[string]int{}
 	for _, e := range rc.h.Events {
 		stops := e.State == history.Dead || e.State == history.Paused
 		switch {
@@ -98,9 +100,11 @@ func together(all []away) (ms float64) {
 // noMajority returns for how many milliseconds of the time no member ran that exchanged packets with a majority that ran;
 // none of those named, if any is, which must also reach a client. Where members answer reads alone, each is its own majority.
 func (rc *recount) noMajority(from, to time.Duration, some ...string) (ms float64) {
-	members, clients := rc.info.NodesIn(rc.h), rc.info.ClientsIn(rc.h)
+	members := rc.info.NodesIn(rc.h)
+	clients := rc.info.ClientsIn(rc.h)
 	if len(some) == 0 {
-		some, clients = members, nil
+		some = members
+		clients = nil
 	} else if rc.info.LocalReads {
 		members = some
 	}
@@ -120,7 +124,8 @@ func (rc *recount) noMajority(from, to time.Duration, some ...string) (ms float6
 func hasMajority(some, members, clients []string, past []history.Event) bool {
 	sign := map[history.EventKind]int{history.Held: 1, history.Degraded: 1, history.Released: -1, history.Restored: -1}
 	talk := func(a, b string) bool {
-		broken, exited := 0, map[string]bool{}
+		broken := 0
+		exited := map[string]bool{}
 		for _, e := range past {
 			switch {
 			case e.Subject != a && e.Subject != b:
@@ -153,7 +158,8 @@ func hasMajority(some, members, clients []string, past []history.Event) bool {
 func (rc *recount) leaderlessMillis() (ms float64) {
 	from := rc.start
 	for _, a := range append(rc.certain(rc.served), away{from: rc.end}) {
-		ms, from = ms+together(rc.unable(from, a.from)), a.to
+		ms = ms + together(rc.unable(from, a.from))
+		from = a.to
 	}
 	return ms
 }

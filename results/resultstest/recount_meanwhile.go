@@ -27,7 +27,8 @@ func (rc *recount) circumstances(f results.Findings) {
 	rc.stillServed(f)
 	rc.exits(f.Exits)
 	for _, d := range f.Outages {
-		from, to := rc.start+time.Duration(1e9*d.From), rc.start+time.Duration(1e9*d.To())
+		from := rc.start + time.Duration(1e9*d.From)
+		to := rc.start + time.Duration(1e9*d.To())
 		if d.Scope == results.OfMember {
 			what := fmt.Sprintf("the time in which %s could not serve from %v s on", d.Of, d.From)
 			rc.checkRoundedSum(what, d.Unable, together(rc.lacking(from, to, d.Of)))
@@ -96,7 +97,8 @@ func (rc *recount) stillServed(f results.Findings) {
 
 // exits wants each exit in the record, and the fault that it is put down to to have held the member then.
 func (rc *recount) exits(said []results.Exit) {
-	held, n := map[string]map[int]bool{}, 0
+	held := map[string]map[int]bool{}
+	n := 0
 	for _, e := range rc.h.Events {
 		if i, isInjection := e.InjectionNumber(); isInjection && e.Kind == history.Held {
 			if held[e.Subject] == nil {
@@ -118,7 +120,9 @@ func (rc *recount) exits(said []results.Exit) {
 
 // sentTo wants four in five of the operations that were due in the time to have gone to the member, give or take one.
 func (rc *recount) sentTo(d results.Downtime, from, to time.Duration) {
-	member, n, all := d.Through, 1, 0
+	member := d.Through
+	n := 1
+	all := 0
 	for _, o := range rc.load {
 		if from <= o.Due && o.Due < to && rc.isOf(o, d) {
 			if all++; o.Via == member || slices.Contains(d.ThroughToo, o.Via) {
@@ -165,10 +169,12 @@ func (rc *recount) countAnswered(from, to time.Duration, its func(*history.Op) b
 
 // total holds the listed outages of the same operations, and the unlisted ones, against all that these had.
 func (rc *recount) total(f results.Findings, d results.Downtime) {
-	n, ms := d.Unlisted, d.UnlistedFor
+	n := d.Unlisted
+	ms := d.UnlistedFor
 	for _, o := range f.Outages {
 		if o.Scope == d.Scope && o.Of == d.Of && o.Kind == d.Kind && !o.Possibly {
-			n, ms = n+1, ms+o.Length
+			n = n + 1
+			ms = ms + o.Length
 		}
 	}
 	all := rc.certain(func(o *history.Op) bool { return rc.isOf(o, d) })

@@ -34,7 +34,8 @@ func (rc *recount) findMemberGaps(ops []*history.Op) (all []away, floor time.Dur
 	slices.Sort(m.answers)
 	slices.Sort(m.others)
 	slices.SortStableFunc(m.ops, func(a, b *history.Op) int { return int(turn(a) - turn(b)) })
-	first, asked := rc.end, rc.end
+	first := rc.end
+	asked := rc.end
 	for _, at := range m.answers {
 		if at >= rc.start {
 			first = min(first, at)
@@ -67,7 +68,8 @@ func (rc *recount) sick(member string) (all []away) {
 		case e.Kind == history.Down && (n == 0 || !all[n-1].open):
 			all = append(all, away{from: e.At, to: never, open: true})
 		case e.Kind == history.Up && n > 0 && all[n-1].open:
-			all[n-1].to, all[n-1].open = e.At, false
+			all[n-1].to = e.At
+			all[n-1].open = false
 		}
 	}
 	return all
@@ -134,17 +136,23 @@ func silentIn(s, a away) bool {
 
 // fails judges the time between two answers; false where nothing was asked in it.
 func (q *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool {
-	failed, sick := 0, false
-	first, last, back := a.to, a.from, a.from
+	failed := 0
+	sick := false
+	first := a.to
+	last := a.from
+	back := a.from
 	for _, o := range due {
 		if inVain(o) {
 			failed++
-			first, last = min(first, turn(o)), max(last, o.Return)
+			first = min(first, turn(o))
+			last = max(last, o.Return)
 		}
 	}
 	for _, s := range q.sick {
 		if silentIn(s, *a) {
-			sick, first, back = true, min(first, s.from), max(back, s.to)
+			sick = true
+			first = min(first, s.from)
+			back = max(back, s.to)
 		}
 	}
 	if failed == 0 && !sick {
@@ -159,7 +167,8 @@ func (q *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 			a.from = max(a.from, at)
 		}
 		if at >= max(last, back) && at < a.to {
-			a.to, a.open = at, false
+			a.to = at
+			a.open = false
 		}
 	}
 	for _, at := range q.nameless {
@@ -172,7 +181,8 @@ func (q *questioned) fails(a *away, due []*history.Op, floor time.Duration) bool
 	}
 	asked := slices.ContainsFunc(q.ops, func(o *history.Op) bool { return turn(o) >= back && turn(o) < min(back+time.Second, a.to) })
 	if back > last && back < a.to && !asked {
-		a.to, a.open = back, false
+		a.to = back
+		a.open = false
 	}
 	if early := a.from - whole.from; early >= time.Second {
 		a.sooner = early

@@ -31,9 +31,11 @@ func acknowledgedWrite(o *history.Op) bool {
 // countUnloggedWrites counts acknowledged writes of which the store's own account has nothing: by their value or, where they
 // have none or several, by their revision.
 func (rc *recount) countUnloggedWrites() (n int) {
-	there, at := map[string]bool{}, map[int64]bool{0: true} // what changed nothing is at revision 0
+	there := map[string]bool{}
+	at := map[int64]bool{0: true} // what changed nothing is at revision 0
 	for _, x := range rc.h.Changes {
-		there[x.Key+" "+x.Value], at[x.Revision] = true, true
+		there[x.Key+" "+x.Value] = true
+		at[x.Revision] = true
 	}
 	for i := range rc.h.Ops {
 		o := &rc.h.Ops[i]

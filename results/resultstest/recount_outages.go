@@ -125,7 +125,8 @@ func (rc *recount) findPartGaps(ops []*history.Op, cuts map[time.Duration]bool) 
 	for i, s := range steps {
 		isLastAnswer := s.by < 0 && (i+1 == len(steps) || steps[i+1] != s)
 		if (isLastAnswer && cuts[s.at]) || i+1 == len(steps) {
-			all, from = append(all, times(steps[from:i+1], rc.end)...), i+1
+			all = append(all, times(steps[from:i+1], rc.end)...)
+			from = i + 1
 		}
 	}
 	for i := range all {
@@ -160,7 +161,8 @@ func (rc *recount) calm() time.Duration { return min(rc.fault(), rc.start+(rc.en
 // isOutage says whether a time that is long enough was an outage: enough operations were due, and they were lost or met
 // silence.
 func (rc *recount) isOutage(a *away, ops []*history.Op) {
-	due, lost := 0, 0
+	due := 0
+	lost := 0
 	answers := []time.Duration{a.from, a.to}
 	for _, o := range ops {
 		if turn(o) >= a.from && turn(o) < a.to {
@@ -188,11 +190,13 @@ func (rc *recount) isOutage(a *away, ops []*history.Op) {
 
 // idle reports whether the injection was seen to act on no member and no link.
 func (rc *recount) idle(injection int) bool {
-	acted, seen := false, false
+	acted := false
+	seen := false
 	for _, e := range rc.h.Events {
 		if n, ok := e.InjectionNumber(); ok && n == injection &&
 			(e.Kind == history.Held || e.Kind == history.Degraded) {
-			acted, seen = acted || e.Kind == history.Held || len(e.Overlay) > 0, true
+			acted = acted || e.Kind == history.Held || len(e.Overlay) > 0
+			seen = true
 		}
 	}
 	return seen && !acted
@@ -220,14 +224,16 @@ func times(steps []step, end time.Duration) (all []away) {
 		if !a.open {
 			a.to = steps[top].at
 		}
-		all, i = append(all, a), top
+		all = append(all, a)
+		i = top
 	}
 	return all
 }
 
 func (rc *recount) floor(steps []step, first, until time.Duration) time.Duration {
 	var calm []step
-	due, calmly := 0, 0
+	due := 0
+	calmly := 0
 	for _, s := range steps {
 		if s.by > 0 {
 			due++

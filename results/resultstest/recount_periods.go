@@ -19,7 +19,8 @@ func (rc *recount) periods() {
 	if len(rc.injections) < 2 {
 		return
 	}
-	gaps, rated := rc.gapsBetweenEntries(), rc.opsForRates()
+	gaps := rc.gapsBetweenEntries()
+	rated := rc.opsForRates()
 	for _, slice := range append([]results.Slice{{}}, rc.s.Slices...) {
 		if slice.Label != "" && slice.Label != results.ByClient {
 			continue
@@ -51,7 +52,8 @@ func (rc *recount) periods() {
 func (rc *recount) gapsBetweenEntries() (gaps []away) {
 	for _, k := range rc.injections {
 		next := never
-		begun, unfinished := map[int]bool{}, map[int]bool{}
+		begun := map[int]bool{}
+		unfinished := map[int]bool{}
 		for i, other := range rc.injections {
 			entry := rc.info.Planned[i].Entry
 			if other.acted > k.healed {

@@ -30,11 +30,15 @@ func (rc *recount) recovered(k *recountedInjection) (a away, took time.Duration,
 			before = b
 			continue
 		}
-		now, this := b.outage, b.to-since(b)
+		now := b.outage
+		this := b.to - since(b)
 		if now && outage && b.open { // however long the others were
-			a, took = b, max(took, this)
+			a = b
+			took = max(took, this)
 		} else if now && !outage || now == outage && (outage && this > took || !outage && b.length() > a.length()) {
-			a, took, outage = b, this, now
+			a = b
+			took = this
+			outage = now
 		}
 	}
 	if before.to > 0 && (!outage || !a.open && before.to-k.acted > took) {

@@ -97,7 +97,8 @@ func (r clientRoutes) outageUntil(o *history.Op, member string, until time.Durat
 // waitedAt returns the member of operation i. For a read that was overtaken at that member, it returns the member
 // that had been failing for longest.
 func (r clientRoutes) waitedAt(i int) string {
-	o, member := r.ops[i], soleMember(r.ops[i])
+	o := r.ops[i]
+	member := soleMember(r.ops[i])
 	isRead := func(x *history.Op) bool { return x.Kind == history.Read && x.Verb != history.KeepAlive }
 	if member == "" || !isRead(o) || o.Return-turn(o) < time.Second/2 {
 		return member
@@ -108,7 +109,8 @@ func (r clientRoutes) waitedAt(i int) string {
 	since := never
 	for _, m := range r.everyMember {
 		if a := r.outageUntil(o, m, o.Return, true); overtaken && a != nil && a.from < since {
-			member, since = m, a.from
+			member = m
+			since = a.from
 		}
 	}
 	return member
@@ -146,7 +148,8 @@ func (r clientRoutes) answersNeighbours(ops []*history.Op, i int, member string,
 			fastest = min(fastest, o.Return-turn(o))
 		}
 	}
-	answered, ranOff := 0, 0
+	answered := 0
+	ranOff := 0
 	for _, direction := range []int{-1, 1} {
 		for steps := 1; steps <= reach; steps++ {
 			j := i + direction*steps

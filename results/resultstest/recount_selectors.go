@@ -77,7 +77,8 @@ func (rc *recount) narrowerOutages(slice results.Slice) (all []away) {
 			continue
 		}
 		ofKind := rc.stretchesOf(part, slice.Kind)
-		gap, within := longest(ofKind), time.Duration(0)
+		gap := longest(ofKind)
+		within := time.Duration(0)
 		for _, a := range rc.stretchesOf(part, "") {
 			if a.outage {
 				within += max(0, min(a.to, gap.to)-max(a.from, gap.from))

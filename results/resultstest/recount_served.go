@@ -23,7 +23,8 @@ func (g *groupClient) isDown(from, to time.Duration) bool {
 
 // clientsOf returns the clients of the wanted operations, or nil if there is only one.
 func (rc *recount) clientsOf(wanted func(*history.Op) bool) (all []*groupClient) {
-	byName, regions := map[string]*groupClient{}, map[string]bool{}
+	byName := map[string]*groupClient{}
+	regions := map[string]bool{}
 	var kinds []history.Kind
 	for _, o := range rc.load {
 		own := slices.DeleteFunc([]history.Kind{history.Read, history.Write}, func(k history.Kind) bool {
@@ -32,14 +33,16 @@ func (rc *recount) clientsOf(wanted func(*history.Op) bool) (all []*groupClient)
 		if len(own) == 0 || !counts(o) {
 			continue
 		}
-		kinds, regions[rc.info.Regions[o.Client]] = own, true
+		kinds = own
+		regions[rc.info.Regions[o.Client]] = true
 		g := cmp.Or(byName[o.Client], &groupClient{})
 		byName[o.Client] = g
 		if !rc.misrouted[o] {
 			g.sent++
 		}
 		if felt := asFelt(o); wanted(o) {
-			g.ops, g.asked = append(g.ops, felt), g.asked || !rc.misrouted[o]
+			g.ops = append(g.ops, felt)
+			g.asked = g.asked || !rc.misrouted[o]
 			if !rc.misrouted[o] && (!wasAnswered(o) || felt.Return-turn(felt) >= time.Second/2) {
 				g.failed = append(g.failed, felt)
 			}
@@ -108,7 +111,8 @@ func (rc *recount) servedAnswers(clients []*groupClient) map[time.Duration]bool 
 			if g.isDown(at, at+1) {
 				side = 1
 			}
-			balance, load = balance+side, load+side*g.sent
+			balance = balance + side
+			load = load + side*g.sent
 		}
 		return balance >= 0 || load >= 0
 	}

@@ -116,7 +116,8 @@ func (rc *recount) wholly(f results.Findings, d results.Downtime) {
 		if !a.outage && !a.possibly || rc.seconds(a.from) > d.To()-1e-5 || rc.seconds(a.to) < d.From+1e-5 {
 			continue
 		}
-		from, to := a.from, a.to
+		from := a.from
+		to := a.to
 		for _, u := range rc.unable(rc.start, rc.h.Events[len(rc.h.Events)-1].At, d.Of) {
 			if a.outage && u.from < a.from && a.from <= u.to {
 				from = max(u.from, a.from-a.sooner)
@@ -137,18 +138,23 @@ func (rc *recount) wholly(f results.Findings, d results.Downtime) {
 // oneKind wants the listed outage of a member's reads, or its writes, to be one of theirs with the member's own that
 // overlap it; and the listed and unlisted time to be all in which they or the member were down.
 func (rc *recount) oneKind(f results.Findings, d results.Downtime) {
-	its, whole := rc.certain(func(o *history.Op) bool { return rc.isOf(o, d) }), rc.certain(rc.servedTo(d.Of))
+	its := rc.certain(func(o *history.Op) bool { return rc.isOf(o, d) })
+	whole := rc.certain(rc.servedTo(d.Of))
 	same := func(a away) bool {
-		from, to := a.from, a.to
+		from := a.from
+		to := a.to
 		for _, w := range whole {
 			if w.to > a.from && a.to > w.from {
-				from, to = min(from, w.from), max(to, w.to)
+				from = min(from, w.from)
+				to = max(to, w.to)
 			}
 		}
 		return math.Abs(rc.seconds(from)-d.From)+math.Abs(rc.seconds(to)-d.To()) < 1e-4
 	}
 	rc.same(fmt.Sprintf("the %s through %s are down from %v s on", d.Kind, d.Of, d.From), true, slices.ContainsFunc(its, same))
-	said, counted, until := d.UnlistedFor, time.Duration(0), rc.start
+	said := d.UnlistedFor
+	counted := time.Duration(0)
+	until := rc.start
 	for _, o := range f.Outages {
 		if o.Scope == d.Scope && o.Of == d.Of && o.Kind == d.Kind {
 			said += o.Length
@@ -157,7 +163,8 @@ func (rc *recount) oneKind(f results.Findings, d results.Downtime) {
 	all := slices.Concat(its, whole, rc.unable(rc.start, rc.end, d.Of))
 	slices.SortFunc(all, func(a, b away) int { return int(a.from - b.from) })
 	for _, a := range all {
-		counted, until = counted+max(0, a.to-max(a.from, until)), max(until, a.to)
+		counted = counted + max(0, a.to-max(a.from, until))
+		until = max(until, a.to)
 	}
 	rc.checkRoundedSum(fmt.Sprintf("all the time in which the %s through %s are down", d.Kind, d.Of), said, millis(counted))
 }

@@ -17,7 +17,8 @@ func (rc *recount) lateness(phase string) (ms []float64) {
 			return nil // revisions were given out twice
 		}
 	}
-	written, deleted := map[string]time.Duration{}, map[int64]time.Duration{}
+	written := map[string]time.Duration{}
+	deleted := map[int64]time.Duration{}
 	for i := range rc.h.Ops {
 		o := &rc.h.Ops[i]
 		if o.Stage != history.Load || o.Kind != history.Write || o.Outcome != history.OK || o.Revision == 0 {
@@ -69,7 +70,8 @@ func (rc *recount) revocation(x history.Change) (at time.Duration, found bool) {
 
 // watchers recounts how late watch streams had their events.
 func (rc *recount) watchers() {
-	w, all := rc.s.Watch, rc.lateness("all")
+	w := rc.s.Watch
+	all := rc.lateness("all")
 	if w == nil {
 		rc.same("events that came late", 0, len(all))
 		return
@@ -113,7 +115,9 @@ func (rc *recount) noticed() {
 	for _, x := range rc.h.Changes {
 		kept[event{x.Key, x.Value, x.Revision}] = true
 	}
-	told, lost, keys := map[string]bool{}, map[string]int64{}, map[string]string{}
+	told := map[string]bool{}
+	lost := map[string]int64{}
+	keys := map[string]string{}
 	for _, n := range rc.h.Notices {
 		if n.Compacted > 0 {
 			told[n.Stream] = true
@@ -127,7 +131,8 @@ func (rc *recount) noticed() {
 			}
 		}
 	}
-	unaware, missed := 0, 0
+	unaware := 0
+	missed := 0
 	for stream, last := range lost {
 		if told[stream] {
 			continue
@@ -152,7 +157,9 @@ func (rc *recount) noticed() {
 // that it revoked in time.
 func (rc *recount) sessions() {
 	l := rc.s.Findings.Leases
-	granted, lapsed, lasted := map[int64]bool{}, 0, 0
+	granted := map[int64]bool{}
+	lapsed := 0
+	lasted := 0
 	for _, o := range rc.h.Ops {
 		granted[o.Lease] = granted[o.Lease] || o.Verb == history.Grant && o.Key != "" && o.Outcome == history.OK
 	}

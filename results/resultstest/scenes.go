@@ -16,7 +16,8 @@ import (
 // one way, a lossy link, a pause, a flapping link.
 func (s Scene) ManyFaults() (*history.History, summary.Info) {
 	h, info := s.None()
-	info.Nodes, info.Clients = []string{"n1", "n2", "n3", "n4", "n5"}, []string{"c1", "c2"}
+	info.Nodes = []string{"n1", "n2", "n3", "n4", "n5"}
+	info.Clients = []string{"c1", "c2"}
 	path := func(a, b string) link.Path { return link.Path{From: a, To: b} }
 	injections := []struct {
 		detail  string
@@ -66,7 +67,8 @@ func Worked() (all []history.Pass) {
 		for i, state := range states {
 			n := history.PassNode{Node: fmt.Sprintf("c%d", i+1), State: state, Files: 40, Bytes: 1000}
 			if state == "success" || state == "failed" {
-				n.Started, n.Worked = p.Call+20*time.Millisecond, 100*time.Millisecond
+				n.Started = p.Call + 20*time.Millisecond
+				n.Worked = 100 * time.Millisecond
 				n.Completed = p.Call + took - time.Duration(i)*time.Millisecond
 			}
 			p.Nodes = append(p.Nodes, n)
@@ -86,7 +88,8 @@ func Worked() (all []history.Pass) {
 	for i := 5; i <= 6; i++ {
 		all[i].Number = all[4].Number
 		n := &all[i].Nodes[0]
-		n.Corrupted, n.Damage = 1, []history.Damage{{Path: "dir0/file3", What: "corrupt: block 2: sha1"}}
+		n.Corrupted = 1
+		n.Damage = []history.Damage{{Path: "dir0/file3", What: "corrupt: block 2: sha1"}}
 	}
 	return all
 }
@@ -113,7 +116,8 @@ func (s Scene) None() (*history.History, summary.Info) {
 	h, info := s.Run()
 	h.Events = without(h.Events, history.Injected, history.Healed, history.Verified, history.Held, history.Released, history.Down)
 	h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Leads && (e.At > LoadAt || e.At < 0) })
-	info.Planned, info.Args[3] = nil, "none"
+	info.Planned = nil
+	info.Args[3] = "none"
 	return h, info
 }
 
@@ -135,13 +139,19 @@ func (s Scene) Vanished() (*history.History, summary.Info) {
 // Down: two of three nodes are dead until the load ends.
 func (s Scene) Down() (*history.History, summary.Info) {
 	h, info := s.Run()
-	info.Args[3], info.Planned = "kill-n", []summary.Planned{{Fault: "kill-n", Name: "kill 2 of 3 nodes", From: s.Duration / 3, To: s.Duration}}
-	injectedAt, end := LoadAt+s.Duration/3, LoadAt+s.Duration
+	info.Args[3] = "kill-n"
+	info.Planned = []summary.Planned{{Fault: "kill-n", Name: "kill 2 of 3 nodes", From: s.Duration / 3, To: s.Duration}}
+	injectedAt := LoadAt + s.Duration/3
+	end := LoadAt + s.Duration
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Return > injectedAt {
-			o.Outcome, o.Error, o.Return = history.Failed, "etcdserver: no leader", o.Call+5*time.Millisecond
+			o.Outcome = history.Failed
+			o.Error = "etcdserver: no leader"
+			o.Return = o.Call + 5*time.Millisecond
 			if o.Kind == history.Write && i%3 == 0 {
-				o.Outcome, o.Error, o.Return = history.Unknown, "timed out", o.Call+5*time.Second
+				o.Outcome = history.Unknown
+				o.Error = "timed out"
+				o.Return = o.Call + 5*time.Second
 			}
 		}
 	}
@@ -181,7 +191,8 @@ func (s Scene) Regions() (*history.History, summary.Info) {
 		}
 	}
 	plan[link.Path{From: "n1", To: "n3"}] = link.Shape{Delay: 84 * time.Millisecond, Loss: 0.05}
-	info.Links, info.Args[1] = plan, "wan"
+	info.Links = plan
+	info.Args[1] = "wan"
 	h.Events = without(h.Events, history.Probe, history.Probed, history.Path)
 	h.Events = append(h.Events, healthyProbes(rand.New(rand.NewPCG(s.Seed, 2)), plan)...)
 	h.Events = sortByTime(h.Events)
@@ -217,7 +228,8 @@ func (s Scene) Crowd() (*history.History, summary.Info) {
 // Flaps: the links of a follower are cut five times, and n1 is paused besides.
 func (s Scene) Flaps() (*history.History, summary.Info) {
 	h, info := s.None()
-	info.Args[3], info.Planned = "intermittent-full,pause", nil
+	info.Args[3] = "intermittent-full,pause"
+	info.Planned = nil
 	isolated := link.Cut([]string{"n2"}, []string{"n1", "n3"})
 	far := link.Shape{Delay: 180 * time.Millisecond}
 	slow := link.Matrix{{From: "c1", To: "n3"}: far, {From: "n3", To: "c1"}: far}
@@ -257,13 +269,15 @@ func StaleRead() check.Result {
 	}
 	r := func(p int, v string, call, ret int) history.Op {
 		o := w(p, v, call, ret, 0)
-		o.Kind, o.Version = history.Read, 1
+		o.Kind = history.Read
+		o.Version = 1
 		return o
 	}
 	old := w(3, "0000000003", -800, -780, 12)
 	old.Stage = history.Preload
 	lost := w(9, "0000000911", 9990, 15000, 0)
-	lost.Outcome, lost.Error = history.Unknown, "etcdserver: request timed out"
+	lost.Outcome = history.Unknown
+	lost.Error = "etcdserver: request timed out"
 	return check.Result{
 		Name: "linearizable", Verdict: check.Invalid,
 		Detail: "key 7: c1/5 read 0000000003 after c1/4 had read 0000000906, which replaced it",

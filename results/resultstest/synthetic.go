@@ -85,7 +85,9 @@ func (s Scene) applyFault(o *history.Op, rng *rand.Rand, injectedAt time.Duratio
 	case rng.IntN(10) < 6: // waits for the new leader
 		o.Return = back + time.Duration(25e6*(1+rng.ExpFloat64()))
 	case rng.IntN(4) == 0 && o.Kind == history.Write:
-		o.Outcome, o.Error, o.Return = history.Unknown, "etcdserver: request timed out", o.Call+5*time.Second
+		o.Outcome = history.Unknown
+		o.Error = "etcdserver: request timed out"
+		o.Return = o.Call + 5*time.Second
 	default:
 		o.Outcome, o.Error, o.Return = history.Failed, "etcdserver: no leader", o.Call+time.Duration(3e6*(1+rng.ExpFloat64()))
 	}
@@ -151,9 +153,13 @@ func healthyProbes(rng *rand.Rand, plan link.Matrix) (es []history.Event) {
 	for _, p := range plan.Paths() {
 		ms := human.Millis(plan[p].Delay)
 		p50 := ms + 0.02*rng.ExpFloat64()
-		sent, lost, most := 10., 0., 0.
+		sent := 10.
+		lost := 0.
+		most := 0.
 		if l := plan[p].Loss; l > 0 {
-			sent, lost, most = 200, math.Round(200*l), 200*l+40
+			sent = 200
+			lost = math.Round(200 * l)
+			most = 200*l + 40
 		}
 		es = append(es, history.Event{At: 30e6, Kind: history.Probe, Subject: p.String(), Detail: plan[p].String(), Data: map[string]float64{
 			"p50_ms": p50, "p99_ms": p50 + 0.4*rng.ExpFloat64(), "floor_ms": max(ms-0.2, 0), "ceiling_ms": ms + 100,

@@ -65,7 +65,8 @@ func (e *etcd) Members(
 	if err != nil {
 		return nil, nil, fmt.Errorf("ask %s for the members: %w", through.Name, err)
 	}
-	all, learners = map[uint64]string{}, map[uint64]bool{}
+	all = map[uint64]string{}
+	learners = map[uint64]bool{}
 	for _, m := range list.Members {
 		all[m.ID] = m.Name // empty if the member has never been started
 		for _, url := range m.PeerURLs {
@@ -243,7 +244,8 @@ func (e *etcd) CanBecome(next reckon.System, lower bool) error {
 	if err := to.checkFlags(); to.builtIn() && err != nil { // any other etcd was asked when it was prepared
 		return fmt.Errorf("members are switched to etcd %s: %w", to.versionNumber(), err)
 	}
-	from, toVersion := e.versionNumber(), to.versionNumber()
+	from := e.versionNumber()
+	toVersion := to.versionNumber()
 	var major, fromMinor, toMinor int
 	_, err := fmt.Sscanf(from+" "+toVersion, "%d.%d.%d %d.%d", &major, &fromMinor, new(int), new(int), &toMinor)
 	if err != nil {

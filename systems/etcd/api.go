@@ -100,7 +100,8 @@ func (c *apiClient) Close() error {
 
 // Do draws, sends and records the request that the operation names. A refusal is an answer, so its outcome is OK.
 func (c *apiClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
-	kind, rng := etcdapi.KindOf(op.Key), seed.Stream(c.Setting.Seed, "api request "+op.Key)
+	kind := etcdapi.KindOf(op.Key)
+	rng := seed.Stream(c.Setting.Seed, "api request "+op.Key)
 	trace := new(callTrace)
 	var err error
 	if kind == etcdapi.Watch || kind == etcdapi.LargeWatch {

@@ -54,7 +54,8 @@ func (e *etcd) Inspect(
 	if err != nil {
 		return s, fmt.Errorf("ask %s for its revision: %w", m.Name, err)
 	}
-	s.Revision, s.Keys = newest.Header.Revision, map[apprecord.Range]map[string]apprecord.KeyState{}
+	s.Revision = newest.Header.Revision
+	s.Keys = map[apprecord.Range]map[string]apprecord.KeyState{}
 	s.Totals = map[apprecord.Range]int{}
 	for _, r := range q.Ranges {
 		keys, total, err := listKeys(ctx, c, r, s.Revision)

@@ -31,7 +31,8 @@ func TestASnapshotMustHaveItsSizeAndHash(t *testing.T) {
 		"has 7 bytes, and not the 6": {"abc", "defg", hash},
 		"is empty":                   {},
 	} {
-		sent, begun := 0, 0
+		sent := 0
+		begun := 0
 		receive := func() (*pb.SnapshotResponse, error) {
 			if sent == len(parts) {
 				return nil, io.EOF
@@ -68,7 +69,8 @@ func TestASnapshotEqualsTheHistoryUnlessItIsDamaged(t *testing.T) {
 	t.Parallel()
 	e := systemtest.New(t, "etcd", "--etcd-flag=unsafe-no-fsync=true").(*etcd)
 	c := systemtest.Start(t, e, 1)
-	m, client := c.Members[0], c.Dial(c.Members...)
+	m := c.Members[0]
+	client := c.Dial(c.Members...)
 	c.Write(client, "kept", "1")
 	c.Write(client, "kept", strings.Repeat("\xff", 100))
 	c.Write(client, "deleted", "3")

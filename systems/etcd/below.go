@@ -49,9 +49,13 @@ func (g *guest) enter(a external.Access, lost func(error)) error {
 	if len(a.Prefix) < 2 || !strings.HasSuffix(a.Prefix, "/") {
 		return fmt.Errorf("--prefix %q: want a name that ends with a slash, such as /reckon/", a.Prefix)
 	}
-	g.access, g.base = a, randomLeaseBase()
-	g.tokens.access, g.tokens.renewing = a, make(contextMutex, 1)
-	g.leases.lost, g.leases.byKey, g.leases.granting = lost, map[string]int64{}, make(contextMutex, 1)
+	g.access = a
+	g.base = randomLeaseBase()
+	g.tokens.access = a
+	g.tokens.renewing = make(contextMutex, 1)
+	g.leases.lost = lost
+	g.leases.byKey = map[string]int64{}
+	g.leases.granting = make(contextMutex, 1)
 	return nil
 }
 

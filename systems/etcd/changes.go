@@ -89,7 +89,8 @@ func (e *etcd) changes(
 		return err
 	}
 
-	next, newest := after+1, status.Header.Revision
+	next := after + 1
+	newest := status.Header.Revision
 	if d := e.program.Data; d != nil {
 		next = max(next, d.Revision+1)
 	}
@@ -172,7 +173,8 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 // may then be recorded, or the checks would blame the writes. The text names no key, as that may be the user's.
 func (w *watch) advance(events []*clientv3.Event) (disorder string) {
 	for _, e := range events {
-		key, revision := string(e.Kv.Key), e.Kv.ModRevision
+		key := string(e.Kv.Key)
+		revision := e.Kv.ModRevision
 		switch {
 		case revision < w.first:
 			return fmt.Sprintf("delivered revision %d, although it was to begin at %d", revision, w.first)

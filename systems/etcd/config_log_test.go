@@ -31,7 +31,8 @@ var shownSettings = map[string]string{
 func logOfStart(t *testing.T, arguments, environment []string) string {
 	t.Helper()
 	cmd := reexec.Command(append([]string{Role}, arguments...)...)
-	cmd.Dir, cmd.Env = t.TempDir(), append([]string{}, environment...)
+	cmd.Dir = t.TempDir()
+	cmd.Env = append([]string{}, environment...)
 	stderr, err := cmd.StderrPipe()
 	if err == nil {
 		err = cmd.Start()

@@ -14,7 +14,8 @@ import (
 // chooseTLS sets --tls by the file's certificates and URLs. A file that says nothing of peers is an excerpt, since
 // every member of a cluster needs a peer URL. Its peers get TLS if its clients have it.
 func (t *translation) chooseTLS() error {
-	clients, peers := t.tlsUseOf("", "listen-client-urls"), t.tlsUseOf("peer-", "listen-peer-urls")
+	clients := t.tlsUseOf("", "listen-client-urls")
+	peers := t.tlsUseOf("peer-", "listen-peer-urls")
 	if len(t.services) > 0 { // the other services use plain HTTP
 		clients = tlsUse{}
 	}
@@ -59,8 +60,11 @@ func (u tlsUse) openError() error {
 func (t *translation) tlsUseOf(prefix, urlsFlag string) (u tlsUse) {
 	u.why = "its members differ in " + urlsFlag
 	for _, m := range t.config.Members {
-		urls, files, automatic := m.Setting(urlsFlag), m.Setting(prefix+"cert-file"), m.Setting(prefix+"auto-tls")
-		mayHave, mayLack := files.Value() != "", false
+		urls := m.Setting(urlsFlag)
+		files := m.Setting(prefix + "cert-file")
+		automatic := m.Setting(prefix + "auto-tls")
+		mayHave := files.Value() != ""
+		mayLack := false
 		for _, value := range automatic.Values {
 			on, err := strconv.ParseBool(cmp.Or(value, "false")) // a variable may be either
 			mayHave = mayHave || on || err != nil
@@ -76,12 +80,14 @@ func (t *translation) tlsUseOf(prefix, urlsFlag string) (u tlsUse) {
 			case strings.Contains(list, "https://"):
 				u.on = true
 			case hasVariableScheme(list):
-				u.on, u.off = u.on || mayHave, true
+				u.on = u.on || mayHave
+				u.off = true
 				u.why = fmt.Sprintf("it has certificates, and %s on %s begins with a variable", urlsFlag, urls.Place())
 			case strings.Contains(list, "://"):
 				u.off = true
 			default:
-				u.on, u.off = u.on || mayHave, u.off || mayLack
+				u.on = u.on || mayHave
+				u.off = u.off || mayLack
 			}
 			u.hasURLs = u.hasURLs || strings.Contains(list, "://")
 		}

@@ -67,7 +67,8 @@ func (c *etcdClient) transact(ctx context.Context, op *reckon.Op) error {
 	if err != nil {
 		return err
 	}
-	t.Held, op.Store = resp.Succeeded, resp.Header.Revision
+	t.Held = resp.Succeeded
+	op.Store = resp.Header.Revision
 	for i, r := range resp.Responses {
 		a := t.Taken()[i]
 		if t.Held {
@@ -165,7 +166,8 @@ func (c *etcdClient) doLeaseOp(ctx context.Context, op *reckon.Op) error {
 		if err != nil {
 			return err
 		}
-		op.TTL, op.Store = resp.TTL, resp.Header.Revision
+		op.TTL = resp.TTL
+		op.Store = resp.Header.Revision
 		if op.Key != "" {
 			return c.sessions.keep(c.kv, clientv3.LeaseID(op.Lease))
 		}
@@ -203,7 +205,8 @@ func keepAlive(ctx context.Context, api pb.LeaseClient, op *reckon.Op) error {
 	case resp.TTL <= 0: // etcd reports an unknown lease this way
 		return rpctypes.ErrLeaseNotFound
 	}
-	op.TTL, op.Store = resp.TTL, resp.Header.Revision
+	op.TTL = resp.TTL
+	op.Store = resp.Header.Revision
 	return nil
 }
 

@@ -123,7 +123,8 @@ func (e *etcd) Prepare(ctx context.Context, progress io.Writer) (*reckon.Prepare
 		if err != nil {
 			return nil, err
 		}
-		found.Path, e.edition.version = path, exact
+		found.Path = path
+		e.edition.version = exact
 	}
 	if e.edition != (edition{}) {
 		found.Arg += "@" + e.edition.String()

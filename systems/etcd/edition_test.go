@@ -333,7 +333,8 @@ func TestBuildNeedsAToolchain(t *testing.T) {
 // A build that is broken off ends at once, with the compilers that it started, and leaves nothing
 // half made.
 func TestBuildEndsWithItsContext(t *testing.T) {
-	bin, begun := t.TempDir(), filepath.Join(t.TempDir(), "begun")
+	bin := t.TempDir()
+	begun := filepath.Join(t.TempDir(), "begun")
 	slow := "#!/bin/sh\ncase $1 in env) echo go1.99;; list) echo /dev/null;; " +
 		"build) echo half >etcd; sleep 1000 & touch " + begun + "; wait;; esac\n"
 	if err := os.WriteFile(filepath.Join(bin, "go"), []byte(slow), 0o755); err != nil {

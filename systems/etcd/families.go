@@ -25,7 +25,8 @@ func filterFamilies(r io.Reader, wanted func(family []byte) bool) (*bytes.Buffer
 			name = name[:i]
 		}
 		if !bytes.Equal(name, last) {
-			last, keep = append(last[:0], name...), inWantedFamily(name, wanted)
+			last = append(last[:0], name...)
+			keep = inWantedFamily(name, wanted)
 		}
 		if keep {
 			kept.Write(line)

@@ -56,7 +56,8 @@ func TestVisitWritesNothingThatItCannotRemove(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, store := range []*partialServer{{}, {deletes: true}} {
-		server, listener := grpc.NewServer(), bufconn.Listen(1<<16)
+		server := grpc.NewServer()
+		listener := bufconn.Listen(1 << 16)
 		pb.RegisterKVServer(server, store)
 		pb.RegisterLeaseServer(server, store)
 		go func() { _ = server.Serve(listener) }()

@@ -88,7 +88,8 @@ func (r *runRegistration) register(
 	if err != nil {
 		return err
 	}
-	r.registeredAt, r.others = time.Now(), map[string]heartbeat{}
+	r.registeredAt = time.Now()
+	r.others = map[string]heartbeat{}
 	for _, kv := range all.Kvs {
 		run := strings.TrimPrefix(string(kv.Key), heartbeatPrefix)
 		r.others[run] = heartbeat{kv.ModRevision, timestampAge(string(kv.Value))}
@@ -135,7 +136,8 @@ func timestampAge(timestamp string) time.Duration {
 	currentBoot, now, _ := strings.Cut(bootTimestamp(), " ")
 	from, errFrom := strconv.ParseInt(at, 10, 64)
 	to, errTo := strconv.ParseInt(now, 10, 64)
-	sameBoot, parsed := ok && boot == currentBoot, errFrom == nil && errTo == nil
+	sameBoot := ok && boot == currentBoot
+	parsed := errFrom == nil && errTo == nil
 	if !sameBoot || !parsed || to < from {
 		return 0
 	}

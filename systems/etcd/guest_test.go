@@ -103,7 +103,8 @@ func TestGuestSpreadsKeysOverLeases(t *testing.T) {
 
 // A write that is refused because its lease is gone tells that at once, if the lease is the guest's own.
 func TestGuestHearsOfItsLease(t *testing.T) {
-	g, lost := newGuest(t), 0
+	g := newGuest(t)
+	lost := 0
 	g.leases.lost = func(error) { lost++ }
 	g.leases.checkPutError(77, rpctypes.ErrGRPCNoSpace)
 	g.leases.checkPutError(5, rpctypes.ErrGRPCLeaseNotFound) // one of the load's own, which may end

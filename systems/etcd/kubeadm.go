@@ -19,13 +19,15 @@ func (e *etcd) kubeadmFlags(member string) flags.Assignments {
 		return nil
 	}
 	const corruptCheck, progressInterval = "initial-corrupt-check", "watch-progress-notify-interval"
-	check, progress := flags.Assignment{Name: "feature-gates", Value: "InitialCorruptCheck=true"}, flags.Assignment{Name: progressInterval, Value: "5s"}
+	check := flags.Assignment{Name: "feature-gates", Value: "InitialCorruptCheck=true"}
+	progress := flags.Assignment{Name: progressInterval, Value: "5s"}
 	all := flags.Assignments{{Name: "snapshot-count", Value: "10000"}}
 	switch v := "v" + minorVersion(e.versionNumber()); {
 	case semver.Compare(v, "v3.5") < 0: // older than any etcd that kubeadm installs
 		return all
 	case v == "v3.5":
-		check, progress.Name = flags.Assignment{Name: experimentalPrefix + corruptCheck, Value: "true"}, experimentalPrefix+progressInterval
+		check = flags.Assignment{Name: experimentalPrefix + corruptCheck, Value: "true"}
+		progress.Name = experimentalPrefix + progressInterval
 	}
 	// etcd 3.6 refuses a setting that it gets under both its old and its new name.
 	given := func(name string) bool {

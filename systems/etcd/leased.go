@@ -130,7 +130,9 @@ func (l *leases) leaseFor(ctx context.Context, cc *grpc.ClientConn, key string) 
 	l.ids.Store(granted.ID, true)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.all, l.keysInLast, l.byKey[key] = append(l.all, granted.ID), 1, granted.ID
+	l.all = append(l.all, granted.ID)
+	l.keysInLast = 1
+	l.byKey[key] = granted.ID
 	return granted.ID, nil
 }
 

@@ -24,10 +24,12 @@ const unlockTimeout = time.Second
 // fenced by a comparison with the holder's key. The lock is released in the background, because the operation ends as
 // soon as its outcome is known. The holder first pauses for op.Paused. In the result, Lock is the holder's key.
 func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
-	lock, called := op.Lock, time.Now()
+	lock := op.Lock
+	called := time.Now()
 	notAcquired := func(err error) reckon.Op { // the operation itself was never sent
 		err = cmp.Or(ctx.Err(), err) // the session's context says only that it was cancelled
-		op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: the lock %s was not acquired: %v", lock, err)
+		op.Outcome = history.Failed
+		op.Error = fmt.Sprintf("never sent: the lock %s was not acquired: %v", lock, err)
 		op.LockMissed = true
 		return op
 	}
@@ -41,7 +43,8 @@ func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 	queued := new(atomic.Pointer[time.Time])
 	key, created, release, err := acquire(context.WithValue(ctx, queuedKey{}, queued), session, lock)
 	if since := queued.Load(); since != nil {
-		op.Queued, op.Waited = since.Sub(called), time.Since(*since)
+		op.Queued = since.Sub(called)
+		op.Waited = time.Since(*since)
 	}
 	defer func() {
 		detachSession()
@@ -62,7 +65,8 @@ func (c *etcdClient) doWithLock(ctx context.Context, op reckon.Op) reckon.Op {
 		err := pauseHoldingLock(ctx, session, op.Paused)
 		op.Waited += time.Since(began)
 		if err != nil {
-			op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: paused with the lock %s: %v", lock, err)
+			op.Outcome = history.Failed
+			op.Error = fmt.Sprintf("never sent: paused with the lock %s: %v", lock, err)
 			return op
 		}
 	}

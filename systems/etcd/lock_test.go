@@ -24,7 +24,8 @@ func TestLockedEndsInTime(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := systemtest.Start(t, systemtest.New(t, "etcd"), 1)
-			ops, ends := make(chan reckon.Op, 2), []context.CancelFunc{}
+			ops := make(chan reckon.Op, 2)
+			ends := []context.CancelFunc{}
 			for n := range 2 { // the first holds the lock, the second waits for it
 				client := c.Dial(c.Members...)
 				ctx, end := context.WithCancel(c.Ctx())
@@ -103,7 +104,8 @@ func TestLockedEndsBeforeItsRelease(t *testing.T) {
 	t.Parallel()
 	s := systemtest.New(t, "etcd").(*etcd)
 	c := systemtest.Start(t, s, 1)
-	ended, gaveUp := make(chan struct{}), make(chan error, 1)
+	ended := make(chan struct{})
+	gaveUp := make(chan error, 1)
 	unlocks := grpc.WithChainUnaryInterceptor(func(
 		ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker,
 		options ...grpc.CallOption,

@@ -111,7 +111,8 @@ func (e *etcd) checkMembers(members []string) error {
 // checkTimeouts applies etcd's rules to the timeouts of each member (Validate in embed/config.go).
 func (e *etcd) checkTimeouts() error {
 	for _, member := range e.initialConfigurations() {
-		heartbeat, election := e.heartbeatOf(member), e.electionTimeoutOf(member)
+		heartbeat := e.heartbeatOf(member)
+		election := e.electionTimeoutOf(member)
 		if own := e.flagOf(member, "election-timeout"); own != "" && heartbeat > 0 {
 			if own != milliseconds(election) || election < 5*heartbeat || election > maxElectionTimeout {
 				return fmt.Errorf("--etcd-flag %s:election-timeout=%s: must be from %s to %s milliseconds, "+

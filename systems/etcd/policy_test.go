@@ -43,7 +43,8 @@ func dialScripted(t *testing.T, policy reckon.ClientPolicy, scripts ...func(cont
 	listeners := map[string]*bufconn.Listener{}
 	for i, respond := range scripts {
 		m := reckon.Member{Name: fmt.Sprint("n", i+1), Addr: netip.AddrFrom4([4]byte{127, 0, 0, byte(i + 1)})}
-		l, server := bufconn.Listen(1<<16), grpc.NewServer()
+		l := bufconn.Listen(1 << 16)
+		server := grpc.NewServer()
 		pb.RegisterKVServer(server, &scriptedMember{respond: respond})
 		pb.RegisterLeaseServer(server, &scriptedMember{respond: respond})
 		go func() { _ = server.Serve(l) }()

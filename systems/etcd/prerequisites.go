@@ -15,7 +15,8 @@ func (e *etcd) UpgradeWarnings(next reckon.System) []string {
 		return nil
 	}
 	const caveat = "a valid run does not show that this upgrade is safe"
-	from, to := e.knownVersion(), other.knownVersion()
+	from := e.knownVersion()
+	to := other.knownVersion()
 	if next := plan.EtcdSkippedMinor(from, to); next != "" {
 		return []string{fmt.Sprintf("etcd cannot be upgraded from %s to %s at once, so this run will be refused; "+
 			"use --to-version v%s", from, minorVersion(to), next)}

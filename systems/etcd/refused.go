@@ -42,7 +42,8 @@ func (e *etcd) checkFlags() error {
 	var first error
 	for _, f := range e.flags {
 		if err := e.checkSettable(f); err != nil {
-			refused, first = append(refused, f.Name), cmp.Or(first, err)
+			refused = append(refused, f.Name)
+			first = cmp.Or(first, err)
 		}
 	}
 	switch {

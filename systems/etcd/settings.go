@@ -38,7 +38,8 @@ func (e *etcd) checkNewSettings() error {
 		}
 	}
 	for _, member := range e.configurations()[len(e.initialConfigurations()):] {
-		heartbeat, election := e.heartbeatOf(member), e.electionTimeoutOf(member)
+		heartbeat := e.heartbeatOf(member)
+		election := e.electionTimeoutOf(member)
 		if election < 5*heartbeat {
 			return fmt.Errorf("--to-setting: election-timeout=%s must be at least five times heartbeat-interval=%s; "+
 				"set both", milliseconds(election), milliseconds(heartbeat))

@@ -87,15 +87,18 @@ var certificateFlags = []string{
 // checkFlag returns an error for an etcd flag that names certificates, or that etcd would ignore because those
 // connections have no TLS. The user may set all others, such as cipher suites, versions and client authentication.
 func (t tlsSettings) checkFlag(flag string) error {
-	side, on := "all or clients", t.clients()
+	side := "all or clients"
+	on := t.clients()
 	if strings.HasPrefix(flag, "peer-") {
-		side, on = "all or peers", t.peers()
+		side = "all or peers"
+		on = t.peers()
 	}
 	name := strings.TrimPrefix(flag, "peer-")
 	nameContains := func(part string) bool { return strings.Contains(name, part) }
 	switch {
 	case slices.Contains([]string{"cipher-suites", "tls-min-version", "tls-max-version"}, name):
-		side, on = "all, peers or clients", t.peers() || t.clients()
+		side = "all, peers or clients"
+		on = t.peers() || t.clients()
 	case slices.Contains(certificateFlags, name):
 		if on {
 			return fmt.Errorf("--tls %s already generates the certificates; leave this flag out", t.scope)
@@ -124,7 +127,10 @@ func (e *etcd) Shown(m reckon.Member) string {
 }
 
 // Trust has members and clients use the certificates of the store.
-func (e *etcd) Trust(s certificate.Store, host string) { e.tls.store, e.tls.host = s, host }
+func (e *etcd) Trust(s certificate.Store, host string) {
+	e.tls.store = s
+	e.tls.host = host
+}
 
 // config returns the settings for connections to members, nil where those are in plaintext.
 func (t tlsSettings) config() (*tls.Config, error) {

@@ -106,7 +106,8 @@ func (t *tokens) renew(ctx context.Context, cc *grpc.ClientConn, old string) (st
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.token, t.receivedAt = answer.Token, time.Now()
+	t.token = answer.Token
+	t.receivedAt = time.Now()
 	return t.token, nil
 }
 

@@ -14,7 +14,8 @@ func TestCatchUpWaitsLongerAfterATimeout(t *testing.T) {
 		takes time.Duration
 		done  bool
 	}
-	silent, refused := attempt{takes: time.Hour}, attempt{takes: 100 * ms}
+	silent := attempt{takes: time.Hour}
+	refused := attempt{takes: 100 * ms}
 	for name, tc := range map[string]struct {
 		attempts []attempt // the last is repeated
 		want     time.Duration
@@ -30,7 +31,9 @@ func TestCatchUpWaitsLongerAfterATimeout(t *testing.T) {
 		"all refuse":      {[]attempt{refused}, 5000 * ms, false, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			began, next, isDone := time.Now(), tc.attempts, false
+			began := time.Now()
+			next := tc.attempts
+			isDone := false
 			catchUp(t.Context(), catchUpTimeout/2, func(ctx context.Context) (bool, bool) {
 				a := next[0]
 				next = next[min(1, len(next)-1):]

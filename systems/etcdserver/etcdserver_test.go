@@ -40,7 +40,8 @@ func TestValuesAreTriedAsByTheServer(t *testing.T) {
 	}
 	builtIn().VisitAll(func(f *flag.Flag) {
 		for _, v := range values {
-			ours, theirs := systems.BuiltInFlags().Set(f.Name, v), builtIn().Set(f.Name, v)
+			ours := systems.BuiltInFlags().Set(f.Name, v)
+			theirs := builtIn().Set(f.Name, v)
 			if (ours == nil) != (theirs == nil) {
 				t.Errorf("--%s=%s: the plan says %v, the server %v", f.Name, v, ours, theirs)
 			}

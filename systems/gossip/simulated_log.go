@@ -32,7 +32,8 @@ func (l *log) open(load func(record []byte) error) error {
 	d := l.member.env.Disk()
 	b, err := d.ReadFile(name)
 	if errors.Is(err, disk.ErrNotExist) {
-		b, err = nil, d.Write(name, 0, nil, nil)
+		b = nil
+		err = d.Write(name, 0, nil, nil)
 	}
 	if err != nil {
 		return fmt.Errorf("open log: %w", err)
@@ -62,15 +63,18 @@ func (l *log) commit() {
 	var b []byte
 	var last uint64
 	for _, w := range l.queue {
-		b, last = server.WALAppendFrame(b, w.Record), w.ID
+		b = server.WALAppendFrame(b, w.Record)
+		last = w.ID
 	}
 	l.queue = nil
 	l.busy = true
-	m, d := l.member, l.member.env.Disk()
+	m := l.member
+	d := l.member.env.Disk()
 	if err := d.Write(name, l.size, b, nil); err != nil {
 		// Report the failure in a separate event, because the core is not reentrant.
 		m.env.After(0, func() {
-			l.queue, l.busy = nil, false
+			l.queue = nil
+			l.busy = false
 			m.dispatch(m.core.Failed(m.now(), err))
 		})
 		return
@@ -99,7 +103,8 @@ func (l *log) next() {
 
 // compact replaces the log by a snapshot. The new file is synced before it is renamed.
 func (l *log) compact() {
-	m, d := l.member, l.member.env.Disk()
+	m := l.member
+	d := l.member.env.Disk()
 	var b []byte
 	m.core.Snapshot()(func(record []byte) bool {
 		b = server.WALAppendFrame(b, record)
@@ -122,7 +127,8 @@ func (l *log) compact() {
 	d.Sync(tempName, step(func() {
 		d.Rename(tempName, name, step(func() {
 			d.SyncDir(dir, step(func() {
-				l.size, l.base = len(b), len(b)
+				l.size = len(b)
+				l.base = len(b)
 				l.next()
 			}))
 		}))

@@ -58,7 +58,8 @@ type registers struct {
 func newRegisters(lieRate float64, s uint64) *registers {
 	r := &registers{byKey: map[string][]int{}, lieRate: lieRate}
 	if lieRate > 0 {
-		r.drops, r.stale = seed.Stream(s, "memory-liar drops"), seed.Stream(s, "memory-liar stale")
+		r.drops = seed.Stream(s, "memory-liar drops")
+		r.stale = seed.Stream(s, "memory-liar stale")
 	}
 	return r
 }
@@ -75,7 +76,8 @@ func (r *registers) Ping(_ bool, alive *bool) error {
 func (r *registers) Write(q memoryRequest, a *memoryAnswer) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	a.Revision, a.Version = r.newest()+1, int64(len(r.byKey[q.Key]))+1
+	a.Revision = r.newest() + 1
+	a.Version = int64(len(r.byKey[q.Key])) + 1
 	if r.drops != nil && r.drops.Float64() < r.lieRate {
 		return nil
 	}
@@ -94,14 +96,17 @@ func (r *registers) Read(q memoryRequest, a *memoryAnswer) error {
 	n := len(written) - 1
 	// Both numbers are drawn every time; otherwise later lies would depend on the data.
 	if r.stale != nil {
-		lie, which := r.stale.Float64() < r.lieRate, r.stale.Float64()
+		lie := r.stale.Float64() < r.lieRate
+		which := r.stale.Float64()
 		if lie && n > 0 {
 			n = int(which * float64(n))
 		}
 	}
 	if n >= 0 {
 		c := r.changes[written[n]]
-		a.Value, a.Revision, a.Version = c.Value, c.Revision, c.Version
+		a.Value = c.Value
+		a.Revision = c.Revision
+		a.Version = c.Version
 	}
 	return nil
 }

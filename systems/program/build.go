@@ -137,7 +137,8 @@ func buildInputs(program, module string) (files []string, err error) {
 		files = append(files, matchingFiles(dir, "go.mod", "go.sum")...)
 	}
 	buildContext := build.Default
-	buildContext.CgoEnabled, buildContext.UseAllFiles = false, true // include files that build constraints exclude
+	buildContext.CgoEnabled = false
+	buildContext.UseAllFiles = true // include files that build constraints exclude
 	packages := []string{program}
 	for i := 0; i < len(packages); i++ {
 		dir := packages[i]
@@ -177,7 +178,8 @@ func matchingFiles(dir string, patterns ...string) (files []string) {
 func buildProgram(ctx context.Context, m *gobuild.Module, source, path string) error {
 	if filepath.IsAbs(source) {
 		own := *m
-		own.Dir, own.Whole = source, true
+		own.Dir = source
+		own.Whole = true
 		return own.Build(ctx, ".", path)
 	}
 	if err := m.Reset(); err != nil {

@@ -136,7 +136,8 @@ func (c *programClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	}
 	id, answer, err := c.sendRequest(op)
 	if err != nil {
-		op.Outcome, op.Error = history.Failed, err.Error() // it never left
+		op.Outcome = history.Failed
+		op.Error = err.Error() // it never left
 		return op
 	}
 	select {
@@ -191,7 +192,8 @@ func (c *programClient) applyAnswer(op *reckon.Op, a programAnswer) {
 	if op.Outcome = a.Outcome; a.Outcome != history.OK {
 		return
 	}
-	op.Error, op.Member = "", op.Via
+	op.Error = ""
+	op.Member = op.Via
 	if op.Kind == history.Read && a.Value != nil {
 		op.Value = *a.Value
 	}

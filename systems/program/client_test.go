@@ -62,7 +62,10 @@ func TestExampleClientWaitsForOneMember(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _, _ = cmd.Process.Kill(), cmd.Wait() }()
+	defer func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	}()
 	const each = 200 // more than the client has threads
 	var requests strings.Builder
 	for id := range 2 * each {

@@ -97,7 +97,9 @@ func (d *description) String() string {
 // Set accepts a file's name, the name of a store that comes with reckon, or the content of a file in JSON, as
 // String returns it. The errors wrap nothing, because a flag shows the innermost.
 func (d *description) Set(s string) error {
-	text, here, read := s, "", description{}
+	text := s
+	here := ""
+	read := description{}
 	if !strings.HasPrefix(s, "{") {
 		file, err := descriptionFile(s)
 		if err != nil {

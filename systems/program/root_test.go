@@ -70,7 +70,8 @@ func TestProgramRunsInItsRoot(t *testing.T) {
 	p := systemtest.New(t, "program", "--program="+first.description.String()).(*program)
 	p.Use(*found)
 	m := reckon.Member{Name: "n2", Addr: netip.MustParseAddr("10.1.0.2"), Dir: "/data"}
-	c, here := p.Command(m, []reckon.Member{m}), filepath.Dir(file)
+	c := p.Command(m, []reckon.Member{m})
+	here := filepath.Dir(file)
 	if c.Root != root || c.Path != "/usr/bin/kv" || c.User != "store" ||
 		!slices.Equal(c.Shared, []string{here + "/n2.conf", here + "/certs", here + "/member.sh"}) ||
 		!slices.Equal(c.Env, append(rootfs.FS{Root: root}.Environment(), "HOME=/data")) {

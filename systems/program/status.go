@@ -80,7 +80,8 @@ func (p *program) Status(ctx context.Context, m reckon.Member, dial reckon.Dial)
 
 // queryStatus returns the member's raw status response.
 func (p *program) queryStatus(ctx context.Context, m reckon.Member, dial reckon.Dial) ([]byte, error) {
-	s, fill := p.description.Status, p.memberReplacer(m)
+	s := p.description.Status
+	fill := p.memberReplacer(m)
 	switch {
 	case s.URL != "":
 		return askHTTP(ctx, fill.Replace(s.URL), dial)
@@ -142,7 +143,8 @@ func askCommand(ctx context.Context, args []string, address string, dial reckon.
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second
 	var out, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &stderr
+	cmd.Stdout = &out
+	cmd.Stderr = &stderr
 	if err := startOnHost(ctx, cmd, address, dial); err != nil {
 		return nil, err
 	}
@@ -155,7 +157,8 @@ func askCommand(ctx context.Context, args []string, address string, dial reckon.
 
 // parseStatus extracts the member's state from its status response.
 func (p *program) parseStatus(b []byte, m reckon.Member) (out reckon.Status, err error) {
-	s, fill := p.description.Status, p.memberReplacer(m)
+	s := p.description.Status
+	fill := p.memberReplacer(m)
 	out.Ready = true
 	var fields any
 	if s.Ready != "" || s.Leader != "" {
@@ -329,7 +332,8 @@ func (f *seenFields) evalCondition(a any, text string) (bool, error) {
 		all := fieldsOf(a)
 		more := ""
 		if len(all) > maxFieldsShown {
-			all, more = all[:maxFieldsShown], ", ..."
+			all = all[:maxFieldsShown]
+			more = ", ..."
 		}
 		return false, fmt.Errorf("the answer has no %q; it has %s%s", path, strings.Join(all, ", "), more)
 	}

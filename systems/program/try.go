@@ -47,7 +47,8 @@ func Try(ctx context.Context, s reckon.System, t Trial) error {
 	if p.description.Peer == "" && slices.ContainsFunc(p.description.entries(), usesPeers) {
 		return errors.New("peer is missing: one entry of {peers}, such as {name}={addr}:PORT")
 	}
-	t.Patient, t.Answer = cmp.Or(t.Patient, trialPatience), cmp.Or(t.Answer, trialOpTimeout)
+	t.Patient = cmp.Or(t.Patient, trialPatience)
+	t.Answer = cmp.Or(t.Answer, trialOpTimeout)
 	// Start the client first, as a run does: some clients create what the members' status refers to.
 	client, err := p.Dial(ctx, t.Members, t.Dial(t.Client))
 	if err != nil {
@@ -66,7 +67,8 @@ func Try(ctx context.Context, s reckon.System, t Trial) error {
 // tryStates waits until all members are ready and one leads.
 func (p *program) tryStates(ctx context.Context, t Trial) error {
 	begun := time.Now()
-	since, last := begun, ""
+	since := begun
+	last := ""
 	for {
 		summary, err := p.describeStates(ctx, t)
 		if err == nil {
@@ -81,7 +83,8 @@ func (p *program) tryStates(ctx context.Context, t Trial) error {
 			state += fmt.Sprint(t.Listens(m.Name))
 		}
 		if state != last {
-			since, last = time.Now(), state
+			since = time.Now()
+			last = state
 		}
 		stuck := len(t.Listens(t.Members[0].Name)) > 0 && time.Since(since) > t.Patient
 		if stuck || time.Since(begun) > trialStartTimeout {
@@ -96,7 +99,8 @@ func (p *program) tryStates(ctx context.Context, t Trial) error {
 
 // askAll queries all members concurrently, with the same timeout as in a run.
 func (p *program) askAll(ctx context.Context, t Trial) (answers [][]byte, errs []error) {
-	answers, errs = make([][]byte, len(t.Members)), make([]error, len(t.Members))
+	answers = make([][]byte, len(t.Members))
+	errs = make([]error, len(t.Members))
 	timeout := reckon.StatusPatience(p.electionTimeout)
 	var wg sync.WaitGroup
 	for i, m := range t.Members {
@@ -118,7 +122,8 @@ func (p *program) describeStates(ctx context.Context, t Trial) (summary string, 
 	var ready, leaders, notReady []string
 	answers, errs := p.askAll(ctx, t)
 	for i, m := range t.Members {
-		b, err := answers[i], errs[i]
+		b := answers[i]
+		err := errs[i]
 		if err != nil {
 			return "", fmt.Errorf("%s: %s does not answer: %w; it accepts connections at %s",
 				p.statusKey(), m.Name, err, formatAddresses(t.Listens(m.Name)))

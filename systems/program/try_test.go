@@ -89,7 +89,8 @@ func TestProgramTry(t *testing.T) {
 	} {
 		t.Run(c.want, func(t *testing.T) {
 			t.Parallel()
-			answer, electionTimeout := time.Minute, time.Minute
+			answer := time.Minute
+			electionTimeout := time.Minute
 			if c.mode == "silent" {
 				answer = time.Second
 			}

@@ -47,7 +47,8 @@ func describeMismatches(messages []string) string {
 	for _, message := range messages {
 		message = unknownKey.ReplaceAllStringFunc(message, func(found string) string {
 			m := unknownKey.FindStringSubmatch(found)
-			key, section := m[1], m[2]
+			key := m[1]
+			section := m[2]
 			if listed[section] {
 				return fmt.Sprintf("unknown key %q%s", key, flags.DidYouMean(key, keysOf(section)))
 			}

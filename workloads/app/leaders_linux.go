@@ -29,7 +29,8 @@ func (a *Application) groups() (all []group) {
 	for _, in := range a.lastingInstances() {
 		i := slices.IndexFunc(all, func(g group) bool { return g.name == in.service.groupName() })
 		if i < 0 {
-			i, all = len(all), append(all, group{name: in.service.groupName()})
+			i = len(all)
+			all = append(all, group{name: in.service.groupName()})
 		}
 		all[i].instances = append(all[i].instances, in)
 	}

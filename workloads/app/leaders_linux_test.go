@@ -9,8 +9,11 @@ import (
 )
 
 func TestGroups(t *testing.T) {
-	backup, main, web := &Service{Name: "backup", Group: "db"}, &Service{Name: "main", Group: "db"}, &Service{Name: "web"}
-	leads, follows := &prober{last: apprecord.Probe{OK: true}}, &prober{}
+	backup := &Service{Name: "backup", Group: "db"}
+	main := &Service{Name: "main", Group: "db"}
+	web := &Service{Name: "web"}
+	leads := &prober{last: apprecord.Probe{OK: true}}
+	follows := &prober{}
 	a := &Application{instances: []*instance{
 		{host: "c1", service: backup, leader: follows},
 		{host: "c2", service: &Service{Name: "cache"}},

@@ -69,8 +69,10 @@ func (o *observer) follow(instances ...*instance) {
 
 // startObserver observes the instances, which have all been launched, until stop is called.
 func startObserver(c Config, env worker.Env, instances []*instance) (*observer, error) {
-	source, tracking := c.Rules.Source, c.Rules.Tracking
-	tracking.Traced, tracking.Recovery = source.TraceDir != "", c.Recovery
+	source := c.Rules.Source
+	tracking := c.Rules.Tracking
+	tracking.Traced = source.TraceDir != ""
+	tracking.Recovery = c.Recovery
 	file, err := os.Create(source.RecordPath)
 	if err != nil {
 		return nil, fmt.Errorf("record the application: %w", err)
@@ -175,7 +177,8 @@ func (o *observer) withTracker(do func(*rules.Judge)) {
 // addEntry leaves out the requests of jobs, and those that a host sent before its instance was launched.
 func (o *observer) addEntry(node string, e apprecord.Entry) {
 	input := apprecord.Input{Kind: apprecord.EntryRead, Node: node, Entry: e}
-	input.Entry.From, input.Entry.Time = netip.Addr{}, time.Time{} // the input has the instance and its own time
+	input.Entry.From = netip.Addr{}
+	input.Entry.Time = time.Time{} // the input has the instance and its own time
 	isSender := func(host string) bool { return o.env.Addrs[host] == e.From }
 	switch in, known := o.instances[e.From]; {
 	case e.Kind == apprecord.MemberStarted:
@@ -193,7 +196,8 @@ func (o *observer) addEntry(node string, e apprecord.Entry) {
 func (o *observer) askMember(ctx context.Context, ask func(context.Context, reckon.Member, reckon.Dial) error) error {
 	o.requesting.Lock()
 	defer o.requesting.Unlock()
-	start, timeout := o.env.Clock.Now(), o.requestTimeout()
+	start := o.env.Clock.Now()
+	timeout := o.requestTimeout()
 	if o.failures >= len(o.env.Members) || o.lastTook > timeout/4 {
 		timeout *= 4
 	}
@@ -201,7 +205,8 @@ func (o *observer) askMember(ctx context.Context, ask func(context.Context, reck
 	defer cancel()
 	m := o.env.Members[o.member]
 	if err := ask(ctx, m, o.env.Dial(m.Name)); err != nil {
-		o.member, o.failures = (o.member+1)%len(o.env.Members), o.failures+1
+		o.member = (o.member + 1) % len(o.env.Members)
+		o.failures = o.failures + 1
 		return err
 	}
 	o.failures, o.lastTook = 0, o.env.Clock.Now()-start

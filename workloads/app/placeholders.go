@@ -25,7 +25,9 @@ type parameters []parameter
 func parametersOf(env worker.Env, host string) parameters {
 	var ca, cert, key string
 	if slices.ContainsFunc(env.Setting.Endpoints, func(url string) bool { return strings.HasPrefix(url, "https:") }) {
-		ca, cert, key = env.Certificates.CA(), env.Certificates.Certificate(host), env.Certificates.Key(host)
+		ca = env.Certificates.CA()
+		cert = env.Certificates.Certificate(host)
+		key = env.Certificates.Key(host)
 	}
 	var addresses []string
 	for _, url := range env.Setting.Endpoints {
@@ -86,7 +88,8 @@ func (ps parameters) expandPlaceholders(c reckon.Command) reckon.Command {
 	}
 	for _, p := range ps {
 		if p.variable != "" && p.value != "" && !passed[p.variable] {
-			env, passed[p.variable] = append(env, p.variable+"="+p.value), true
+			env = append(env, p.variable+"="+p.value)
+			passed[p.variable] = true
 		}
 	}
 	for _, arg := range c.Args {
@@ -98,7 +101,8 @@ func (ps parameters) expandPlaceholders(c reckon.Command) reckon.Command {
 		}
 		env = append(env, variable)
 	}
-	c.Args, c.Env = args, env
+	c.Args = args
+	c.Env = env
 	return c
 }
 

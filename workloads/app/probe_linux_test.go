@@ -14,7 +14,8 @@ import (
 
 func TestHangingSerialProbeBlocksOthersUntilItIsFailed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		events, calls := make(chan history.Event, 100), make(chan struct{}, 100)
+		events := make(chan history.Event, 100)
+		calls := make(chan struct{}, 100)
 		env := worker.Env{Clock: clock.NewMonotonic(clock.Epoch()), Event: func(e history.Event) { events <- e }}
 		r := newProber(&instance{env: env}, apprecord.Probed, &Probe{Serial: true, Timeout: time.Minute})
 		r.check = func(ctx context.Context) error {

@@ -45,7 +45,8 @@ type tcpConnection struct{ local, remote uint16 }
 // connectionsOf returns the connections of the process and its descendants. It ignores errors, because processes end
 // at any time.
 func connectionsOf(pid string) (all []tcpConnection) {
-	dir, open := filepath.Join("/proc", pid), map[string]bool{}
+	dir := filepath.Join("/proc", pid)
+	open := map[string]bool{}
 	files, _ := filepath.Glob(dir + "/fd/*")
 	for _, file := range files {
 		target, _ := os.Readlink(file)

@@ -91,7 +91,8 @@ func (a *Application) SkipsFaults() (failed bool) {
 // EndRound waits for the requests that are still held. In a scenario, the round first goes on until the application
 // has recovered. EndRound fails if the fault has had no effect.
 func (a *Application) EndRound(ctx context.Context, f apprecord.RequestFault) (seen string, err error) {
-	o, confirmed := a.observer, 0
+	o := a.observer
+	confirmed := 0
 	a.awaitRecovery(ctx)
 	o.tell(apprecord.Input{Kind: apprecord.RoundEnded, Fault: f})
 	err = poll(ctx, func() (done bool, _ error) {
@@ -154,7 +155,8 @@ func (o *observer) answer(ctx context.Context, q apprecord.Question) (a apprecor
 			input.Instance = in.name
 			o.heldWatches.Add(1)
 		default:
-			input.Instance, input.Timeout = in.name, 5*time.Second+2*o.env.Setting.ElectionTimeout // as in etcd
+			input.Instance = in.name
+			input.Timeout = 5*time.Second + 2*o.env.Setting.ElectionTimeout // as in etcd
 			o.feedTracker(input)
 			a = apprecord.Answer{Injection: len(t.Injections), Timeout: input.Timeout}
 		}
@@ -176,7 +178,9 @@ func (o *observer) writeInGap(ctx context.Context, node string, input apprecord.
 	dial := o.env.Dial(node)
 	query := apprecord.Query{HasLease: func(int64) bool { return true }, Ranges: input.Request.Keys}
 	var before apprecord.Snapshot
-	key, found, start := "", false, o.env.Clock.Now()
+	key := ""
+	found := false
+	start := o.env.Clock.Now()
 	err := pollEvery(ctx, snapshotInterval, func() (done bool, err error) {
 		before, err = o.Store.Inspect(ctx, m, query, dial)
 		o.withTracker(func(t *rules.Judge) {

@@ -39,7 +39,8 @@ func (c clockSince) Now() time.Duration { return time.Since(time.Time(c)) }
 
 func TestARoundEndsAfterTheWriteOfAHeldWatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		key, from := apprecord.Range{Key: "in"}, netip.MustParseAddrPort("10.0.0.1:4000")
+		key := apprecord.Range{Key: "in"}
+		from := netip.MustParseAddrPort("10.0.0.1:4000")
 		watch := apprecord.NewRequest("", apprecord.Operation{Name: "watch", Keys: key})
 		var tracking apprecord.Config
 		tracking.Expected.Requests = []apprecord.RequestKind{watch.Kind}

@@ -59,8 +59,12 @@ func (a *Application) awaitSteady(ctx context.Context) error {
 	deciding := a.config.Rules.Deciding
 	mayBeUnseen := (deciding == BasicRules || deciding == AutoRules) && a.observer.TraceDir == ""
 	return pollEvery(ctx, snapshotInterval, func() (steady bool, err error) {
-		now, inUse := a.env.Clock.Now(), false
-		a.observer.withTracker(func(t *rules.Judge) { inUse, steady = t.IsInUse(), t.IsSteady() })
+		now := a.env.Clock.Now()
+		inUse := false
+		a.observer.withTracker(func(t *rules.Judge) {
+			inUse = t.IsInUse()
+			steady = t.IsSteady()
+		})
 		if !inUse && mayBeUnseen {
 			return now > start+min(limit, maxUnseenWait), nil
 		}

@@ -115,7 +115,8 @@ func (a *Application) unusedError(waited time.Duration) error {
 		problem = "had no leased key and no watch in etcd"
 	}
 	instances := a.lastingInstances()
-	in, advice := instances[len(instances)-1], "pass it {endpoints}, {endpoint} or {addresses}"
+	in := instances[len(instances)-1]
+	advice := "pass it {endpoints}, {endpoint} or {addresses}"
 	if in.service.Verbatim {
 		advice = "check its endpoints"
 	} else if !a.config.Localhost {

@@ -47,7 +47,8 @@ func (a *Application) takeInitialViews(ctx context.Context) {
 // judgeViews compares views with those after a restart, if the keys were changed. A survey changes them itself, and so
 // shows what happens without a fault.
 func (a *Application) judgeViews(ctx context.Context, settled time.Duration) error {
-	viewed, mode := a.viewed, a.config.Rules.Tracking.Mode
+	viewed := a.viewed
+	mode := a.config.Rules.Tracking.Mode
 	if len(viewed) == 0 || (mode == apprecord.Scenario && !a.hasChanged.Load()) {
 		return nil
 	}
@@ -69,7 +70,8 @@ func (a *Application) judgeViews(ctx context.Context, settled time.Duration) err
 		if v.obstacle != nil {
 			c.Obstacle = v.obstacle.Error()
 		}
-		comparisons, diff = append(comparisons, c), diff+v.views.Diff(v.name)
+		comparisons = append(comparisons, c)
+		diff = diff + v.views.Diff(v.name)
 	}
 	a.recordViews(comparisons...)
 	return a.writeDiff(diff)
@@ -106,7 +108,8 @@ func (a *Application) takeOldViews(ctx context.Context, viewed []*viewedInstance
 	for range oldViews {
 		for _, v := range viewed {
 			view, _, err := a.takeView(ctx, v.instance)
-			v.views.Old, v.obstacle = append(v.views.Old, view), cmp.Or(v.obstacle, err)
+			v.views.Old = append(v.views.Old, view)
+			v.obstacle = cmp.Or(v.obstacle, err)
 		}
 		time.Sleep(viewInterval)
 	}

@@ -33,7 +33,8 @@ func (w *workload) planCompose(s reckon.Setting) (c containerPlan, err error) {
 	for _, config := range c.Services {
 		service := w.composedService(config, c.placement.Hosts[config.Name])
 		if group, ok := probed[config.Name]; ok {
-			service.Group, service.MayFinish = group, false
+			service.Group = group
+			service.MayFinish = false
 			if err := w.addProbes(&service, inContainer); err != nil {
 				return c, err
 			}
@@ -58,9 +59,11 @@ func (w *workload) place(p *compose.Project, s reckon.Setting) (*compose.Placeme
 	if n := w.hostsNeeded(p); n > len(s.Clients) {
 		return nil, fmt.Errorf("it needs %d client hosts, and there are %d; leave --number-clients out", n, len(s.Clients))
 	}
-	hosts, local := s.Clients, s.Clients[p.Instances():w.hostsNeeded(p)]
+	hosts := s.Clients
+	local := s.Clients[p.Instances():w.hostsNeeded(p)]
 	if spare := len(s.Clients) - p.Instances(); w.command != "" {
-		local, hosts = s.Clients[:spare], s.Clients[spare:]
+		local = s.Clients[:spare]
+		hosts = s.Clients[spare:]
 	}
 	placement, err := p.Place(s.Nodes, hosts)
 	if err != nil {
@@ -128,7 +131,8 @@ func (w *workload) probedServices(p *compose.Project) (map[string]string, error)
 func parseGroups(entries, services []string) (map[string]string, error) {
 	groups := map[string]string{}
 	for _, entry := range entries {
-		names, group := strings.Split(entry, "+"), ""
+		names := strings.Split(entry, "+")
+		group := ""
 		if len(names) > 1 {
 			group = entry
 		}

@@ -72,8 +72,10 @@ func (w *workload) createContainers(containers *compose.Containers, c containerP
 		}
 	}
 	if w.hasOwnRoot() && w.setup != "" { // it runs in the container of the first instance
-		setup, command := &c.services[1], c.services[0].Containers[0]
-		command.Path, command.Args = setup.Command.Args[0], setup.Command.Args
+		setup := &c.services[1]
+		command := c.services[0].Containers[0]
+		command.Path = setup.Command.Args[0]
+		command.Args = setup.Command.Args
 		command.Env = slices.Concat(command.Env, setup.Command.Env)
 		setup.Containers = []reckon.Command{command}
 	}

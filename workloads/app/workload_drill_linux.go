@@ -27,7 +27,9 @@ func (f *drillFlag) String() string {
 }
 
 func (f *drillFlag) Set(text string) error {
-	f.mode, f.expected, f.load.Rate = apprecord.Mode(text), apprecord.Expectations{}, drillLoadRate
+	f.mode = apprecord.Mode(text)
+	f.expected = apprecord.Expectations{}
+	f.load.Rate = drillLoadRate
 	switch f.mode {
 	case apprecord.SingleRun:
 		f.load.Rate = appLoadRate
@@ -42,7 +44,8 @@ func (f *drillFlag) Set(text string) error {
 // splitClients returns the setting of the instances, and that of the light load. In a drill's scenario the load has the
 // last client host to itself, so that etcd's revision goes on growing while an instance is cut off.
 func (w *workload) splitClients(s reckon.Setting) (instances, load reckon.Setting) {
-	instances, load = s, s
+	instances = s
+	load = s
 	if last := len(s.Clients) - 1; w.rules.drill.mode == apprecord.Scenario && last > 0 {
 		instances.Clients, load.Clients = s.Clients[:last], s.Clients[last:]
 	}

@@ -70,7 +70,8 @@ func isKeyPrefix(name string) bool {
 
 func (r *appRules) config() Rules {
 	c := Rules{Source: r.source, Deciding: r.deciding}
-	c.Tracking.Mode, c.Tracking.Expected = r.drill.mode, r.drill.expected
+	c.Tracking.Mode = r.drill.mode
+	c.Tracking.Expected = r.drill.expected
 	c.Tracking.OnlyKind = apprecord.RequestKind(r.request)
 	for _, name := range r.ignored {
 		if isKeyPrefix(name) {
@@ -94,6 +95,7 @@ func (r *appRules) checks(s reckon.Setting) []reckon.Check {
 		run = apprecord.CheckBasicRules
 	}
 	c := workloads.SharedCheck(apprecord.RulesCheckName, run)
-	c.Unobserved, c.Packed = true, true
+	c.Unobserved = true
+	c.Packed = true
 	return []reckon.Check{c}
 }

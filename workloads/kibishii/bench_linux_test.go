@@ -63,8 +63,8 @@ func (t *table) fromDevice(what string, s Spec) {
 			verify = append(verify, bytes/t.run(measured{Cmd: CmdVerify, Root: root, Spec: s, Identity: id}).Seconds())
 		}
 		remove()
-		name, ratio := "verify "+what+" from the device, of the slower of a cold read and SHA-1",
-			middle(verify)/min(middle(read), middle(hashing))
+		name := "verify " + what + " from the device, of the slower of a cold read and SHA-1"
+		ratio := middle(verify) / min(middle(read), middle(hashing))
 		if id == ours {
 			name = "  the same with an identity"
 		}
@@ -188,13 +188,15 @@ func measureMain() {
 	if !r.Success() {
 		must(fmt.Errorf("%v", r))
 	}
-	m.Handles, m.Memory = handles(), peakMemory()
+	m.Handles = handles()
+	m.Memory = peakMemory()
 	must(json.NewEncoder(os.Stdout).Encode(m))
 }
 
 // watchHandles watches how many descriptors are open, until the function that it returns is called.
 func watchHandles() (most func() int) {
-	stop, result := make(chan struct{}), make(chan int)
+	stop := make(chan struct{})
+	result := make(chan int)
 	go func() {
 		n := 0
 		for {
@@ -237,7 +239,8 @@ func (t *table) run(m measured) time.Duration {
 	}
 	t.must(err)
 	t.must(json.Unmarshal(out, &m))
-	t.memory, t.handles = max(t.memory, m.Memory), max(t.handles, m.Handles)
+	t.memory = max(t.memory, m.Memory)
+	t.handles = max(t.handles, m.Handles)
 	return m.Took
 }
 
@@ -293,13 +296,16 @@ func (t *table) large() {
 			root, remove := t.root()
 			m := measured{Cmd: CmdGenerate, Root: root, Spec: largeSpec(), Identity: id}
 			g := bytes / t.run(m).Seconds()
-			m.Cmd, m.Cached = CmdVerify, true
+			m.Cmd = CmdVerify
+			m.Cached = true
 			t.run(m) // so that all is in memory
 			v := bytes / t.run(m).Seconds()
 			if remove(); id == ours {
-				generateOwn, verifyOwn = append(generateOwn, g), append(verifyOwn, v)
+				generateOwn = append(generateOwn, g)
+				verifyOwn = append(verifyOwn, v)
 			} else {
-				generate, verify = append(generate, g), append(verify, v)
+				generate = append(generate, g)
+				verify = append(verify, v)
 			}
 		}
 		root, remove := t.root()
@@ -308,7 +314,8 @@ func (t *table) large() {
 		synced = append(synced, float64(few.Size().Bytes)/t.run(measured{Cmd: CmdGenerate, Root: root, Spec: few, SyncBlocks: true}).Seconds())
 		remove()
 	}
-	disk, all := middle(dd), float64(runtime.NumCPU())*middle(sum)
+	disk := middle(dd)
+	all := float64(runtime.NumCPU()) * middle(sum)
 	row := func(what string, got []float64, base float64, name string) {
 		ratio := middle(got) / base
 		t.add(ratio >= 0.8, what, ">= 0.80", "%.2f (%s of %s: %s)", ratio, rate(middle(got)), name, rate(base))
@@ -362,7 +369,8 @@ func (t *table) small() {
 			generate = append(generate, files/t.run(m).Seconds())
 			m.Spec.Pass++
 			again = append(again, files/t.run(m).Seconds())
-			m.Cmd, m.Cached = CmdVerify, true
+			m.Cmd = CmdVerify
+			m.Cached = true
 			t.run(m)
 			verify = append(verify, files/t.run(m).Seconds())
 		}

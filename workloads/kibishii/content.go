@@ -44,7 +44,8 @@ func newBlockCache(s Spec, lineLen, workers int) *blockCache {
 		stateSize = len(appendHashState(sha1.New(), nil))
 	}
 	c.blocks = min(s.blockCount(), maxCacheBytes/(c.prefixLen+int64(stateSize)))
-	c.prefixes, c.hashes = make([]byte, c.blocks*c.prefixLen), make([]byte, c.blocks*int64(stateSize))
+	c.prefixes = make([]byte, c.blocks*c.prefixLen)
+	c.hashes = make([]byte, c.blocks*int64(stateSize))
 	var wg sync.WaitGroup
 	for first := range min(int64(workers), c.blocks) {
 		wg.Go(func() {
@@ -98,14 +99,16 @@ func (g *generator) chunk(offset int64, n int) []byte {
 		}
 		k := min(int64(len(rest)), g.spec.BlockSize-g.at)
 		g.fill(rest[:k])
-		rest, offset = rest[k:], offset+k
+		rest = rest[k:]
+		offset = offset + k
 	}
 	return p
 }
 
 // startBlock moves to the beginning of block n.
 func (g *generator) startBlock(n int64) {
-	g.n, g.at = n, 0
+	g.n = n
+	g.at = 0
 	g.head = header(g.spec, n)
 	g.pattern = append(g.pattern[:0], textPrefix...)
 	g.pattern = strconv.AppendInt(g.pattern, int64(g.spec.Pass), 10)
@@ -124,14 +127,16 @@ func header(s Spec, n int64) (b [headerSize]byte) {
 
 // fill fills p with the next bytes of the current block.
 func (g *generator) fill(p []byte) {
-	end, body := textEnd(g.spec.BlockSize), g.spec.BlockSize-sumSize
+	end := textEnd(g.spec.BlockSize)
+	body := g.spec.BlockSize - sumSize
 	for len(p) > 0 {
 		var k int
 		switch at := g.at; {
 		case g.n < g.blocks && at < g.prefixLen:
 			k = copy(p, g.prefixes[g.n*g.prefixLen+at:(g.n+1)*g.prefixLen])
 			g.restoreHash(at + int64(k))
-			p, g.at = p[k:], at+int64(k)
+			p = p[k:]
+			g.at = at + int64(k)
 			continue // the cached hash state covers these bytes
 		case at < headerSize:
 			k = copy(p, g.head[at:])
@@ -150,7 +155,8 @@ func (g *generator) fill(p []byte) {
 		if g.at < body {
 			g.hash.Write(p[:k]) // never an error
 		}
-		p, g.at = p[k:], g.at+int64(k)
+		p = p[k:]
+		g.at = g.at + int64(k)
 	}
 }
 

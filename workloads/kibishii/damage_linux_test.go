@@ -244,8 +244,10 @@ func TestHugeMissingTree(t *testing.T) {
 
 // A shorter pass leaves nothing of the longer one before it.
 func TestShorterPass(t *testing.T) {
-	long, short := damageSpec, damageSpec
-	long.Length, long.Pass = 4*10240, 2
+	long := damageSpec
+	short := damageSpec
+	long.Length = 4 * 10240
+	long.Pass = 2
 	tree := planted(t, long, Options{Identity: ours})
 	tree.generate(short, Options{Identity: ours})
 	tree.sound(short, Options{Identity: ours})
@@ -331,7 +333,8 @@ func TestIdentityFits(t *testing.T) {
 			t.Errorf("%s", r.Error)
 		}
 	}
-	s.Length, s.BlockSize = 83, 83
+	s.Length = 83
+	s.BlockSize = 83
 	tree := planted(t, s, Options{Identity: ours})
 	tree.sound(s, Options{Identity: ours})
 	tree.must(os.Rename(tree.path("dir10/file100"), tree.path("dir10/file10")))

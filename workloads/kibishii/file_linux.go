@@ -196,7 +196,8 @@ func (t *tree) releaseFile(f *file, finished bool) error {
 		}
 		if f.otherPassBlocks == t.spec.blockCount() {
 			t.progress.update(func(r *Result) {
-				r.OtherPassFiles, r.OtherPasses = r.OtherPassFiles+1, r.OtherPasses.Union(f.otherPasses)
+				r.OtherPassFiles = r.OtherPassFiles + 1
+				r.OtherPasses = r.OtherPasses.Union(f.otherPasses)
 			})
 		}
 	} else {
@@ -217,7 +218,8 @@ func (f *file) recordBadBlock(n int64, what string, found func() string) {
 func (f *file) recordOtherPass(pass int32) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.otherPassBlocks, f.otherPasses = f.otherPassBlocks+1, f.otherPasses.With(pass)
+	f.otherPassBlocks = f.otherPassBlocks + 1
+	f.otherPasses = f.otherPasses.With(pass)
 }
 
 // evidence describes what the first bad block contains, and when the file was last written. It returns "" if no block
@@ -262,7 +264,8 @@ func writeAt(fd int, p []byte, offset int64) error {
 		if n == 0 {
 			return io.ErrShortWrite
 		}
-		p, offset = p[n:], offset+int64(n)
+		p = p[n:]
+		offset = offset + int64(n)
 	}
 	return nil
 }

@@ -25,13 +25,18 @@ func (w *worker) explain(n int64, block io.ReaderAt) string {
 	g := newGenerator(&blockCache{spec: w.spec})
 	g.line = w.generator.line
 	want := g.chunk(n*w.spec.BlockSize, int(size))
-	first, last, wrong, flipped := -1, 0, 0, 0
+	first := -1
+	last := 0
+	wrong := 0
+	flipped := 0
 	for i := range got {
 		if got[i] != want[i] {
 			if first < 0 {
 				first = i
 			}
-			last, wrong, flipped = i, wrong+1, flipped+bits.OnesCount8(got[i]^want[i])
+			last = i
+			wrong = wrong + 1
+			flipped = flipped + bits.OnesCount8(got[i]^want[i])
 		}
 	}
 	if first < 0 {

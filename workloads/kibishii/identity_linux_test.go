@@ -11,7 +11,8 @@ func TestOptionalIdentity(t *testing.T) {
 	var nobody Identity
 	theirs := Identity{Node: "other", Volume: ours.Volume}
 	tiny := damageSpec
-	tiny.Length, tiny.BlockSize = 640, 64
+	tiny.Length = 640
+	tiny.BlockSize = 64
 	for name, c := range map[string]struct {
 		spec       Spec
 		tree       Identity
@@ -64,7 +65,8 @@ func TestOptionalIdentityIsWrittenWhereItFits(t *testing.T) {
 	fitting := int64(ours.maxLineLen(damageSpec)) + headerSize + padSize + sumSize
 	for size, want := range map[int64]Identity{minBlockSize: {}, fitting - 1: {}, fitting: ours, 1024: ours} {
 		s := damageSpec
-		s.Length, s.BlockSize = 2*size, size
+		s.Length = 2 * size
+		s.BlockSize = size
 		o := Options{Identity: ours, OptionalIdentity: true}
 		tree := planted(t, s, o)
 		if got := tree.read("dir1/file1"); !slices.Equal(got, content(s, want, "dir1/file1")) || !acceptedByTheOriginal(s, got) {

@@ -36,7 +36,8 @@ func (w *worker) judgeBlock(f *file, n int64, block io.ReaderAt) bool {
 // inspect describes the damage in block n, whose bytes differ from those that Generate writes. It returns "" if the
 // block is valid anyway, which is possible because any text is accepted when no identity is asked for.
 func (w *worker) inspect(f *file, n int64, block io.ReaderAt) string {
-	size, end := w.spec.BlockSize, textEnd(w.spec.BlockSize)
+	size := w.spec.BlockSize
+	end := textEnd(w.spec.BlockSize)
 	var head [headerSize]byte
 	var sum [sumSize]byte
 	text := make([]byte, min(end-headerSize, maxLineBytes)) // the end of the block's text
@@ -53,7 +54,8 @@ func (w *worker) inspect(f *file, n int64, block io.ReaderAt) string {
 			_, err = block.ReadAt(part.p, part.at)
 		}
 	}
-	want, held := w.spec, w.spec
+	want := w.spec
+	held := w.spec
 	held.Pass = headerPass(head)
 	if w.options.Snapshot {
 		want.Pass = max(want.Pass, held.Pass)
@@ -96,7 +98,8 @@ func (w *worker) inspectLarge(f *file, offset int64, got, want []byte) int64 {
 
 // wrongHeader returns the first wrong field of the header, with the value expected.
 func (w *worker) wrongHeader(n int64, head [headerSize]byte) string {
-	offset, number := int64(binary.BigEndian.Uint64(head[0:])), int64(binary.BigEndian.Uint64(head[8:]))
+	offset := int64(binary.BigEndian.Uint64(head[0:]))
+	number := int64(binary.BigEndian.Uint64(head[8:]))
 	switch {
 	case offset != n*w.spec.BlockSize:
 		return fmt.Sprintf("offset %d, want %d", offset, n*w.spec.BlockSize)

@@ -102,7 +102,8 @@ func (s Spec) subtreeSize(levels int) (Size, bool) {
 		ok = ok && hi == 0 && lo <= math.MaxInt64
 		return int64(lo)
 	}
-	dirs, row := int64(0), int64(1) // row: the directories on the level above
+	dirs := int64(0)
+	row := int64(1) // row: the directories on the level above
 	for range levels - 1 {
 		if row = mul(row, int64(s.Dirs)); row == 0 || !ok {
 			break

@@ -39,7 +39,9 @@ func (p *Progress) Result() Result {
 func (p *Progress) begin(cmd Command) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.total, p.done, p.result = Size{}, Size{}, Result{Cmd: cmd}
+	p.total = Size{}
+	p.done = Size{}
+	p.result = Result{Cmd: cmd}
 }
 
 func (p *Progress) setTotal(total Size) {

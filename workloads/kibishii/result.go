@@ -153,9 +153,13 @@ func (r Result) Success() bool { return r.Completed && r.Error == "" && !r.Damag
 
 // String returns a one-line summary, without the time and the bytes.
 func (r Result) String() string {
-	verb, files, dirs := "verified ", r.VerifiedFiles, r.VerifiedDirs
+	verb := "verified "
+	files := r.VerifiedFiles
+	dirs := r.VerifiedDirs
 	if r.Cmd == CmdGenerate {
-		verb, files, dirs = "generated ", r.GeneratedFiles, r.GeneratedDirs
+		verb = "generated "
+		files = r.GeneratedFiles
+		dirs = r.GeneratedDirs
 	}
 	parts := []string{verb + countNoun(files, "file", "files") + ", " + countNoun(dirs, "directory", "directories")}
 	for _, c := range []struct {
@@ -181,7 +185,8 @@ func countNoun(n int64, singular, plural string) string {
 
 // complete marks the result as completed now, with the error if there is one.
 func (r *Result) complete(err error) {
-	r.Completed, r.CompletedTime = true, time.Now().UTC().Format(completedLayout)
+	r.Completed = true
+	r.CompletedTime = time.Now().UTC().Format(completedLayout)
 	if err == nil {
 		return
 	}

@@ -17,7 +17,9 @@ func TestSnapshotAcceptsTornBlocks(t *testing.T) {
 	o := Options{Identity: ours, Snapshot: true, Cached: true}
 	for _, size := range []int64{100, 1000, 4096, chunkSize + 700} {
 		s := Spec{Files: 1, Length: 12 * size, BlockSize: size}
-		tree, older, newer := grown(t), content(ofPass(s, 9), ours, "file0"), content(ofPass(s, 10), ours, "file0")
+		tree := grown(t)
+		older := content(ofPass(s, 9), ours, "file0")
+		newer := content(ofPass(s, 10), ours, "file0")
 		for round := range 20 {
 			torn := slices.Clone(older)
 			copy(torn, newer[:headerSize+rng.Int64N(11*size)])

@@ -210,7 +210,8 @@ func (t *tree) queueFiles(ctx context.Context, d *dir) error {
 
 // queueFileParts splits the directory's files into several jobs each, so that a few large files keep all workers busy.
 func (t *tree) queueFileParts(ctx context.Context, d *dir) error {
-	blocks, part := t.spec.blockCount(), max(1, partBytes/t.spec.BlockSize)
+	blocks := t.spec.blockCount()
+	part := max(1, partBytes/t.spec.BlockSize)
 	for i := range int64(t.spec.Files) {
 		f := &file{dir: d, name: fileName(i)}
 		if ok, err := t.open(f); !ok {

@@ -113,7 +113,8 @@ func (w *worker) verifyChunk(f *file, want []byte, offset int64) int64 {
 	if cap(w.got) < len(want) {
 		w.got = make([]byte, len(want))
 	}
-	spare, size := w.got[:len(want)], w.spec.BlockSize
+	spare := w.got[:len(want)]
+	size := w.spec.BlockSize
 	got, err := w.reader.View(spare, offset)
 	if err != nil {
 		f.recordProblem(describeReadError(offset/size, err))

@@ -125,7 +125,9 @@ func compile(
 	if err != nil {
 		return err
 	}
-	packages, done, tenthsReported := max(1, len(strings.Fields(stale))), 0, 0
+	packages := max(1, len(strings.Fields(stale)))
+	done := 0
+	tenthsReported := 0
 	fmt.Fprintf(progress, "%s: %d packages to compile\n", name, packages)
 	m.Compiled = func(string) {
 		if done++; 10*done/packages > tenthsReported {

@@ -31,7 +31,8 @@ func (c *client) Close() error {
 
 // Do reads or writes an object through one API server. In every other round of the servers, it reads by a list.
 func (c *client) Do(ctx context.Context, op reckon.Op) reckon.Op {
-	turn, n := c.next.Add(1)-1, uint64(len(c.servers))
+	turn := c.next.Add(1) - 1
+	n := uint64(len(c.servers))
 	s := c.servers[turn%n]
 	op.Via = s.node
 	var got configMap
@@ -49,7 +50,9 @@ func (c *client) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	if err != nil {
 		return withError(op, err)
 	}
-	op.Outcome, op.Member, op.Revision = history.OK, s.node, got.Meta.revision()
+	op.Outcome = history.OK
+	op.Member = s.node
+	op.Revision = got.Meta.revision()
 	return op
 }
 

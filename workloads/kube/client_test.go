@@ -97,7 +97,8 @@ func TestHiddenEventIsFound(t *testing.T) {
 		c := Dial([]reckon.Member{m}, dial)
 		ctx, stop := context.WithCancel(context.Background())
 		notices := make(chan history.Notice, 100)
-		begun, all := make(chan struct{}), &history.History{}
+		begun := make(chan struct{})
+		all := &history.History{}
 		go func() {
 			defer close(notices)
 			c.(reckon.Watcher).Watch(ctx, reckon.Watch{Key: Prefix, Prefix: true}, func(n history.Notice) {
@@ -122,7 +123,8 @@ func TestHiddenEventIsFound(t *testing.T) {
 		c.Close()
 		all.Changes = f.account()
 		all.Events = []history.Event{history.NewCollected("n1", len(all.Changes), 6)}
-		got, want := check.Watch(all), check.Valid
+		got := check.Watch(all)
+		want := check.Valid
 		if hide != 0 {
 			want = check.Invalid
 		}

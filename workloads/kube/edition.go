@@ -55,7 +55,8 @@ func (e *Edition) Prepare(ctx context.Context, flags Flags, progress io.Writer) 
 		if err != nil {
 			return nil, err
 		}
-		found.Arg, found.Path = exact, dir
+		found.Arg = exact
+		found.Path = dir
 	}
 	sum := sha256.New()
 	for _, name := range Components {

@@ -130,11 +130,14 @@ func (f *fake) set(path string, o object) json.RawMessage {
 // watch sends events until the client leaves.
 func (f *fake) watch(w http.ResponseWriter, r *http.Request) {
 	after, _ := strconv.ParseInt(r.URL.Query().Get("resourceVersion"), 10, 64)
-	out, flush := json.NewEncoder(w), w.(http.Flusher)
+	out := json.NewEncoder(w)
+	flush := w.(http.Flusher)
 	flush.Flush()
 	for next := 0; ; {
 		f.mu.Lock()
-		events, changed, hide := f.events[next:], f.changed, f.hide
+		events := f.events[next:]
+		changed := f.changed
+		hide := f.hide
 		f.mu.Unlock()
 		for _, e := range events {
 			next++

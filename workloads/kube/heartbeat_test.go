@@ -35,7 +35,8 @@ func (s *leaseServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	s.log = append(s.log, strings.TrimSpace(fmt.Sprint(time.Since(s.start), " ", r.Method, " ", sent.Metadata.Version)))
 	status := http.StatusOK
 	if len(s.script) > 0 {
-		status, s.script = s.script[0], s.script[1:]
+		status = s.script[0]
+		s.script = s.script[1:]
 	}
 	w := httptest.NewRecorder()
 	switch status {

@@ -51,7 +51,9 @@ func ConvertChange(etcdPrefix string, c history.Change, object string) (translat
 	if !ok || !strings.HasPrefix(name, Prefix) {
 		return c, false
 	}
-	c.Key, c.Version, c.Created = name, 0, 0
+	c.Key = name
+	c.Version = 0
+	c.Created = 0
 	if !c.Deleted {
 		value, err := valueOf(object)
 		if err != nil {

@@ -184,7 +184,8 @@ func (o *observer) handleLease(t *observedObject, removed bool) {
 	}
 	node, _, _ := strings.Cut(t.Spec.Holder, "_") // the holder is HOSTNAME_ID
 	// The acquire time is when the request was made, and the request may have waited for etcd.
-	acquired, vacant := t.Spec.Acquired.Add(min(time.Since(t.Spec.Acquired), leaseRequestTimeout)), time.Duration(0)
+	acquired := t.Spec.Acquired.Add(min(time.Since(t.Spec.Acquired), leaseRequestTimeout))
+	vacant := time.Duration(0)
 	if !previous.Renewed.IsZero() {
 		vacant = max(0, acquired.Sub(previous.Renewed))
 	}
@@ -237,7 +238,8 @@ func (o *observer) runningPods(app string, minRollout int) (n int) {
 func (o *observer) waitUntil(ctx context.Context, holds func() bool) error {
 	for {
 		o.mu.Lock()
-		ok, next := holds(), o.changed
+		ok := holds()
+		next := o.changed
 		o.mu.Unlock()
 		if ok {
 			return nil

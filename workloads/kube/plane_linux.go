@@ -102,7 +102,9 @@ func (p *Plane) etcdAccessFor(m reckon.Member) (s etcdAccess) {
 	}
 	if strings.HasPrefix(s.endpoints[0], "https:") {
 		c := p.env.Certificates
-		s.ca, s.cert, s.key = c.CA(), c.Certificate(m.Name), c.Key(m.Name)
+		s.ca = c.CA()
+		s.cert = c.Certificate(m.Name)
+		s.key = c.Key(m.Name)
 	}
 	return s
 }

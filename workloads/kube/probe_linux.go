@@ -56,7 +56,8 @@ func (c *component) probe(p worker.Process) {
 		err := s.call(probeCtx, http.MethodGet, "", nil, nil)
 		cancel()
 		if failed++; err == nil {
-			failed, threshold = 0, probeFailures
+			failed = 0
+			threshold = probeFailures
 		}
 		if failed < threshold {
 			continue

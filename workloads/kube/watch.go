@@ -190,7 +190,8 @@ func (s *stream) toNotice(e event) (n history.Notice, err error) {
 	}
 	c := history.Change{Revision: revision, Key: o.Meta.Name, Value: history.Abridge(o.Data[dataKey])}
 	if e.Type == eventDeleted {
-		c.Value, c.Deleted = "", true
+		c.Value = ""
+		c.Deleted = true
 	}
 	s.next = max(s.next, revision+1)
 	return history.Notice{Kind: history.WatchEvents, Store: revision, Changes: []history.Change{c}}, nil

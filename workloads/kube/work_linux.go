@@ -75,7 +75,8 @@ func (p *Plane) startHeartbeats() {
 	ctx, cancel := context.WithCancel(context.Background())
 	p.cancelHeartbeats = cancel
 	for i := range p.Nodes {
-		name, member := nodeName(i), i%len(p.env.Members)
+		name := nodeName(i)
+		member := i % len(p.env.Members)
 		rng := seed.Stream(p.env.Setting.Seed, "heartbeat of "+name)
 		h := newHeartbeat(name, p.env.Members[member], p.env.Dial(p.kubeletHost(member)), rng)
 		p.heartbeats.Go(func() { h.run(ctx) })

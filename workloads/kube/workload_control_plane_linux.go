@@ -138,10 +138,12 @@ func (p *controlPlane) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Se
 			op := reckon.Op{Stage: history.Load, Due: pace.Due(n), Key: objectKey(rng.IntN(p.objects))}
 			write := rng.IntN(2) == 0
 			if n%createEvery == createEvery-1 {
-				op.Key, write = objectKey(p.objects+n/createEvery), true
+				op.Key = objectKey(p.objects + n/createEvery)
+				write = true
 			}
 			if write {
-				op.Kind, op.Value = history.Write, objectValue(p.preloadValues()+n)
+				op.Kind = history.Write
+				op.Value = objectValue(p.preloadValues() + n)
 			}
 			if !yield(op) {
 				return
@@ -192,7 +194,8 @@ func (p *controlPlane) Watches(_ reckon.Setting, client int) []reckon.Watch {
 // delivers every change once and in order.
 func (p *controlPlane) Checks(s reckon.Setting) []reckon.Check {
 	durable := workloads.HistoryCheck("durable", ifDecoded(check.DurableInOrder))
-	durable.Packed, durable.ByKey = true, true
+	durable.Packed = true
+	durable.ByKey = true
 	replicas := workloads.ReplicasCheck(s)
 	replicas.Packed = true
 	return []reckon.Check{
@@ -231,6 +234,7 @@ var _ worker.Launcher = (*controlPlane)(nil)
 // Launch starts the control plane.
 func (p *controlPlane) Launch(ctx context.Context, env worker.Env) (worker.Group, error) {
 	c := p.Config
-	c.AllMembers, c.WholeHost = p.etcd == allMembers, p.scope == scopeHost
+	c.AllMembers = p.etcd == allMembers
+	c.WholeHost = p.scope == scopeHost
 	return Launch(ctx, c, env)
 }

@@ -83,7 +83,8 @@ func (k *kubernetes) Ops(s reckon.Setting, client int, rng *rand.Rand) iter.Seq[
 				leased = period
 				op = reckon.Op{Kind: history.Write, Verb: history.Grant, Lease: lease, TTL: int64(eventTTL(s) / time.Second)}
 			}
-			op.Stage, op.Due = history.Load, due
+			op.Stage = history.Load
+			op.Due = due
 			if !yield(op) {
 				return
 			}

@@ -91,7 +91,8 @@ func (a *AccessFlags) Cluster() (ExistingCluster, error) {
 		if a.password != "" {
 			return c, errors.New("the password is given twice, in --user and in --password; use only one of them")
 		}
-		c.User, c.Password = name, password
+		c.User = name
+		c.Password = password
 	}
 	if c.User != "" && c.Password == "" {
 		if c.Password = os.Getenv("ETCDCTL_PASSWORD"); c.Password == "" {

@@ -33,7 +33,8 @@ func answer(t *testing.T) {
 				continue
 			}
 			q := m.Questions[0]
-			m.Response, m.Additionals = true, nil
+			m.Response = true
+			m.Additionals = nil
 			for i, target := range known[q.Name.String()] {
 				m.Answers = append(m.Answers, dnsmessage.Resource{
 					Header: dnsmessage.ResourceHeader{Name: q.Name, Type: q.Type, Class: q.Class, TTL: 1},

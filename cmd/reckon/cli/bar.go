@@ -19,7 +19,8 @@ func Bar(out *os.File, what string, progress func() (done, all Amount)) (hide fu
 	if !term.IsTerminal(int(out.Fd())) {
 		return func() {}
 	}
-	stop, stopped := make(chan struct{}), make(chan struct{})
+	stop := make(chan struct{})
+	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
 		draw(out, what, progress, stop)

@@ -155,7 +155,8 @@ func splitPromptLine(line string) (words []string, err error) {
 			word, _ = strconv.Unquote(quoted) // QuotedPrefix has checked it
 			rest = strings.TrimSpace(line[len(quoted):])
 		}
-		words, line = append(words, word), rest
+		words = append(words, word)
+		line = rest
 	}
 	return words, nil
 }
@@ -194,7 +195,8 @@ func (p *Prompt) Completions(line string) (all []string) {
 	if len(words) == 0 || strings.HasSuffix(line, " ") {
 		words = append(words, "")
 	}
-	before, last := words[:len(words)-1], words[len(words)-1]
+	before := words[:len(words)-1]
+	last := words[len(words)-1]
 	candidates := p.firstWords()
 	if len(before) > 0 {
 		candidates = nil

@@ -84,7 +84,8 @@ func CompleteArgs(cmd *cobra.Command, args []string, toComplete string) ([]strin
 	if len(args) >= len(kinds) {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	kind, before := kinds[len(args)], ""
+	kind := kinds[len(args)]
+	before := ""
 	if i := strings.LastIndexByte(toComplete, ','); i >= 0 && (kind == "workload" || kind == "fault") {
 		before = toComplete[:i+1] // a comma list goes on
 	}

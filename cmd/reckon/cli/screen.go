@@ -85,7 +85,8 @@ func (s *Screen) Update(p runner.Progress) {
 		return
 	}
 	if p.Phase != s.phase || (p.Phase == "load" && time.Since(s.lastLine) >= plainInterval) {
-		s.phase, s.lastLine = p.Phase, time.Now()
+		s.phase = p.Phase
+		s.lastLine = time.Now()
 		s.updateRate(p)
 		s.print(s.progressLine(p))
 	}
@@ -101,7 +102,8 @@ func (s *Screen) updateRate(p runner.Progress) {
 	if q := s.latencies.Quantile(0.99); q > 0 {
 		s.rate = strings.TrimSuffix(s.rate, "-") + human.Duration(q)
 	}
-	s.from, s.latencies = p, runner.Latencies{}
+	s.from = p
+	s.latencies = runner.Latencies{}
 }
 
 func (s *Screen) print(line string) {

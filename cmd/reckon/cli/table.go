@@ -48,7 +48,8 @@ const ColumnGap = human.ColumnGap
 
 // Flush prints the table. Call it once.
 func (t *TableWriter) Flush() error {
-	text, width := history.Printable(t.text.String()), Columns(t.out)
+	text := history.Printable(t.text.String())
+	width := Columns(t.out)
 	var aligned strings.Builder
 	w := human.LeftColumns(&aligned)
 	_, _ = io.WriteString(w, text) // writing to a builder never fails
@@ -67,12 +68,14 @@ func (t *TableWriter) fit(rows []string, width int) (lines []string) {
 	for r, row := range rows {
 		cells := strings.Split(row, "\t")
 		last := len(cells) - 1
-		line, i := "", 0
+		line := ""
+		i := 0
 		for ; i < last && starts[i+1]-len(ColumnGap) <= width; i++ {
 			line = runewidth.FillRight(line+cells[i], starts[i+1])
 		}
 		if i == last && fitsColumn(cells[i], width-starts[i]) {
-			line, i = wrapAfter(line, cells[i], width), i+1
+			line = wrapAfter(line, cells[i], width)
+			i = i + 1
 		}
 		lines = append(lines, strings.TrimRight(line, " "))
 		if isHeading := r == 0 && len(t.headings) > 0; !isHeading {

@@ -52,18 +52,21 @@ func wrapAfter(prefix, text string, width int) string {
 // A width of 0 is no limit.
 func wrap(text string, column, width int) string {
 	var b strings.Builder
-	at, spaces := column, -1
+	at := column
+	spaces := -1
 	for _, word := range splitWords(text) {
 		if spaces++; word == "" {
 			continue
 		}
 		length := runewidth.StringWidth(word)
 		if b.Len() > 0 && width > 0 && at+spaces+length > width {
-			at, spaces = 0, max(0, min(column, width-length))
+			at = 0
+			spaces = max(0, min(column, width-length))
 			b.WriteString("\n")
 		}
 		b.WriteString(strings.Repeat(" ", spaces) + word)
-		at, spaces = at+spaces+length, 0
+		at = at + spaces + length
+		spaces = 0
 	}
 	return b.String()
 }

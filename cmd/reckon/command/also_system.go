@@ -13,9 +13,12 @@ import (
 
 // alsoAsSystem lets a command whose name is also a system start a run when three more arguments follow it.
 func alsoAsSystem(cmd *cobra.Command, runFlags *pflag.FlagSet) *cobra.Command {
-	runCommand, defaultHelp := cmd.RunE, new(cobra.Command).HelpFunc()
+	runCommand := cmd.RunE
+	defaultHelp := new(cobra.Command).HelpFunc()
 	acceptRunArgs(cmd, runFlags, plan.New, addRepeatFlags(cmd))
-	run, complete, help := cmd.RunE, cmd.ValidArgsFunction, cmd.HelpFunc()
+	run := cmd.RunE
+	complete := cmd.ValidArgsFunction
+	help := cmd.HelpFunc()
 	withSystem := func(args []string) []string { return append([]string{cmd.Name()}, args...) }
 	cmd.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) < 2 && c.Flags().NFlag() == 0 {

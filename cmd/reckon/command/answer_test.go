@@ -51,9 +51,11 @@ func TestOneAnswer(t *testing.T) {
 		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
 	}
 	const found, warning = "225 writes lost, 113 reads stale", "the run was disturbed"
-	outage, shown := human.Length(s.Findings.LongestOutage().Length), placesOf(t, root, dir, s)
+	outage := human.Length(s.Findings.LongestOutage().Length)
+	shown := placesOf(t, root, dir, s)
 	headline := scorecard.Of(s).Headline
-	whole, listed := []string{headline, "225 of 951", "113 of 700", outage, warning}, []string{found, outage, warning}
+	whole := []string{headline, "225 of 951", "113 of 700", outage, warning}
+	listed := []string{found, outage, warning}
 	for place, want := range map[string][]string{
 		"terminal": whole, "report": whole, "junit.xml of a run": {s.Answer}, index.JUnitFile: {s.Answer},
 		"runs": listed, "serve": listed, "site": listed, index.PageFile: listed, index.SummaryFile: listed,
@@ -102,7 +104,8 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 	if err != nil {
 		t.Fatal(err)
 	}
-	served, public := httptest.NewRecorder(), filepath.Join(t.TempDir(), "public")
+	served := httptest.NewRecorder()
+	public := filepath.Join(t.TempDir(), "public")
 	pages.Handler().ServeHTTP(served, httptest.NewRequest("GET", "/", nil))
 	keep("serve")(served.Body.Bytes(), pages.Export(public, false))
 	keep("site")(os.ReadFile(filepath.Join(public, "index.html")))

@@ -16,7 +16,8 @@ import (
 // What was recorded is judged although somebody interrupts that; the second time is meant.
 func TestInterruptWhileJudging(t *testing.T) {
 	ended := make(chan struct{})
-	caught, heard := make(chan os.Signal, 8), make(chan os.Signal, 1)
+	caught := make(chan os.Signal, 8)
+	heard := make(chan os.Signal, 1)
 	for _, c := range []chan os.Signal{caught, heard} {
 		signal.Notify(c, os.Interrupt)
 		defer signal.Stop(c)

@@ -81,7 +81,9 @@ func foregroundTerminal() (*shell.Terminal, error) {
 // are.
 func runShellIsolated(dir *results.Dir) (status int, err error) {
 	cmd := reexec.Command(shell.Role, dir.Path())
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	cmd.Stdin = os.Stdin
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	err = host.RunIsolated(cmd)
 	var exitErr *exec.ExitError
 	if errors.As(err, &exitErr) && exitErr.Exited() {

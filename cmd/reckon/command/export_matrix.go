@@ -85,7 +85,8 @@ func conclusiveCells(x *index.Index) (cells []*index.Cell) {
 // cellColumns returns the names of the columns that describe a cell, as matrix.csv has them. A flag keeps its dashes
 // if another column has its name.
 func cellColumns(flags []string) []string {
-	first, last := append([]string{"name"}, matrix.Kinds()...), []string{"repeat", "seed", "run_verdict"}
+	first := append([]string{"name"}, matrix.Kinds()...)
+	last := []string{"repeat", "seed", "run_verdict"}
 	flags = slices.Clone(flags)
 	for i, name := range flags {
 		if export.IsOpColumn(name) || slices.Contains(first, name) || slices.Contains(last, name) {

@@ -29,7 +29,8 @@ func runIn(t *testing.T, dir string, args ...string) (status int, stderr string)
 	t.Helper()
 	var b strings.Builder
 	cmd := exec.Command("reckon", args...)
-	cmd.Dir, cmd.Stderr = dir, &b
+	cmd.Dir = dir
+	cmd.Stderr = &b
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
@@ -103,7 +104,8 @@ func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 	expect(0, "", "matrix", "study.yaml", "--simulate", "--result-location", "m")
 	expect(0, "", "export", "m", "--all", "-o", "ops.csv")
 
-	ops, cells := readNamedRows(t, filepath.Join(dir, "ops.csv")), readNamedRows(t, filepath.Join(dir, "m/matrix.csv"))
+	ops := readNamedRows(t, filepath.Join(dir, "ops.csv"))
+	cells := readNamedRows(t, filepath.Join(dir, "m/matrix.csv"))
 	isHeldUp := func(o map[string]string) bool { return o["outcome"] == "ok" && o["unanswered"] == "true" }
 	if !slices.ContainsFunc(ops, isHeldUp) {
 		t.Error("no operation was held up when the load ended")

@@ -160,7 +160,8 @@ func TestFigureOverTimeShowsEachInjection(t *testing.T) {
 		"figures: [{name: f, x: time, panel: [p99, throughput]}]")
 	p99 := map[float64]float64{}
 	for _, row := range figureRows(t, dir, "f") {
-		from, median := row.number(t, "from_s"), row.number(t, "median")
+		from := row.number(t, "from_s")
+		median := row.number(t, "median")
 		if row["unit"] == "ms" {
 			p99[from] = median
 		} else if from < 4.3 && math.Abs(median-30) > 4 {

@@ -43,7 +43,8 @@ func continueMatrices(t *testing.T, dir string) {
 	reckon := func(status int, args ...string) string {
 		t.Helper()
 		cmd := exec.Command("reckon", args...)
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "RECKON_TEST_NEW_FAULT=brand-new", "RECKON_TEST_FIGURES=svg")
+		cmd.Dir = dir
+		cmd.Env = append(os.Environ(), "RECKON_TEST_NEW_FAULT=brand-new", "RECKON_TEST_FIGURES=svg")
 		out, _ := cmd.CombinedOutput() // its status is below
 		if got := cmd.ProcessState.ExitCode(); got != status {
 			t.Fatalf("reckon %s: exit status %d, want %d\n%s", strings.Join(args, " "), got, status, out)

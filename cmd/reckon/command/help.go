@@ -206,7 +206,8 @@ func flagUsage(f *pflag.Flag) string {
 
 // ownFlags returns the flags of the command that are not part of a run's plan.
 func ownFlags(cmd *cobra.Command) *pflag.FlagSet {
-	ofRuns, own := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
+	ofRuns := pflag.NewFlagSet("", pflag.ContinueOnError)
+	own := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cli.AddArgFlags(ofRuns)
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		builtIn := f.Name == "help" || f.Name == "version" || f.Name == helpAll
@@ -374,7 +375,8 @@ func explainArguments(root *cobra.Command, args []string) error {
 			return fmt.Errorf("unknown help topic %q%s reckon help all and reckon list print the topics", arg, hint)
 		}
 	}
-	out, shown := root.OutOrStdout(), shownFlags{}
+	out := root.OutOrStdout()
+	shown := shownFlags{}
 	named := namedArguments(root, args)
 	for _, w := range named {
 		fmt.Fprintf(out, "%s\n", describe(out, w))

@@ -45,7 +45,8 @@ func flagSections(cmd *cobra.Command, named []cli.Registration) []flagSection {
 	}
 	local := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(localFlags).bind(local)
-	own, rest := pflag.NewFlagSet("", pflag.ContinueOnError), cli.NarrowFlags(plan.OptionFlags(), named)
+	own := pflag.NewFlagSet("", pflag.ContinueOnError)
+	rest := cli.NarrowFlags(plan.OptionFlags(), named)
 	ownFlags(cmd).VisitAll(func(f *pflag.Flag) {
 		if local.Lookup(f.Name) != nil || f.Name == "retry-harness" {
 			rest.AddFlag(f)

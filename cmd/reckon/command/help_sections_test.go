@@ -23,7 +23,8 @@ func TestHelpOfARunShowsTheMostUsedFlags(t *testing.T) {
 		"program simple uniform none":                  "program",
 	} {
 		help := printedAt(t, 0, append(strings.Fields(line), "-h")...)
-		got, all := listedFlags(help), listedFlags(printedAt(t, 0, append(strings.Fields(line), "--"+helpAll)...))
+		got := listedFlags(help)
+		all := listedFlags(printedAt(t, 0, append(strings.Fields(line), "--"+helpAll)...))
 		isMissing := func(name string) bool { return !slices.Contains(got, name) }
 		if len(got) > maxHelpFlags || slices.ContainsFunc(strings.Fields(want), isMissing) {
 			t.Errorf("%s: got %v, want at most %d flags, with %s", line, got, maxHelpFlags, want)

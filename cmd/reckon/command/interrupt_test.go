@@ -56,14 +56,17 @@ func TestInterruptedDoctor(t *testing.T) {
 	clitest.NeedHosts(t)
 	matrix := []string{"matrix", testenv.Path("examples/matrix.yaml"), "--result-location", "m"}
 	for _, args := range [][]string{{"doctor"}, matrix} {
-		hold, work := t.TempDir(), t.TempDir()
+		hold := t.TempDir()
+		work := t.TempDir()
 		release := filepath.Join(hold, "release")
 		if err := unix.Mkfifo(release, 0o666); err != nil {
 			t.Fatal(err)
 		}
 		var out strings.Builder
 		cmd := exec.CommandContext(t.Context(), commandLink(t), args...)
-		cmd.Dir, cmd.Stdout, cmd.Stderr = work, &out, &out
+		cmd.Dir = work
+		cmd.Stdout = &out
+		cmd.Stderr = &out
 		cmd.Env = append(os.Environ(), "TMPDIR="+work, holdVariable+"="+hold)
 		startInGroup(t, cmd, filepath.Join(hold, "held"))
 		ctrlC(t, cmd)
@@ -84,7 +87,9 @@ func TestInterruptWhileTheStoreIsPrepared(t *testing.T) {
 	testenv.WriteProgram(t, etcd, "#!/bin/sh\necho >\"$0.asked\"\nexec sleep 600\n")
 	var out strings.Builder
 	cmd := exec.CommandContext(t.Context(), commandLink(t), "etcd@"+etcd, "simple", "uniform", "none")
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &out
+	cmd.Dir = dir
+	cmd.Stdout = &out
+	cmd.Stderr = &out
 	startInGroup(t, cmd, etcd+".asked")
 	if err := cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
@@ -116,7 +121,8 @@ func TestInterruptBeforeTheRunnerStarts(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "run")
 	cmd := exec.CommandContext(t.Context(), commandLink(t), "memory", "simple", "uniform", "none", "--result-location", dir)
 	cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg")
-	cmd.Stdout, cmd.Stderr = full, full
+	cmd.Stdout = full
+	cmd.Stderr = full
 	startInGroup(t, cmd, filepath.Join(dir, results.PlanName))
 	full.Close()
 	ctrlC(t, cmd)

@@ -24,7 +24,9 @@ func newLab(runFlags *pflag.FlagSet) *cobra.Command {
 	cmd.AddCommand(newReplay())
 	omitRunFlags(cmd, runFlags, "from-snapshot")
 	acceptRunArgs(cmd, runFlags, plan.New, func(_ *cobra.Command, p *plan.Plan, l localFlags) error {
-		o.Location, o.KeepData, o.Verbose = l.location, l.keepData, l.verbose
+		o.Location = l.location
+		o.KeepData = l.keepData
+		o.Verbose = l.verbose
 		return lab.Run(p, o)
 	})
 	refuseFlags(cmd, "debug", "record-only", "threshold")

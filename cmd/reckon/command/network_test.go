@@ -19,7 +19,8 @@ func TestEveryFaultThatHealsCanRepeat(t *testing.T) {
 	irreversible := strings.Fields(
 		"corrupt-data downgrade lose-quorum lost-flush reconfigure restore-empty restore-snapshot rotate-ca upgrade")
 	for _, w := range reckon.RealFaults() {
-		args, flags := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: w.Name}, plan.Flags{}
+		args := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: w.Name}
+		flags := plan.Flags{}
 		if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
 			maps.Copy(flags, f.Trial().Flags)
 			args.Workload = cmp.Or(f.Trial().Workload, args.Workload)

@@ -199,10 +199,12 @@ func faultRows(all []plan.Injection) (rows []plan.Injection) {
 			row.Name = fmt.Sprintf("%s, for %v; and %s, the last at %v",
 				row.Name, round(row.To-row.From), human.CountOf(n-1, "more time"), round(all[n-1].From))
 			row.To = all[n-1].To
-			rows, all = append(rows, row), all[n:]
+			rows = append(rows, row)
+			all = all[n:]
 			continue
 		}
-		rows, all = append(rows, row), all[1:]
+		rows = append(rows, row)
+		all = all[1:]
 	}
 	return rows
 }

@@ -87,7 +87,8 @@ func checkProgram(given plan.Flags) error {
 		return err
 	}
 	cmd := reexec.Command(role, dir.Path())
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	err = host.RunIsolated(cmd)
 	var ended *exec.ExitError
 	switch {

@@ -55,7 +55,8 @@ func writeCommand(b *strings.Builder, cmd *cobra.Command, heading string) {
 
 	ofRun := newRoot().Flags()
 	takesRunFlags := cmd.Flags().Lookup("link-latency") != nil
-	table, rows := human.NewMarkdownTable("flag", "meaning", "default"), 0
+	table := human.NewMarkdownTable("flag", "meaning", "default")
+	rows := 0
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		same := cmp.Or(ofRun.Lookup(f.Name), new(pflag.Flag))
 		if isOfRun := takesRunFlags && same.Usage == f.Usage; !f.Hidden && !isOfRun {

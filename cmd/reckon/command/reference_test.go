@@ -31,7 +31,8 @@ func TestReference(t *testing.T) {
 func checkGenerated(t *testing.T, page, part, want string) {
 	t.Helper()
 	path := testenv.Path("docs", page)
-	begin, end := "<!-- make reference writes the "+part+" below from the code. -->\n", "\n<!-- End of the "+part+". -->\n"
+	begin := "<!-- make reference writes the " + part + " below from the code. -->\n"
+	end := "\n<!-- End of the " + part + ". -->\n"
 	golden.CheckPart(t, path, begin, end, want)
 }
 
@@ -54,7 +55,8 @@ func flagTables() string {
 	root := newRoot()
 	every := plan.OptionFlags()
 	every.AddFlagSet(ownFlags(root))
-	byKind, takers := map[string]*pflag.FlagSet{}, map[string][]string{}
+	byKind := map[string]*pflag.FlagSet{}
+	takers := map[string][]string{}
 	for _, w := range cli.AllRegistrations() {
 		byKind[w.Kind] = cmp.Or(byKind[w.Kind], pflag.NewFlagSet(w.Kind, pflag.ContinueOnError))
 		byKind[w.Kind].AddFlagSet(w.Flags)
@@ -109,9 +111,11 @@ func withoutRepeatedUsage(f *pflag.Flag, links *pflag.FlagSet) *pflag.Flag {
 var describedDefault = regexp.MustCompile(` \(default:? (.*)\)$`)
 
 func flagRow(f *pflag.Flag, takers []string) []string {
-	described, value := *f, ""
+	described := *f
+	value := ""
 	if m := describedDefault.FindStringSubmatch(f.Usage); m != nil {
-		described.Usage, value = strings.TrimSuffix(f.Usage, m[0]), tableCell(m[1])
+		described.Usage = strings.TrimSuffix(f.Usage, m[0])
+		value = tableCell(m[1])
 	} else if !slices.Contains([]string{"", "[]", "false", "0", "0s", "0B"}, f.DefValue) {
 		value = human.MarkdownCode(f.DefValue)
 	}

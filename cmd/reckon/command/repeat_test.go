@@ -44,11 +44,14 @@ func TestRetried(t *testing.T) {
 func TestRetryRemembersAFailedCheck(t *testing.T) {
 	for _, named := range []bool{true, false} {
 		parent := t.TempDir()
-		location, want := "", filepath.Join(parent, "run-0")
+		location := ""
+		want := filepath.Join(parent, "run-0")
 		if named {
-			location, want = filepath.Join(parent, "run"), filepath.Join(parent, "aside", "run", "1")
+			location = filepath.Join(parent, "run")
+			want = filepath.Join(parent, "aside", "run", "1")
 		}
-		a, made := &attempts{}, 0
+		a := &attempts{}
+		made := 0
 		err := a.retryInconclusive(location, 2, func() error {
 			a.dir = cmp.Or(location, filepath.Join(parent, fmt.Sprint("run-", made)))
 			s := results.Summary{Verdict: results.StatusInconclusive}
@@ -74,7 +77,9 @@ func TestRepeatsHaveMedians(t *testing.T) {
 	took := func(ms float64, v results.Status) results.Summary {
 		s := results.Summary{Verdict: v, Ops: results.Ops{Offered: 100, OK: 90}, LoadEnd: 60}
 		s.Injections = []results.Injection{{Fault: "leader"}}
-		s.Unavailability.LongestGap, s.Unavailability.TTR, s.Unavailability.Censored = ms+100, []*float64{&ms}, []bool{false}
+		s.Unavailability.LongestGap = ms + 100
+		s.Unavailability.TTR = []*float64{&ms}
+		s.Unavailability.Censored = []bool{false}
 		return s
 	}
 	var all []results.Summary
@@ -82,7 +87,8 @@ func TestRepeatsHaveMedians(t *testing.T) {
 		all = append(all, took(ms, results.StatusValid))
 	}
 	p := &plan.Plan{}
-	p.Args, p.Options.Seed = plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}, 3
+	p.Args = plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
+	p.Options.Seed = 3
 	said := func(want int, lines ...string) {
 		t.Helper()
 		var out strings.Builder

@@ -62,7 +62,8 @@ func (r matrixRoot) open(name string) *campaign.Dir {
 // files returns the content of all files below a directory.
 func (r matrixRoot) files(name string) map[string]string {
 	r.Helper()
-	all, root := map[string]string{}, os.DirFS(filepath.Join(r.path, name))
+	all := map[string]string{}
+	root := os.DirFS(filepath.Join(r.path, name))
 	err := fs.WalkDir(root, ".", func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
@@ -104,7 +105,8 @@ func TestAWholeAMergedAndAResumedMatrixAgree(t *testing.T) {
 			t.Errorf("seed %d: a dry run changed files", seed)
 		}
 		r.run(0, "matrix --resume resumed")
-		whole, wantNotes := r.files("whole"), r.open("whole").Index.Notes
+		whole := r.files("whole")
+		wantNotes := r.open("whole").Index.Notes
 		for _, name := range []string{"merged", "resumed"} {
 			if got := r.open(name).Index.Notes; !slices.Equal(got, wantNotes) {
 				t.Errorf("seed %d: %s has the notes %q, want %q", seed, name, got, wantNotes)

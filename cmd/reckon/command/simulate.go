@@ -29,7 +29,10 @@ func newSimulate(runFlags *pflag.FlagSet) *cobra.Command {
 	cmd.AddCommand(simulate.Trials(), simulate.Scenarios())
 	omitRunFlags(cmd, runFlags, unsimulatedFlags...)
 	acceptRunArgs(cmd, runFlags, plan.Simulated, func(cmd *cobra.Command, p *plan.Plan, l localFlags) error {
-		o.Location, o.Debug, o.Record, o.Limits = l.location, l.debug, l.record, &l.limits
+		o.Location = l.location
+		o.Debug = l.debug
+		o.Record = l.record
+		o.Limits = &l.limits
 		o.Verbose = l.verbose
 		return simulate.Run(cmd, p, o)
 	})

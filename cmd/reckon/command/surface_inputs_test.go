@@ -74,7 +74,8 @@ func TestInputFilesKeepTheirPlans(t *testing.T) {
 // addFlagFile adds the system, the flags, a link and the times of the faults that follow from the flag's file.
 func (i inputPlans) addFlagFile(name, flag, path string) error {
 	w := inputArgs[flag]
-	w.System, w.Workload = "etcd", "uniform"
+	w.System = "etcd"
+	w.Workload = "uniform"
 	flags := plan.Flags{flag: {path}}
 	if w.Fault == "shape" {
 		flags["fault-between"] = []string{"n1,n2"}

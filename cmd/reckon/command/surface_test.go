@@ -34,7 +34,8 @@ func TestSurface(t *testing.T) {
 	} {
 		t.Run(file, func(t *testing.T) {
 			t.Parallel()
-			path, now := filepath.Join(surfaceDir, file), offered(t)
+			path := filepath.Join(surfaceDir, file)
+			now := offered(t)
 			if golden.Updating() {
 				if err := os.WriteFile(path, []byte(now.shownIn(shown)), 0o666); err != nil {
 					t.Fatal(err)

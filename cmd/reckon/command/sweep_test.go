@@ -52,7 +52,8 @@ func TestFiguresAgreeWithTheTable(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			root := t.TempDir()
-			file, out := filepath.Join(root, "m.yaml"), filepath.Join(root, "out")
+			file := filepath.Join(root, "m.yaml")
+			out := filepath.Join(root, "out")
 			text := "{" + common + ", flags: {duration: 3s, rate: 30, max-key: 5, " + tc.flags + "}, " + tc.keys + "}"
 			if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
 				t.Fatal(err)

@@ -71,9 +71,11 @@ func TestStoppedCommandsLeaveAllOrNothing(t *testing.T) {
 		work := filepath.Join(root, "work")
 		reset := func() { mustRunScript(t, root, "rm -rf work; cp -a given work") }
 		reset()
-		before, began := checksums(t, work), time.Now()
+		before := checksums(t, work)
+		began := time.Now()
 		mustRunScript(t, work, "reckon "+command)
-		took, after := time.Since(began), checksums(t, work)
+		took := time.Since(began)
+		after := checksums(t, work)
 		wantAllOrNothing := func(how string, got map[string]uint32) {
 			if !maps.Equal(got, before) && !maps.Equal(got, after) {
 				t.Errorf("%s, %s: (-whole, +got):\n%s", command, how, cmp.Diff(after, got))

@@ -35,9 +35,13 @@ func TestGate(t *testing.T) {
 
 func TestAnInvalidRunOfBFailsTheCommandThatMadeIt(t *testing.T) {
 	invalid := func(s *results.Summary) { s.Verdict = results.StatusInvalid }
-	uncounted := func(s *results.Summary) { s.Verdict, s.Interrupted = results.StatusInvalid, true }
+	uncounted := func(s *results.Summary) {
+		s.Verdict = results.StatusInvalid
+		s.Interrupted = true
+	}
 	inconclusive := func(s *results.Summary) {
-		s.Verdict, s.Inconclusive = results.StatusInconclusive, []string{"late timers"}
+		s.Verdict = results.StatusInconclusive
+		s.Inconclusive = []string{"late timers"}
 	}
 	side := func(edited int, edit func(*results.Summary)) []string {
 		return []string{resultstest.ComparedSide(t, t.TempDir(), "runs", 2, func(i int) resultstest.ComparedRun {
@@ -71,7 +75,8 @@ func TestGateOnUndecidedRuns(t *testing.T) {
 		return []string{resultstest.ComparedSide(t, t.TempDir(), "runs", 6, func(i int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{TTR: []float64{1000 + float64(i)}, Edit: func(s *results.Summary) {
 				if i < undecided {
-					s.Verdict, s.Inconclusive = results.StatusUnknown, findings
+					s.Verdict = results.StatusUnknown
+					s.Inconclusive = findings
 				}
 			}}
 		})}
@@ -97,7 +102,8 @@ func TestGateThatCouldHaveMissedIt(t *testing.T) {
 			return resultstest.ComparedRun{Verdict: results.StatusValid, TTR: []float64{1000 + spread*float64(i%10)}, Gap: 1000, P50: 40, Rate: 90}
 		})
 	}
-	noisy, quiet := []string{side("noisy-a", 50), side("noisy-b", 50)}, []string{side("quiet-a", 0.5), side("quiet-b", 0.5)}
+	noisy := []string{side("noisy-a", 50), side("noisy-b", 50)}
+	quiet := []string{side("quiet-a", 0.5), side("quiet-b", 0.5)}
 	for _, c := range []struct {
 		runs   []string
 		detect string

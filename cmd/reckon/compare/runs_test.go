@@ -39,7 +39,8 @@ func TestPlans(t *testing.T) {
 	if got, want := fmt.Sprint(runs(3, 4, 5, 6)), "[a/001 4 b/001 4 b/002 5 a/002 5 a/003 6 b/003 6]"; got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
-	few, more := runs(2), runs(5)
+	few := runs(2)
+	more := runs(5)
 	if !slices.Equal(few, more[:4]) || few[0][len("a/001"):] != few[1][len("b/001"):] || few[0][len("a/001"):] == few[2][len("b/002"):] {
 		t.Errorf("%q, and of more repeats %q", few, more)
 	}

@@ -35,7 +35,8 @@ func TestAccount(t *testing.T) {
 		{"failed compare-and-swap", txn(0, &history.Txn{Then: []history.Action{put("a", "9")}}), ""},
 		{"lease", reckon.Op{Verb: history.Grant, Lease: 7}, ""},
 	} {
-		c.op.Kind, c.op.Outcome = history.Write, history.OK
+		c.op.Kind = history.Write
+		c.op.Outcome = history.OK
 		if durable(&c.op) != (c.want != "") {
 			t.Errorf("%s: to be looked for: %t", c.name, durable(&c.op))
 		}

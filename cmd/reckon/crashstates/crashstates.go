@@ -124,7 +124,8 @@ func (o *options) record(system, workload string, runFlags []string) error {
 	}, runFlags...)
 	cmd := exec.Command(reexec.Self(), args...)
 	cmd.Args[0] = "reckon" // a test binary acts as reckon under this name
-	cmd.Stdin, cmd.Stderr = os.Stdin, os.Stderr
+	cmd.Stdin = os.Stdin
+	cmd.Stderr = os.Stderr
 	err := cmd.Run()
 	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 		switch ended.ExitCode() {
@@ -143,7 +144,8 @@ func (o *options) record(system, workload string, runFlags []string) error {
 // judge tests the images in an isolated process tree, which prints the results.
 func (o *options) judge(dir string) error {
 	cmd := reexec.Command(role, dir, strconv.Itoa(o.images), strconv.Itoa(o.only), strconv.Itoa(o.jobs), strconv.FormatUint(o.seed, 10))
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	err := host.RunIsolated(cmd)
 	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 		return cli.ExitStatus(max(1, ended.ExitCode()))

@@ -52,7 +52,8 @@ func enumerate(all []volume.DeviceRequest, from, to time.Time, images int, seed 
 		cut                  time.Time
 	}
 	var gaps []gap
-	last, sectors := -1, 0
+	last := -1
+	sectors := 0
 	for i, q := range all {
 		if !q.When.Before(to) {
 			all = all[:i]
@@ -65,7 +66,8 @@ func enumerate(all []volume.DeviceRequest, from, to time.Time, images int, seed 
 		case sectors > 0 && q.When.After(from) && q.When.Before(to):
 			gaps = append(gaps, gap{last, i, sectors, q.When})
 		}
-		last, sectors = i, 0
+		last = i
+		sectors = 0
 	}
 	if len(gaps) == 0 {
 		if last < 0 {

@@ -71,7 +71,9 @@ func judgeAll(ctx context.Context, path string, args []string) (found bool, err 
 	if err != nil {
 		return false, err
 	}
-	images, only, jobs := n[0], n[1], n[2]
+	images := n[0]
+	only := n[1]
+	jobs := n[2]
 	dir, err := results.Open(path)
 	if err != nil {
 		return false, err
@@ -182,7 +184,8 @@ var classLabels = map[class]string{
 
 // printResults prints a table of the images by class, and then the first findings. It reports whether there were any.
 func printResults(w io.Writer, done []result, path string, seed uint64, s *Subject, took time.Duration) (found bool) {
-	flushes, acknowledged := 0, 0
+	flushes := 0
+	acknowledged := 0
 	for _, q := range s.Requests {
 		if q.Data == nil {
 			flushes++

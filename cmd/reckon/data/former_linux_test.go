@@ -28,7 +28,8 @@ func TestTreesOfEarlierReleasesMatchTheirFlags(t *testing.T) {
 	must(t, flags.Parse(ambiguousFlags))
 	served, _, err := selection.trees()
 	must(t, err)
-	current, former := served[0].tree.Spec, served[0].former.Spec
+	current := served[0].tree.Spec
+	former := served[0].former.Spec
 	other := current
 	other.Redundancy -= former.Redundancy - current.Redundancy
 	write := func(s tree.Spec, generation int) string {

@@ -230,7 +230,8 @@ func (v *verification) verifySnapshot(cmd *cobra.Command, places []treeDir, labe
 	if len(places) != 1 || v.flagChanged("generation") {
 		return false, errors.New("--snapshot-of: needs exactly one tree, and cannot be combined with --generation")
 	}
-	p, l := places[0], labels[0]
+	p := places[0]
+	l := labels[0]
 	live, err := disk.ReadLabel(v.snapshotOf)
 	if err != nil {
 		return false, err

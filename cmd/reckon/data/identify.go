@@ -127,7 +127,8 @@ func (id *identification) loadTrees(generationSet bool) (names []string, all []*
 		if err != nil {
 			return nil, nil, err
 		}
-		names, all = append(names, p.Name), append(all, t)
+		names = append(names, p.Name)
+		all = append(all, t)
 	}
 	return names, all, nil
 }
@@ -197,7 +198,8 @@ func (id *identification) printRange(out io.Writer, path string, names []string,
 			Origin *damage.Origin `json:"origin,omitempty"`
 		}{File: path, Off: f.Off, Len: f.Len, Kind: kind}
 		if f.Kind == damage.Generated {
-			line.Origin, line.Host = &f.Origin, names[f.Origin.Tree]
+			line.Origin = &f.Origin
+			line.Host = names[f.Origin.Tree]
 		}
 		_ = json.NewEncoder(out).Encode(line) // fails only if nobody reads the output any more
 		return

@@ -55,7 +55,8 @@ and data.thrift; --restore G then serves /restoreG to write into, compared with 
 				}
 				expected = append(expected, e)
 			}
-			rpc, all := &remote.Server{}, []namedRestore{}
+			rpc := &remote.Server{}
+			all := []namedRestore{}
 			h := remote.NewHandler()
 			if err := addViews(trees, h, rpc); err != nil {
 				return err
@@ -218,7 +219,8 @@ func (s *serveSelection) trees() (all []servedTree, expected []config.Expectatio
 		if err != nil {
 			return nil, nil, err
 		}
-		hosts, expected = f.Hosts, f.Expectations
+		hosts = f.Hosts
+		expected = f.Expectations
 	}
 	for i, h := range hosts {
 		last := s.generations
@@ -264,9 +266,11 @@ type namedRestore struct {
 
 // parseRestore parses a value of --restore: [HOST:]GENERATION[:SOURCE].
 func parseRestore(text string, trees []servedTree) (e config.Expectation, err error) {
-	host, rest := trees[0].name, text
+	host := trees[0].name
+	rest := text
 	if before, after, ok := strings.Cut(text, ":"); ok && strings.HasPrefix(before, "host") {
-		host, rest = before, after
+		host = before
+		rest = after
 	}
 	generation, source, _ := strings.Cut(rest, ":")
 	n, err := strconv.Atoi(generation)
@@ -300,7 +304,8 @@ func newRestore(trees []servedTree, e config.Expectation, o expect.Options) (*ex
 	if err != nil {
 		return nil, fmt.Errorf("expect: %w (--generations says up to which)", err)
 	}
-	o.NoOwners, o.NoXattrs = o.NoOwners || target.noOwners, o.NoXattrs || target.noXattrs
+	o.NoOwners = o.NoOwners || target.noOwners
+	o.NoXattrs = o.NoXattrs || target.noXattrs
 	o.Alternative = target.former
 	return expect.New(v, e.Source, o, others...)
 }

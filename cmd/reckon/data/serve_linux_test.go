@@ -50,7 +50,8 @@ func (r *running) rest() string {
 // command returns the command with these arguments.
 func command(args ...string) *cobra.Command {
 	root := New("")
-	root.SilenceErrors, root.SilenceUsage = true, true
+	root.SilenceErrors = true
+	root.SilenceUsage = true
 	root.SetArgs(args)
 	return root
 }
@@ -125,7 +126,8 @@ func TestServesCalls(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer transport.Close()
-	calls, thrifty := datapb.NewDataClient(conn), datathrift.NewDataClientFactory(transport, thrift.NewTBinaryProtocolFactoryConf(nil))
+	calls := datapb.NewDataClient(conn)
+	thrifty := datathrift.NewDataClientFactory(transport, thrift.NewTBinaryProtocolFactoryConf(nil))
 	list, err := calls.List(t.Context(), &datapb.ListRequest{Path: "/gen1"})
 	if err != nil {
 		t.Fatal(err)
@@ -272,7 +274,8 @@ func TestMountExpectsRestores(t *testing.T) {
 	r = start(t, append([]string{"mount", dir, "--restore", "2", "--generations", "2"}, small...)...)
 	shell(t, dir, `cp -a --sparse=always gen2/. restore2; f=$(find restore2 -type f | head -1); mv "$f" restore2/other`)
 	r.stop()
-	err, rest := <-r.ended, r.rest()
+	err := <-r.ended
+	rest := r.rest()
 	var status cli.ExitStatus
 	if !errors.As(err, &status) || status != exitDamaged || !strings.Contains(rest, "missing: was not restored\n") || !strings.Contains(rest, "other: extra: ") {
 		t.Errorf("%v, %s", err, rest)
@@ -280,7 +283,8 @@ func TestMountExpectsRestores(t *testing.T) {
 }
 
 func TestExpectOfADirectory(t *testing.T) {
-	dir, source := mountable(t), t.TempDir()
+	dir := mountable(t)
+	source := t.TempDir()
 	small := []string{"--size", "2MiB", "--files", "40", "--directories", "4", "--directory-fanout", "2", "--generation", "1"}
 	gen := start(t, append([]string{"expect", "--to", dir}, small...)...)
 	gen.stop()

@@ -46,10 +46,12 @@ type mapLegend struct {
 
 // style returns the colour and the label of a range. It adds a new label to the legend while there is room.
 func (l *mapLegend) style(f damage.Found) (color, label string) {
-	label, color = "zeros", "#dddddd"
+	label = "zeros"
+	color = "#dddddd"
 	switch f.Kind {
 	case damage.Unknown:
-		label, color = "no known origin", "#222222"
+		label = "no known origin"
+		color = "#222222"
 	case damage.Generated:
 		label = fmt.Sprintf("%s, generation %d", f.Origin.Path, f.Origin.Last)
 		if f.Origin.Path == "" {
@@ -78,14 +80,17 @@ func layoutCells(length int64, all []damage.Found, legend *mapLegend) []mapCell 
 	cells := make([]mapCell, 0, mapRows*mapColumns)
 	i := 0
 	for n := range int64(mapRows * mapColumns) {
-		lo, hi := length*n/(mapRows*mapColumns), length*(n+1)/(mapRows*mapColumns)
+		lo := length * n / (mapRows * mapColumns)
+		hi := length * (n + 1) / (mapRows * mapColumns)
 		for i < len(all) && all[i].Off+all[i].Len <= lo {
 			i++
 		}
-		best, longest := -1, int64(0)
+		best := -1
+		longest := int64(0)
 		for j := i; j < len(all) && all[j].Off < hi; j++ {
 			if overlap := min(hi, all[j].Off+all[j].Len) - max(lo, all[j].Off); overlap > longest {
-				best, longest = j, overlap
+				best = j
+				longest = overlap
 			}
 		}
 		if best < 0 {

@@ -32,7 +32,8 @@ func TestMapCoversTheFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	area, text := map[string]int{}, ""
+	area := map[string]int{}
+	text := ""
 	for d := xml.NewDecoder(f); ; {
 		token, err := d.Token()
 		if errors.Is(err, io.EOF) {

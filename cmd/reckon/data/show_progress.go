@@ -37,12 +37,14 @@ func showTook(begin time.Time, bytes int64) string {
 
 // showSize formats a number of bytes with a binary unit and three significant digits.
 func showSize(n int64) string {
-	x, unit := float64(n), "B"
+	x := float64(n)
+	unit := "B"
 	for _, u := range []string{"KiB", "MiB", "GiB", "TiB", "PiB"} {
 		if x < 1024 {
 			break
 		}
-		x, unit = x/1024, u
+		x = x / 1024
+		unit = u
 	}
 	if unit == "B" {
 		return fmt.Sprintf("%d B", n)

@@ -99,7 +99,8 @@ func (c *control) confirm(ctx context.Context, run string, ended series.Exit) se
 		return failed(err)
 	}
 	if err = expectOnly(run, c.seen.Kept); err == nil {
-		ended, err = series.Process{Args: []string{"check", run}}.Run(ctx), os.Remove(unconfirmed)
+		ended = series.Process{Args: []string{"check", run}}.Run(ctx)
+		err = os.Remove(unconfirmed)
 	}
 	if err != nil {
 		return failed(err)

@@ -96,11 +96,13 @@ func withDrillDefault(f pflag.Flag) *pflag.Flag {
 	case "app-restart":
 		f.DefValue = "true"
 	case "app-recovery-timeout":
-		f.DefValue, f.Usage = "0", f.Usage+" (default: 30s, plus its TTL, its warm-up and the length of the outage)"
+		f.DefValue = "0"
+		f.Usage = f.Usage + " (default: 30s, plus its TTL, its warm-up and the length of the outage)"
 	case "link-latency":
 		f.DefValue = "0"
 	case "number-clients":
-		f.DefValue, f.Usage = "0", "how many instances of --app to run (default 1, or 2 with --app-leader)"
+		f.DefValue = "0"
+		f.Usage = "how many instances of --app to run (default 1, or 2 with --app-leader)"
 	}
 	return &f
 }

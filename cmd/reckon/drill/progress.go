@@ -95,7 +95,8 @@ func (p *progress) timeLeft(now time.Time) time.Duration {
 	var excess, finished time.Duration
 	for _, r := range p.runs {
 		if !r.ended.IsZero() {
-			excess, finished = excess+r.ended.Sub(r.began)-r.estimate, finished+1
+			excess = excess + r.ended.Sub(r.began) - r.estimate
+			finished = finished + 1
 		}
 	}
 	var running, waiting []time.Duration

@@ -42,7 +42,8 @@ func TestSurveyFallsBackToLocalhost(t *testing.T) {
 			plan.Flags{"app": {"x"}, "app-localhost": {"false"}}, []error{unseen}, "--app-localhost=false --app=x",
 		},
 	} {
-		config, runs := drill.Config{System: defaultSystem, Flags: c.flags}, 0
+		config := drill.Config{System: defaultSystem, Flags: c.flags}
+		runs := 0
 		_, err := runSurvey(&config, func(r drill.Run) (drill.Observation, error) {
 			if runs++; runs > len(c.outcomes) || (runs > 1 && r.Flags["app-localhost"] == nil) {
 				t.Fatalf("%s: run %d with %v", name, runs, r.Flags)

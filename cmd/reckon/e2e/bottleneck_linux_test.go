@@ -155,7 +155,8 @@ func TestBottleneckIsAbsentFromHealthyRuns(t *testing.T) {
 						continue
 					}
 					compared++
-					p50, alone := writes.Latency.All.P50, *writes.LinksAlone.All
+					p50 := writes.Latency.All.P50
+					alone := *writes.LinksAlone.All
 					if p50 < alone || p50-alone > math.Max(5, 0.1*alone) {
 						t.Errorf("writes through %s take %v ms, and %v ms on the links alone", writes.Name, p50, alone)
 					}

@@ -169,13 +169,15 @@ func TestAloneAnOrdinaryUserKnowsWhoseWritesReachTheDisk(t *testing.T) {
 	}
 	t.Cleanup(func() { os.RemoveAll(home) })
 	binary, err := os.ReadFile(commandLink(t))
-	program, dir := filepath.Join(home, "reckon"), filepath.Join(home, "run")
+	program := filepath.Join(home, "reckon")
+	dir := filepath.Join(home, "run")
 	if err := errors.Join(err, os.Chmod(home, 0o777), os.WriteFile(program, binary, 0o777)); err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), program,
 		"etcd", "simple", "uniform", "none", "--duration=3s", "--result-location", dir)
-	cmd.Dir, cmd.Env = home, slices.Concat(os.Environ(), measureOtherWork, []string{"HOME=" + home, "TMPDIR=" + home})
+	cmd.Dir = home
+	cmd.Env = slices.Concat(os.Environ(), measureOtherWork, []string{"HOME=" + home, "TMPDIR=" + home})
 	if os.Geteuid() == 0 {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 	}

@@ -71,7 +71,8 @@ func newStack(t *testing.T, image, account string) stack {
 
 func (s stack) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Dir, cmd.Env = s.home+"/project", append(os.Environ(), "IMAGE="+s.image, "HOME="+s.home, "XDG_CACHE_HOME=")
+	cmd.Dir = s.home + "/project"
+	cmd.Env = append(os.Environ(), "IMAGE="+s.image, "HOME="+s.home, "XDG_CACHE_HOME=")
 	return cmd
 }
 

@@ -102,7 +102,8 @@ func TestComposeFile(t *testing.T) {
 	needHosts(t)
 	image := importComposeImage(t)
 	const secret = "s3cr3t-t0k3n!"
-	project, dir := t.TempDir(), filepath.Join(t.TempDir(), "run")
+	project := t.TempDir()
+	dir := filepath.Join(t.TempDir(), "run")
 	for name, text := range map[string]string{
 		"compose.yaml": schedulerCompose, "conf/value": "original\n", "secret.env": "TOKEN=" + secret,
 		".env": "IMAGE=" + image, "bad.yaml": "services: {seed: {pid: host, image: reckon-none}}",

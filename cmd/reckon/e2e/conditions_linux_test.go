@@ -18,7 +18,8 @@ import (
 func TestCongestionControlDecidesALossyRun(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
-	names, medians := []string{"cubic", "bbr"}, make([]float64, 2)
+	names := []string{"cubic", "bbr"}
+	medians := make([]float64, 2)
 	for _, name := range names {
 		if link.MissingCongestion(name) {
 			testenv.Skip(t, "the congestion control "+name)

@@ -20,7 +20,8 @@ const hostile = "\x1b[2J"
 // names of files. Control characters in them are shown, and never reach a terminal.
 func TestControlCharactersAreShown(t *testing.T) {
 	t.Parallel()
-	reckon, home := commandLink(t), t.TempDir()
+	reckon := commandLink(t)
+	home := t.TempDir()
 	file := func(name, text string) string {
 		t.Helper()
 		path := filepath.Join(home, name)

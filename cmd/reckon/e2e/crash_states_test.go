@@ -27,7 +27,8 @@ func TestCrashStates(t *testing.T) {
 	for _, workload := range []string{"uniform", "lease"} { // lease has transactions too, and its check is not decided
 		t.Run("etcd "+workload, func(t *testing.T) {
 			t.Parallel()
-			dir, each := filepath.Join(t.TempDir(), "run"), 3
+			dir := filepath.Join(t.TempDir(), "run")
+			each := 3
 			out, status := run(t, "etcd", workload, "--images", fmt.Sprint(3*each), "--duration", "2s", "--result-location", dir)
 			if status != 0 || strings.Count(out, fmt.Sprintf("  %d       %d   ", each, each)) != 3 {
 				t.Errorf("exit status %d\n%s", status, out)

@@ -104,7 +104,9 @@ func startAtTerminal(t *testing.T, home string, args ...string) *typist {
 	p.terminal, p.own = openPseudoTerminal(t)
 	p.cmd = exec.Command(commandLink(t), args...)
 	p.cmd.Env = append(os.Environ(), "HOME="+home, "XDG_STATE_HOME=", "TERM=xterm")
-	p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr = p.own, p.own, p.own
+	p.cmd.Stdin = p.own
+	p.cmd.Stdout = p.own
+	p.cmd.Stderr = p.own
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -34,9 +34,11 @@ func TestDiskDistributionMatchesEtcdsMetric(t *testing.T) {
 	}
 	var all, long float64
 	for _, samples := range metricsDuringFault(t, dir) {
-		first, last := samples[0], samples[len(samples)-1]
+		first := samples[0]
+		last := samples[len(samples)-1]
 		count := last[metric+"_count"] - first[metric+"_count"]
-		all, long = all+count, long+count-(last[metric+"_le_0.256"]-first[metric+"_le_0.256"])
+		all = all + count
+		long = long + count - (last[metric+"_le_0.256"] - first[metric+"_le_0.256"])
 	}
 	t.Logf("%v of %v fsyncs took more than 256 ms", long, all)
 	if all < 100 || math.Abs(long-share*all) > 5*math.Sqrt(all*share*(1-share)) {
@@ -50,7 +52,8 @@ func metricsDuringFault(t *testing.T, dir string) map[string][]map[string]float6
 	if err != nil {
 		t.Fatal(err)
 	}
-	samples, during := map[string][]map[string]float64{}, false
+	samples := map[string][]map[string]float64{}
+	during := false
 	for line := range bytes.Lines(events) {
 		var e history.Event
 		if err := json.Unmarshal(line, &e); err != nil {

@@ -212,7 +212,8 @@ func TestALostWatchFailsByDefault(t *testing.T) {
 func TestAReleasedLockAndACancelledWatchAreNotExpectedBack(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
-	dir, app := filepath.Join(t.TempDir(), "run"), filepath.Join(t.TempDir(), "app")
+	dir := filepath.Join(t.TempDir(), "run")
+	app := filepath.Join(t.TempDir(), "app")
 	testenv.WriteProgram(t, app, `#!/bin/sh
 etcdctl watch cfg &
 etcdctl lock --ttl 3 schema -- sh -c 'until grep -q "step.:.baseline" "$0"; do sleep 0.2; done' "$1"

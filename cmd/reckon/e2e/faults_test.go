@@ -436,11 +436,13 @@ func recordedBy(t *testing.T, commandOn func(slow int) []string) results.Summary
 func recordedIn(t *testing.T, dir string, commandOn func(slow int) []string) (s results.Summary) {
 	slow := slowness(t)
 	resultstest.Real(t.Logf, dir, func() int {
-		command, timeout := commandOn(slow), 500*float64(slow) // ms; the election timeout of runWithFault
+		command := commandOn(slow)
+		timeout := 500 * float64(slow) // ms; the election timeout of runWithFault
 		slow = max(slow, slowMachine)
 		var out, progress bytes.Buffer
 		run := exec.Command(commandLink(t), append(command, dir)...)
-		run.Stdout, run.Stderr = &out, &progress
+		run.Stdout = &out
+		run.Stderr = &progress
 		err := run.Run()
 		text, rerr := os.ReadFile(filepath.Join(dir, "summary.json"))
 		if rerr != nil {
@@ -518,7 +520,9 @@ func faultRunOf(w reckon.Word[reckon.Fault]) faultRun {
 	b := faultRun{args: "etcd " + w.Name, injections: 1}
 	if f, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Trialer); ok {
 		trial := f.Trial()
-		b.topology, b.load, b.invalid = trial.Topology, trial.Workload, trial.Invalid
+		b.topology = trial.Topology
+		b.load = trial.Workload
+		b.invalid = trial.Invalid
 		for _, name := range slices.Sorted(maps.Keys(trial.Flags)) {
 			for _, v := range trial.Flags[name] {
 				b.flags = append(b.flags, "--"+name, v)

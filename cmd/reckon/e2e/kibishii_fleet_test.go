@@ -26,7 +26,8 @@ func authenticated(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 4 {
 		ts.Fatalf("usage: authenticated DIR ENDPOINT USER PASSWORD")
 	}
-	cert, key := ts.MkAbs(args[0]+"/cert.pem"), ts.MkAbs(args[0]+"/key.pem")
+	cert := ts.MkAbs(args[0] + "/cert.pem")
+	key := ts.MkAbs(args[0] + "/key.pem")
 	tls, err := transport.TLSInfo{TrustedCAFile: cert, CertFile: cert, KeyFile: key}.ClientConfig()
 	ts.Check(err)
 	c, err := clientv3.New(clientv3.Config{Endpoints: args[1:2], TLS: tls, Logger: zap.NewNop()})

@@ -119,7 +119,11 @@ func TestKibishiiSnapshots(t *testing.T) {
 	t.Parallel()
 	needCluster(t)
 	all := []string{"a", "b", "c"}
-	early, frozen, simultaneous, apart, frozenAt := t.TempDir(), t.TempDir(), t.TempDir(), t.TempDir(), ""
+	early := t.TempDir()
+	frozen := t.TempDir()
+	simultaneous := t.TempDir()
+	apart := t.TempDir()
+	frozenAt := ""
 	taken := t.Run("take", func(t *testing.T) {
 		f := startKibishiiFleet(t, t.TempDir(), all...)
 		f.snapshot(early, "c")

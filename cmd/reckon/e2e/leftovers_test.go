@@ -26,11 +26,14 @@ import (
 func TestKillLeavesNothing(t *testing.T) {
 	t.Parallel()
 	needHosts(t)
-	interfaces, mounts := interfacesOfRuns(t), mountsOfRun(t, "")
-	rng, moments := seed.Stream(1, "kill moments"), 12
+	interfaces := interfacesOfRuns(t)
+	mounts := mountsOfRun(t, "")
+	rng := seed.Stream(1, "kill moments")
+	moments := 12
 	t.Run("killed", func(t *testing.T) {
 		for i := range moments {
-			moment, fault := time.Duration(rng.Int64N(int64(4*time.Second))), []string{"leader", "power-cut", "slow-disk", "starve"}[i%4]
+			moment := time.Duration(rng.Int64N(int64(4 * time.Second)))
+			fault := []string{"leader", "power-cut", "slow-disk", "starve"}[i%4]
 			t.Run(fmt.Sprintf("%s after %v", fault, moment.Round(time.Millisecond)), func(t *testing.T) {
 				t.Parallel()
 				mark := "RECKON_TEST_RUN=" + strconv.Itoa(os.Getpid()) + "." + strconv.Itoa(i) + "end" // no other begins with it
@@ -83,7 +86,8 @@ func killRun(t *testing.T, mark string, after time.Duration, fault string) (dir 
 	cmd.Env = append(os.Environ(), mark)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
+	cmd.Stdout = &out
+	cmd.Stderr = &out
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

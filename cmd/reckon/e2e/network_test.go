@@ -84,7 +84,8 @@ sleep 600
 
 // idleClientFlags returns the flags that run idleClient, and the file in which it logs.
 func idleClientFlags(t *testing.T) (flags []string, log string) {
-	script, log := filepath.Join(t.TempDir(), "client"), filepath.Join(t.TempDir(), "ended")
+	script := filepath.Join(t.TempDir(), "client")
+	log = filepath.Join(t.TempDir(), "ended")
 	if err := os.WriteFile(script, []byte(idleClient), 0o666); err != nil {
 		t.Fatal(err)
 	}
@@ -123,8 +124,11 @@ func expectSilentPowerCut(t *testing.T, control string, env ...string) {
 		t.Errorf("the idle client saw its connections to %q end (%v), want only n3", ended, err)
 	}
 	type ends = [2]netip.AddrPort // n2's end and the peer's
-	old, closed, asked := map[ends]bool{}, map[ends]bool{}, map[ends]bool{}
-	cut, resets := false, 0
+	old := map[ends]bool{}
+	closed := map[ends]bool{}
+	asked := map[ends]bool{}
+	cut := false
+	resets := 0
 	for _, s := range readSegments(t, filepath.Join(dir, "pcap", "n2.pcapng")) {
 		cut = cut || strings.Contains(s.comments, "injected power-cut")
 		connection := ends{s.from, s.to}
@@ -244,7 +248,8 @@ func TestHostRateLimitsTheLeader(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			sent, shared := sentBy(h, "n1"), strings.HasPrefix(limit, "--host-rate")
+			sent := sentBy(h, "n1")
+			shared := strings.HasPrefix(limit, "--host-rate")
 			t.Logf("the leader sent %.3f Mbit/s", sent/1e6)
 			if within := math.Abs(sent/rate-1) < 0.05; within != shared {
 				t.Errorf("within 5 %% of the rate: %v", within)

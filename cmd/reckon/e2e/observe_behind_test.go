@@ -54,7 +54,8 @@ func (s *staging) before(endpoint, program string, args ...string) {
 // haproxy starts haproxy in front of the cluster, with these lines in its configuration. It passes TLS on.
 func (c *containers) haproxy(lines ...string) {
 	c.t.Helper()
-	file, address := filepath.Join(c.t.TempDir(), "haproxy.cfg"), c.front+":23790"
+	file := filepath.Join(c.t.TempDir(), "haproxy.cfg")
+	address := c.front + ":23790"
 	lines = append([]string{
 		"global", "maxconn 200", "listen etcd", "bind " + address, "mode tcp", "option redispatch",
 		"timeout connect 5s", "timeout client 5m", "timeout server 5m",
@@ -74,7 +75,8 @@ func TestObserveBehind(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.t = t
 			c.whole()
-			lines, leader := []string{"balance roundrobin", "default-server check inter 1s fall 2 rise 1"}, c.leader()
+			lines := []string{"balance roundrobin", "default-server check inter 1s fall 2 rise 1"}
+			leader := c.leader()
 			for i, address := range c.addresses {
 				if lines = append(lines, fmt.Sprintf("server m%d %s:2379", i, address)); i != leader {
 					lines[len(lines)-1] += others

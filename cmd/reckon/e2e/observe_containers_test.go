@@ -73,7 +73,9 @@ func TestObserveContainers(t *testing.T) {
 			var fault, name, member string
 			s, h := c.observes(true, func() []string {
 				i := c.leader()
-				begun, name, member = time.Now(), c.names[i], fmt.Sprintf("n%d", i+1)
+				begun = time.Now()
+				name = c.names[i]
+				member = fmt.Sprintf("n%d", i+1)
 				fill := strings.NewReplacer("NAME", name, "NETWORK", c.network, "ADDRESS", c.addresses[i])
 				fault = fill.Replace(f.do)
 				return append(c.as(visitor), "--duration", "12s", "--fault-at", "3s", "--fault-for", "5s",
@@ -83,7 +85,8 @@ func TestObserveContainers(t *testing.T) {
 				name = c.network // whose event names the container by its number
 			}
 			at := c.acted(name, f.event, begun)
-			from, to := inLoad(h, at), inLoad(h, c.acted(name, f.undone, at))
+			from := inLoad(h, at)
+			to := inLoad(h, c.acted(name, f.undone, at))
 			if marked := *s.Injections[0].InEffect; from < marked-0.1 || from > marked+5 {
 				t.Errorf("Docker acted at %.2f s, marked was %.2f s", from, marked)
 			}

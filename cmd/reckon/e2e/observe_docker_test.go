@@ -68,8 +68,10 @@ func inContainers(t *testing.T, etcd string) *containers {
 	t.Cleanup(func() { docker(t, "network", "rm", c.network) })
 	var initial []string
 	for i := range 3 {
-		name, address := fmt.Sprintf("reckon-etcd-%s-%d", id, i+1), c.subnet+strconv.Itoa(i+11)
-		c.names, c.addresses = append(c.names, name), append(c.addresses, address)
+		name := fmt.Sprintf("reckon-etcd-%s-%d", id, i+1)
+		address := c.subnet + strconv.Itoa(i+11)
+		c.names = append(c.names, name)
+		c.addresses = append(c.addresses, address)
 		c.endpoints = append(c.endpoints, "https://"+address+":2379")
 		initial = append(initial, fmt.Sprintf("%s=https://%s:2380", name, address))
 		c.pki.issue(name, name, 24*time.Hour, address, "127.0.0.1", c.front, name+"."+domain)
@@ -102,7 +104,8 @@ func inContainers(t *testing.T, etcd string) *containers {
 // build builds the image by reckon's Dockerfile, as make image does, but with an empty file for reckon and for etcd:
 // start mounts this program there, which is much quicker than to copy it.
 func (c *containers) build() {
-	t, dir := c.t, c.t.TempDir()
+	t := c.t
+	dir := c.t.TempDir()
 	t.Helper()
 	bin := filepath.Join(dir, "root/bin")
 	if err := os.MkdirAll(bin, 0o755); err != nil {

@@ -67,7 +67,8 @@ func perZone(t *testing.T) []job {
 	if err = cmp.Or(err, failed); err != nil {
 		t.Fatal(err)
 	}
-	jobs, documents := make([]job, 2), yaml.NewDecoder(bytes.NewReader(out))
+	jobs := make([]job, 2)
+	documents := yaml.NewDecoder(bytes.NewReader(out))
 	for i, zone := range []string{"a", "b"} {
 		err := documents.Decode(&jobs[i])
 		pod := jobs[i].Spec.Template.Spec
@@ -162,7 +163,8 @@ func TestObserveJob(t *testing.T) {
 		cut := func(o matrix.JointOutage) bool {
 			return o.At[0] < from.Sub(both.From).Seconds()+late && o.At[1] > to.Sub(both.From).Seconds()-late
 		}
-		a, b := both.Parts[0], both.Parts[1]
+		a := both.Parts[0]
+		b := both.Parts[1]
 		if slices.ContainsFunc(a.Outages, cut) || !slices.ContainsFunc(b.Outages, cut) {
 			t.Errorf("zone-b alone was cut off, from %v to %v: %+v", from.Sub(both.From), to.Sub(both.From), both.Parts)
 		}

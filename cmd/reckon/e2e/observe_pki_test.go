@@ -96,7 +96,8 @@ func (a *authority) sign(name string, c *x509.Certificate) {
 
 // write replaces the file in one step, as it may be read at any moment.
 func (a *authority) write(name, kind string, der []byte) {
-	next, text := a.file("next"), pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
+	next := a.file("next")
+	text := pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
 	if err := errors.Join(os.WriteFile(next, text, 0o600), os.Rename(next, a.file(name))); err != nil {
 		a.t.Fatal(err)
 	}

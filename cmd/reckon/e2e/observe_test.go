@@ -66,10 +66,12 @@ func (s *staging) reckon(args ...string) *exec.Cmd {
 // begin starts a run that a slow machine does not spoil, and returns when it has reached that phase.
 func (s *staging) begin(phase string, args ...string) (run string, cmd *exec.Cmd, out *bytes.Buffer) {
 	s.t.Helper()
-	run, out = filepath.Join(s.t.TempDir(), "run"), new(bytes.Buffer)
+	run = filepath.Join(s.t.TempDir(), "run")
+	out = new(bytes.Buffer)
 	args = append(args, "--endpoints", strings.Join(s.endpoints, ","), "--result-location", run)
 	cmd = s.reckon(append([]string{"observe", "--command-timeout", "30s", "--failure-timeout", "10s"}, args...)...)
-	cmd.Stdout, cmd.Stderr = out, out
+	cmd.Stdout = out
+	cmd.Stderr = out
 	if err := cmd.Start(); err != nil {
 		s.t.Fatal(err)
 	}
@@ -128,7 +130,8 @@ func (s *staging) recorded(run string) (results.Summary, *history.History) {
 // settle waits until the cluster serves, and has other tenants move in.
 func (s *staging) settle(c clientv3.Config) {
 	s.t.Helper()
-	c.Endpoints, c.Logger = s.endpoints, zap.NewNop()
+	c.Endpoints = s.endpoints
+	c.Logger = zap.NewNop()
 	var err error
 	if s.owner, err = clientv3.New(c); err != nil {
 		s.t.Fatal(err)
@@ -200,7 +203,8 @@ func (s *staging) observes(words bool, args func() []string) (results.Summary, *
 	s.t.Helper()
 	path := filepath.Join(s.t.TempDir(), "run")
 	var out []byte
-	slow, rest := slowness(s.t), s.busy()
+	slow := slowness(s.t)
+	rest := s.busy()
 	status := resultstest.Real(s.t.Logf, path, func() int {
 		var stderr bytes.Buffer
 		cmd := s.reckon(append([]string{
@@ -292,7 +296,8 @@ func (s *staging) refused(words string, env []string, args ...string) {
 	s.t.Helper()
 	work := s.t.TempDir()
 	cmd := s.reckon(append([]string{"observe"}, args...)...)
-	cmd.Dir, cmd.Env = work, slices.Concat(os.Environ(), env, []string{"ETCDCTL_COMMAND_TIMEOUT=1m"})
+	cmd.Dir = work
+	cmd.Env = slices.Concat(os.Environ(), env, []string{"ETCDCTL_COMMAND_TIMEOUT=1m"})
 	out, _ := cmd.CombinedOutput() // its status is below
 	text := strings.TrimSpace(string(out))
 	if status := cmd.ProcessState.ExitCode(); status != 2 || !strings.Contains(text, words) || strings.Contains(text, "\n") {
@@ -438,7 +443,8 @@ func (s *staging) readOnly(name, password string) {
 		s.t.Fatal(err)
 	}
 	s.t.Cleanup(func() { owner.Close() })
-	s.owner, s.secrets = owner, append(s.secrets, password)
+	s.owner = owner
+	s.secrets = append(s.secrets, password)
 }
 
 // People mark what they do while a run lasts. It ends by itself when the cluster raises an alarm, and then none

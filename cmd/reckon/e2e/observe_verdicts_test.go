@@ -201,7 +201,8 @@ func TestObserveReportsAFaultCommandThatDoesNotEnd(t *testing.T) {
 		run := filepath.Join(t.TempDir(), "run")
 		cmd := n.reckon("observe", "--endpoints", n.endpoints[0], "--result-location", run, "--failure-timeout", "2s",
 			"--duration", "5s", "--fault-at", "1s", "--fault-for", "3s", "--fault-cmd", command, "--heal-cmd", "true")
-		cmd.Stdin, cmd.SysProcAttr = newTerminal(t), &syscall.SysProcAttr{Setsid: true, Setctty: true}
+		cmd.Stdin = newTerminal(t)
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 		out, _ := cmd.CombinedOutput() // its record is below
 		sum, _ := n.recorded(run)
 		inconclusive := sum.Verdict == results.StatusInconclusive && !sum.TooBusy

@@ -66,7 +66,8 @@ func runWatched(t *testing.T, args string, watch func(pid string)) *results.Dir 
 	path := filepath.Join(t.TempDir(), "run")
 	cmd := exec.Command(commandLink(t), append(strings.Fields(args), "--result-location", path)...)
 	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
+	cmd.Stdout = &out
+	cmd.Stderr = &out
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +103,8 @@ func TestRestartedNodeKeepsItsCPUs(t *testing.T) {
 	dir := runWatched(t, "etcd simple uniform leader --number-nodes 1 --node-cpus 1 --links userspace"+lightLoad,
 		func(pid string) { readPinning(pid, seen) })
 	plan, err := dir.ReadPlan()
-	node, rest := plan.Machine["n1_cpus"], expandCPUs(plan.Machine["reckon_cpus"])
+	node := plan.Machine["n1_cpus"]
+	rest := expandCPUs(plan.Machine["reckon_cpus"])
 	if err != nil || slices.Contains(rest, node) || len(rest) != runtime.NumCPU()-1 {
 		t.Fatalf("the recorded CPUs are not divided: %v, %v", plan.Machine, err)
 	}
@@ -130,7 +132,8 @@ func TestNodeDirsHoldTheDataAndKeepOtherFiles(t *testing.T) {
 			if fault == "power-cut" && os.Geteuid() != 0 {
 				testenv.Skip(t, "disks that lose power need root")
 			}
-			dirs, used := []string{t.TempDir(), t.TempDir(), t.TempDir()}, map[int]bool{}
+			dirs := []string{t.TempDir(), t.TempDir(), t.TempDir()}
+			used := map[int]bool{}
 			for _, dir := range dirs {
 				if err := os.WriteFile(filepath.Join(dir, "n1"), nil, 0o666); err != nil {
 					t.Fatal(err)

@@ -67,9 +67,13 @@ var keptRun = regexp.MustCompile(`(?m)^(\S.*)\n  \S*/(\S+)\n  (reckon .*)$`)
 // search goes on until a run with a fault of the bug's kind is invalid, in which the bug has acted.
 func (p plantedBug) search(t *testing.T, server string) {
 	dir := t.TempDir()
-	area, from, to := "etcd-3.7", "\nsystem: etcd\n", "\nsystem: etcd@"+server+"\n"
+	area := "etcd-3.7"
+	from := "\nsystem: etcd\n"
+	to := "\nsystem: etcd@" + server + "\n"
 	if p.kind == "clock" {
-		area, from, to = "clocks", "\nflags:\n", "\nflags:\n  gossip-defect: "+p.name+"\n"
+		area = "clocks"
+		from = "\nflags:\n"
+		to = "\nflags:\n  gossip-defect: " + p.name + "\n"
 	}
 	space, err := os.ReadFile(testenv.Path("scripts/studies/search/search.yaml"))
 	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(strings.Replace(string(space), from, to, 1)), 0o666)); err != nil {
@@ -79,7 +83,8 @@ func (p plantedBug) search(t *testing.T, server string) {
 	for begun := uint64(0); begun < plantedBudget; {
 		cmd := exec.Command(commandLink(t), "search", "s.yaml", "--area", area, "--runs", fmt.Sprint(plantedBudget-begun),
 			"--until", "invalid", "--jobs", "3", "--result-location", fmt.Sprint("from-", begun))
-		cmd.Dir, cmd.Env = dir, plantedEnvironment(dir, p.name)
+		cmd.Dir = dir
+		cmd.Env = plantedEnvironment(dir, p.name)
 		out, _ := cmd.CombinedOutput() // it has what was found
 		text, e1 := os.ReadFile(filepath.Join(dir, "s.state.yaml"))
 		state, e2 := hunt.Parse(text)
@@ -89,7 +94,9 @@ func (p plantedBug) search(t *testing.T, server string) {
 		begun = state.Runs
 		notes, _ := os.ReadFile(filepath.Join(dir, "notes")) // missing where the bug never acted
 		for _, kept := range keptRun.FindAllStringSubmatch(string(out), -1) {
-			reason, name, command := kept[1], kept[2], kept[3]
+			reason := kept[1]
+			name := kept[2]
+			command := kept[3]
 			t.Logf("%s: %.200s\n%s", name, reason, command)
 			acted := strings.Contains(string(notes), "/"+name+"/") || p.kind == "clock" && validWithout(t, command, p.name)
 			if acted && ofKind.MatchString(command) {

@@ -163,7 +163,9 @@ func checkCutTraffic(t *testing.T, dir *results.Dir) {
 		return sum
 	}
 	cut := *s.Injections[0].InEffect + 0.25
-	before, during, other := kilobytes("n2", 0, cut), kilobytes("n2", cut, 6.9), kilobytes("n1", cut, 6.9)
+	before := kilobytes("n2", 0, cut)
+	during := kilobytes("n2", cut, 6.9)
+	other := kilobytes("n1", cut, 6.9)
 	if before == 0 || during != 0 || other == 0 {
 		t.Errorf("n2 got %v kB before the cut and %v kB during it, when n1 got %v kB", before, during, other)
 	}

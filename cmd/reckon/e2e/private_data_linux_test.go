@@ -89,7 +89,8 @@ func (c privateCase) arguments(t *testing.T, root string, source [2]string) []st
 	args := []string{"etcd", "simple", workload, "none", location}
 	file := "system: etcd\ntopology: simple\nworkload: " + workload + "\nfault: none\nflags:\n"
 	for _, f := range flags {
-		args, file = append(args, "--"+f[0], f[1]), file+fmt.Sprintf("  %s: %q\n", f[0], f[1])
+		args = append(args, "--"+f[0], f[1])
+		file = file + fmt.Sprintf("  %s: %q\n", f[0], f[1])
 	}
 	switch c.command {
 	case "repeats":
@@ -144,7 +145,9 @@ func (c privateCase) run(t *testing.T, root string, args []string) string {
 // startIn starts reckon in the directory. isRunning waits a moment for it to exit.
 func startIn(t *testing.T, dir string, args []string, output *bytes.Buffer) (_ *os.Process, isRunning func() bool) {
 	cmd := exec.CommandContext(t.Context(), commandLink(t), args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, output, output
+	cmd.Dir = dir
+	cmd.Stdout = output
+	cmd.Stderr = output
 	noError(t, cmd.Start())
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()

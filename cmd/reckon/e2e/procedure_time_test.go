@@ -12,7 +12,8 @@ import (
 // the last sign of completion.
 func checkProcedureTime(t *testing.T, s results.Summary) {
 	t.Helper()
-	first, last := s.LoadEnd, 0.0
+	first := s.LoadEnd
+	last := 0.0
 	for _, k := range s.Injections {
 		if !trait.Has(k.Fault, reckon.Procedure) || k.Acted == nil || k.Healed == nil {
 			continue

@@ -99,10 +99,13 @@ func importIntoPrometheus(t *testing.T, run string, s results.Summary) {
 		`reckon_fault_active`:                          0,
 		fsyncs + `_bucket.*"n2".*Inf`:                  s.Members["n2"][fsyncs+"_count"].Last,
 	} {
-		sum, found, selector := 0.0, false, regexp.MustCompile(pattern)
+		sum := 0.0
+		found := false
+		selector := regexp.MustCompile(pattern)
 		for series, value := range last {
 			if selector.MatchString(series) {
-				sum, found = sum+value, true
+				sum = sum + value
+				found = true
 			}
 		}
 		if !found || sum != want {

@@ -30,7 +30,8 @@ func runsReal(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: runs STATUS DIR COMMAND...")
 	}
 	dir := ts.MkAbs(args[1])
-	command, slow := append(args[2:], "--result-location", args[1]), slowness(ts)
+	command := append(args[2:], "--result-location", args[1])
+	slow := slowness(ts)
 	if before, err := strconv.Atoi(ts.Getenv("slowness:" + args[1])); err == nil {
 		slow = before
 	}

@@ -39,8 +39,10 @@ func servedAsRecorded(t *testing.T, path string, s results.Summary) {
 	}
 	for _, k := range s.Injections {
 		for _, m := range k.Served {
-			at, heal := load0+time.Duration(m.At*1e9), load0+time.Duration((m.At-m.After)*1e9)-time.Millisecond
-			answered, said := map[string][]time.Duration{}, "" // by client; whose answer it was
+			at := load0 + time.Duration(m.At*1e9)
+			heal := load0 + time.Duration((m.At-m.After)*1e9) - time.Millisecond
+			answered := map[string][]time.Duration{}
+			said := "" // by client; whose answer it was
 			answers(m.Member, heal, func(o *history.Op) {
 				answered[o.Client] = append(answered[o.Client], o.Return)
 				if (o.Return - at).Abs() <= 2*time.Microsecond { // the summary's rounding

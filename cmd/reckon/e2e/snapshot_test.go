@@ -99,7 +99,8 @@ func noError(t *testing.T, err error) {
 }
 
 func runFromSnapshot(t *testing.T, snapshot string, args ...string) (dir, output string, status int) {
-	dir, slow := filepath.Join(t.TempDir(), "run"), slowness(t)
+	dir = filepath.Join(t.TempDir(), "run")
+	slow := slowness(t)
 	args = slices.Concat([]string{"etcd", "simple"}, args, []string{"--from-snapshot", snapshot, "--result-location", dir})
 	status = resultstest.Real(t.Logf, dir, func() int {
 		run := exec.Command(commandLink(t), patient(args, slow)...)
@@ -114,13 +115,17 @@ func runFromSnapshot(t *testing.T, snapshot string, args ...string) (dir, output
 // secretSnapshot saves a snapshot of a real etcd, and returns its file and revision. That etcd has a compacted
 // history, authentication, a lease that would expire during a run, and keys with the names that the load uses.
 func secretSnapshot(t *testing.T, megabytes int) (path string, revision int64) {
-	host, ctx := "http://"+testenv.LoopbackNet(t)+"1", t.Context()
+	host := "http://" + testenv.LoopbackNet(t) + "1"
+	ctx := t.Context()
 	server := exec.Command(commandLink(t), "--data-dir", t.TempDir(), "--unsafe-no-fsync", "--bcrypt-cost", "4",
 		"--listen-client-urls", host+":2379", "--advertise-client-urls", host+":2379", "--listen-peer-urls", host+":2380",
 		"--initial-advertise-peer-urls", host+":2380", "--initial-cluster", "default="+host+":2380")
 	server.Args[0] = systems.EtcdRole
 	noError(t, server.Start())
-	defer func() { _, _ = server.Process.Kill(), server.Wait() }()
+	defer func() {
+		_ = server.Process.Kill()
+		_ = server.Wait()
+	}()
 	config := clientv3.Config{Endpoints: []string{host + ":2379"}, Logger: zap.NewNop()}
 	c, err := clientv3.New(config)
 	noError(t, err)
@@ -146,7 +151,8 @@ func secretSnapshot(t *testing.T, megabytes int) (path string, revision int64) {
 	_, authErr := c.AuthEnable(ctx)
 	noError(t, errors.Join(compactErr, userErr, roleErr, authErr))
 
-	config.Username, config.Password = "root", secret
+	config.Username = "root"
+	config.Password = secret
 	root, err := clientv3.New(config)
 	noError(t, err)
 	defer root.Close()

@@ -166,7 +166,8 @@ func TestStoreBugs(t *testing.T) {
 
 // runAll makes the ordinary runs with the bug, and returns its row of the table.
 func (b storeBug) runAll(t *testing.T, server string) (row string) {
-	counts, counted := map[results.Status]int{}, 0
+	counts := map[results.Status]int{}
+	counted := 0
 	commands := b.commands
 	if b.cell != "" {
 		counts[b.runCell(t, server)]++
@@ -191,7 +192,8 @@ func (b storeBug) runAll(t *testing.T, server string) (row string) {
 			counted++
 		}
 	}
-	invalid, unknown := counts[results.StatusInvalid], counts[results.StatusUnknown]
+	invalid := counts[results.StatusInvalid]
+	unknown := counts[results.StatusUnknown]
 	if !b.correct && !b.rare && invalid+unknown == 0 {
 		t.Errorf("the bug acted in %d runs, and none noticed it", counted)
 	}

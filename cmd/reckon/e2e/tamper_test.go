@@ -58,7 +58,8 @@ func TestTampering(t *testing.T) {
 			}
 			cmd.Env = append(os.Environ(), mark)
 			var out bytes.Buffer
-			cmd.Stdout, cmd.Stderr = &out, &out
+			cmd.Stdout = &out
+			cmd.Stderr = &out
 			if err := cmd.Start(); err != nil {
 				t.Fatal(err)
 			}

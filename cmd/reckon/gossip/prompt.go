@@ -167,7 +167,8 @@ func (c *client) show(ctx context.Context, _ []string) error {
 	w := human.LeftColumns(c.out)
 	fmt.Fprintln(w, "MEMBER\tPEERS AT\tCLIENTS AT\tSTATE\tHEARD OF")
 	for _, m := range s.Members {
-		state, heard := m.State, ""
+		state := m.State
+		heard := ""
 		if m.State == "suspected" {
 			state += fmt.Sprintf(" for %.1f s", m.Suspected)
 		}

@@ -52,7 +52,9 @@ func at(t *testing.T, o server.Options, lines ...string) string {
 // TestDemonstration is the original's, at the prompt: three members join, put on one, get on
 // another, show, leave.
 func TestDemonstration(t *testing.T) {
-	a, b, c := member(t, 1), member(t, 2), member(t, 3)
+	a := member(t, 1)
+	b := member(t, 2)
+	c := member(t, 3)
 	if out := at(t, a, `put greeting "hello, a+b"`, "get greeting"); out != "ok\nhello, a+b\n" {
 		t.Errorf("%q", out)
 	}

@@ -200,7 +200,8 @@ func seedCount(seeds int) string {
 // conclude prints the totals, and returns the exit status.
 func (l *huntLog) conclude() error {
 	by := l.verdictCounts()
-	valid, invalid := by[results.StatusValid.String()], by[results.StatusInvalid.String()]
+	valid := by[results.StatusValid.String()]
+	invalid := by[results.StatusInvalid.String()]
 	fmt.Printf("%s: %d valid, %d invalid, %d without a result; in %s\n",
 		seedCount(len(l.done)), valid, invalid, len(l.done)-valid-invalid, l.dir)
 	if n := l.picker.Seen(); n > 0 {

@@ -109,7 +109,8 @@ func TestFailing(t *testing.T) {
 
 // Real runs of its plan do not reduce a simulated run, nor a session at the prompt.
 func TestShrinkRefuses(t *testing.T) {
-	args, seed := plan.Args{System: "gossip", Topology: "simple", Workload: "sessions", Fault: "leader"}, plan.Flags{"seed": {"1"}}
+	args := plan.Args{System: "gossip", Topology: "simple", Workload: "sessions", Fault: "leader"}
+	seed := plan.Flags{"seed": {"1"}}
 	simulated, e1 := plan.Simulated(args, seed)
 	real, e2 := plan.New(args, seed)
 	if err := errors.Join(e1, e2); err != nil {

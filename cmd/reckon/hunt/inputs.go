@@ -21,7 +21,8 @@ const inputsName = "inputs.json"
 // openInputs records what the coming runs are made with. If the earlier ones had something else, it sets them aside.
 func (l *huntLog) openInputs(run results.PlanFile) error {
 	l.madeWith = run
-	then, now := l.readInputs(), conditions.InputSums{}
+	then := l.readInputs()
+	now := conditions.InputSums{}
 	seeds, err := os.Stat(filepath.Join(l.dir, seedsName))
 	hasBegun := err == nil
 	if hasBegun {

@@ -97,7 +97,8 @@ func (sh *shrinker) failureRate() string {
 // writeRepro writes the drawing and the Go test of the reduced case, and returns their paths. A simulated run or one in
 // the lab gets no test, because Go tests make real runs.
 func (sh *shrinker) writeRepro(c simplify.Case) (drawing, test string, err error) {
-	drawing, test = filepath.Join(sh.Location, drawingName), filepath.Join(sh.Location, testName)
+	drawing = filepath.Join(sh.Location, drawingName)
+	test = filepath.Join(sh.Location, testName)
 	picture, e1 := drawViolation(sh.lastFailedDir, sh.check)
 	if sh.isDeterministic() {
 		return drawing, "", errors.Join(e1, results.WriteFile(drawing, picture))

@@ -49,7 +49,9 @@ The exit status is 1 if the server has any of the bugs, 4 if a run was inconclus
 				return err
 			}
 			return withRunner(location, "audit", func(k bugRunner) error {
-				a.bugRunner, a.result.Began, a.deadline = k, time.Now(), time.Now().Add(budget)
+				a.bugRunner = k
+				a.result.Began = time.Now()
+				a.deadline = time.Now().Add(budget)
 				return a.run(tries, budget > 0)
 			})
 		},
@@ -126,7 +128,8 @@ func (a *audit) run(tries int, timed bool) error {
 		if t.verdict == check.Invalid {
 			f.Tally.Found++
 		}
-		f.Evidence, f.Run = t.evidence, t.name
+		f.Evidence = t.evidence
+		f.Run = t.name
 		fmt.Fprintf(os.Stderr, "%s run %d: %s\n", f.Bug.Issue, f.tried, trialLabels[t.verdict])
 	}
 	return a.print()

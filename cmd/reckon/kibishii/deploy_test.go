@@ -43,7 +43,8 @@ func TestScriptsTakeTheOriginalsArguments(t *testing.T) {
 			t.Errorf("%s.sh: %v: %s", word, err, out)
 			continue
 		}
-		r, fs := &runFlags{}, pflag.NewFlagSet("", pflag.ContinueOnError)
+		r := &runFlags{}
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		r.access.Bind(fs)
 		r.bind(fs)
 		if err := fs.Parse(strings.Fields(string(out))); err != nil || !slices.Equal(fs.Args(), []string{"kibishii", "run", word}) {

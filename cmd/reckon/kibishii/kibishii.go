@@ -146,7 +146,8 @@ func runTree(
 	}
 	o.Progress = new(kibishii.Progress)
 	hideBar := cli.Bar(os.Stderr, string(operation), func() (done, all cli.Amount) {
-		d, a := o.Progress.Done(), o.Progress.Total()
+		d := o.Progress.Done()
+		a := o.Progress.Total()
 		return cli.Amount{Files: d.Files, Bytes: d.Bytes}, cli.Amount{Files: a.Files, Bytes: a.Bytes}
 	})
 	begin := time.Now()

@@ -17,7 +17,8 @@ func otherPassHint(hasSnapshot bool, results ...kibishii.Result) string {
 		if r.VerifiedFiles > 0 || !r.Completed || r.Error != "" {
 			return ""
 		}
-		files, others = files+r.MissingFiles+r.CorruptedFiles, others+r.OtherPassFiles
+		files = files + r.MissingFiles + r.CorruptedFiles
+		others = others + r.OtherPassFiles
 		held = held.Union(r.OtherPasses)
 		damage = append(damage, r.Damage...)
 	}

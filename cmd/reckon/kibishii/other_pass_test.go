@@ -30,7 +30,8 @@ func TestVerifyNamesThePassThatTheFilesHold(t *testing.T) {
 	} {
 		var results []kibishii.Result
 		for _, pass := range c.passes {
-			root, s := t.TempDir(), kibishii.Spec{Files: 2, Length: 2 * c.blockSize, BlockSize: c.blockSize, Pass: pass}
+			root := t.TempDir()
+			s := kibishii.Spec{Files: 2, Length: 2 * c.blockSize, BlockSize: c.blockSize, Pass: pass}
 			o := kibishii.Options{Identity: kibishii.Identity{Node: c.owner, Volume: "data"}}
 			_, err := kibishii.Generate(t.Context(), root, s, o)
 			if err == nil && c.zeroed != "" {
@@ -39,7 +40,8 @@ func TestVerifyNamesThePassThatTheFilesHold(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.Pass, o.Identity.Node = 0, "a"
+			s.Pass = 0
+			o.Identity.Node = "a"
 			r, err := kibishii.Verify(t.Context(), root, s, o)
 			if err != nil || r.Success() != (pass == 0) || (c.zeroed != "" && holdsOnlyOtherPass(r)) {
 				t.Fatalf("%s: %v, %v", name, r, err)

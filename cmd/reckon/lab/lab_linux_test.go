@@ -69,7 +69,8 @@ func differing(t *testing.T, a, b string) (names []string) {
 		}
 		return contents
 	}
-	left, right := read(a), read(b)
+	left := read(a)
+	right := read(b)
 	all := maps.Clone(left)
 	maps.Copy(all, right)
 	for name := range all {

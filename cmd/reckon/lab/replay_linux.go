@@ -32,7 +32,8 @@ func Replay(recorded *results.Dir, o Options) error {
 	if err != nil {
 		return err
 	}
-	o.Suite, o.Memory = old.Suite, old.Memory
+	o.Suite = old.Suite
+	o.Memory = old.Memory
 	proc.SurviveClosedOutput()
 	ctx, end := signal.NotifyContext(context.Background(), proc.Interrupts()...)
 	defer end()

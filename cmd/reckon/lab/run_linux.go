@@ -222,7 +222,8 @@ func addSystemPrograms(m *lab.Machine, found *reckon.Prepared) error {
 		if err := checkStaticallyLinked(p.Path, program, "build it with CGO_ENABLED=0"); err != nil {
 			return err
 		}
-		m.Files[path[1:]], p.Path = program, path
+		m.Files[path[1:]] = program
+		p.Path = path
 	}
 	b, err := json.Marshal(inGuest)
 	m.Env = append(m.Env, launch.PreparedVariable+"="+string(b))

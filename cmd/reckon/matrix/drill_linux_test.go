@@ -34,7 +34,8 @@ name: baseline, flags: {app: sleep 9, app-drill: within 0s, app-rules: "true", n
 	dir, err := campaign.Create(filepath.Join(t.TempDir(), "drill"), f, cells, matrix.Shard{}, "")
 	must(err)
 	cell := dir.Index.Cells[0]
-	cell.State, cell.Outcome = index.Finished, &index.Outcome{Verdict: verdict}
+	cell.State = index.Finished
+	cell.Outcome = &index.Outcome{Verdict: verdict}
 	must(drill.WritePlan(dir.Path(), &drill.Drill{
 		Format: 1, Skipped: map[string]string{"cut-off": "no resets"}, Unsupported: unsupported,
 	}))

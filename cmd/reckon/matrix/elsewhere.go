@@ -115,7 +115,8 @@ func (r *scratchRun) preserve(why error) error {
 
 // copyRecord copies everything except the nodes' data.
 func (r *scratchRun) copyRecord(home string) error {
-	data, summary := r.dataPath(), r.summaryPath()
+	data := r.dataPath()
+	summary := r.summaryPath()
 	for from, to := range map[string]string{results.ScratchDir: data, results.SummaryFile: summary} {
 		if err := os.Rename(filepath.Join(r.run, from), to); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("--work-dir: %w", err)

@@ -13,7 +13,8 @@ import (
 // What a killed attempt at a cell left in --work-dir is gone when the next begins.
 func TestKilledCellLeavesNothing(t *testing.T) {
 	t.Parallel()
-	work, home := t.TempDir(), filepath.Join(t.TempDir(), "cells", "a")
+	work := t.TempDir()
+	home := filepath.Join(t.TempDir(), "cells", "a")
 	for range 2 {
 		e, err := newScratchRun(work, "a", home)
 		if err != nil {
@@ -37,7 +38,8 @@ func TestKilledCellLeavesNothing(t *testing.T) {
 // A run that cannot be copied, as where the disk is full, is the only record there is.
 func TestRunThatCannotBeCopiedIsKept(t *testing.T) {
 	t.Parallel()
-	work, full := t.TempDir(), filepath.Join(t.TempDir(), "full")
+	work := t.TempDir()
+	full := filepath.Join(t.TempDir(), "full")
 	if err := os.WriteFile(full, nil, 0o666); err != nil {
 		t.Fatal(err)
 	}

@@ -166,7 +166,8 @@ func (r *run) align(first *run) (err error) {
 func judgeJoint(runs []*run) (*Joint, error) {
 	w := outage.Window{Begin: -never, End: never}
 	for _, r := range runs {
-		w.Begin, w.End = max(w.Begin, r.load[0]), min(w.End, r.load[1])
+		w.Begin = max(w.Begin, r.load[0])
+		w.End = min(w.End, r.load[1])
 	}
 	if w.End-w.Begin < time.Second {
 		return nil, fmt.Errorf("merge: %w", errApart)
@@ -189,7 +190,9 @@ func judgeJoint(runs []*run) (*Joint, error) {
 			if o.Via != "" {
 				moved.Via = r.name + " " + o.Via // observers may number the members differently
 			}
-			moved.Due, moved.Call, moved.Return = o.Due-r.ahead.By, o.Call-r.ahead.By, o.Return-r.ahead.By
+			moved.Due = o.Due - r.ahead.By
+			moved.Call = o.Call - r.ahead.By
+			moved.Return = o.Return - r.ahead.By
 			load.Add(&moved)
 		}
 	}
@@ -258,7 +261,8 @@ func marksOfRuns(runs []*run) (faults []outage.Fault, names []string) {
 	}
 	slices.SortStableFunc(all, func(a, b mark) int { return cmp.Compare(a.Acted, b.Acted) })
 	for _, m := range all {
-		faults, names = append(faults, m.Fault), append(names, m.name)
+		faults = append(faults, m.Fault)
+		names = append(names, m.name)
 	}
 	return faults, names
 }

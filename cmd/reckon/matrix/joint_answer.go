@@ -12,14 +12,17 @@ import (
 func (j *Joint) answer(runs []*run) string {
 	s := results.Summary{Verdict: j.Verdict}
 	s.Findings.Outages = j.All.downtimes(results.OfAll, "")
-	lost, followed := new(results.LostWrites), true
+	lost := new(results.LostWrites)
+	followed := true
 	for i, p := range j.Parts {
 		own := runs[i].sum
 		s.Findings.Outages = append(s.Findings.Outages, p.downtimes(results.OfRegion, p.Name)...)
 		s.Ops.Offered += own.Ops.Offered
-		lost.N, lost.Of = lost.N+p.Writes.Lost, lost.Of+p.Writes.Followed
+		lost.N = lost.N + p.Writes.Lost
+		lost.Of = lost.Of + p.Writes.Followed
 		if p.Writes.Followed == 0 {
-			followed, s.Stages = false, own.Stages
+			followed = false
+			s.Stages = own.Stages
 		}
 		if p.Verdict == j.Verdict && s.Reason == "" {
 			s.Reason = p.Name + ": " + own.Reason

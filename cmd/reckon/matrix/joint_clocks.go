@@ -42,7 +42,8 @@ func ahead(of, other *history.History) (clockOffset, error) {
 	}
 	slices.SortFunc(all, func(a, b write) int { return cmp.Compare(a.revision, b.revision) })
 	called := [2]time.Duration{-never, -never} // the latest call so far, by run
-	least, most := -never, never
+	least := -never
+	most := never
 	for i, w := range all {
 		if i > 0 && all[i-1].revision == w.revision && all[i-1].run != w.run {
 			return clockOffset{}, fmt.Errorf("both have a write with revision %d: they observed different clusters, "+

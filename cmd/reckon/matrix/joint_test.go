@@ -24,7 +24,9 @@ func place(name string, rng *rand.Rand, ahead, from, to time.Duration) *run {
 		}
 		o.Revision = int64(due+took/2) + int64(name[len(name)-1]) // no two places have the same
 		if due >= from && due < to {
-			o.Outcome, o.Revision, o.Return = history.Unknown, 0, due+ahead+time.Second
+			o.Outcome = history.Unknown
+			o.Revision = 0
+			o.Return = due + ahead + time.Second
 		}
 		h.Ops = append(h.Ops, o)
 	}
@@ -42,7 +44,8 @@ func place(name string, rng *rand.Rand, ahead, from, to time.Duration) *run {
 func TestJudge(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for _, ahead := range []time.Duration{0, 3 * time.Hour, -700 * time.Millisecond} {
-		a, b := place("zone-a", rng, 0, 0, 0), place("zone-b", rng, ahead, 4*time.Second, 7*time.Second)
+		a := place("zone-a", rng, 0, 0, 0)
+		b := place("zone-b", rng, ahead, 4*time.Second, 7*time.Second)
 		if err := b.align(a); err != nil {
 			t.Fatal(err)
 		}
@@ -72,7 +75,8 @@ func TestJudge(t *testing.T) {
 // What nobody marked is an outage all the same.
 func TestUnmarked(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
-	a, b := place("zone-a", rng, 0, 0, 0), place("zone-b", rng, 0, 4*time.Second, 7*time.Second)
+	a := place("zone-a", rng, 0, 0, 0)
+	b := place("zone-b", rng, 0, 4*time.Second, 7*time.Second)
 	for _, r := range []*run{a, b} {
 		r.h.Events = r.h.Events[:1]
 	}
@@ -84,7 +88,8 @@ func TestUnmarked(t *testing.T) {
 // Runs of other times, or of other clusters, say nothing together.
 func TestApart(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
-	a, b := place("zone-a", rng, 0, 0, 0), place("zone-b", rng, 0, 0, 0)
+	a := place("zone-a", rng, 0, 0, 0)
+	b := place("zone-b", rng, 0, 0, 0)
 	for i := range b.h.Ops {
 		b.h.Ops[i].Revision += int64(time.Hour)
 	}
@@ -92,13 +97,15 @@ func TestApart(t *testing.T) {
 		t.Error("they wrote at different times")
 	}
 	for i := range b.h.Ops { // two new clusters, with the same load
-		a.h.Ops[i].Revision, b.h.Ops[i].Revision = int64(i+2), int64(i+2)
+		a.h.Ops[i].Revision = int64(i + 2)
+		b.h.Ops[i].Revision = int64(i + 2)
 	}
 	if err := b.align(a); err == nil || !strings.Contains(err.Error(), "different clusters") {
 		t.Errorf("both were given the same revisions: %v", err)
 	}
 	for i := range b.h.Ops { // two busy ones, of which one is busier
-		a.h.Ops[i].Revision, b.h.Ops[i].Revision = int64(1000+100*i), int64(1+120*i)
+		a.h.Ops[i].Revision = int64(1000 + 100*i)
+		b.h.Ops[i].Revision = int64(1 + 120*i)
 	}
 	if err := b.align(a); err == nil || !strings.Contains(err.Error(), "different clusters") {
 		t.Errorf("their revisions grow at different rates: %v", err)

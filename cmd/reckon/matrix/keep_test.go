@@ -77,7 +77,8 @@ func TestKeepDeletesOnlyOwnNightsThatNoGateNeeds(t *testing.T) {
 		{"tonight is unfinished", func(n nights) { n[6].Unfinished = 1 }, 6, "123456"},
 		{"an older night is resumed", func(n nights) { n[3] = indexOfDay(3, 2) }, 3, "23456"},
 	} {
-		history, all := t.TempDir(), nights{}
+		history := t.TempDir()
+		all := nights{}
 		for day := 1; day <= 6; day++ {
 			all[day] = indexOfDay(day)
 		}
@@ -95,7 +96,8 @@ func TestKeepDeletesOnlyOwnNightsThatNoGateNeeds(t *testing.T) {
 func TestKeepSparesFilesLinksAndLockedNights(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
-	history, outside := filepath.Join(root, "nights"), filepath.Join(root, "outside")
+	history := filepath.Join(root, "nights")
+	outside := filepath.Join(root, "outside")
 	in := func(elem ...string) string { return filepath.Join(history, filepath.Join(elem...)) }
 	spared := []string{
 		outside, in("golden"), in("archive", nameOfDay(1)), in(nameOfDay(1) + "-mine"), in(deletedPrefix + "mine"),
@@ -135,7 +137,8 @@ func TestKeepSparesFilesLinksAndLockedNights(t *testing.T) {
 
 func TestAWholeNightIsNeverTakenForACopy(t *testing.T) {
 	t.Parallel()
-	history, x := t.TempDir(), indexOfDay(1)
+	history := t.TempDir()
+	x := indexOfDay(1)
 	path := filepath.Join(history, nameOfDay(1))
 	writeNight(t, path, x)
 	if got := findCopy(history, x); got != path {

@@ -27,7 +27,10 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 		d, err := campaign.Create(filepath.Join(root, string(rune('0'+i))), f, cells, matrix.Shard{Index: i, Of: 2}, "test")
 		must(t, err)
 		for _, c := range d.Index.Cells {
-			run := resultstest.ComparedRun{System: c.Args.System, TTR: []float64{1000 + float64(c.Number)}, Gap: 1000, Edit: func(s *results.Summary) { s.Args, s.Seed = c.Args.List(), c.Seed }}
+			run := resultstest.ComparedRun{System: c.Args.System, TTR: []float64{1000 + float64(c.Number)}, Gap: 1000, Edit: func(s *results.Summary) {
+				s.Args = c.Args.List()
+				s.Seed = c.Seed
+			}}
 			run.Write(t, d.Path(index.CellsDir, c.Name))
 			must(t, os.WriteFile(d.Path(index.CellsDir, c.Name, results.ReportFile), []byte("a report"), 0o666))
 		}

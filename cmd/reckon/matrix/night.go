@@ -124,7 +124,8 @@ func (r nightRequest) begin(root, id string) error {
 func (r nightRequest) decide(root, id string) (moves rotation, why string) {
 	entries, _ := os.ReadDir(root) // it is missing on the first night
 	var started time.Time
-	finishedShards, sums := 0, conditions.InputSums{}
+	finishedShards := 0
+	sums := conditions.InputSums{}
 	for _, e := range entries {
 		if !e.IsDir() || (e.Name() != wholeDir && !strings.HasPrefix(e.Name(), "shard-")) {
 			continue

@@ -37,7 +37,10 @@ func plantShard(t *testing.T, dir string, shard matrix.Shard, runs int, program 
 	must(t, err)
 	for _, c := range d.Index.Cells[:runs] {
 		path := d.Path(index.CellsDir, c.Name)
-		ofCell := func(s *results.Summary) { s.Args, s.Seed = c.Args.List(), c.Seed }
+		ofCell := func(s *results.Summary) {
+			s.Args = c.Args.List()
+			s.Seed = c.Seed
+		}
 		resultstest.ComparedRun{System: c.Args.System, Edit: ofCell}.Write(t, path)
 		must(t, os.WriteFile(filepath.Join(path, results.ReportFile), []byte("a report"), 0o666))
 		run, err := results.Open(path)
@@ -86,7 +89,8 @@ func TestASubmissionResumesOnlyTheSameUnfinishedNight(t *testing.T) {
 			must(t, os.WriteFile(program, []byte("second"), 0o666))
 		}, "etcd.bin"},
 	} {
-		root, program := t.TempDir(), filepath.Join(t.TempDir(), "etcd.bin")
+		root := t.TempDir()
+		program := filepath.Join(t.TempDir(), "etcd.bin")
 		must(t, os.WriteFile(program, []byte("first"), 0o666))
 		plantShard(t, filepath.Join(root, "shard-1"), matrix.Shard{Index: 1, Of: 2}, 2, program)
 		if tc.secondShard != missing {
@@ -104,9 +108,11 @@ func TestASubmissionResumesOnlyTheSameUnfinishedNight(t *testing.T) {
 			t.Errorf("%s: got the reason %q, want %q", tc.name, why, tc.wantNewBecause)
 		}
 		shards := namesIn(root, "shard-*")
-		wantLeft, wantEarlier := shards, []string(nil)
+		wantLeft := shards
+		wantEarlier := []string(nil)
 		if tc.wantNewBecause != "" {
-			wantLeft, wantEarlier = nil, append(shards, namesIn(root, wholeDir)...)
+			wantLeft = nil
+			wantEarlier = append(shards, namesIn(root, wholeDir)...)
 		}
 		must(t, r.begin(root, "id"))
 		left := append(namesIn(root, "shard-*"), namesIn(root, wholeDir)...)
@@ -121,7 +127,8 @@ func TestASubmissionResumesOnlyTheSameUnfinishedNight(t *testing.T) {
 func TestShardsOfASubmissionNeverMoveEachOther(t *testing.T) {
 	t.Parallel()
 	const shards = 8
-	root, r := t.TempDir(), newNightRequest(t, nightText)
+	root := t.TempDir()
+	r := newNightRequest(t, nightText)
 	for night := range 5 {
 		id := fmt.Sprint("night", night)
 		var all sync.WaitGroup

@@ -19,7 +19,8 @@ import (
 
 func TestLineOfACell(t *testing.T) {
 	down := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 900, OK: 400}, LoadEnd: 9}
-	down.Throughput.OK, down.Findings.Outages = 44, []results.Downtime{{Scope: results.OfAll, Length: 6000, Lasted: true}}
+	down.Throughput.OK = 44
+	down.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: 6000, Lasted: true}}
 	down.Unavailability = results.Unavailability{
 		LongestGap: 6000, Lasted: true, Usual: new(500.0), TTR: []*float64{nil}, Censored: []bool{true},
 	}
@@ -86,7 +87,8 @@ func TestProgressFitsTheTerminal(t *testing.T) {
 	var out strings.Builder
 	s := newScreen(cli.Sized{Writer: &out, Columns: 80}, dir, 1)
 	s.Turn(c)
-	c.State, c.Outcome = index.Finished, &index.Outcome{
+	c.State = index.Finished
+	c.Outcome = &index.Outcome{
 		Run: results.StatusInvalid, Verdict: results.StatusInvalid,
 		Reason: "Durability violated: 12 of 1,500 acknowledged writes were lost. Linearizability violated.",
 	}

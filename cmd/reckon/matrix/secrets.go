@@ -66,7 +66,8 @@ func (s submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell
 		file = f.Name
 	}
 	for _, c := range cells {
-		p, names := c.Plan(), c.Flags["program"]
+		p := c.Plan()
+		names := c.Flags["program"]
 		if p != nil && len(names) == 1 && isFile(names[0]) && !filepath.IsAbs(names[0]) &&
 			plan.HasSecret("program", p.Flags["program"][0]) {
 			file = cmp.Or(file, names[0])
@@ -74,7 +75,8 @@ func (s submission) checkNoSecretIsEmbedded(f *matrix.File, cells []*matrix.Cell
 	}
 	for _, name := range embeddedComposeFiles(f, cells) {
 		if setting := secretSetting(name); setting != "" && file == "" {
-			file, where = name, " ("+setting+")"
+			file = name
+			where = " (" + setting + ")"
 		}
 	}
 	if file != "" {

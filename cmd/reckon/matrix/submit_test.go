@@ -44,7 +44,8 @@ echo >>"$ASKED"
 // submitted runs the script for the file, with results in runs, and returns what reckon is asked.
 func submitted(t *testing.T, file, runs string, shards int) string {
 	t.Helper()
-	bin, asked := t.TempDir(), filepath.Join(t.TempDir(), "asked")
+	bin := t.TempDir()
+	asked := filepath.Join(t.TempDir(), "asked")
 	for name, script := range slurm {
 		testenv.WriteProgram(t, filepath.Join(bin, name), script)
 	}

@@ -47,7 +47,8 @@ func killedMatrix(t *testing.T, flags plan.Flags) (dir *campaign.Dir, images []s
 	dir, err = campaign.Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
 	must(t, err)
 	c := dir.Index.Cells[0]
-	c.State, c.Outcome = index.Finished, index.Crashed("The run was killed.", nil)
+	c.State = index.Finished
+	c.Outcome = index.Crashed("The run was killed.", nil)
 	must(t, dir.Write())
 	return dir, []string{
 		killedRun(t, dir.Path(index.CellsDir, c.Name), flags),

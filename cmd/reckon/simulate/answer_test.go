@@ -240,7 +240,9 @@ func TestWronglyRefusedKeepAlives(t *testing.T) {
 // A member of gossip acknowledges writes while it is cut off, and then loses its log.
 func TestWhoAcknowledgedLostWrites(t *testing.T) {
 	_, _, s := simulated(t, "gossip wan set random", 6712, "duration=24s")
-	l, cut, rot := s.Findings.Lost, s.Injections[1], s.Injections[3]
+	l := s.Findings.Lost
+	cut := s.Injections[1]
+	rot := s.Injections[3]
 	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Impaired) || l.At[0] < *cut.Acted ||
 		l.At[1] > *rot.InEffect ||
 		!slices.Contains(l.Then, 3) {

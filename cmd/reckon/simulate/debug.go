@@ -97,7 +97,11 @@ func (d *debugger) play() error {
 		return err
 	}
 	defer c.Close()
-	d.cluster, d.failed, d.redo, d.calls, d.logs = c, false, 0, nil, map[string][]string{}
+	d.cluster = c
+	d.failed = false
+	d.redo = 0
+	d.calls = nil
+	d.logs = map[string][]string{}
 	for _, n := range c.Nodes {
 		n.OnLog(func(line string) {
 			d.logs[n.Name] = append(d.logs[n.Name], fmt.Sprintf("%.6f %s", c.Loop.Now().Seconds(), line))
@@ -161,7 +165,8 @@ func (d *debugger) do(ctx context.Context, line string) error {
 	case errors.Is(err, cli.ErrExit):
 		d.cluster.Loop.Fail(errLeft)
 	case err == nil && acts(line) && len(d.typed) == before:
-		d.typed, d.redo = append(d.typed, typed{d.now.Step, line}), before+1
+		d.typed = append(d.typed, typed{d.now.Step, line})
+		d.redo = before + 1
 	}
 	return err
 }
@@ -228,7 +233,8 @@ func (d *debugger) parse(point string) (func(loop.Event) bool, error) {
 
 // event stops at the recorded event.
 func (d *debugger) event(p cli.Breakpoint) func(loop.Event) bool {
-	seen, count := 0, 0
+	seen := 0
+	count := 0
 	return func(loop.Event) bool {
 		all := d.cluster.History.Events
 		for ; seen < len(all); seen++ {

@@ -66,7 +66,8 @@ func TestNumbersOfFollowersAreSimilar(t *testing.T) {
 		for name, slack := range map[string]float64{
 			"client outage": 1000, "member outage": 1000, "watch max": 1000, "errors": 5,
 		} {
-			a, b := measureValue(t, n2, name), measureValue(t, n3, name)
+			a := measureValue(t, n2, name)
+			b := measureValue(t, n3, name)
 			if math.IsNaN(a) != math.IsNaN(b) || max(a, b) > 2*min(a, b)+slack {
 				t.Errorf("%s: got %v for n2 and %v for n3, want similar values", name, a, b)
 			}

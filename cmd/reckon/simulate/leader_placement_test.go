@@ -34,7 +34,8 @@ func TestLeaderPlacementMatchesTheRoundTrips(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range cells {
-		o, setting := measure.From(summaryOfCell(t, c)), c.Plan().Setting
+		o := measure.From(summaryOfCell(t, c))
+		setting := c.Plan().Setting
 		place, _ := c.Value("leader")
 		isLeader := func(node string) bool { return setting.Regions[node] == place }
 		leader := setting.Nodes[slices.IndexFunc(setting.Nodes, isLeader)]

@@ -26,7 +26,8 @@ func TestNumbersOfRepeatedFaults(t *testing.T) {
 			{fmt.Sprintf("shape from=c1 to=%s rate=%dkbit", node, pick(rng, 100, 150)), "busiest link"},
 			{fmt.Sprintf("shape from=c1 to=%s rate=%dkbit", node, pick(rng, 20, 40)), "TCP backlog"},
 		}[seed%3]
-		at, length := 1000+rng.IntN(1000), 3000+rng.IntN(1000)
+		at := 1000 + rng.IntN(1000)
+		length := 3000 + rng.IntN(1000)
 		entry := func(delay int) string { return fmt.Sprintf("%s at=%dms for=%dms", limit.fault, at+delay, length) }
 		for _, faults := range []string{
 			entry(0),

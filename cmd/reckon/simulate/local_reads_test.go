@@ -44,7 +44,8 @@ func withSerializableReads(t *testing.T, line string) (*history.History, summary
 	t.Helper()
 	t.Log(line)
 	planWith := func(reads string) *plan.Plan {
-		w, given := strings.Fields(line), plan.Flags{"reads": {reads}}
+		w := strings.Fields(line)
+		given := plan.Flags{"reads": {reads}}
 		for _, flag := range w[4:] {
 			name, value, _ := strings.Cut(flag, "=")
 			given[name] = []string{value}
@@ -74,7 +75,8 @@ func withSerializableReads(t *testing.T, line string) (*history.History, summary
 	var checks []check.Result
 	for _, c := range p.Checks() {
 		r := c.Run(t.Context(), h)
-		r.Name, r.NotGuaranteed = c.Name, c.NotGuaranteed
+		r.Name = c.Name
+		r.NotGuaranteed = c.NotGuaranteed
 		checks = append(checks, r)
 	}
 	return h, info, summary.Of(h, info, checks)

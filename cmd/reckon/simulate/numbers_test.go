@@ -42,7 +42,8 @@ func (l ordinaryLine) String() string {
 
 // isValid reports whether the line can be planned. A single node has no follower, for example.
 func (l ordinaryLine) isValid() bool {
-	w, given := strings.Fields(l.args), plan.Flags{}
+	w := strings.Fields(l.args)
+	given := plan.Flags{}
 	for _, f := range l.flags {
 		name, value, _ := strings.Cut(f, "=")
 		given[name] = []string{value}
@@ -56,7 +57,9 @@ func pick[T any](rng *rand.Rand, from ...T) T { return from[rng.IntN(len(from))]
 // drawLine draws a line with up to two faults, each at the start, in the middle or at the end of the load.
 func drawLine(rng *rand.Rand) (l ordinaryLine) {
 	const duration = 15
-	nodes, loss, warmup := 1+rng.IntN(7), pick(rng, 0, 0, 0, 1), pick(rng, 0, 0, 0, 2)
+	nodes := 1 + rng.IntN(7)
+	loss := pick(rng, 0, 0, 0, 1)
+	warmup := pick(rng, 0, 0, 0, 2)
 	balance := pick(rng, "balanced", "balanced", "pinned")
 	l.flags = []string{
 		fmt.Sprint("number-nodes=", nodes), fmt.Sprint("link-loss=", loss), "balance=" + balance,
@@ -72,7 +75,8 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 		fault := pick(rng, pick(rng, followers, majorities, others)...)
 		at := pick(rng, 0, 3+4*rng.Float64(), duration-0.1-2*rng.Float64())
 		length := min(pick(rng, 1.0, 6, duration), duration-at-pick(rng, 0, 0, 0.05))
-		at, length = math.Floor(100*at)/100, math.Floor(100*length)/100
+		at = math.Floor(100*at) / 100
+		length = math.Floor(100*length) / 100
 		entries = append(entries, fmt.Sprintf("%s at=%vs for=%vs", fault, at, length))
 		dispensable := i == 0 && slices.Contains(followers, fault) && nodes >= 3 && balance != "pinned"
 		l.undisturbed = l.undisturbed && dispensable
@@ -80,13 +84,17 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 			l.noMajority = append(l.noMajority, [2]float64{from, from + length})
 		}
 	}
-	l.args, l.calm = "etcd "+pick(rng, "simple", "wan")+" uniform none", loss == 0 && entries == nil
+	l.args = "etcd " + pick(rng, "simple", "wan") + " uniform none"
+	l.calm = loss == 0 && entries == nil
 	switch pick(rng, "", "", "", "rate limit", "payload", "spike", "lock", "staged loss") {
 	case "rate limit":
-		kbit, payload := pick(rng, 300, 1000), pick(rng, 1000, 3000)
+		kbit := pick(rng, 300, 1000)
+		payload := pick(rng, 1000, 3000)
 		l.flags = append(l.flags, fmt.Sprintf("link-rate=%dkbit", kbit), fmt.Sprint("payload-size=", payload),
 			"write-ratio=1", "max-key=4")
-		l.undisturbed, l.calm, l.writesPerLink = false, false, 1000*float64(kbit)/float64(8*payload)
+		l.undisturbed = false
+		l.calm = false
+		l.writesPerLink = 1000 * float64(kbit) / float64(8*payload)
 	case "payload":
 		l.flags = append(l.flags, fmt.Sprint("payload-size=", pick(rng, 100, 2000)))
 	case "spike":
@@ -95,10 +103,12 @@ func drawLine(rng *rand.Rand) (l ordinaryLine) {
 		for _, at := range []int{3, 7} {
 			entries = append(entries, fmt.Sprintf("shape target=n1 loss=%d at=%ds for=4s", pick(rng, 1, 30, 80), at))
 		}
-		l.undisturbed, l.calm = false, false
+		l.undisturbed = false
+		l.calm = false
 	case "lock":
 		l.flags = slices.DeleteFunc(l.flags, func(f string) bool { return strings.HasPrefix(f, "rate=") })
-		l.args, l.undisturbed = strings.Replace(l.args, "uniform", "lock", 1), false
+		l.args = strings.Replace(l.args, "uniform", "lock", 1)
+		l.undisturbed = false
 	}
 	if rng.IntN(3) == 0 {
 		l.flags = append(l.flags, fmt.Sprint("leader=n", 1+rng.IntN(nodes)))
@@ -181,7 +191,8 @@ func checkNumbers(t *testing.T, h *history.History, s results.Summary) (heldUp i
 	start, _ := h.PhaseStart("load")
 	second := func(at time.Duration) float64 { return float64(at-start) / 1e9 }
 	total := s.Unavailability.Total()
-	down, nobodyDown := map[string]bool{}, !total.DownAtEnd(s.LoadEnd)
+	down := map[string]bool{}
+	nobodyDown := !total.DownAtEnd(s.LoadEnd)
 	for _, p := range slices.Concat(s.Outages.Clients, s.Outages.Members) {
 		down[p.Name] = p.DownAtEnd(s.LoadEnd) || total.DownAtEnd(s.LoadEnd)
 		nobodyDown = nobodyDown && !down[p.Name] && !p.Reads.DownAtEnd(s.LoadEnd) && !p.Writes.DownAtEnd(s.LoadEnd)
@@ -205,15 +216,19 @@ func checkNumbers(t *testing.T, h *history.History, s results.Summary) (heldUp i
 		case late && (down[o.Client] || down[o.Via]):
 			heldUp++
 		case late && !nobodyDown:
-			c.atMost, c.slowest = c.atMost+1, max(c.slowest, o.Return-o.Due)
+			c.atMost = c.atMost + 1
+			c.slowest = max(c.slowest, o.Return-o.Due)
 		default:
-			c.atLeast, c.atMost, c.slowest = c.atLeast+1, c.atMost+1, max(c.slowest, o.Return-o.Due)
+			c.atLeast = c.atLeast + 1
+			c.atMost = c.atMost + 1
+			c.slowest = max(c.slowest, o.Return-o.Due)
 		}
 	}
 	answers := []*results.AnswerStats{s.Answers.Before, s.Answers.During, s.Answers.After}
 	latencies := []*results.Quantiles{s.Latency.Before, s.Latency.During, s.Latency.After}
 	for i, want := range counts {
-		a, q := cmp.Or(answers[i], &results.AnswerStats{}), cmp.Or(latencies[i], &results.Quantiles{})
+		a := cmp.Or(answers[i], &results.AnswerStats{})
+		q := cmp.Or(latencies[i], &results.Quantiles{})
 		if a.Sent != want.sent || q.N+a.Unanswered != a.Sent || q.N < want.atLeast || q.N > want.atMost {
 			t.Errorf("phase %d: got %d sent, %d unanswered and %d latencies, want %+v",
 				i, a.Sent, a.Unanswered, q.N, want)
@@ -233,7 +248,8 @@ func checkThroughput(t *testing.T, h *history.History, s results.Summary) {
 	start, _ := h.PhaseStart("load")
 	var atLeast, atMost, caught, withinFault float64
 	for _, o := range h.Ops {
-		due, returned := (o.Due - start).Seconds(), (o.Return - start).Seconds()
+		due := (o.Due - start).Seconds()
+		returned := (o.Return - start).Seconds()
 		if o.Stage == history.Load && s.FaultFrom != nil && due < *s.FaultFrom && *s.FaultFrom <= returned {
 			caught++
 		}

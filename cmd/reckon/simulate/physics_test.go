@@ -36,7 +36,8 @@ func checkTraffic(t *testing.T, h *history.History, info summary.Info) {
 	t.Helper()
 	line := link.ReadTraffic(h)
 	for i := range line.To {
-		seconds, byHost := line.To[i]-line.From[i], map[string]float64{}
+		seconds := line.To[i] - line.From[i]
+		byHost := map[string]float64{}
 		expect := func(name string, kBPerSecond float64, limit uint64) {
 			if bytes := 1000 * kBPerSecond * seconds; limit > 0 && bytes > float64(limit)/8*seconds+1501 {
 				t.Errorf("%s carried %.0f bit/s until %v s, but its rate is %d",
@@ -88,7 +89,8 @@ func checkRoundTrips(t *testing.T, h *history.History, info summary.Info, s resu
 func checkDeadNodes(t *testing.T, h *history.History, info summary.Info, s results.Summary) {
 	t.Helper()
 	start, _ := h.PhaseStart("load")
-	killed, longest := map[string]time.Duration{}, time.Duration(0)
+	killed := map[string]time.Duration{}
+	longest := time.Duration(0)
 	for _, e := range h.Events {
 		switch {
 		case e.State != history.Dead:

@@ -110,7 +110,8 @@ func TestTheRowsOfAPlaceboStudyAgree(t *testing.T) {
 			for i, c := range cells {
 				row := 2 * i / len(cells)
 				leader, latencies := simulateCell(t, c)
-				leaders[row], writes[row] = append(leaders[row], leader), writes[row]+len(latencies)
+				leaders[row] = append(leaders[row], leader)
+				writes[row] = writes[row] + len(latencies)
 				for _, l := range latencies {
 					total[row] += l
 				}
@@ -125,7 +126,8 @@ func TestTheRowsOfAPlaceboStudyAgree(t *testing.T) {
 			if min(writes[0], writes[1]) < minPlaceboWrites {
 				t.Fatalf("%s\ngot %v writes before the fault, want at least %d", text, writes, minPlaceboWrites)
 			}
-			a, b := total[0]/time.Duration(writes[0]), total[1]/time.Duration(writes[1])
+			a := total[0] / time.Duration(writes[0])
+			b := total[1] / time.Duration(writes[1])
 			if (a - b).Abs() > min(a, b)/10 {
 				t.Errorf("%s\ngot mean latencies of %v and %v, want them within 10 %%", text, a, b)
 			}

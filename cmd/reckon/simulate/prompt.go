@@ -269,7 +269,8 @@ func (s session) Status() (all []runner.NodeStatus) {
 		x := runner.NodeStatus{Name: n.Name, Paused: n.Frozen(), Dead: n.State() != node.Running}
 		if m := world.Member(n); m != nil {
 			st := m.Status()
-			x.Up, x.Status = true, reckon.Status{Ready: st.Serves, Leader: st.Leads, Term: st.Term}
+			x.Up = true
+			x.Status = reckon.Status{Ready: st.Serves, Leader: st.Leads, Term: st.Term}
 		}
 		all = append(all, x)
 	}

@@ -19,7 +19,8 @@ func TestNumbersOfRejoinDoNotDependOnWatches(t *testing.T) {
 		for _, target := range []string{"n2", "n3"} {
 			_, with := simulateLine(t, seed, line, "watch", target)
 			_, without := simulateLine(t, seed, line, "uniform", target)
-			got, want := measureValue(t, with, "rejoin"), measureValue(t, without, "rejoin")
+			got := measureValue(t, with, "rejoin")
+			want := measureValue(t, without, "rejoin")
 			if !(got <= want+slack) {
 				t.Errorf("%s: got a rejoin of %v ms with watches, want about the %v ms without", target, got, want)
 			}
@@ -53,7 +54,8 @@ func TestNumbersOfRejoinUnderStagedLoss(t *testing.T) {
 			pick(rng, 70, 90), second)
 		h, _, s := simulated(t, "etcd simple uniform timeline", seed, "leader=n1", "duration=50s", "rate=30", faults)
 		start, _ := h.PhaseStart("load")
-		firstAnswer, lastFailure := math.Inf(1), float64(secondHeal) // of n2, in seconds
+		firstAnswer := math.Inf(1)
+		lastFailure := float64(secondHeal) // of n2, in seconds
 		for _, o := range h.Ops {
 			returned := (o.Return - start).Seconds()
 			switch {

@@ -264,7 +264,9 @@ func (o *outcome) hold(thresholds []check.Result) {
 			status = results.StatusInvalid
 		}
 		if t.Verdict != check.Valid && o.status.Worst(status) != o.status {
-			o.status, o.reason, o.limited = status, t.Name+": "+t.Detail, true
+			o.status = status
+			o.reason = t.Name + ": " + t.Detail
+			o.limited = true
 		}
 	}
 }

@@ -65,7 +65,8 @@ func simulateSites(t *testing.T, line string, isBroken bool) (*history.History, 
 
 // meanRateFromLeader returns the bits a second that n1 delivered to both followers from 2 to 5 s of the load.
 func meanRateFromLeader(h *history.History) float64 {
-	traffic, bits := link.ReadTraffic(h), 0.0
+	traffic := link.ReadTraffic(h)
+	bits := 0.0
 	for i, to := range traffic.To {
 		if 2 < to && to <= 5 {
 			kBps := traffic.Rates[link.Path{From: "n1", To: "n2"}][i] + traffic.Rates[link.Path{From: "n1", To: "n3"}][i]

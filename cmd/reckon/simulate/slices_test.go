@@ -69,7 +69,8 @@ func checkSlice(t *testing.T, h *history.History, info summary.Info, s results.S
 	var sent int
 	var latencies []float64
 	for _, o := range h.Ops {
-		node, role := cmp.Or(o.Via, info.Pinned[o.Client], "unknown"), "follower"
+		node := cmp.Or(o.Via, info.Pinned[o.Client], "unknown")
+		role := "follower"
 		if node == leader {
 			role = "leader"
 		} else if node == "unknown" {

@@ -156,7 +156,8 @@ func MissingFromStudy[R any](all []R, shard matrix.Shard, done func(R) bool) (le
 // every ten seconds how long it will take. The first error ends it.
 func SimulateStudy[R, O any](ctx context.Context, runs []R, one func(context.Context, R) (O, error), add func(R, O) error, progress io.Writer) (failed error) {
 	began := time.Now()
-	said, done := began, 0
+	said := began
+	done := 0
 	sim.Campaign[O]{
 		Runs: uint64(len(runs)), Workers: runtime.GOMAXPROCS(0),
 		Run: func(ctx context.Context, i uint64) (O, error) { return one(ctx, runs[i]) },

@@ -13,7 +13,8 @@ import (
 // A record goes on after it was cut in the middle of a line, takes other shards' files, and refuses
 // another study's.
 func TestRecord(t *testing.T) {
-	dir, form := t.TempDir(), StudyForm{Title: "a study", Columns: "run\tseed\tcame to\tof", Run: 2}
+	dir := t.TempDir()
+	form := StudyForm{Title: "a study", Columns: "run\tseed\tcame to\tof", Run: 2}
 	add := func(shard matrix.Shard, runs ...string) {
 		t.Helper()
 		r, err := OpenStudy(dir, form, shard)

@@ -35,7 +35,8 @@ func TestMain(m *testing.M) {
 
 // planLine plans a simulation from four arguments and flags in the form name=value.
 func planLine(line string) (*plan.Plan, error) {
-	w, flags := strings.Fields(line), plan.Flags{"seed": {"1"}}
+	w := strings.Fields(line)
+	flags := plan.Flags{"seed": {"1"}}
 	for _, f := range w[4:] {
 		name, value, _ := strings.Cut(f, "=")
 		flags[name] = []string{value}

@@ -75,7 +75,8 @@ func (t *trials) validate() error {
 		return fmt.Errorf("--defect: %w", flags.Suggest("defect", t.defect, etcdmodel.Defects()))
 	}
 	if t.replay.given {
-		t.Seed, t.runs = t.replay.seed, 1
+		t.Seed = t.replay.seed
+		t.runs = 1
 	}
 	known := scenario.Kinds()
 	for _, k := range t.kinds {

@@ -14,7 +14,9 @@ import (
 // stoppedProblems returns a problem for each of the selected routines that has not resumed.
 func (j *Judge) stoppedProblems(test func(apprecord.RequestKind) bool, what string) (all []apprecord.Problem) {
 	for _, r := range j.Stopped(j.Since(), test) {
-		instance, most, kind := apprecord.Whole, 0, j.KindOf(r.Kind)
+		instance := apprecord.Whole
+		most := 0
+		kind := j.KindOf(r.Kind)
 		if names := j.Instances(); len(names) == 1 {
 			instance = names[0]
 		}
@@ -22,7 +24,8 @@ func (j *Judge) stoppedProblems(test func(apprecord.RequestKind) bool, what stri
 		senders := j.Senders(kind)
 		for _, name := range slices.Sorted(maps.Keys(senders)) { // another instance may have sent it only once
 			if s := senders[name]; s.Last() < j.Since() && s.CountSince(0) > most {
-				instance, most = name, s.CountSince(0)
+				instance = name
+				most = s.CountSince(0)
 				evidence = []apprecord.Evidence{{At: s.Last(), Text: fmt.Sprintf("last successful %q", kind)}}
 			}
 		}
@@ -57,7 +60,8 @@ func (j *Judge) judgePolls(rule apprecord.Rule) apprecord.Finding {
 	for i, p := range problems {
 		// A key that it also writes is the state of its work, and no poll.
 		if slices.ContainsFunc(writes, func(w apprecord.Problem) bool { return w.Keys == p.Keys }) {
-			problems[i].What, problems[i].Remedy = stoppedWriting, apprecord.Writes.Remedy()
+			problems[i].What = stoppedWriting
+			problems[i].Remedy = apprecord.Writes.Remedy()
 		}
 	}
 	return j.judgeRoutines(rule.Judge(problems...), apprecord.RequestKind.IsRead)
@@ -71,7 +75,8 @@ func (j *Judge) isBroken(rule apprecord.Rule, judge func(apprecord.Rule) appreco
 
 // judgeLeases is broken by an instance that keeps writing with a lease that has ended, even if another does its work.
 func (j *Judge) judgeLeases(rule apprecord.Rule) apprecord.Finding {
-	x, f := j.Config.Expected, rule.Kept()
+	x := j.Config.Expected
+	f := rule.Kept()
 	switch {
 	case x.LeaseTTL == 0, j.isBroken(apprecord.Registrations, j.judgeRegistrations): // one bug is one problem
 		return apprecord.Finding{}
@@ -127,7 +132,8 @@ func (j *Judge) judgeOrphans(rule apprecord.Rule) apprecord.Finding {
 	isWrite := func(r apprecord.Routine) bool { return r.Kind.IsKeyWrite() }
 	stopped := j.Stopped(j.Since(), apprecord.RequestKind.IsKeyWrite)
 	writes := len(slices.DeleteFunc(slices.Clone(j.Routines), func(r apprecord.Routine) bool { return !isWrite(r) }))
-	isIdle, f := writes > 0 && len(stopped) == writes, rule.Kept()
+	isIdle := writes > 0 && len(stopped) == writes
+	f := rule.Kept()
 	switch {
 	case len(j.LockPatterns()) == 0, !x.InjectsAtStart() && x.LockTime == 0:
 		return apprecord.Finding{}

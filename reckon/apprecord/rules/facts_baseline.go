@@ -95,17 +95,22 @@ func (t *Tracker) noteBaseline() (events []history.Event) {
 // expectHeld expects what the application has now. A survey leaves out the holdings that do not fit into Expectations.
 // Each rule gets half of the room.
 func (t *Tracker) expectHeld() {
-	b, isSurvey := &t.baseline, t.Config.Mode == apprecord.Survey
-	size, total, kept := map[apprecord.Rule]int{}, map[apprecord.Rule]int{}, map[apprecord.Rule]int{}
+	b := &t.baseline
+	isSurvey := t.Config.Mode == apprecord.Survey
+	size := map[apprecord.Rule]int{}
+	total := map[apprecord.Rule]int{}
+	kept := map[apprecord.Rule]int{}
 	fits := map[class]bool{}
 	for _, n := range t.tenures(t.isHeldBefore) {
-		c, rule := t.classOf(n.kind, n.keys.Key), n.kind.Rule()
+		c := t.classOf(n.kind, n.keys.Key)
+		rule := n.kind.Rule()
 		if _, known := fits[c]; !known {
 			size[rule] += len(apprecord.Expectation{Count: 1e5, Kind: c.kind, Pattern: c.pattern}.String())
 			fits[c] = size[rule] <= apprecord.MaxExpectedBytes/2
 		}
 		if total[rule]++; !isSurvey || (fits[c] && kept[rule] < apprecord.MaxExpected/2) {
-			b.expected, kept[rule] = append(b.expected, expectedHolding{tenure: n, pattern: c.pattern}), kept[rule]+1
+			b.expected = append(b.expected, expectedHolding{tenure: n, pattern: c.pattern})
+			kept[rule] = kept[rule] + 1
 		}
 	}
 	for rule, n := range total {
@@ -137,7 +142,8 @@ func (t *Tracker) findExpected() (found, absent []expectedHolding, uncertainty t
 		switch e := wanted[i]; {
 		case n != nil:
 			if e.tenure = *n; !matches(e.pattern, n.keys.Key) {
-				e.pattern, uncertainty = t.classOf(n.kind, n.keys.Key).pattern, max(uncertainty, minLasting)
+				e.pattern = t.classOf(n.kind, n.keys.Key).pattern
+				uncertainty = max(uncertainty, minLasting)
 			}
 			found = append(found, e)
 		case t.mayBeUnlisted(e.kind), t.Config.Ignores(e.kind.Rule()):
@@ -171,7 +177,8 @@ func (t *Tracker) noteAbsent(absent []expectedHolding) {
 				delete(lacking, other.instance)
 			}
 		}
-		e.holding, e.missingSince = holding{onlyInstance(lacking), Range{Key: e.pattern}}, t.Now
+		e.holding = holding{onlyInstance(lacking), Range{Key: e.pattern}}
+		e.missingSince = t.Now
 		if e.kind == apprecord.RangeWatch {
 			e.keys.End = apprecord.PrefixEnd(e.pattern)
 		}
@@ -196,7 +203,8 @@ func (t *Tracker) pinSharedWatches() {
 		keys    Range
 		level   int
 	}
-	instances, watchers := map[string]int{}, map[sharedWatch]int{}
+	instances := map[string]int{}
+	watchers := map[sharedWatch]int{}
 	for name := range t.requests {
 		instances[apprecord.Service(name)]++
 	}
@@ -233,7 +241,8 @@ func (t *Tracker) noteGaps() {
 }
 
 func (t *Tracker) noteMissing(at time.Duration) {
-	b, missing := &t.baseline, map[class]int{}
+	b := &t.baseline
+	missing := map[class]int{}
 	for i, n := range t.match(b.expected, t.tenures(anyTenure)) {
 		e := &b.expected[i]
 		isMissing := n == nil && !t.mayBeUnlisted(e.kind) && !t.isReleased(*e)
@@ -252,9 +261,14 @@ func (t *Tracker) noteMissing(at time.Duration) {
 // Kept returns what the application has kept up ever since the baseline, and describes what it has not. After a run
 // without faults, that is what other runs can expect.
 func (t *Tracker) Kept() (x apprecord.Expectations, givenUp []string) {
-	x, givenUp = t.Config.Expected, slices.Clone(t.baseline.absent)
-	x.Holdings, x.Routines, x.Period, x.Measured = nil, nil, 0, x.Measured || t.Config.Mode == apprecord.Survey
-	x.Watchers, x.Leases = max(x.Watchers, t.most.Watchers), max(x.Leases, t.most.Leases)
+	x = t.Config.Expected
+	givenUp = slices.Clone(t.baseline.absent)
+	x.Holdings = nil
+	x.Routines = nil
+	x.Period = 0
+	x.Measured = x.Measured || t.Config.Mode == apprecord.Survey
+	x.Watchers = max(x.Watchers, t.most.Watchers)
+	x.Leases = max(x.Leases, t.most.Leases)
 	for _, l := range t.latest.Leases {
 		if t.Config.Mode == apprecord.Survey && t.isKeptUp(t.owners[l.ID], drillLasting) {
 			x.LeaseTTL = max(x.LeaseTTL, l.TTL)
@@ -283,7 +297,8 @@ func (t *Tracker) Kept() (x apprecord.Expectations, givenUp []string) {
 	for _, r := range t.Routines {
 		kept := t.keptRoutine(r)
 		if kept.Instances > 0 {
-			x.Routines, x.Period = append(x.Routines, kept), t.Period
+			x.Routines = append(x.Routines, kept)
+			x.Period = t.Period
 		}
 		if kept.Instances < r.Instances {
 			givenUp = append(givenUp, describeRoutine(kept.Kind))

@@ -131,7 +131,9 @@ func (t *Tracker) expectRereads(h holding, w *expectedWatch, changes map[string]
 		}
 		for key, c := range w.changes {
 			if in.Keys[0].Contains(key) {
-				in.isReread, c.after, c.verb = true, in.At, "changed; it reads after each event, and that read failed"
+				in.isReread = true
+				c.after = in.At
+				c.verb = "changed; it reads after each event, and that read failed"
 				t.updates.expect(h, w.filter, map[string]change{key: c}, in.At)
 			}
 		}

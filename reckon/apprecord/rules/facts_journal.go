@@ -130,7 +130,8 @@ func (j *journal) addToWatch(h holding, at time.Duration, predicate string) {
 
 // journalInput notes an input, before the tracker applies it.
 func (t *Tracker) journalInput(in Input) {
-	j, e := &t.journal, in.Entry
+	j := &t.journal
+	e := in.Entry
 	if j.lanes == nil {
 		return
 	}
@@ -179,9 +180,11 @@ func describeRead(e entry) string {
 
 // addRefusal notes a refused request in the lanes that it concerns. A refused watch has an entry of its own.
 func (j *journal) addRefusal(instance string, e entry, at time.Duration) {
-	request, lanes := "read of "+e.Range.String(), j.laneKeys(watchKind(e.Range), holding{instance, e.Range})
+	request := "read of " + e.Range.String()
+	lanes := j.laneKeys(watchKind(e.Range), holding{instance, e.Range})
 	if e.OfLease {
-		request, lanes = "lease request", nil
+		request = "lease request"
+		lanes = nil
 		for k := range j.lanes {
 			if k.instance == instance && k.kind == apprecord.LeasedKey {
 				lanes = append(lanes, k)
@@ -212,7 +215,8 @@ func (t *Tracker) journalState(in Input) {
 func (t *Tracker) journalKeys(at time.Duration) {
 	j := &t.journal
 	for _, name := range keysNotIn(j.keys, t.keys) {
-		k, text := j.keys[name], " is gone with its lease"
+		k := j.keys[name]
+		text := " is gone with its lease"
 		if slices.Contains(t.latest.LeaseIDs, k.lease) {
 			text = " is no longer on its lease"
 		}

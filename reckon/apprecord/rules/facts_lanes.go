@@ -15,7 +15,8 @@ const maxLanes, maxSpans = 200, 200
 
 // laneStates returns the state of each lane that has one now.
 func (t *Tracker) laneStates() map[laneKey]apprecord.LaneState {
-	j, states := &t.journal, map[laneKey]apprecord.LaneState{}
+	j := &t.journal
+	states := map[laneKey]apprecord.LaneState{}
 	for _, n := range t.tenures(anyTenure) {
 		for _, k := range j.laneKeys(n.kind, n.holding) {
 			if n.kind == apprecord.LeasedKey || n.level < t.ranges[n.holding].open {

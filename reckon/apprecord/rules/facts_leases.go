@@ -41,7 +41,8 @@ type leasedKey struct {
 
 // setLeases follows the leased keys to a snapshot that was taken between from and to.
 func (t *Tracker) setLeases(s Snapshot, from, to time.Duration) {
-	keys, known := map[string]leasedKey{}, t.Query().Listed
+	keys := map[string]leasedKey{}
+	known := t.Query().Listed
 	for _, l := range s.Leases {
 		if !known[l.ID] {
 			t.names.leasedAt = to
@@ -75,7 +76,8 @@ func (t *Tracker) setLeases(s Snapshot, from, to time.Duration) {
 // lease after the other. A key gets one more snapshot if its old lease lives. It gets up to maxPause while its instance
 // has leases that are newer than the snapshot.
 func (t *Tracker) keepMovingKeys(keys map[string]leasedKey, s Snapshot, from time.Duration) {
-	listed, hasNewerLease := map[int64]bool{}, map[string]bool{}
+	listed := map[int64]bool{}
+	hasNewerLease := map[string]bool{}
 	for _, l := range s.Leases {
 		listed[l.ID] = true
 	}
@@ -100,12 +102,17 @@ func (t *Tracker) followKey(name string, l apprecord.Lease, use leaseUse, now ti
 	case !known || k.orphaned:
 		k = leasedKey{tenure: tenure{kind: apprecord.LeasedKey, since: now}, leasedAt: now}
 	case k.lease != l.ID: // this shows that the previous lease was followed up, and nothing yet of the new one
-		k.aliveAt, k.leasedAt = k.leasedAt, now
+		k.aliveAt = k.leasedAt
+		k.leasedAt = now
 	case use.at >= k.leasedAt+minOpen:
 		k.aliveAt = max(k.aliveAt, use.at)
 	}
-	k.holding, k.lease, k.ttl, k.until = holding{use.instance, Range{Key: name}}, l.ID, l.TTL, now
-	k.orphaned, k.unseen = exitedAt > 0 && use.at <= exitedAt, false
+	k.holding = holding{use.instance, Range{Key: name}}
+	k.lease = l.ID
+	k.ttl = l.TTL
+	k.until = now
+	k.orphaned = exitedAt > 0 && use.at <= exitedAt
+	k.unseen = false
 	return k
 }
 

@@ -33,7 +33,8 @@ func (t *Tracker) addLock(instance string, e entry, at time.Duration) {
 	l := &t.locks
 	// The traces of different members are not in order.
 	if old, known := l.held[e.Range.Key]; e.Revision > old.created && (known || len(l.held) < maxRemembered) {
-		l.held[e.Range.Key], l.takenAt = Lock{Instance: instance, At: at, lease: e.Lease, created: e.Revision}, at
+		l.held[e.Range.Key] = Lock{Instance: instance, At: at, lease: e.Lease, created: e.Revision}
+		l.takenAt = at
 	}
 	name := t.names.note(string(apprecord.LeasedKey), e.Range.Key, instance, at)
 	if len(l.names) < maxKinds && !slices.Contains(l.names, name) {

@@ -56,8 +56,10 @@ func (t *Tracker) Expects(rule apprecord.Rule) bool {
 
 // Lost returns the rule's holdings that are not back. isUntested says that others may be, but have yet to last.
 func (t *Tracker) Lost(rule apprecord.Rule) (_ []*Loss, isUntested bool) {
-	all, expected := losses{}, t.expectedBack()
-	back, totals := t.match(expected, t.tenures(t.isBack)), map[laneKey]int{}
+	all := losses{}
+	expected := t.expectedBack()
+	back := t.match(expected, t.tenures(t.isBack))
+	totals := map[laneKey]int{}
 	for _, e := range expected {
 		totals[laneKey{e.instance, class{e.kind, e.pattern}}]++
 	}
@@ -68,7 +70,8 @@ func (t *Tracker) Lost(rule apprecord.Rule) (_ []*Loss, isUntested bool) {
 		}
 		if isUntested = isUntested || back[i] == nil; n == nil {
 			l := t.addLoss(all, e)
-			l.Expected, l.Since = totals[laneKey{e.instance, class{e.kind, e.pattern}}], cmp.Or(l.Since, e.missingSince)
+			l.Expected = totals[laneKey{e.instance, class{e.kind, e.pattern}}]
+			l.Since = cmp.Or(l.Since, e.missingSince)
 			l.IsWatching = t.Config.Traced && t.isWatching(e.holding)
 		}
 	}
@@ -89,7 +92,8 @@ func (t *Tracker) isWatching(h holding) bool {
 // MissedChanges leaves out the ranges that an instance no longer watches. They may have moved to a new leader, and
 // otherwise they are Lost.
 func (t *Tracker) MissedChanges() []*Loss {
-	all, watches := losses{}, map[holding]expectedHolding{}
+	all := losses{}
+	watches := map[holding]expectedHolding{}
 	for _, e := range t.baseline.expected {
 		if e.kind != apprecord.LeasedKey {
 			watches[e.holding] = e
@@ -98,7 +102,8 @@ func (t *Tracker) MissedChanges() []*Loss {
 	for _, k := range slices.SortedFunc(maps.Keys(t.updates.pending), func(a, b watchedKey) int {
 		return cmp.Or(compareHoldings(a.watch, b.watch), cmp.Compare(a.key, b.key))
 	}) {
-		e, c := watches[k.watch], t.updates.pending[k]
+		e := watches[k.watch]
+		c := t.updates.pending[k]
 		if !t.baseline.noted {
 			e = expectedHolding{tenure: tenure{holding: k.watch}, pattern: k.watch.keys.Key}
 		}

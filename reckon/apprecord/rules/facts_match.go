@@ -11,7 +11,8 @@ import (
 // IDs change and leadership moves. So a tenure need only match the pattern, and may belong to another instance. The
 // closest pairs are matched first, so that the instance that has lost something is the one left without.
 func (t *Tracker) match(expected []expectedHolding, held []tenure) []*tenure {
-	found, taken := make([]*tenure, len(expected)), make([]bool, len(held))
+	found := make([]*tenure, len(expected))
+	taken := make([]bool, len(held))
 	order := make([]int, len(expected))
 	for i := range order {
 		order[i] = i
@@ -43,7 +44,9 @@ func (t *Tracker) match(expected []expectedHolding, held []tenure) []*tenure {
 				}
 				n := free[k][at]
 				free[k][at] = free[k][0]
-				found[i], taken[n], free[k] = &held[n], true, free[k][1:]
+				found[i] = &held[n]
+				taken[n] = true
+				free[k] = free[k][1:]
 				return true
 			})
 		}

@@ -77,13 +77,15 @@ func resembles(a, b string) bool {
 // unite returns the narrowest pattern of both names, and in how many segments they differ. That is math.MaxInt if they
 // have nothing in common.
 func unite(a, b *usedName) (pattern string, distance int) {
-	segments, common := slices.Clone(a.segments), 0
+	segments := slices.Clone(a.segments)
+	common := 0
 	for i, s := range b.segments {
 		switch {
 		case (s == "") != (segments[i] == ""):
 			return "", math.MaxInt
 		case !agree(segments[i:i+1], b.segments[i:i+1]):
-			segments[i], distance = wildcard, distance+1
+			segments[i] = wildcard
+			distance = distance + 1
 		case s == wildcard:
 			segments[i] = wildcard
 		case s != "":
@@ -122,7 +124,8 @@ func (g *nameGroup) add(name string) *usedName {
 			}
 		}
 	}
-	g.all, g.byName[name] = append(g.all, u), u
+	g.all = append(g.all, u)
+	g.byName[name] = u
 	return u
 }
 
@@ -143,17 +146,20 @@ func (g *nameGroup) knownPattern(name string) *usedName {
 // noteSurveyed adds a name or a pattern of the survey.
 func (n *names) noteSurveyed(use, name string) {
 	u := n.group(use, name).add(name)
-	u.users, u.lasts = bySurvey, true
+	u.users = bySurvey
+	u.lasts = true
 }
 
 // note adds that the instance has used the name at that time. It returns the name, or its pattern if that is known.
 func (n *names) note(use, name, instance string, at time.Duration) string {
-	g, isHolding := n.group(use, name), !strings.HasPrefix(use, "to ")
+	g := n.group(use, name)
+	isHolding := !strings.HasPrefix(use, "to ")
 	if n.processes[instance] == 0 {
 		n.started++
 		n.processes[instance] = n.started
 	}
-	known, isNew := g.knownPattern(name), g.byName[name] == nil
+	known := g.knownPattern(name)
+	isNew := g.byName[name] == nil
 	if isNew && len(g.all) < maxNames && (known == nil || isHolding) {
 		if u := g.add(name); known == nil {
 			g.findFamily(u, at)
@@ -161,8 +167,10 @@ func (n *names) note(use, name, instance string, at time.Duration) string {
 	}
 	for _, u := range []*usedName{g.byName[name], known} {
 		if u != nil {
-			u.users, u.service = u.users|2<<(n.processes[instance]%63), apprecord.Service(instance)
-			u.from, u.until = cmp.Or(u.from, at), max(u.until, at)
+			u.users = u.users | 2<<(n.processes[instance]%63)
+			u.service = apprecord.Service(instance)
+			u.from = cmp.Or(u.from, at)
+			u.until = max(u.until, at)
 			u.lasts = u.lasts || isHolding || u.until-u.from >= minOpen
 		}
 	}
@@ -181,7 +189,8 @@ func (g *nameGroup) siblings(u *usedName) (closest []*usedName) {
 			continue
 		}
 		if distance < fewest {
-			closest, fewest = nil, distance
+			closest = nil
+			fewest = distance
 		}
 		closest = append(closest, other)
 	}
@@ -206,7 +215,8 @@ func (g *nameGroup) findFamily(u *usedName, now time.Duration) {
 		if now-other.until > other.until-other.from && (f.last == nil || other.from >= f.last.from+minOpen) {
 			f.shortLived++
 		}
-		f.size, f.last = f.size+1, other
+		f.size = f.size + 1
+		f.last = other
 		if families[pattern] = f; f.size >= minFamily || f.shortLived >= minShortLived {
 			g.add(pattern)
 			return
@@ -238,7 +248,9 @@ func (n *names) closestVariant(g *nameGroup, u *usedName) (closest *usedName, pa
 			continue
 		}
 		if p, d := unite(u, other); d > 0 && d < distance {
-			closest, pattern, distance = other, p, d
+			closest = other
+			pattern = p
+			distance = d
 		}
 	}
 	return closest, pattern, distance

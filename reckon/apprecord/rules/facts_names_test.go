@@ -16,8 +16,11 @@ func newNames() *names {
 func TestDirectoriesOfJobsStayApart(t *testing.T) {
 	directories := []string{"mq/tasks/", "mq/claims/", "mq/results/"}
 	for seed := range uint64(200) {
-		rng, n, now := rand.New(rand.NewPCG(seed, 0)), newNames(), time.Second
-		used, sharesIDs := directories[:2+rng.IntN(2)], rng.IntN(2) == 0
+		rng := rand.New(rand.NewPCG(seed, 0))
+		n := newNames()
+		now := time.Second
+		used := directories[:2+rng.IntN(2)]
+		sharesIDs := rng.IntN(2) == 0
 		lastKinds := map[string]string{}
 		for job := range 40 {
 			for i, directory := range used {
@@ -51,7 +54,8 @@ func TestFamiliesOfShortLivedNames(t *testing.T) {
 		{"jobs/*/*", func(i int) string { return fmt.Sprintf("jobs/%d/step%d", i/6, i) }},
 		{"cfg/s3", func(int) string { return "cfg/s3" }},
 	} {
-		n, last := newNames(), ""
+		n := newNames()
+		last := ""
 		for i := range 60 {
 			last = n.note("to put", tc.name(i), "app on c1", time.Duration(1+i)*time.Second)
 		}

@@ -53,7 +53,8 @@ func (t *Tracker) followReleases(in Input) {
 }
 
 func (t *Tracker) followReleasingEntry(in Input) {
-	r, e := &t.releases, in.Entry
+	r := &t.releases
+	e := in.Entry
 	switch e.Kind {
 	case apprecord.Released:
 		for name, k := range r.recentKeys {

@@ -55,7 +55,8 @@ func (s Series) CountSince(since time.Duration) (n int) {
 // longestPause returns the longest time without a request between from and until.
 func (s Series) longestPause(from, until time.Duration) (longest time.Duration) {
 	for _, b := range s.bursts {
-		longest, from = max(longest, b.from-from), max(from, b.until)
+		longest = max(longest, b.from-from)
+		from = max(from, b.until)
 	}
 	return max(longest, until-from)
 }
@@ -150,18 +151,21 @@ func (t *Tracker) mayBeRoutine(k RequestKind, s Series) bool {
 // separately only if they read the same keys. A writer counts however rarely it wrote, because that may be chance.
 func (t *Tracker) findRoutines() (found []apprecord.Routine, period time.Duration) {
 	for _, kind := range t.Kinds() {
-		r, senders := apprecord.Routine{Kind: kind}, map[Range]int{}
+		r := apprecord.Routine{Kind: kind}
+		senders := map[Range]int{}
 		for _, s := range t.Senders(kind) {
 			if !s.IsRegular(t.Now) || !t.mayBeRoutine(kind, s) {
 				continue
 			}
 			if kind.IsKeyWrite() {
 				rate := float64(s.CountSince(0)) / (t.Now - s.bursts[0].from).Minutes()
-				r.Instances, r.PerMinute = len(t.Senders(kind)), max(r.PerMinute, int(rate))
+				r.Instances = len(t.Senders(kind))
+				r.PerMinute = max(r.PerMinute, int(rate))
 			} else if s.keys != (Range{}) {
 				senders[s.keys]++
 			}
-			r.Instances, period = max(r.Instances, 1, senders[s.keys]), max(period, time.Second, s.period())
+			r.Instances = max(r.Instances, 1, senders[s.keys])
+			period = max(period, time.Second, s.period())
 		}
 		if r.Instances > 0 && len(found) < maxKinds {
 			found = append(found, r)
@@ -176,7 +180,8 @@ func (t *Tracker) rareReads(routines []apprecord.Routine) (patterns []string, la
 		isRoutine := slices.ContainsFunc(routines, func(r apprecord.Routine) bool { return r.Kind == kind })
 		for instance, s := range t.Senders(kind) {
 			if kind.IsRead() && !isRoutine && t.mayBeRoutine(kind, s) && t.ranges[holding{instance, s.keys}] == nil {
-				patterns, last = append(patterns, kind.FirstPattern()), max(last, s.Last())
+				patterns = append(patterns, kind.FirstPattern())
+				last = max(last, s.Last())
 			}
 		}
 	}
@@ -227,7 +232,8 @@ func (t *Tracker) BusyWriters(r apprecord.Routine) (instances []string) {
 // keptRoutine returns what is left of the routine, if pauses since the baseline mean that it was given up.
 func (t *Tracker) keptRoutine(r apprecord.Routine) apprecord.Routine {
 	isSteady := func(s Series) bool { return s.longestPause(t.baseline.notedAt, t.Now) <= t.Period+drillLasting }
-	steady, all := 0, Series{}
+	steady := 0
+	all := Series{}
 	for _, s := range t.Senders(r.Kind) {
 		if all = all.join(s); isSteady(s) {
 			steady++

@@ -20,12 +20,15 @@ type stalls struct {
 
 func (s *stalls) addSnapshot(held int, at time.Duration) {
 	if gap := at - s.lastSnapshot; s.lastSnapshot > 0 && gap >= minStall {
-		s.length, s.end = gap, at
+		s.length = gap
+		s.end = at
 	}
 	if held < s.held && at < s.end+drillLasting {
-		s.costly, s.costlyFrom = max(s.costly, s.length), s.end-s.length
+		s.costly = max(s.costly, s.length)
+		s.costlyFrom = s.end - s.length
 	}
-	s.lastSnapshot, s.held = at, held
+	s.lastSnapshot = at
+	s.held = held
 }
 
 // Stall returns the longest time in which etcd did not answer, and soon after which a key or a watch went. It is 0 in

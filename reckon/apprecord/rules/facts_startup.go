@@ -59,7 +59,8 @@ func (t *Tracker) followStartup() {
 	if t.Config.Mode != apprecord.Survey {
 		return
 	}
-	held, before := t.tenures(t.isHeldBefore), make([]expectedHolding, len(s.held))
+	held := t.tenures(t.isHeldBefore)
+	before := make([]expectedHolding, len(s.held))
 	for i, n := range s.held {
 		before[i] = expectedHolding{tenure: n, pattern: n.keys.Key}
 	}

@@ -24,7 +24,8 @@ func (t *Tracker) KeysToRewrite() (chosen []string) {
 // that no instance owns. It leaves out a leased key that is watched alone, which is usually a lock, and the keys of
 // reckon's own load.
 func (t *Tracker) keyToRewrite(w holding) (chosen string, ok bool) {
-	states, best := t.latest.Keys[w.keys], -1
+	states := t.latest.Keys[w.keys]
+	best := -1
 	reads := t.updates.readsIn(w)
 	for _, key := range slices.Sorted(maps.Keys(states)) {
 		isLock := w.keys.End == "" && t.keys[key].ttl > 0
@@ -41,7 +42,8 @@ func (t *Tracker) keyToRewrite(w holding) (chosen string, ok bool) {
 			rank++
 		}
 		if rank > best {
-			chosen, best = key, rank
+			chosen = key
+			best = rank
 		}
 	}
 	return chosen, best >= 0

@@ -147,7 +147,8 @@ func (t *Tracker) Deadline() time.Duration {
 
 // Apply tells the tracker the input, and returns the events that follow from it, without their time.
 func (t *Tracker) Apply(in Input) (events []history.Event) {
-	t.startup.began, t.joined = cmp.Or(t.startup.began, in.At), nil
+	t.startup.began = cmp.Or(t.startup.began, in.At)
+	t.joined = nil
 	t.journalInput(in)
 	t.followReleases(in)
 	switch in.Kind {
@@ -169,7 +170,8 @@ func (t *Tracker) Apply(in Input) (events []history.Event) {
 	case apprecord.UsageSampled:
 		events = t.sampleUsage(in.At)
 	case apprecord.PreloadBegan:
-		t.loadRevision, t.calmAt = t.latest.Revision, 0
+		t.loadRevision = t.latest.Revision
+		t.calmAt = 0
 		for f := range t.Rounds {
 			t.Rounds[f] = round{}
 		}
@@ -184,7 +186,8 @@ func (t *Tracker) Apply(in Input) (events []history.Event) {
 	case apprecord.StepJudged:
 		t.calmAt = 0
 	case apprecord.ClusterSettled:
-		t.calmAt, t.isSettled = in.From, true
+		t.calmAt = in.From
+		t.isSettled = true
 	case apprecord.WaitEnded:
 		events = append(t.journal.laneEvents(), apprecord.NewUsage(t.usage()))
 		for _, name := range t.Instances() {
@@ -229,7 +232,8 @@ func (t *Tracker) addEntry(node, instance string, e entry, at time.Duration) {
 		t.addLock(instance, e, at)
 	case apprecord.TimedOut:
 		if e.Injection >= 1 && e.Injection <= len(t.Injections) {
-			t.Injections[e.Injection-1].Until, t.Injections[e.Injection-1].Confirmed = at, true
+			t.Injections[e.Injection-1].Until = at
+			t.Injections[e.Injection-1].Confirmed = true
 		}
 	case apprecord.Informed:
 		if _, open := t.watches[watchKey{node, e.Watch}]; open || e.Watch == (apprecord.WatchID{}) {
@@ -275,7 +279,8 @@ func (t *Tracker) Query() apprecord.Query {
 		q.Listed[l.ID] = true
 	}
 	if t.Config.Traced {
-		owners, ranges := maps.Clone(t.owners), t.watchedRanges()
+		owners := maps.Clone(t.owners)
+		ranges := t.watchedRanges()
 		q.HasLease = func(id int64) bool { return owners[id].instance != "" }
 		q.Ranges = ranges[:min(len(ranges), apprecord.MaxRanges)]
 	}
@@ -291,7 +296,8 @@ func (t *Tracker) watchedRanges() (ranges []Range) {
 	seen := map[Range]bool{}
 	for _, h := range watched {
 		if !seen[h.keys] {
-			ranges, seen[h.keys] = append(ranges, h.keys), true
+			ranges = append(ranges, h.keys)
+			seen[h.keys] = true
 		}
 	}
 	return ranges
@@ -323,7 +329,8 @@ func (t *Tracker) addSnapshot(s Snapshot, from, to time.Duration) {
 		t.updates.resolve()
 	}
 	t.updates.forgetBefore(from)
-	t.latest, t.Now = s, from
+	t.latest = s
+	t.Now = from
 	now := t.Count()
 	t.most = Count{max(t.most.Watchers, now.Watchers), max(t.most.Leases, now.Leases)}
 	if t.baseline.noted {
@@ -359,7 +366,8 @@ func (t *Tracker) sampleUsage(at time.Duration) []history.Event {
 	if u.MissingKeys == t.lastUsage.MissingKeys && at < t.lastUsageAt+usageInterval {
 		return nil
 	}
-	t.lastUsage, t.lastUsageAt = u, at
+	t.lastUsage = u
+	t.lastUsageAt = at
 	return []history.Event{apprecord.NewUsage(u)}
 }
 

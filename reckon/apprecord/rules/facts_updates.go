@@ -115,7 +115,8 @@ func (u *updates) forgetBefore(at time.Duration) {
 
 // changesIn returns the differences between two snapshots in the part of the range that both list.
 func changesIn(r Range, before, after Snapshot) map[string]change {
-	old, current := before.Keys[r], after.Keys[r]
+	old := before.Keys[r]
+	current := after.Keys[r]
 	if old == nil || current == nil {
 		return nil
 	}
@@ -152,8 +153,10 @@ func (u *updates) expect(w holding, filter apprecord.Filter, changes map[string]
 	}
 	reads := u.readsIn(w)
 	for key, c := range changes {
-		k, isDeletion := watchedKey{w, key}, c.aspects == apprecord.Absences
-		c.at, c.aspects = at, c.aspects&interestIn(key, reads)
+		k := watchedKey{w, key}
+		isDeletion := c.aspects == apprecord.Absences
+		c.at = at
+		c.aspects = c.aspects & interestIn(key, reads)
 		if earlier, ok := u.pending[k]; ok {
 			c.at = earlier.at
 		}
@@ -190,7 +193,8 @@ func (u *updates) arrival(k watchedKey, c change) (at time.Duration, ok bool) {
 			return
 		}
 		if c.aspects&^aspects == 0 || (aspects == apprecord.Ranking && u.isOnlySelected(k)) {
-			at, ok = s.at, true
+			at = s.at
+			ok = true
 		}
 	}
 	for aspects := range apprecord.AllAspects + 1 {

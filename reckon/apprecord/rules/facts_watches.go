@@ -62,7 +62,9 @@ func (t *Tracker) closeWatch(key watchKey, byClient bool, at time.Duration) {
 	r.open--
 	top := &r.levels[r.open]
 	if byClient {
-		top.until, top.aliveAt, top.changedAt = at, at, at
+		top.until = at
+		top.aliveAt = at
+		top.changedAt = at
 	} else {
 		r.levels = r.levels[:r.open]
 	}
@@ -114,7 +116,8 @@ func (t *Tracker) ageWatches(now time.Duration) {
 		}
 		for i := range r.open {
 			if l := &r.levels[i]; now-l.changedAt >= minOpen {
-				l.until, l.aliveAt = now, now
+				l.until = now
+				l.aliveAt = now
 			}
 		}
 	}

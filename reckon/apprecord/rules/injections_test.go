@@ -15,7 +15,8 @@ import (
 // armedWorld returns a world in the first round of the fault.
 func armedWorld(t *testing.T, f apprecord.RequestFault, expected string) *world {
 	c := expecting(t, "within 1s; inject c1 c2; "+expected)
-	c.Traced, c.IgnoredPrefixes = true, []string{"tmp/"}
+	c.Traced = true
+	c.IgnoredPrefixes = []string{"tmp/"}
 	w := emptyWorld(c)
 	w.fault = f
 	w.tell(apprecord.Input{Kind: apprecord.RoundBegan, Fault: f})

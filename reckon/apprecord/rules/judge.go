@@ -142,7 +142,8 @@ func (j *Judge) keepProblems() {
 const stallExcuse = "etcd stood still again while the application recovered"
 
 func (j *Judge) finalEvents() []history.Event {
-	events, findings := j.requestCoverage(), j.Findings()
+	events := j.requestCoverage()
+	findings := j.Findings()
 	if slices.ContainsFunc(j.Kinds(), apprecord.RequestKind.IsKeyWrite) {
 		events = append(events, apprecord.New(apprecord.WroteKeys, apprecord.Whole, ""))
 	}

@@ -10,7 +10,8 @@ import (
 
 // session gives the instance a renewed lease without a key.
 func (w *world) session(host string, id int64, ttl time.Duration) {
-	w.leases[id], w.renewed[id] = apprecord.Lease{ID: id, TTL: ttl, Remaining: ttl}, host
+	w.leases[id] = apprecord.Lease{ID: id, TTL: ttl, Remaining: ttl}
+	w.renewed[id] = host
 	w.add(host, apprecord.Entry{Kind: apprecord.LeaseUsed, Lease: id, TTL: int64(ttl.Seconds())})
 }
 

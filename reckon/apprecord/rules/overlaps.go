@@ -60,7 +60,8 @@ func isLeaderFinding(e history.Event) bool {
 
 // longOverlaps returns a problem for each service whose longest overlap exceeds what a correct leader needs.
 func longOverlaps(events []history.Event, leaseTTL time.Duration) (problems []apprecord.Problem) {
-	services, noticing := leaderProbes(events), stepDownTime+revocationAllowance(events, leaseTTL)
+	services := leaderProbes(events)
+	noticing := stepDownTime + revocationAllowance(events, leaseTTL)
 	for _, service := range slices.Sorted(maps.Keys(services)) {
 		var terms []history.Span
 		var interval time.Duration // the longest mean of any instance
@@ -90,7 +91,8 @@ func longOverlaps(events []history.Event, leaseTTL time.Duration) (problems []ap
 
 // leaderProbes returns the leader probes since the application was ready, by service and by instance.
 func leaderProbes(events []history.Event) map[string]map[string][]apprecord.Probe {
-	probes, serviceOf := map[string]map[string][]apprecord.Probe{}, map[string]string{}
+	probes := map[string]map[string][]apprecord.Probe{}
+	serviceOf := map[string]string{}
 	for _, e := range events {
 		switch service, isReady := serviceOf[e.Subject]; {
 		case e.Kind != apprecord.Kind:

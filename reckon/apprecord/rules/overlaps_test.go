@@ -25,7 +25,8 @@ type handover struct {
 
 func (h handover) events() []history.Event {
 	const takeover, end = 10 * time.Second, time.Minute
-	first, second := "app on c1", apprecord.Instance(cmp.Or(h.second, "app"), "c2")
+	first := "app on c1"
+	second := apprecord.Instance(cmp.Or(h.second, "app"), "c2")
 	events := []history.Event{apprecord.New(apprecord.Ready, first, ""), apprecord.New(apprecord.Ready, second, "")}
 	if h.registered > 0 {
 		events = append(events, apprecord.NewHolding(apprecord.Registered, apprecord.Holding{TTL: h.registered}))

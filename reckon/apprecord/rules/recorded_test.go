@@ -63,7 +63,8 @@ func TestRecordedDrills(t *testing.T) {
 			for _, f := range findingsOf(t, readRecord(t, c)) {
 				texts[f.Outcome] = append(texts[f.Outcome], f.Detail+"\n"+f.Rule.Remedy())
 			}
-			broken, warned := texts[apprecord.RuleBroken], texts[apprecord.RuleWarned]
+			broken := texts[apprecord.RuleBroken]
+			warned := texts[apprecord.RuleWarned]
 			switch {
 			case c.Failure != "":
 				isAboutALock := strings.Contains(c.Failure, "lock")

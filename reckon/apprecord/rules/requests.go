@@ -33,7 +33,8 @@ var requestFaultTexts = map[apprecord.RequestFault]struct{ effect, remedy, injec
 // repeated with success, then one about the problem's keys, and then the later one. A round from which the application
 // recovered explains nothing.
 func (j *Judge) suspect(p apprecord.Problem) (found *Injection) {
-	best, isFirstRound := 1, j.StartFailed || !j.HasBaseline()
+	best := 1
+	isFirstRound := j.StartFailed || !j.HasBaseline()
 	for _, in := range j.Injections {
 		// An instance that does not serve, or a missing leader, may be waiting for another instance.
 		isOthers := p.Keys != "" && p.Instance != apprecord.Whole && p.Instance != in.Instance
@@ -49,7 +50,8 @@ func (j *Judge) suspect(p apprecord.Problem) (found *Injection) {
 			rank += 2
 		}
 		if rank >= best {
-			found, best = in, rank
+			found = in
+			best = rank
 		}
 	}
 	return found
@@ -112,7 +114,8 @@ func (j *Judge) explainNotServing(in apprecord.Input) []history.Event {
 // requestCoverage lists the kinds that each fault affected, and those of this run and of the survey that it did not.
 func (j *Judge) requestCoverage() (events []history.Event) {
 	for _, f := range slices.Sorted(maps.Keys(j.Rounds)) {
-		texts, injected := requestFaultTexts[f], j.ConfirmedKinds(f)
+		texts := requestFaultTexts[f]
+		injected := j.ConfirmedKinds(f)
 		if !slices.ContainsFunc(j.Injections, func(in *Injection) bool { return !in.AtStart }) {
 			texts.injected += " at the start"
 		}

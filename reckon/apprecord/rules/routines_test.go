@@ -111,7 +111,8 @@ func TestControlExcusesAPollThatEnds(t *testing.T) {
 	w := newScenario(apprecord.Config{}, func(w *world) { w.poll("c1", "flags/", 2); w.poll("c2", "setup/", 2) })
 	delete(w.loops, "c2")
 	w.wait(15)
-	kept, want := w.keptText(), "the regular get setup/"
+	kept := w.keptText()
+	want := "the regular get setup/"
 	if !strings.HasSuffix(kept, "cfg/; 1 regular get flags/; every 2s") || w.givenUp() != want {
 		t.Errorf("kept %s, and gave up %q", kept, w.givenUp())
 	}

@@ -138,7 +138,8 @@ func (j *Judge) judgeLeader(rule apprecord.Rule) apprecord.Finding {
 	var problems []apprecord.Problem
 	f := rule.Kept()
 	for _, service := range slices.Sorted(maps.Keys(j.Leaders)) {
-		l, what := j.Leaders[service], noLeader
+		l := j.Leaders[service]
+		what := noLeader
 		if len(l.Leaders) > 1 {
 			what = severalLeaders
 		}

@@ -288,7 +288,8 @@ func TestUpdates(t *testing.T) {
 }
 
 func TestReadCountsForWhatItShows(t *testing.T) {
-	modify, create := func(w *world) { w.put("cfg/a") }, func(w *world) { w.put("cfg/b") }
+	modify := func(w *world) { w.put("cfg/a") }
+	create := func(w *world) { w.put("cfg/b") }
 	remove := func(w *world) { clear(w.store); w.revision++ }
 	reads := func(firstOmits apprecord.Aspects, change func(*world), thenOmits apprecord.Aspects, want string) ruleCase {
 		return ruleCase{
@@ -333,7 +334,8 @@ func TestDroppedStreamShowsNothing(t *testing.T) {
 			then(w)
 		}
 	}
-	hang, reopen := func(*world) {}, func(w *world) { w.watch("c1", 2, config) }
+	hang := func(*world) {}
+	reopen := func(w *world) { w.watch("c1", 2, config) }
 	testRule(t, apprecord.Watches, map[string]ruleCase{
 		"it hangs":   {fault: drop("c1", "n1", hang), want: "broken"},
 		"it notices": {fault: drop("c1", "n1", reopen), want: "kept"},

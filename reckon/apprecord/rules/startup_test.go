@@ -33,7 +33,8 @@ func nextJob(w *world) { release(2)(w); acquire(3, "job/3")(w) }
 
 func TestSurveyExpectsWhatLasts(t *testing.T) {
 	const usual = "within 1s; 1 key svc/1; 1 watch cfg/"
-	growing, grown := script{}, ""
+	growing := script{}
+	grown := ""
 	for i := range 20 {
 		growing[15*i] = acquire(int64(i+2), fmt.Sprint("svc/", i+2))
 		if 15*i+10 < 90 {
@@ -61,7 +62,8 @@ func TestSurveyExpectsWhatLasts(t *testing.T) {
 	} {
 		w := startWorld(apprecord.Config{Mode: apprecord.Survey}, nil)
 		seconds := w.playUntilSteady(c.script)
-		got, givenUp := w.keptText(), w.givenUp()
+		got := w.keptText()
+		givenUp := w.givenUp()
 		if seconds < c.seconds-1 || seconds > c.seconds+1 || got != c.want || givenUp != c.givenUp || w.Stall() > 0 {
 			t.Errorf("%s: after %d s, it expects %q and not %q; stalled for %v", name, seconds, got, givenUp, w.Stall())
 		}
@@ -136,7 +138,8 @@ func TestExpectationsFitIntoAnArgument(t *testing.T) {
 			w.register("c1", int64(i+2), fmt.Sprint("x", i, "/")+strings.Repeat("y", 2000+i))
 		}
 	}).beginLoad()
-	text, want := w.keptText(), []string{"it covers 17 of 101 registrations"}
+	text := w.keptText()
+	want := []string{"it covers 17 of 101 registrations"}
 	gaps := w.Gaps[apprecord.Registrations]
 	if len(text) > apprecord.MaxExpectedBytes || !strings.HasSuffix(text, "1 watch cfg/") || !slices.Equal(gaps, want) {
 		t.Errorf("%d bytes: %q", len(text), gaps)

@@ -93,7 +93,8 @@ func (w *world) givenUp() string {
 // keptText returns the text of the expectations, without what they say of watchers and leases.
 func (w *world) keptText() string {
 	x := w.kept()
-	x.Measured, x.LeaseTTL = false, 0
+	x.Measured = false
+	x.LeaseTTL = 0
 	return x.String()
 }
 
@@ -185,7 +186,8 @@ func (w *world) wait(seconds int) {
 		for _, r := range q.Ranges {
 			keys := slices.DeleteFunc(slices.Sorted(maps.Keys(w.store)), func(key string) bool { return !r.Contains(key) })
 			if s.Keys[r] = map[string]apprecord.KeyState{}; len(keys) > apprecord.MaxRangeKeys {
-				s.Totals[r], keys = len(keys), keys[:apprecord.MaxRangeKeys]
+				s.Totals[r] = len(keys)
+				keys = keys[:apprecord.MaxRangeKeys]
 			}
 			for _, key := range keys {
 				s.Keys[r][key] = w.store[key]

@@ -160,7 +160,8 @@ func Each(record io.Reader, do func(*Answer)) error {
 		Answer
 		frame
 	}
-	lines, ended := 0, false
+	lines := 0
+	ended := false
 	_, err := history.EachLine(record, func(l *line) error {
 		lines++
 		switch {

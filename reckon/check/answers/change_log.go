@@ -122,7 +122,8 @@ func compareKeys(got []Key, want []history.Change, order func(a, b history.Chang
 	for i < len(got) && i < len(want) && got[i].Change == want[i] {
 		i++
 	}
-	got, want = got[i:], want[i:]
+	got = got[i:]
+	want = want[i:]
 	// The changes of one revision are in no order of keys, so a change's counterpart need not be the next one.
 	matches := func(k Key, c history.Change) bool { return k.Key == c.Key && order(k.Change, c) == 0 }
 	isExtra := len(got) > 0 && !slices.ContainsFunc(want, func(c history.Change) bool { return matches(got[0], c) })

@@ -126,7 +126,8 @@ func (c *checker) result() check.Result {
 			human.CountOf(c.reads, "read"), human.CountOf(c.writes, "write"), human.CountOf(c.events, "watch event"),
 			human.CountOf(c.renewals, "lease renewal"), human.CountOf(len(c.listedBy), "node"))
 		if c.reads == 0 {
-			r.Verdict, r.Detail = check.Unknown, "no read of the workers was recorded"
+			r.Verdict = check.Unknown
+			r.Detail = "no read of the workers was recorded"
 		}
 		return r
 	}

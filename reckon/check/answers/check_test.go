@@ -93,7 +93,8 @@ var (
 func keyAt(i int) Key { return Key{Change: exampleHistory[i]} }
 
 func at(second float64, a Answer) Answer {
-	a.Client, a.Node = "c1", "n2"
+	a.Client = "c1"
+	a.Node = "n2"
 	a.Return = time.Duration(second * float64(time.Second))
 	if a.Call == 0 {
 		a.Call = a.Return - time.Millisecond
@@ -131,8 +132,12 @@ func edited(k Key, edit func(*Key)) Key {
 
 func TestCheck(t *testing.T) {
 	const disagree = " and the store's history disagree on key "
-	keysOnly, old, recent := allKeys, allKeys, allKeys
-	keysOnly.KeysOnly, old.At, recent.Since = true, 3, 5
+	keysOnly := allKeys
+	old := allKeys
+	recent := allKeys
+	keysOnly.KeysOnly = true
+	old.At = 3
+	recent.Since = 5
 	bare := func(k Key) Key { return edited(k, func(k *Key) { k.Value = "" }) }
 	second := Answer{Kind: Created, Watch: 1, Store: 2, Ranges: []Range{{Key: keyL}}}
 	grant := at(1, Answer{Kind: Renewed, Lease: 9, TTL: 5})

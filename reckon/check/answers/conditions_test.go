@@ -46,11 +46,14 @@ func TestConditions(t *testing.T) {
 			txn := at(1, Answer{Kind: tc.kind, Store: tc.store, If: tc.all, Held: held})
 			r := run{changes: exampleHistory, answers: []Answer{read(0.1, 1, allKeys), txn}}
 			got, _ := r.checkFile(r.encode(t))
-			want, brief := check.Valid, ""
+			want := check.Valid
+			brief := ""
 			if key := tc.all[len(tc.all)-1].Key; held && !tc.holds {
-				want, brief = check.Invalid, "Wrong transaction: n2 reported success, although the condition on key "+key+" "
+				want = check.Invalid
+				brief = "Wrong transaction: n2 reported success, although the condition on key " + key + " "
 			} else if !held && tc.holds {
-				want, brief = check.Invalid, "Wrong transaction: n2 reported failure, although the conditions on key "+key+" "
+				want = check.Invalid
+				brief = "Wrong transaction: n2 reported failure, although the conditions on key " + key + " "
 			}
 			if got.Verdict != want || !strings.HasPrefix(got.Brief, brief) {
 				t.Errorf("%s, held %t: got %s, %q, want %s, %q", tc.name, held, got.Verdict, got.Brief, want, brief)

@@ -54,7 +54,8 @@ func (c *checker) trackLeasedKeys(keys []Key) {
 			continue
 		}
 		if l := c.lease(k.Lease); l.deletedAt == 0 || later[0].Revision < l.deletedAt {
-			l.key, l.deletedAt = k.Key, later[0].Revision
+			l.key = k.Key
+			l.deletedAt = later[0].Revision
 		}
 	}
 }
@@ -66,7 +67,8 @@ func (c *checker) checkLeases() {
 		if l.deletedAt == 0 || l.renewal.Kind != Renewed {
 			continue
 		}
-		ended, ttl := c.known.at(l.deletedAt), time.Duration(l.renewal.TTL)*time.Second
+		ended := c.known.at(l.deletedAt)
+		ttl := time.Duration(l.renewal.TTL) * time.Second
 		if ended >= l.revoked || ended >= l.renewal.Call+ttl {
 			continue
 		}

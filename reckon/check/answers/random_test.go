@@ -24,7 +24,8 @@ func randomRun(seed uint64) *run {
 			c := history.Change{Key: name(n), Revision: revision, Value: fmt.Sprint(rng.Int()), Version: 1, Created: revision}
 			old, exists := state[c.Key]
 			if exists {
-				c.Version, c.Created = old.Version+1, old.Created
+				c.Version = old.Version + 1
+				c.Created = old.Created
 			}
 			state[c.Key] = c
 			if exists && rng.IntN(3) == 0 {

@@ -34,7 +34,8 @@ func (c *checker) checkWatch(a *Answer) {
 		}
 		w := &watch{keys: a.Ranges[0], next: a.Ranges[0].Since}
 		if w.next == 0 {
-			w.next, w.mayBeginEarlier = a.Store+1, true
+			w.next = a.Store + 1
+			w.mayBeginEarlier = true
 		}
 		stream[a.Watch] = w
 	case a.Kind == Events && len(a.Keys) > 0 && stream[a.Watch] != nil:
@@ -75,7 +76,8 @@ func (c *checker) checkDelivered(a *Answer, w *watch, revision int64) {
 			c.add(d.violation(watchesAreKept, a, "watch", what))
 		}
 	}
-	w.next, w.mayBeginEarlier = max(w.next, revision+1), false
+	w.next = max(w.next, revision+1)
+	w.mayBeginEarlier = false
 }
 
 func (w *watch) describe(a *Answer) string {

@@ -31,7 +31,8 @@ type drawn struct {
 func drawMany(version string) (all []drawn) {
 	versions := []string{version}
 	setup := etcdapi.Setup{Versions: versions, Avoided: etcdapi.Avoided(versions, nil), Prefix: "api/", MaxTxnOps: 8}
-	s, rng := NewSource(setup, 0, 1<<20), rand.New(rand.NewPCG(1, 2))
+	s := NewSource(setup, 0, 1<<20)
+	rng := rand.New(rand.NewPCG(1, 2))
 	seen := &pb.RangeResponse{Header: &pb.ResponseHeader{Revision: 50}}
 	for n := range keyCount {
 		seen.Kvs = append(seen.Kvs, &mvccpb.KeyValue{Key: s.key(n), Version: 2, CreateRevision: 10, ModRevision: 40})
@@ -95,7 +96,8 @@ func addDeclared(declared map[protoreflect.FullName]bool, m protoreflect.Message
 }
 
 func TestEveryMethodAndFieldIsDrawn(t *testing.T) {
-	sent, declared := map[protoreflect.FullName]bool{}, map[protoreflect.FullName]bool{}
+	sent := map[protoreflect.FullName]bool{}
+	declared := map[protoreflect.FullName]bool{}
 	for _, d := range drawMany("3.7.5") {
 		sent[protoreflect.FullName(d.method.Path())] = true
 		etcdapi.Walk(d.request, func(m proto.Message) { addSent(sent, m.ProtoReflect()) })

@@ -34,7 +34,8 @@ func (s *Source) nestedTxn(depth int, outside writes) (*pb.TxnRequest, writes) {
 
 func (s *Source) branch(depth int, w writes) (ops []*pb.RequestOp, _ writes) {
 	for range s.rng.IntN(4) {
-		key, deleted := span{first: s.rng.IntN(keyCount)}, s.deletedKeys()
+		key := span{first: s.rng.IntN(keyCount)}
+		deleted := s.deletedKeys()
 		switch n := s.rng.IntN(20); {
 		case n < 8 && key.keys()&(w.put|w.deleted) == 0:
 			w.put |= key.keys()

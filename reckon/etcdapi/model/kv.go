@@ -66,7 +66,8 @@ func (c *checker) checkRefusal(x *etcdapi.Exchange, refusal etcdapi.Refusal, epo
 	if op == nil {
 		return c.checkLeaseRefusal(x, refusal, epoch)
 	}
-	low, high := int64(1), epoch.highestBy(x.Return)
+	low := int64(1)
+	high := epoch.highestBy(x.Return)
 	if isLinearizable(x) {
 		low = epoch.lowestAfter(x.Call)
 	}

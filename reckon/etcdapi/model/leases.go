@@ -91,7 +91,8 @@ func (c *checker) checkRevocation(x *etcdapi.Exchange, id int64, e *epoch) *viol
 }
 
 func (c *checker) checkKeepAlive(x *etcdapi.Exchange, id int64, e *epoch) *violation {
-	got, l := x.Response.(*pb.LeaseKeepAliveResponse), c.leases[id]
+	got := x.Response.(*pb.LeaseKeepAliveResponse)
+	l := c.leases[id]
 	switch {
 	case got.ID != id:
 		return wrongField(x, "ID", got.ID, id)
@@ -113,7 +114,9 @@ const leasesEndedPerSecond = 750
 const newLeaderSlack = 5
 
 func (c *checker) checkTimeToLive(x *etcdapi.Exchange, r *pb.LeaseTimeToLiveRequest, e *epoch) *violation {
-	got, l, isCurrent := x.Response.(*pb.LeaseTimeToLiveResponse), c.leases[r.ID], e.knewLeader(x)
+	got := x.Response.(*pb.LeaseTimeToLiveResponse)
+	l := c.leases[r.ID]
+	isCurrent := e.knewLeader(x)
 	isFound := got.GrantedTTL != 0
 	isImpossible := l.firstGrant() > x.Return || (isCurrent && !l.mayExist(x, e))
 	switch {
@@ -147,7 +150,8 @@ func (c *checker) checkTimeToLive(x *etcdapi.Exchange, r *pb.LeaseTimeToLiveRequ
 
 // checkLeasedKeys checks the keys of a lease one by one, because etcd lists them while writes go on.
 func (c *checker) checkLeasedKeys(x *etcdapi.Exchange, got *pb.LeaseTimeToLiveResponse, e *epoch) *violation {
-	low, high := int64(1), e.highestBy(x.Return)
+	low := int64(1)
+	high := e.highestBy(x.Return)
 	if e.isLost(high) {
 		return nil
 	}

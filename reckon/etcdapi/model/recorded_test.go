@@ -198,7 +198,8 @@ func FuzzCheck(f *testing.F) {
 	for _, line := range lines[1:6] {
 		f.Add(line)
 	}
-	first, last := lines[0], []byte(`{"client":"c1","exchanges":1}`+"\n")
+	first := lines[0]
+	last := []byte(`{"client":"c1","exchanges":1}` + "\n")
 	f.Fuzz(func(_ *testing.T, line []byte) { recording{slices.Concat(first, line, last), r.changes}.check() })
 }
 

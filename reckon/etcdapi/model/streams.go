@@ -64,7 +64,8 @@ func (s *stream) addRequest(r *pb.WatchRequest) {
 }
 
 func (s *stream) checkResponse(r *pb.WatchResponse) *violation {
-	w, revision := s.watches[r.WatchId], r.GetHeader().GetRevision()
+	w := s.watches[r.WatchId]
+	revision := r.GetHeader().GetRevision()
 	isCompaction := r.CompactRevision != 0 // its header has no revision
 	switch {
 	case revision > s.store.end || (revision < 1 && !isCompaction):
@@ -129,7 +130,8 @@ func (s *stream) refusalOf(r *pb.WatchCreateRequest) string {
 // checkCompaction checks that the store may have discarded a revision that the watch still needed.
 func (s *stream) checkCompaction(w *watch, r *pb.WatchResponse) *violation {
 	w.hasEnded = true
-	needed, possible := max(w.request.StartRevision, w.delivered+1), s.possibleCompaction(s.epoch, s.x.Return)
+	needed := max(w.request.StartRevision, w.delivered+1)
+	possible := s.possibleCompaction(s.epoch, s.x.Return)
 	if r.CompactRevision <= needed || r.CompactRevision > possible {
 		return s.wrongField(w, r, "compact_revision", r.CompactRevision,
 			fmt.Sprintf("no cancellation, or a revision above %d and at most %d", needed, possible))

@@ -74,7 +74,8 @@ func staleAnswer(x *etcdapi.Exchange, known int64) *violation {
 
 // wrongChanges is for a write whose revision has other changes in the store's history.
 func wrongChanges(x *etcdapi.Exchange, stored, want []*mvccpb.Event) *violation {
-	got, expected := &pb.WatchResponse{Events: stored}, &pb.WatchResponse{Events: want}
+	got := &pb.WatchResponse{Events: stored}
+	expected := &pb.WatchResponse{Events: want}
 	d := firstDifference(got.ProtoReflect(), expected.ProtoReflect())
 	brief := fmt.Sprintf("%s acknowledged a %s whose changes the store's history does not have", x.Node, methodName(x))
 	difference := fmt.Sprintf("there %s is %s, and must be %s", d.field, d.got, d.want)
@@ -134,7 +135,9 @@ func firstDifference(got, want protoreflect.Message) difference {
 }
 
 func fieldDifference(f protoreflect.FieldDescriptor, got, want protoreflect.Message) difference {
-	name, a, b := string(f.Name()), got.Get(f), want.Get(f)
+	name := string(f.Name())
+	a := got.Get(f)
+	b := want.Get(f)
 	if !f.IsList() {
 		return valueDifference(name, f, a, b)
 	}

@@ -37,7 +37,9 @@ func calibrate() (base time.Time, at time.Duration) {
 		t0 := time.Now()
 		now := clockMonotonic()
 		if d := time.Since(t0); d < best {
-			best, base, at = d, t0, now-d/2
+			best = d
+			base = t0
+			at = now - d/2
 		}
 	}
 	return base, at

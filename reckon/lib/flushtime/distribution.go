@@ -57,7 +57,8 @@ func (d Distribution) Draw(rng *rand.Rand) time.Duration { return d.Quantile(rng
 func (d Distribution) Quantile(q float64) time.Duration {
 	rank := q * float64(d.count())
 	i := sort.Search(len(d.buckets)-1, func(i int) bool { return float64(d.buckets[i].upTo) > rank })
-	b, before := d.buckets[i], 0.
+	b := d.buckets[i]
+	before := 0.
 	if i > 0 {
 		before = float64(d.buckets[i-1].upTo)
 	}
@@ -77,7 +78,8 @@ func (d Distribution) Summary() string {
 // String returns the buckets with their counts as Parse reads them: "1ms-2ms:980,512ms-1.024s:20".
 func (d Distribution) String() string {
 	var all []string
-	before, suffix := uint64(0), ""
+	before := uint64(0)
+	suffix := ""
 	if d.perMillion {
 		suffix = perMillionSuffix
 	}

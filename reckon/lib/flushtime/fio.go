@@ -42,7 +42,8 @@ func readFioJSON(output []byte) (Distribution, error) {
 	var report fioReport
 	afterLast := len(output) - bytes.LastIndex(output, []byte(`"fio version"`))
 	for number := 1; len(output) > afterLast; number++ {
-		output, report = output[max(0, bytes.IndexByte(output, '{')):], fioReport{}
+		output = output[max(0, bytes.IndexByte(output, '{')):]
+		report = fioReport{}
 		decoder := json.NewDecoder(bytes.NewReader(output))
 		if err := decoder.Decode(&report); err != nil {
 			return Distribution{}, fmt.Errorf("fio's JSON: report %d: %v", number, err)
@@ -69,7 +70,8 @@ func readFioText(output string) (Distribution, error) {
 	for _, m := range fioSync.FindAllStringSubmatch(output, -1) {
 		job := fioSyncTimes{Percentile: map[string]time.Duration{}}
 		if unit := m[1]; unit != "" {
-			job.Min, job.Max = fioTime(m[2], unit), fioTime(m[3], unit)
+			job.Min = fioTime(m[2], unit)
+			job.Max = fioTime(m[3], unit)
 		}
 		for _, p := range fioPercentile.FindAllStringSubmatch(m[5], -1) {
 			job.Percentile[p[1]] = fioTime(p[2], m[4])
@@ -84,9 +86,11 @@ func fioTime(number, unit string) time.Duration {
 	factor := time.Duration(1)
 	switch last := len(number) - 1; number[last] {
 	case 'k':
-		number, factor = number[:last], 1e3
+		number = number[:last]
+		factor = 1e3
 	case 'M':
-		number, factor = number[:last], 1e6
+		number = number[:last]
+		factor = 1e6
 	}
 	d, err := time.ParseDuration(number + unit)
 	if err != nil || d > maxTime {
@@ -103,17 +107,22 @@ func fioDistribution(jobs []fioSyncTimes) (Distribution, error) {
 	case len(jobs) == 0 || len(jobs[0].Percentile) == 0:
 		return Distribution{}, errors.New("this output of fio has no sync percentiles; run fio with --fdatasync=1")
 	}
-	job, p := jobs[0], percentiles{}
-	lowest, highest := job.Min, job.Max
+	job := jobs[0]
+	p := percentiles{}
+	lowest := job.Min
+	highest := job.Max
 	for label, took := range job.Percentile {
 		rank, err := strconv.ParseFloat(label, 64)
 		if err != nil {
 			return Distribution{}, fmt.Errorf("fio's percentile %.40q: want a number", label)
 		}
-		p[rank], lowest, highest = took, min(lowest, took), max(highest, took) // fio rounds percentiles
+		p[rank] = took
+		lowest = min(lowest, took)
+		highest = max(highest, took) // fio rounds percentiles
 	}
 	if job.Max > 0 {
-		p[0], p[100] = lowest, highest
+		p[0] = lowest
+		p[100] = highest
 	}
 	return p.distribution()
 }

@@ -133,7 +133,8 @@ func TestRareTimesKeepTheirShare(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rng, long := rand.New(rand.NewPCG(1, 2)), 0.
+	rng := rand.New(rand.NewPCG(1, 2))
+	long := 0.
 	for range draws {
 		if took := d.Draw(rng); took >= 1900*time.Millisecond && took <= 2*time.Second {
 			long++

@@ -102,7 +102,8 @@ func cumulativeCounts(metrics, bucketMetric string) (map[float64]uint64, error) 
 	if len(buckets) == 0 {
 		return nil, errors.New("these metrics have no " + bucketMetric + "; want those of an etcd member")
 	}
-	counts, linesOfBound := map[float64]uint64{}, map[float64]int{}
+	counts := map[float64]uint64{}
+	linesOfBound := map[float64]int{}
 	for _, b := range buckets {
 		le := b.le
 		bound, err := strconv.ParseFloat(le, 64)

@@ -171,7 +171,8 @@ func hasNumber(row input.Row) bool {
 
 // findTimeColumn returns which column has the times, and the unit that its heading gives to them.
 func findTimeColumn(t *input.Table, first int) (c timeColumn, err error) {
-	above, rows := t.Rows[:first], t.Rows[first:]
+	above := t.Rows[:first]
+	rows := t.Rows[first:]
 	var head input.Row
 	if len(above) > 0 {
 		head = above[len(above)-1]

@@ -55,7 +55,8 @@ func Duration(d time.Duration) string { return Length(float64(d) / float64(time.
 func Size(bytes float64) string {
 	units := []string{"B", "kB", "MB", "GB", "TB"}
 	for bytes >= 999.5 && len(units) > 1 {
-		bytes, units = bytes/1000, units[1:]
+		bytes = bytes / 1000
+		units = units[1:]
 	}
 	return groupThousands(strconv.FormatFloat(math.Round(bytes*10)/10, 'f', -1, 64)) + " " + units[0]
 }

@@ -7,7 +7,8 @@ import (
 )
 
 func TestNumbersHaveOneStyle(t *testing.T) {
-	never, none := math.Inf(1), math.NaN()
+	never := math.Inf(1)
+	none := math.NaN()
 	for _, c := range []struct{ got, want string }{
 		{Count(0), "0"}, {Count(999), "999"}, {Count(1586), "1,586"}, {Count(int64(-1234567)), "-1,234,567"}, {Count(-100), "-100"},
 		{Number(3), "3"}, {Number(0.0123456), "0.0123"}, {Number(2.5), "2.5"}, {Number(20.61), "20.6"}, {Number(99.97), "100"}, {Number(1234.5), "1,235"},

@@ -34,7 +34,8 @@ func TestCellsCannotEndTheirColumnOrRow(t *testing.T) {
 }
 
 func TestAddRowCopiesItsCells(t *testing.T) {
-	table, cells := NewMarkdownTable("n"), []string{"1"}
+	table := NewMarkdownTable("n")
+	cells := []string{"1"}
 	table.AddRow(cells...)
 	cells[0] = "2"
 	if got, want := table.String(), "| n |\n| --- |\n| 1 |\n"; got != want {

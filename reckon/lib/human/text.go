@@ -29,7 +29,9 @@ func (v *validator) Reset() { v.lines = 0 }
 func (v *validator) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
 	written, read, err = encoding.UTF8Validator.Transform(dst, src, atEOF)
 	if zero := bytes.IndexByte(src[:read], 0); zero >= 0 {
-		written, read, err = zero, zero, encoding.ErrInvalidUTF8
+		written = zero
+		read = zero
+		err = encoding.ErrInvalidUTF8
 	}
 	v.lines += bytes.Count(src[:read], []byte("\n"))
 	if err == encoding.ErrInvalidUTF8 {

@@ -13,7 +13,8 @@ func (t *Table) RowWarnings() []string {
 	if len(t.BrokenRows) == 0 {
 		return nil
 	}
-	first, more := t.BrokenRows[0], ""
+	first := t.BrokenRows[0]
+	more := ""
 	if n := len(t.BrokenRows) - 1; n > 0 {
 		more = fmt.Sprintf(", with %d more", n)
 	}

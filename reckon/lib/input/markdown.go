@@ -35,7 +35,8 @@ func isMarkdown(content string) bool {
 // It splits the rows itself, because a Markdown parser silently drops the cells that have no heading.
 func (t *Table) readMarkdown(content string) error {
 	markup := parser.New()
-	tables, hasHeader := []*Table{{}}, false
+	tables := []*Table{{}}
+	hasHeader := false
 	all := parseLines(content)
 	for _, l := range visibleLines(all) {
 		if isDelimiterRow(l.text) || !l.isRow() {

@@ -88,7 +88,8 @@ func (n number) plain(decimal byte) string {
 	case fraction[0] == decimal:
 		fraction = "." + fraction[1:]
 	default:
-		whole, fraction = whole+fraction[1:], ""
+		whole = whole + fraction[1:]
+		fraction = ""
 	}
 	text := whole + fraction + n.exponent
 	if x, err := strconv.ParseFloat(text, 64); n.exponent != "" && err == nil {
@@ -115,7 +116,8 @@ func (c *convention) see(n number, line int) {
 		c.whole = true
 	case n.thousand():
 		if c.line == 0 || n.fraction[0] == ',' {
-			c.either, c.line = n, line
+			c.either = n
+			c.line = line
 		}
 	case n.fraction[0] == '.':
 		c.point = n.text()

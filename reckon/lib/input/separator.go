@@ -18,9 +18,12 @@ func separator(content string) rune {
 	for i := range same {
 		same[i] = map[int]int{}
 	}
-	lines, column, quoted := 0, true, false
+	lines := 0
+	column := true
+	quoted := false
 	var firstFields []string // before the first comma of each line; "" for a number without one
-	headed, fractions := false, map[string]bool{}
+	headed := false
+	fractions := map[string]bool{}
 	for line := range strings.Lines(content) {
 		if strings.TrimSpace(line) == "" {
 			continue
@@ -58,18 +61,21 @@ func separator(content string) rune {
 		case n[comma] > 0:
 			column = column && number
 			first, fraction, _ := strings.Cut(text, ",")
-			firstFields, fractions[fraction] = append(firstFields, first), true
+			firstFields = append(firstFields, first)
+			fractions[fraction] = true
 		case number:
 			firstFields = append(firstFields, "")
 		case text != "":
 			headed = true
 		}
 	}
-	best, most := rune(0), 0
+	best := rune(0)
+	most := 0
 	for i, c := range []rune{'\t', ';', ','} {
 		for _, k := range same[i] {
 			if k > most {
-				best, most = c, k
+				best = c
+				most = k
 			}
 		}
 	}
@@ -85,7 +91,8 @@ func separator(content string) rune {
 // can ascend by chance, so a short counter must begin at 0 or 1.
 func isCounter(fields []string) bool {
 	const long = 10
-	last, steps := -1, 0
+	last := -1
+	steps := 0
 	for i, field := range fields {
 		n, err := strconv.Atoi(field)
 		if err != nil || n <= last || (i == 0 && n > 1 && len(fields) < long) {

@@ -123,7 +123,8 @@ func Read(b []byte) (*Table, error) {
 		return nil, errors.New("this is a web page: copy the table into a spreadsheet, and save that as CSV")
 	}
 	if first, rest, _ := strings.Cut(content, "\n"); len(first) == 5 && strings.HasPrefix(first, "sep=") { // for spreadsheets
-		t.separator, content = rune(first[4]), "\n"+rest
+		t.separator = rune(first[4])
+		content = "\n" + rest
 	} else {
 		t.separator = separator(content)
 	}
@@ -133,7 +134,9 @@ func Read(b []byte) (*Table, error) {
 // read adds the rows of the text, whose lines end with \n.
 func (t *Table) read(content string) error {
 	r := csv.NewReader(strings.NewReader(content))
-	r.Comma, r.Comment, r.FieldsPerRecord = t.separator, '#', -1
+	r.Comma = t.separator
+	r.Comment = '#'
+	r.FieldsPerRecord = -1
 	if t.separator == 0 {
 		r.Comma = '\x1F' // which no cell may contain
 	}

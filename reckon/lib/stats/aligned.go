@@ -95,9 +95,11 @@ func (blocks rankedBlocks) moments() (mean, variance float64) {
 
 // null returns the function that gives the P of a statistic: twice its smaller tail.
 func (blocks rankedBlocks) null() func(sum int) float64 {
-	n, m := 0, 0
+	n := 0
+	m := 0
 	for _, b := range blocks {
-		n, m = n+len(b[0]), m+len(b[1])
+		n = n + len(b[0])
+		m = m + len(b[1])
 	}
 	if n+m > exactUpTo && (m > smallSample || n > largeSample) {
 		mean, variance := blocks.moments()
@@ -114,7 +116,8 @@ func (blocks rankedBlocks) null() func(sum int) float64 {
 	}
 	above := slices.Clone(below)
 	slices.Reverse(above)
-	below, above = cumulativeShares(below), cumulativeShares(above)
+	below = cumulativeShares(below)
+	above = cumulativeShares(above)
 	return func(sum int) float64 { return min(1, 2*below[sum], 2*above[len(above)-1-sum]) }
 }
 

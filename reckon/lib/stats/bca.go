@@ -41,9 +41,11 @@ func interval(a, b []float64, resamples int, rng *rand.Rand) (Interval, bool) {
 	if min(len(a), len(b)) < MinRepeats {
 		return Interval{}, false
 	}
-	x, y := sortedCopy(a), sortedCopy(b)
+	x := sortedCopy(a)
+	y := sortedCopy(b)
 	observed := medianSorted(y) - medianSorted(x)
-	da, db := newMedians(x, rng), newMedians(y, rng)
+	da := newMedians(x, rng)
+	db := newMedians(y, rng)
 	if math.IsNaN(observed) {
 		return Interval{}, false
 	}
@@ -66,14 +68,16 @@ func interval(a, b []float64, resamples int, rng *rand.Rand) (Interval, bool) {
 	// Never 0 or 1, whose quantiles are infinite.
 	all := float64(resamples)
 	share := min(max(below, 0.5), all-0.5) / all
-	bias, accel := distuv.UnitNormal.Quantile(share), acceleration(x, y)
+	bias := distuv.UnitNormal.Quantile(share)
+	accel := acceleration(x, y)
 	limit := func(z float64) float64 {
 		return distuv.UnitNormal.CDF(bias + (bias+z)/(1-accel*(bias+z)))
 	}
 	z := distuv.UnitNormal.Quantile(1 - Level/2)
 	low := int(all * min(limit(-z), Level/2))
 	high := int(math.Ceil(all*max(limit(z), 1-Level/2))) - 1
-	low, high = max(low, 0)-(resamples-len(boot)), min(high, resamples-1)
+	low = max(low, 0) - (resamples - len(boot))
+	high = min(high, resamples-1)
 	i := Interval{math.Inf(-1), math.Inf(1)}
 	if low >= 0 {
 		i.Low = boot[low]
@@ -87,9 +91,11 @@ func interval(a, b []float64, resamples int, rng *rand.Rand) (Interval, bool) {
 // acceleration returns how the spread of the difference changes with its value, from the jackknife:
 // each median with each value left out in turn. It returns 0 where the result is not finite.
 func acceleration(a, b []float64) float64 {
-	third, second := 0.0, 0.0
+	third := 0.0
+	second := 0.0
 	for side, x := range [][]float64{a, b} {
-		sign, n := float64(2*side-1), float64(len(x)) // a enters the difference with a negative sign
+		sign := float64(2*side - 1)
+		n := float64(len(x)) // a enters the difference with a negative sign
 		mean := 0.0
 		for i := range x {
 			mean += medianWithout(x, i) / n

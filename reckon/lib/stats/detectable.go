@@ -52,7 +52,8 @@ func smallestShift(pool []float64, whole bool, sizes [2]int, rng *rand.Rand, dif
 	if powerAt(pairs, far, differ) < power {
 		return 0, false
 	}
-	low, high := 0.0, far
+	low := 0.0
+	high := far
 	for range 30 {
 		mid := low + (high-low)/2
 		if step > 0 {
@@ -94,10 +95,12 @@ func residuals(samples ...[]float64) (pool []float64, whole bool) {
 
 // spreadOf returns the distance between the least and the greatest of the finite values.
 func spreadOf(x []float64) float64 {
-	lo, hi := math.Inf(1), math.Inf(-1)
+	lo := math.Inf(1)
+	hi := math.Inf(-1)
 	for _, v := range x {
 		if !math.IsInf(v, 0) {
-			lo, hi = min(lo, v), max(hi, v)
+			lo = min(lo, v)
+			hi = max(hi, v)
 		}
 	}
 	return max(0, hi-lo)

@@ -39,9 +39,11 @@ func TestNothingDiffersNoMoreOftenThanTheLevel(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(all)) { // in one order, so that each gets the same numbers in every run
 		next := all[name]
 		for _, n := range [][2]int{{5, 5}, {6, 6}, {10, 7}, {20, 20}, {60, 60}} {
-			excluded, rejected := 0, 0
+			excluded := 0
+			rejected := 0
 			for range pairs {
-				a, b := draw(n[0], next), draw(n[1], next)
+				a := draw(n[0], next)
+				b := draw(n[1], next)
 				if i, ok := interval(a, b, 1000, rng); ok && (i.Low > 0 || i.High < 0) {
 					excluded++
 				}
@@ -92,7 +94,8 @@ func TestDetectableIsDetected(t *testing.T) {
 		level float64
 	}{{8, Level}, {20, Level / 13}, {60, Level}} {
 		rng := rand.New(rand.NewPCG(31, uint64(c.n)))
-		a, b := draw(c.n, rng.ExpFloat64), draw(c.n, rng.ExpFloat64)
+		a := draw(c.n, rng.ExpFloat64)
+		b := draw(c.n, rng.ExpFloat64)
 		shift, ok := Detectable(a, b, c.level, rng)
 		if !ok {
 			t.Fatalf("n = %d: nothing is detectable", c.n)
@@ -132,7 +135,8 @@ func TestDetectableOfWhatShowsNothing(t *testing.T) {
 // Six values each, none of which overlap, have a P of 2/924: thirteen tests leave that.
 func TestAFarShiftOfSixIsDetectable(t *testing.T) {
 	rng := rand.New(rand.NewPCG(6, 6))
-	a, b := draw(6, rng.NormFloat64), draw(6, rng.NormFloat64)
+	a := draw(6, rng.NormFloat64)
+	b := draw(6, rng.NormFloat64)
 	if d, ok := Detectable(a, b, Level/13, rng); !ok || d > 20 {
 		t.Errorf("six values each could have shown %v, %v", d, ok)
 	}
@@ -140,7 +144,8 @@ func TestAFarShiftOfSixIsDetectable(t *testing.T) {
 
 func BenchmarkOneMeasureOfThousandRuns(b *testing.B) {
 	rng := rand.New(rand.NewPCG(1, 1))
-	x, y := draw(1000, rng.ExpFloat64), draw(1000, rng.ExpFloat64)
+	x := draw(1000, rng.ExpFloat64)
+	y := draw(1000, rng.ExpFloat64)
 	for b.Loop() {
 		MannWhitney(x, y)
 		DifferenceOfMedians(x, y, rng)

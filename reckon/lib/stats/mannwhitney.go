@@ -32,9 +32,11 @@ const smallSample, largeSample = 10, 300
 // Beyond, it is the normal approximation with corrections for ties and for continuity. If one of
 // the samples is empty, or all values are the same, P is 1.
 func MannWhitney(a, b []float64) Test {
-	x, y := sortedCopy(a), sortedCopy(b)
+	x := sortedCopy(a)
+	y := sortedCopy(b)
 	u, ties := rankSorted(x, y)
-	n, m := len(x), len(y)
+	n := len(x)
+	m := len(y)
 	switch {
 	case n == 0 || m == 0:
 		return Test{U: u, P: 1, Exact: true}
@@ -48,7 +50,8 @@ func MannWhitney(a, b []float64) Test {
 
 // rankSorted is U of two sorted samples, and the sum of t³ - t over groups of t equal values.
 func rankSorted(a, b []float64) (u, ties float64) {
-	i, j := 0, 0
+	i := 0
+	j := 0
 	for i < len(a) || j < len(b) {
 		v := math.Inf(1)
 		if i < len(a) {
@@ -57,7 +60,8 @@ func rankSorted(a, b []float64) (u, ties float64) {
 		if j < len(b) {
 			v = min(v, b[j])
 		}
-		i0, j0 := i, j
+		i0 := i
+		j0 := j
 		for i < len(a) && a[i] == v {
 			i++
 		}
@@ -76,7 +80,8 @@ func rankSorted(a, b []float64) (u, ties float64) {
 // approximate returns the two-sided P by the normal distribution, with a continuity correction of a
 // half.
 func approximate(u, ties float64, n, m int) float64 {
-	nm, all := float64(n)*float64(m), float64(n+m)
+	nm := float64(n) * float64(m)
+	all := float64(n + m)
 	variance := nm / 12 * (all + 1 - ties/(all*(all-1)))
 	if variance <= 0 {
 		return 1
@@ -159,7 +164,8 @@ func exactPWithTies(a, b []float64, u float64) float64 {
 	// (n + m + 1).
 	off := math.Abs(2*u - float64(len(a)*m))
 	mean := m * (len(ranks) + 1)
-	far, all := 0.0, 0.0
+	far := 0.0
+	all := 0.0
 	for s, c := range addChoices([]float64{1}, ranks, m) {
 		all += c
 		if math.Abs(float64(s-mean)) >= off {

@@ -15,7 +15,8 @@ func TestASmallSampleIsExactAgainstALargeOne(t *testing.T) {
 			all = append(all, float64(i))
 		}
 		ways := combin.GeneralizedBinomial(float64(len(all)), float64(size[0]))
-		large, small := all[:size[1]], all[size[1]:]
+		large := all[:size[1]]
+		small := all[size[1]:]
 		near(t, "P times the ways", MannWhitney(large, small).P*ways, 2, 1e-6)
 		near(t, "the same with ties", MannWhitney(small, slices.Repeat([]float64{0}, size[1])).P*ways, 1, 1e-6)
 	}

@@ -15,7 +15,8 @@ func Ordered[T ~int64](all []T) []T {
 		slices.Sort(all)
 		return all
 	}
-	most, to := slices.Max(all), make([]T, len(all))
+	most := slices.Max(all)
+	to := make([]T, len(all))
 	for shift := 0; most>>shift > 0; shift += digit {
 		var place [1<<digit + 1]int
 		of := func(x T) T { return x >> shift & (1<<digit - 1) }

@@ -68,7 +68,8 @@ func (blocks Blocks) side() int {
 		mean, _ := ranked.moments()
 		return cmp.Compare(float64(ranked.sum()), mean)
 	}
-	a, b := blocks[0][0], blocks[0][1]
+	a := blocks[0][0]
+	b := blocks[0][1]
 	u, _ := rankSorted(sortedCopy(a), sortedCopy(b))
 	return cmp.Compare(u, float64(len(a)*len(b))/2)
 }
@@ -80,7 +81,8 @@ func (blocks Blocks) differ() bool {
 		p, _ := blocks.AlignedRanks()
 		return p <= Level
 	}
-	a, b := blocks[0][0], blocks[0][1]
+	a := blocks[0][0]
+	b := blocks[0][1]
 	u, _ := rankSorted(sortedCopy(a), sortedCopy(b))
 	if len(a)+len(b) > exactUpTo {
 		return approximate(u, 0, len(a), len(b)) <= Level

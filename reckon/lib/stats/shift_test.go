@@ -59,7 +59,8 @@ func TestShiftOfExtremeValues(t *testing.T) {
 		{8, math.MaxFloat64 / 4, 1, -inf, -inf, -inf},
 		{8, inf, inf, -inf, math.NaN(), inf},
 	} {
-		a, b := []float64{tc.a}, []float64{tc.b}
+		a := []float64{tc.a}
+		b := []float64{tc.b}
 		n := int(tc.n)
 		oneBlock := Blocks{{slices.Repeat(a, n), slices.Repeat(b, n)}}
 		for _, blocks := range []Blocks{oneBlock, slices.Repeat(Blocks{{a, b}}, n)} {

@@ -89,7 +89,8 @@ var (
 func TestMannWhitneyWaysAgree(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 50 {
-		a, b := draw(4+rng.IntN(30), rng.NormFloat64), draw(4+rng.IntN(30), func() float64 { return rng.NormFloat64() + 0.7 })
+		a := draw(4+rng.IntN(30), rng.NormFloat64)
+		b := draw(4+rng.IntN(30), func() float64 { return rng.NormFloat64() + 0.7 })
 		u, ties := rankSorted(sortedCopy(a), sortedCopy(b))
 		byRecurrence := distributionWithoutTies(len(a), len(b)).twoSided(u)
 		near(t, "P by permutations", exactPWithTies(a, b, u), byRecurrence, 1e-9)
@@ -155,7 +156,8 @@ func TestMediansAreDrawnAsTheyFall(t *testing.T) {
 		}
 		// The largest distance of two empirical distributions (Kolmogorov and Smirnov) exceeds this
 		// once in a thousand times.
-		far, limit := distance(sortedCopy(q), sortedCopy(p)), 1.95*math.Sqrt(2./draws)
+		far := distance(sortedCopy(q), sortedCopy(p))
+		limit := 1.95 * math.Sqrt(2./draws)
 		if far > limit {
 			t.Errorf("n = %d: distributions are %.4f apart, more than %.4f", n, far, limit)
 		}
@@ -163,7 +165,8 @@ func TestMediansAreDrawnAsTheyFall(t *testing.T) {
 }
 
 func distance(a, b []float64) (most float64) {
-	i, j := 0, 0
+	i := 0
+	j := 0
 	for i < len(a) && j < len(b) {
 		v := min(a[i], b[j])
 		for i < len(a) && a[i] == v {

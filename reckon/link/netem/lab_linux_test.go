@@ -162,7 +162,8 @@ func TestUniformAfterNormal(t *testing.T) {
 		took = append(took, time.Since(begin))
 	}
 	slices.Sort(took)
-	first, last := took[0], took[len(took)-1]
+	first := took[0]
+	last := took[len(took)-1]
 	late := last > 70*ms && testenv.InLab() // elsewhere a busy machine may read one late
 	if first < 40*ms || first > 42*ms || last < 58*ms || late {
 		t.Errorf("packets took %v to %v, want 40ms to 60ms", first, last)

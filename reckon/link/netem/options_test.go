@@ -15,7 +15,9 @@ func describe(b []byte) string {
 	u := binary.NativeEndian.Uint32
 	s := fmt.Sprintf("latency %d limit %d loss %#x gap %d duplicate %#x jitter %d", u(b), u(b[4:]), u(b[8:]), u(b[12:]), u(b[16:]), u(b[20:]))
 	for b = b[24:]; len(b) > 0; {
-		n, name, data := int(binary.NativeEndian.Uint16(b)), binary.NativeEndian.Uint16(b[2:]), b[4:]
+		n := int(binary.NativeEndian.Uint16(b))
+		name := binary.NativeEndian.Uint16(b[2:])
+		data := b[4:]
 		data = data[:n-4]
 		switch name {
 		case attrLatency64, attrJitter64, attrSeed, attrRate64:
@@ -131,7 +133,8 @@ func TestPartsMakeTheWhole(t *testing.T) {
 		Correlation: link.Correlation{Jitter: 0.1, Duplicate: 0.2, Corrupt: 0.3, Reorder: 0.4},
 	}
 	single := all // its losses are drawn on the detour
-	single.Duplicate, single.Correlation.Duplicate = 0, 0
+	single.Duplicate = 0
+	single.Correlation.Duplicate = 0
 	for _, whole := range []link.Shape{all, single} {
 		sum := link.Shape{}
 		for _, part := range []link.Shape{lossPart(whole), delayPart(whole), detourPart(whole)} {
@@ -161,7 +164,8 @@ func TestPerPacket(t *testing.T) {
 
 // The uniform distribution's table is even over [-1, 1].
 func TestEvenTable(t *testing.T) {
-	table, sum := uniformTable(), 0
+	table := uniformTable()
+	sum := 0
 	for _, v := range table {
 		sum += int(v)
 	}

@@ -217,7 +217,8 @@ func (f *Fabric) purge(p *path, s link.Shape) error {
 // one packet, so the bytes are considered too.
 func purgedBetween(before, after statistics) (packets, bytes uint64) {
 	const frame = host.MTU + etherHeader
-	left, leftLen := after.packets-before.packets, after.bytes-before.bytes
+	left := after.packets - before.packets
+	leftLen := after.bytes - before.bytes
 	if uint64(before.backlog) > leftLen {
 		bytes = uint64(before.backlog) - leftLen
 	}
@@ -257,7 +258,8 @@ func (p *path) countDrops(drops uint32, old, now link.Shape) {
 // counters returns the path's counters, from its class's statistics and those of all queues.
 func (p *path) counters(f *Fabric, c statistics, queues map[place]statistics) (link.Counters, error) {
 	p.countDrops(c.drops, p.shape, p.shape)
-	packets, bytes := c.packets+uint64(c.queued)+p.purged, c.bytes+uint64(c.backlog)+p.purgedLen
+	packets := c.packets + uint64(c.queued) + p.purged
+	bytes := c.bytes + uint64(c.backlog) + p.purgedLen
 	bytes -= min(bytes, etherHeader*packets)
 	large, err := f.oversizeDrops(p)
 	if err != nil {
@@ -268,7 +270,8 @@ func (p *path) counters(f *Fabric, c statistics, queues map[place]statistics) (l
 		Lost: p.lost + large, Cut: p.cut + p.purged,
 		Overflow: p.unexpected + p.overflow + uint64(delayQueue.drops),
 	}
-	n.Packets, n.Bytes = packets+n.Lost+p.cut+n.Overflow, bytes
+	n.Packets = packets + n.Lost + p.cut + n.Overflow
+	n.Bytes = bytes
 	err = p.detour.correct(f, &n, queues)
 	return n, err
 }

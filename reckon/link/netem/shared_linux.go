@@ -39,7 +39,8 @@ const (
 
 // setShared routes the path through the shared queues of the shape, and gives them their rates.
 func (f *Fabric) setShared(p *path, s link.Shape) error {
-	queues, isRerouted := p.shared, false
+	queues := p.shared
+	isRerouted := false
 	for stage, want := range s.Shared.Queues() {
 		if queues[stage] == nil && want.Rate > 0 {
 			q, err := f.sharedQueue(want.Name)

@@ -204,11 +204,14 @@ func (s *statistics) statistic(name uint16, data []byte) error {
 	native := binary.NativeEndian
 	switch {
 	case name == nl.TCA_STATS_BASIC && len(data) >= 12:
-		s.bytes, s.packets = native.Uint64(data), max(s.packets, uint64(native.Uint32(data[8:])))
+		s.bytes = native.Uint64(data)
+		s.packets = max(s.packets, uint64(native.Uint32(data[8:])))
 	case name == nl.TCA_STATS_PKT64 && len(data) >= 8: // present only if 32 bits do not suffice
 		s.packets = max(s.packets, native.Uint64(data))
 	case name == nl.TCA_STATS_QUEUE && len(data) >= 12:
-		s.queued, s.backlog, s.drops = native.Uint32(data), native.Uint32(data[4:]), native.Uint32(data[8:])
+		s.queued = native.Uint32(data)
+		s.backlog = native.Uint32(data[4:])
+		s.drops = native.Uint32(data[8:])
 	case name == nl.TCA_STATS_BASIC || name == nl.TCA_STATS_PKT64 || name == nl.TCA_STATS_QUEUE:
 		return errShort
 	}

@@ -49,7 +49,9 @@ func TestParse(t *testing.T) {
 
 // Each drop is counted under its cause.
 func TestBooks(t *testing.T) {
-	wire, lossy, cut := link.Shape{}, link.Shape{Loss: 0.1}, link.Shape{Cut: true}
+	wire := link.Shape{}
+	lossy := link.Shape{Loss: 0.1}
+	cut := link.Shape{Cut: true}
 	bursts := link.Shape{Burst: link.Burst{P: 0.1, R: 0.1, Bad: 1}}
 	p := &path{read: 1<<32 - 5}
 	for _, step := range []struct {

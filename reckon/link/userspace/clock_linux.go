@@ -24,7 +24,8 @@ func newClock() *clock {
 		unix.ClockGettime(unix.CLOCK_MONOTONIC, &ts)
 		if took := time.Since(before); took < best {
 			best = took
-			c.base, c.atBase = before.Add(took/2), ts.Nano()
+			c.base = before.Add(took / 2)
+			c.atBase = ts.Nano()
 		}
 	}
 	c.measure(c.now())

@@ -242,7 +242,8 @@ func (f *DirectFabric) addKernelCounters(nl *netlink.Handle, m map[link.Path]lin
 // Describe returns a description of the backend.
 func (f *DirectFabric) Describe() Description {
 	d := f.Fabric.Describe()
-	d.Backend, d.Ports = DirectName, "redirection by the kernel for perfect wires, packet sockets for all others"
+	d.Backend = DirectName
+	d.Ports = "redirection by the kernel for perfect wires, packet sockets for all others"
 	return d
 }
 

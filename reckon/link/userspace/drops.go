@@ -21,7 +21,8 @@ const (
 
 // take returns the drops recorded since the last call, and how many more did not fit.
 func (d *drops) take(now int64) (recorded []link.Drop, omitted uint64) {
-	recorded, omitted = d.recorded, d.omitted
+	recorded = d.recorded
+	omitted = d.omitted
 	*d = drops{until: now + dropsWindow}
 	return recorded, omitted
 }
@@ -29,7 +30,8 @@ func (d *drops) take(now int64) (recorded []link.Drop, omitted uint64) {
 // record records what was dropped of a frame, from the path's counters before and after it; large is how many
 // packets above its MTU the path had dropped before.
 func (d *drops) record(p *path, f []byte, segments int, before link.Counters, large uint64) {
-	lost, overflow := p.counters.Lost-before.Lost, p.counters.Overflow-before.Overflow
+	lost := p.counters.Lost - before.Lost
+	overflow := p.counters.Overflow - before.Overflow
 	large = p.large - large
 	if lost+overflow > 0 {
 		d.add(f, link.Drop{

@@ -44,7 +44,8 @@ func TestAFloodedSwitchOnOneCPUTakesRequests(t *testing.T) {
 	l := newLab(t, 1, 2)
 	pinToOneCPU(t, userspace.PID(l.fabric))
 	l.apply(n12(link.Shape{Delay: time.Millisecond, Duplicate: 1}))
-	c, to := l.udp("n1"), l.addr("n2")
+	c := l.udp("n1")
+	to := l.addr("n2")
 	l.udp("n2")
 	// The switch needs far longer for the segments of a datagram than the sender does for the whole.
 	raw, err := c.SyscallConn()

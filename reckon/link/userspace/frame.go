@@ -160,7 +160,8 @@ func flip(f []byte, bit int) { f[ipAt+int(f[ipAt]&0xf)*4+bit/8] ^= 1 << (bit % 8
 // completeChecksum writes the checksum that the kernel left to the hardware, so that the receiver
 // verifies it instead of trusting that the packet is intact. The frame must be one wire packet.
 func completeChecksum(f []byte) {
-	start, field := int(binary.NativeEndian.Uint16(f[6:])), int(binary.NativeEndian.Uint16(f[8:]))
+	start := int(binary.NativeEndian.Uint16(f[6:]))
+	field := int(binary.NativeEndian.Uint16(f[8:]))
 	partial := f[0]&needsChecksum != 0
 	clear(f[:offloadLen])
 	start += offloadLen

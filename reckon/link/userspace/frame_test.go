@@ -12,21 +12,26 @@ func superFrame(proto byte, payload, size int) []byte {
 	transport := 32 // TCP with timestamps
 	gso := byte(gsoTCP4)
 	if proto == protoUDP {
-		transport, gso = 8, gsoUDP
+		transport = 8
+		gso = gsoUDP
 	}
 	f := make([]byte, ipAt+20+transport+payload)
-	f[0], f[1] = needsChecksum, gso
+	f[0] = needsChecksum
+	f[1] = gso
 	binary.NativeEndian.PutUint16(f[4:], uint16(size))
 	binary.BigEndian.PutUint16(f[offloadLen+12:], 0x0800)
 	ip := f[ipAt:]
-	ip[0], ip[8], ip[9] = 0x45, 64, proto
+	ip[0] = 0x45
+	ip[8] = 64
+	ip[9] = proto
 	binary.BigEndian.PutUint16(ip[2:], uint16(len(ip)))
 	binary.BigEndian.PutUint16(ip[4:], 1000) // identification
 	copy(ip[12:], []byte{10, 0, 0, 1, 10, 0, 0, 2})
 	l4 := ip[20:]
 	if proto == protoTCP {
 		binary.BigEndian.PutUint32(l4[4:], 0xffffff00) // about to wrap
-		l4[12], l4[13] = 8<<4, 0x80|0x10|0x08|0x01     // CWR, ACK, PSH, FIN
+		l4[12] = 8 << 4
+		l4[13] = 0x80 | 0x10 | 0x08 | 0x01 // CWR, ACK, PSH, FIN
 	} else {
 		binary.BigEndian.PutUint16(l4[4:], uint16(len(l4)))
 	}
@@ -124,7 +129,8 @@ func checkRun(t *testing.T, tr superframe, dst, f []byte, from, to int) {
 		if seq := binary.BigEndian.Uint32(l4[4:]); seq != 0xffffff00+uint32(from*tr.size) {
 			t.Errorf("sequence number %x", seq)
 		}
-		last, first := l4[13]&0x09 == 0x09, l4[13]&0x80 != 0
+		last := l4[13]&0x09 == 0x09
+		first := l4[13]&0x80 != 0
 		if last != (to == tr.segments) || first != (from == 0) || l4[13]&0x10 == 0 {
 			t.Errorf("flags %x", l4[13])
 		}
@@ -143,7 +149,8 @@ func TestCorrupt(t *testing.T) {
 			f := superFrame(proto, payload, 0)
 			f[1] = gsoNone
 			ip := f[ipAt:]
-			l4, field := ip[20:], 16
+			l4 := ip[20:]
+			field := 16
 			if proto == protoUDP {
 				field = 6
 			}

@@ -11,10 +11,13 @@ func FuzzFrame(f *testing.F) {
 	tcp[1] = gsoTCP4
 	binary.NativeEndian.PutUint16(tcp[4:], 1000)
 	binary.BigEndian.PutUint16(tcp[offloadLen+12:], 0x0800)
-	tcp[ipAt], tcp[ipAt+9], tcp[ipAt+20+12] = 0x45, protoTCP, 0x50
+	tcp[ipAt] = 0x45
+	tcp[ipAt+9] = protoTCP
+	tcp[ipAt+20+12] = 0x50
 	f.Add(tcp)
 	udp := append([]byte{}, tcp...)
-	udp[1], udp[ipAt+9] = gsoUDP, protoUDP
+	udp[1] = gsoUDP
+	udp[ipAt+9] = protoUDP
 	f.Add(udp)
 	short := append([]byte{}, tcp[:ipAt+20+21]...) // a TCP header that claims to have no length
 	binary.NativeEndian.PutUint16(short[4:], 1)

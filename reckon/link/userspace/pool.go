@@ -26,6 +26,7 @@ func (p *pool) get(n int) *packet {
 }
 
 func (p *pool) put(x *packet) {
-	x.path, x.next = nil, nil
+	x.path = nil
+	x.next = nil
 	p.free[x.class] = append(p.free[x.class], x)
 }

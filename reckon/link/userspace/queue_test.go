@@ -147,14 +147,17 @@ func TestDueWithoutJitter(t *testing.T) {
 
 func TestDueWithJitter(t *testing.T) {
 	const n = 100000
-	d, j := 10*time.Millisecond, 4*time.Millisecond
+	d := 10 * time.Millisecond
+	j := 4 * time.Millisecond
 	p := testPath(link.Shape{Delay: d, Jitter: j})
 	var sum, low, high float64
 	low = math.Inf(1)
 	for range n {
 		due, _ := p.dueTime(0, 1500)
 		x := float64(due)
-		sum, low, high = sum+x, min(low, x), max(high, x)
+		sum = sum + x
+		low = min(low, x)
+		high = max(high, x)
 	}
 	if low < float64(d-j) || high > float64(d+j) {
 		t.Errorf("from %v to %v: outside %v ± %v", time.Duration(low), time.Duration(high), d, j)
@@ -171,9 +174,11 @@ func TestDueWithJitter(t *testing.T) {
 func TestLossDraws(t *testing.T) {
 	const n = 100000
 	for _, loss := range []float64{0, 0.001, 0.01, 0.3, 1} {
-		p, q := testPath(link.Shape{Loss: loss}), testPath(link.Shape{Loss: loss})
+		p := testPath(link.Shape{Loss: loss})
+		q := testPath(link.Shape{Loss: loss})
 		other := pathOf(p.name.Back(), link.Shape{Loss: loss})
-		lost, same := 0, true
+		lost := 0
+		same := true
 		for range n {
 			a := p.drawLoss()
 			if a != q.drawLoss() {

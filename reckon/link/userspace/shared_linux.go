@@ -49,7 +49,8 @@ func (v *vswitch) advance(p *path, stage int, f []byte, arrival int64) {
 // queueBefore puts each wire packet of the frame into q, a card or a shared queue. From there it advances to that stage
 // of the path next.
 func (v *vswitch) queueBefore(q, next *path, stage int, f []byte, arrival int64) {
-	t, before := superframeOf(f), q.counters.Overflow
+	t := superframeOf(f)
+	before := q.counters.Overflow
 	for i := range t.segments {
 		x := v.copySegments(q, t, f, i, i+1)
 		x.next = next

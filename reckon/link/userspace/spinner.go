@@ -35,7 +35,8 @@ const (
 func (s *spinner) observe(late int64) {
 	late = min(late, maxLead) // the host may have taken the CPU away for milliseconds: no lead helps against that
 	if s.mean == 0 {
-		s.mean, s.spread = late, late/2
+		s.mean = late
+		s.spread = late / 2
 		return
 	}
 	s.spread += (max(late-s.mean, s.mean-late) - s.spread) / 4

@@ -39,7 +39,9 @@ func newWarmup() (*warmup, error) {
 	f := make([]byte, ipAt+20+payload)
 	binary.BigEndian.PutUint16(f[offloadLen+12:], unix.ETH_P_IP)
 	ip := f[ipAt:]
-	ip[0], ip[8], ip[9] = ipv4, 64, protocol
+	ip[0] = ipv4
+	ip[8] = 64
+	ip[9] = protocol
 	binary.BigEndian.PutUint16(ip[2:], uint16(len(ip)))
 	copy(ip[12:], []byte{127, 0, 0, 1, 127, 0, 0, 1})
 	binary.BigEndian.PutUint16(ip[10:], ^fold(sum(0, ip[:20])))

@@ -60,7 +60,8 @@ func (p *Pool) Run(args []string, out io.Writer, watch Watcher) error {
 	if err != nil {
 		return err
 	}
-	ended, signalled := make(chan struct{}), make(chan bool)
+	ended := make(chan struct{})
+	signalled := make(chan bool)
 	go func() { signalled <- watch(c.Process, ended) }()
 	_ = json.NewEncoder(c.commands).Encode(args) // if the process has ended, so does its output
 	succeeded := c.copyOutput(out)
@@ -107,7 +108,8 @@ func start() (*process, error) {
 		return nil, err
 	}
 	output, input := io.Pipe()
-	cmd.Stdout, cmd.Stderr = input, input
+	cmd.Stdout = input
+	cmd.Stderr = input
 	c := &process{commands: commands, output: bufio.NewReader(output), ended: make(chan error, 1)}
 	started := make(chan struct{})
 	go func() {

@@ -121,7 +121,8 @@ func (l *lab) read(t *testing.T, name string) (packets []string) {
 		const udp = 14 + 20 + 8
 		packet := fmt.Sprintf("%.20s", data[udp:])
 		for o := file[28+(n+3)/4*4:]; ; {
-			code, length := binary.LittleEndian.Uint16(o), binary.LittleEndian.Uint16(o[2:])
+			code := binary.LittleEndian.Uint16(o)
+			length := binary.LittleEndian.Uint16(o[2:])
 			value := string(o[4 : 4+length])
 			if code == 0 {
 				break

@@ -15,7 +15,10 @@ import (
 // pieces the pipe delivers it, no more is kept than was sent, and all of it can be written to a file.
 func FuzzUpdates(f *testing.F) {
 	packet := make([]byte, etherLen+20)
-	packet[12], packet[etherLen], packet[etherLen+16], packet[etherLen+19] = 8, 0x45, 10, 2
+	packet[12] = 8
+	packet[etherLen] = 0x45
+	packet[etherLen+16] = 10
+	packet[etherLen+19] = 2
 	sent := link.FingerprintOf(packet[etherLen:])
 	f.Add([]byte(fmt.Sprintf(`{"at":5,"note":"healed"}`+"\n"+`{"at":6,"cut":["n1>n2","n2>n1"]}`+"\n"+`{"at":0,"drops":[{"path":"n1>n2","packet":%d,"lost":1,"of":1}]}`+"\n", sent)), uint8(7))
 	f.Add([]byte(`{"at":-1,"cut":[]}`+"\n"+`{"cut":["n1"]}`+"\n\n"+`{"drops":[{},{"path":"n1>n2","overflow":-3}]}`+"\nhalf"), uint8(1))

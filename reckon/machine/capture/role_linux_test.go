@@ -29,10 +29,15 @@ func TestWhatPassedBeforeTheEndIsWritten(t *testing.T) {
 		at := end.Add(time.Duration(i-before)*time.Second + time.Millisecond) // the last one is later
 		p.ring.next = i
 		b := p.ring.block()
-		b.Num_pkts, b.Offset_to_first_pkt = 1, uint32(headerSize)
+		b.Num_pkts = 1
+		b.Offset_to_first_pkt = uint32(headerSize)
 		b.Ts_first_pkt = unix.TpacketBDTS{Sec: uint32(at.Unix()), Usec: uint32(at.Nanosecond())}
 		h := (*unix.Tpacket3Hdr)(unsafe.Pointer(&p.ring.memory[i*blockSize+headerSize]))
-		h.Sec, h.Nsec, h.Mac, h.Snaplen, h.Len = uint32(at.Unix()), uint32(at.Nanosecond()), uint16(4*headerSize), etherLen, etherLen
+		h.Sec = uint32(at.Unix())
+		h.Nsec = uint32(at.Nanosecond())
+		h.Mac = uint16(4 * headerSize)
+		h.Snaplen = etherLen
+		h.Len = etherLen
 		b.Block_status = unix.TP_STATUS_USER
 	}
 	p.ring.next = 0

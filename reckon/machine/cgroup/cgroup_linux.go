@@ -157,8 +157,10 @@ func (g *Group) limit(l reckon.Limits) error {
 	if err != nil {
 		return err
 	}
-	quota, perPeriod := strconv.Itoa(int(l.CPU*period)), strconv.Itoa(period)
-	memory, rate := strconv.FormatUint(l.Memory, 10), strconv.FormatUint(l.IO, 10)
+	quota := strconv.Itoa(int(l.CPU * period))
+	perPeriod := strconv.Itoa(period)
+	memory := strconv.FormatUint(l.Memory, 10)
+	rate := strconv.FormatUint(l.IO, 10)
 	for _, c := range []struct {
 		controller string
 		wanted     bool
@@ -214,7 +216,8 @@ func (g *Group) set(h hierarchy, settings []setting) error {
 		if err != nil {
 			return err
 		}
-		i, g.parts = len(g.parts), append(g.parts, part{h, dir, filepath.Join(h.at, own), lock, nil})
+		i = len(g.parts)
+		g.parts = append(g.parts, part{h, dir, filepath.Join(h.at, own), lock, nil})
 	}
 	for _, s := range settings {
 		path := filepath.Join(dir, s.file)

@@ -19,12 +19,16 @@ func UncachedStat(fd, flags int) (UncachedFile, error) {
 	f := UncachedFile{fd: fd, direct: flags&unix.O_DIRECT != 0}
 	var x unix.Statx_t
 	if unix.Statx(fd, "", unix.AT_EMPTY_PATH, unix.STATX_TYPE|unix.STATX_SIZE|unix.STATX_DIOALIGN, &x) == nil {
-		f.Type, f.Size, f.device = uint32(x.Mode)&unix.S_IFMT, int64(x.Size), unix.Mkdev(x.Dev_major, x.Dev_minor)
+		f.Type = uint32(x.Mode) & unix.S_IFMT
+		f.Size = int64(x.Size)
+		f.device = unix.Mkdev(x.Dev_major, x.Dev_minor)
 		f.alignment = int64(max(x.Dio_offset_align, x.Dio_mem_align))
 		return f, nil
 	}
 	var st unix.Stat_t // old kernels and some sandboxes lack statx
 	err := unix.Fstat(fd, &st)
-	f.Type, f.Size, f.device = st.Mode&unix.S_IFMT, st.Size, st.Dev
+	f.Type = st.Mode & unix.S_IFMT
+	f.Size = st.Size
+	f.device = st.Dev
 	return f, err
 }

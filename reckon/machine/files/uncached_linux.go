@@ -48,7 +48,10 @@ func (r *UncachedReader) Reset(fd int, end int64) {
 
 // ResetFile is Reset for a caller that has called Stat already.
 func (r *UncachedReader) ResetFile(f UncachedFile, end int64) {
-	r.fd, r.end, r.alignment, r.window = f.fd, end, 0, nil
+	r.fd = f.fd
+	r.end = end
+	r.alignment = 0
+	r.window = nil
 	if r.Cached {
 		return
 	}
@@ -58,7 +61,8 @@ func (r *UncachedReader) ResetFile(f UncachedFile, end int64) {
 	if f.device != r.device {
 		var fs unix.Statfs_t
 		_ = unix.Fstatfs(f.fd, &fs) // the type stays unknown
-		r.device, r.magic = f.device, uint32(fs.Type)
+		r.device = f.device
+		r.magic = uint32(fs.Type)
 	}
 	r.Limitation = cmp.Or(otherCache(r.magic, f.alignment > 0), r.Limitation)
 	if !f.direct && setDirect(f.fd, true) != nil {
@@ -97,7 +101,8 @@ func (r *UncachedReader) ReadAt(p []byte, offset int64) (n int, err error) {
 		switch {
 		case errors.Is(err, unix.EINTR):
 		case errors.Is(err, unix.EINVAL) && r.alignment > 0 && setDirect(r.fd, false) == nil:
-			r.alignment, r.Limitation = 0, noDirectIO // a refused request is no damage
+			r.alignment = 0
+			r.Limitation = noDirectIO // a refused request is no damage
 		case err != nil:
 			return n, err
 		case k == 0:
@@ -139,7 +144,8 @@ func (r *UncachedReader) readSome(p []byte, offset int64) (int, error) {
 
 // loadWindow reads the aligned range around [from, to), or as much of it as a window holds.
 func (r *UncachedReader) loadWindow(from, to int64) error {
-	r.window, r.windowAt = nil, from/r.alignment*r.alignment
+	r.window = nil
+	r.windowAt = from / r.alignment * r.alignment
 	size := (min(to-r.windowAt, windowBytes) + r.alignment - 1) / r.alignment * r.alignment
 	if int64(len(r.buffer)) < size || address(r.buffer)%r.alignment != 0 {
 		r.buffer = alignedBuffer(size, r.alignment)
@@ -159,7 +165,8 @@ const hugePageBytes = 2 << 20
 func alignedBuffer(size, alignment int64) []byte {
 	huge := size >= hugePageBytes/2
 	if huge {
-		size, alignment = max(size, hugePageBytes), max(alignment, hugePageBytes)
+		size = max(size, hugePageBytes)
+		alignment = max(alignment, hugePageBytes)
 	}
 	b := make([]byte, size+alignment)
 	b = b[alignment-address(b)%alignment:][:size]

@@ -15,7 +15,8 @@ func TestReadsAnyRange(t *testing.T) {
 	rng := rand.New(source)
 	var r UncachedReader
 	for _, size := range []int{0, 1, minAlignment, 5000, 2*int(windowBytes) + 77} {
-		content, path := make([]byte, size), filepath.Join(t.TempDir(), "file")
+		content := make([]byte, size)
+		path := filepath.Join(t.TempDir(), "file")
 		source.Read(content)
 		if err := os.WriteFile(path, content, 0o600); err != nil {
 			t.Fatal(err)
@@ -27,8 +28,10 @@ func TestReadsAnyRange(t *testing.T) {
 		defer f.Close()
 		r.Reset(int(f.Fd()), int64(size))
 		for range 30 {
-			offset, length := rng.Int64N(int64(size)+10), 1+rng.IntN(size+1)
-			got, want := make([]byte, length), make([]byte, length)
+			offset := rng.Int64N(int64(size) + 10)
+			length := 1 + rng.IntN(size+1)
+			got := make([]byte, length)
+			want := make([]byte, length)
 			n, err := r.ReadAt(got, offset)
 			wantN, wantErr := bytes.NewReader(content).ReadAt(want, offset)
 			if n != wantN || err != wantErr || !bytes.Equal(got, want) {

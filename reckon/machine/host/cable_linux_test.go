@@ -104,7 +104,8 @@ func testReset(t *testing.T) {
 	if err := host.CanReset(); err != nil {
 		testenv.SkipIfRefused(t, err)
 	}
-	me, other := netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("127.0.0.2")
+	me := netip.MustParseAddr("127.0.0.1")
+	other := netip.MustParseAddr("127.0.0.2")
 	var ends, kept []net.Conn
 	for network, at := range map[string]string{"tcp4": "127.0.0.1:81", "tcp": "127.0.0.1:82", "tcp ": "[::]:83", " tcp": "127.0.0.2:84"} {
 		var l net.Listener

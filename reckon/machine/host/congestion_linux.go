@@ -55,7 +55,9 @@ func (congestionRequest) Len() int { return 56 }
 
 func (r congestionRequest) Serialize() []byte {
 	b := make([]byte, r.Len())
-	b[0], b[1], b[2] = uint8(r), unix.IPPROTO_TCP, 1<<(netlink.INET_DIAG_CONG-1)
+	b[0] = uint8(r)
+	b[1] = unix.IPPROTO_TCP
+	b[2] = 1 << (netlink.INET_DIAG_CONG - 1)
 	nl.NativeEndian().PutUint32(b[4:], 1<<unix.BPF_TCP_ESTABLISHED)
 	return b
 }

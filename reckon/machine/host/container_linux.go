@@ -79,7 +79,9 @@ func (h *Host) createContainer(cmd *exec.Cmd, spec containerSpec) error {
 	}
 	defer ours.Close()
 	cmd.ExtraFiles = append(cmd.ExtraFiles, theirs)
-	cmd.Path, cmd.Args, cmd.Env = reexec.Self(), []string{containerRole, fmt.Sprint(2 + len(cmd.ExtraFiles))}, []string{}
+	cmd.Path = reexec.Self()
+	cmd.Args = []string{containerRole, fmt.Sprint(2 + len(cmd.ExtraFiles))}
+	cmd.Env = []string{}
 	cmd.SysProcAttr.Cloneflags |= unix.CLONE_NEWPID | unix.CLONE_NEWNS | unix.CLONE_NEWUTS | unix.CLONE_NEWIPC
 	if spec.User.Unmapped {
 		cmd.SysProcAttr.AmbientCaps = allCapabilities()
@@ -115,7 +117,9 @@ func (s containerSpec) join(cmd *exec.Cmd, pid int) error {
 	if cmd.Path, err = s.lookPath(); err != nil {
 		return err
 	}
-	cmd.Args, cmd.Env, cmd.Dir = s.Args, append([]string{}, s.Env...), s.WorkDir
+	cmd.Args = s.Args
+	cmd.Env = append([]string{}, s.Env...)
+	cmd.Dir = s.WorkDir
 	if s.User.Unmapped { // Go writes the ID maps by the process's number in the /proc outside
 		cmd.SysProcAttr.Chroot = "."
 		err = leaveButKeepDir(outside)

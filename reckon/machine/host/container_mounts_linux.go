@@ -110,7 +110,8 @@ func mountDev() error {
 // mountDevice mounts a copy of the machine's device file. A user namespace cannot make one. It gets the machine's file
 // on a read-only mount, which protects its owner and mode.
 func mountDevice(name string) error {
-	source, target := "/dev/"+name, "merged/dev/"+name
+	source := "/dev/" + name
+	target := "merged/dev/" + name
 	var stat unix.Stat_t
 	if err := errors.Join(unix.Stat(source, &stat), os.WriteFile(target, nil, 0o644)); err != nil {
 		return fmt.Errorf("make %s: %w", source, err)

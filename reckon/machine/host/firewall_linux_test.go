@@ -164,7 +164,8 @@ func TestSilenceLastsUntilItsLastRuleIsRemoved(t *testing.T) {
 // The connection is the last of more than fit into one netlink message, and a later call must keep it.
 func TestDropFindsOneConnectionAmongThousands(t *testing.T) {
 	server, a, _ := newHosts(t)
-	dropped, kept := connect(t, a, "tcp", echoAddr, nil), connect(t, a, "tcp", echoAddr, nil)
+	dropped := connect(t, a, "tcp", echoAddr, nil)
+	kept := connect(t, a, "tcp", echoAddr, nil)
 	var all []host.FilteredConnection
 	for port := range uint16(5000) { // below the ephemeral ports
 		all = append(all, host.FilteredConnection{Local: echoAddr, Remote: netip.AddrPortFrom(a.Port().Addr, port+1)})
@@ -179,7 +180,8 @@ func TestDropFindsOneConnectionAmongThousands(t *testing.T) {
 
 func TestRedirectTranslatesOnlyItsProtocolAndPort(t *testing.T) {
 	_, a, b := newHosts(t)
-	tcp, udp := netip.MustParseAddrPort("127.0.0.1:2379"), netip.MustParseAddrPort("127.0.0.1:53")
+	tcp := netip.MustParseAddrPort("127.0.0.1:2379")
+	udp := netip.MustParseAddrPort("127.0.0.1:53")
 	must(t, host.Redirect(a, []worker.Redirect{{From: tcp, To: echoAddr}, {From: udp, To: echoAddr, UDP: true}}))
 	connect(t, a, "tcp", tcp, nil)
 	connect(t, a, "udp", udp, nil)

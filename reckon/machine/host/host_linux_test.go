@@ -113,7 +113,8 @@ func TestDialRefusesNames(t *testing.T) {
 
 // Many dials to nowhere delay neither each other nor the host.
 func TestDialsAreConcurrent(t *testing.T) {
-	hub, h := newHost(t, "hub"), (*host.Host)(nil)
+	hub := newHost(t, "hub")
+	h := (*host.Host)(nil)
 	hosts, err := host.Star(hub, seats(1))
 	if err != nil {
 		t.Fatal(err)

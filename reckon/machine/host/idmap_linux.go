@@ -33,7 +33,8 @@ func mapIDs(pid int, kind string, own int) error {
 	}
 	isOwn := func(r ids.SubID) bool { return slices.Contains(names, r.Name) }
 	ranges, _ := ids.ParseSubIDFileFilter("/etc/sub"+kind, isOwn) // without the file there are none
-	args, next := []string{strconv.Itoa(pid), "0", strconv.Itoa(own), "1"}, int64(1)
+	args := []string{strconv.Itoa(pid), "0", strconv.Itoa(own), "1"}
+	next := int64(1)
 	for _, r := range ranges {
 		args = append(args, fmt.Sprint(next), fmt.Sprint(r.SubID), fmt.Sprint(r.Count))
 		next += r.Count

@@ -63,9 +63,11 @@ func reap(child int) (status int, ended bool) {
 		case err != nil || pid <= 0:
 			return status, ended
 		case pid == child && ws.Signaled():
-			status, ended = 128+int(ws.Signal()), true
+			status = 128 + int(ws.Signal())
+			ended = true
 		case pid == child && ws.Exited():
-			status, ended = ws.ExitStatus(), true
+			status = ws.ExitStatus()
+			ended = true
 		}
 	}
 }

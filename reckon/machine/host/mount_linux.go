@@ -112,7 +112,9 @@ func (l *Layers) CopyOnWrite(source string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	upper, work, merged := filepath.Join(dir, "upper"), filepath.Join(dir, "work"), filepath.Join(dir, "merged")
+	upper := filepath.Join(dir, "upper")
+	work := filepath.Join(dir, "work")
+	merged := filepath.Join(dir, "merged")
 	if !info.IsDir() {
 		return merged, errors.Join(copyFile(merged, lower, info.Mode().Perm()), copyOwner(merged, info))
 	}

@@ -103,7 +103,9 @@ func (i Isolation) Run(cmd *exec.Cmd) error {
 	}
 	defer lifeline.Close()
 	if attr := cmd.SysProcAttr; subordinateIDs { // it is not root yet when it starts, and would lose its capabilities
-		attr.UidMappings, attr.GidMappings, attr.AmbientCaps = nil, nil, allCapabilities()
+		attr.UidMappings = nil
+		attr.GidMappings = nil
+		attr.AmbientCaps = allCapabilities()
 	}
 	// The command dies with the thread that forked it.
 	runtime.LockOSThread()
@@ -118,13 +120,15 @@ func (i Isolation) Run(cmd *exec.Cmd) error {
 	_ = theirs.Close() // the command has its own
 	if err == nil && subordinateIDs {
 		if err = mapSubordinateIDs(cmd.Process.Pid); err != nil {
-			_, _ = cmd.Process.Kill(), cmd.Wait() // it has done nothing yet
+			_ = cmd.Process.Kill()
+			_ = cmd.Wait() // it has done nothing yet
 		}
 	}
 	if err != nil {
 		return explain(fmt.Errorf("start %s in namespaces of its own: %w", cmd.Args[0], err))
 	}
-	ended, settled := make(chan struct{}), make(chan struct{})
+	ended := make(chan struct{})
+	settled := make(chan struct{})
 	go func() {
 		if n, _ := lifeline.Read(make([]byte, 1)); n > 0 {
 			close(settled)

@@ -30,7 +30,8 @@ func init() {
 // outermost runs the runner, or the role of its argument, in a private tree, as reckon does.
 func outermost() {
 	cmd := reexec.Command(append(os.Args[1:], "test-runner")[0])
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	err := host.RunIsolated(cmd)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		os.Exit(exit.ExitCode())
@@ -152,7 +153,8 @@ func tree(t *testing.T) (cmd *exec.Cmd, out *bufio.Reader) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd.Stdout, cmd.Stderr = w, os.Stderr
+	cmd.Stdout = w
+	cmd.Stderr = os.Stderr
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -250,7 +252,8 @@ func TestLifeline(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	cmd.Stdout, cmd.Stderr = w, os.Stderr
+	cmd.Stdout = w
+	cmd.Stderr = os.Stderr
 	ours, theirs, err := host.Isolate(cmd)
 	if err != nil {
 		t.Fatal(err)

@@ -59,7 +59,8 @@ func state(t testing.TB, p *host.Process) byte {
 func TestProcessLivesInTheNamespace(t *testing.T) {
 	h := newHost(t, "n1")
 	p, _, _ := start(t, h)
-	own, its := namespaceOf(t, os.Getpid()), namespaceOf(t, p.PID())
+	own := namespaceOf(t, os.Getpid())
+	its := namespaceOf(t, p.PID())
 	if own == its {
 		t.Errorf("the process is in the test's namespace, %s", own)
 	}

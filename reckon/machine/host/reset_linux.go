@@ -136,14 +136,20 @@ func (destroyRequest) Len() int { return 56 }
 
 func (r destroyRequest) Serialize() []byte {
 	b := make([]byte, r.Len())
-	id, native := r.s.ID, nl.NativeEndian()
-	b[0], b[1] = r.s.Family, unix.IPPROTO_TCP
+	id := r.s.ID
+	native := nl.NativeEndian()
+	b[0] = r.s.Family
+	b[1] = unix.IPPROTO_TCP
 	native.PutUint32(b[4:], 1<<r.s.State)
-	b[8], b[9] = byte(id.SourcePort>>8), byte(id.SourcePort)
-	b[10], b[11] = byte(id.DestinationPort>>8), byte(id.DestinationPort)
-	source, destination := id.Source.To16(), id.Destination.To16()
+	b[8] = byte(id.SourcePort >> 8)
+	b[9] = byte(id.SourcePort)
+	b[10] = byte(id.DestinationPort >> 8)
+	b[11] = byte(id.DestinationPort)
+	source := id.Source.To16()
+	destination := id.Destination.To16()
 	if r.s.Family == unix.AF_INET {
-		source, destination = id.Source.To4(), id.Destination.To4()
+		source = id.Source.To4()
+		destination = id.Destination.To4()
 	}
 	copy(b[12:28], source)
 	copy(b[28:44], destination)

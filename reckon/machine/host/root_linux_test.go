@@ -67,12 +67,15 @@ func contents(root string) (all []string) {
 func TestProcessInARootChangesOnlyWhatIsShared(t *testing.T) {
 	h := newHost(t, "n1")
 	root, libraries := newRoot(t)
-	data, outside := t.TempDir(), t.TempDir()
-	shared, hidden := outside+"/here/../shared", outside+"/hidden"
+	data := t.TempDir()
+	outside := t.TempDir()
+	shared := outside + "/here/../shared"
+	hidden := outside + "/hidden"
 	write(t, outside+"/here/keep", "")
 	write(t, shared, "shared")
 	write(t, hidden, "hidden")
-	before, mounts := contents(root), hosttest.Mounts(t)
+	before := contents(root)
+	mounts := hosttest.Mounts(t)
 	for _, want := range []string{
 		`77 [A=b] "old" true "" true "" true "" true "" true "shared" true "" true`,
 		`77 [A=b] "old" true "" true "" true "" true "new" true "new" true "" true`,
@@ -109,7 +112,9 @@ func TestProcessInARootChangesOnlyWhatIsShared(t *testing.T) {
 func runScribe(t *testing.T, h *host.Host, c host.Command, paths ...string) string {
 	t.Helper()
 	var out strings.Builder
-	c.Args, c.Stdout, c.Stderr = append([]string{"test-scribe"}, paths...), &out, &out
+	c.Args = append([]string{"test-scribe"}, paths...)
+	c.Stdout = &out
+	c.Stderr = &out
 	p, err := h.Start(c)
 	if err != nil {
 		t.Fatal(err)
@@ -145,7 +150,8 @@ func TestUserOfARootCanUseItsOwnFiles(t *testing.T) {
 func TestContainerKeepsItsWritesAndLeavesItsSourcesUnchanged(t *testing.T) {
 	h := newHost(t, "n1")
 	image, libraries := newRoot(t)
-	source, outside := filepath.Join(t.TempDir(), "a:b,c"), t.TempDir()
+	source := filepath.Join(t.TempDir(), "a:b,c")
+	outside := t.TempDir()
 	write(t, source+"/data", "old")
 	if err := os.Symlink(outside, source+"/link"); err != nil {
 		t.Fatal(err)

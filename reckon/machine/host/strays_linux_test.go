@@ -46,7 +46,8 @@ func sleepers(seconds string) (states string) {
 func TestStrays(t *testing.T) {
 	h := newHost(t, "n1")
 	id := time.Now().UnixNano()
-	own, others := fmt.Sprintf("1000.%d", id), fmt.Sprintf("2000.%d", id)
+	own := fmt.Sprintf("1000.%d", id)
+	others := fmt.Sprintf("2000.%d", id)
 	// One in the group, one in a session of its own, and one whose parent has ended.
 	script := strings.ReplaceAll(`sleep N & setsid sleep N & setsid sh -c 'sleep N &' & wait`, "N", own)
 	p, err := h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", script}, Main: true})
@@ -166,7 +167,8 @@ func TestStraysThatWaitInTheKernel(t *testing.T) {
 			}
 		}
 	}
-	daemon, child := until('D'), until('S')
+	daemon := until('D')
+	child := until('S')
 	if err := p.Freeze(); err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,8 @@ const pingGroups = "ipv4/ping_group_range"
 // allowPingForAllGroups lets every group open ICMP sockets, as Docker does, and reports whether that worked. The kernel
 // silently allows no group if the bounds are in the reverse order outside the user namespace.
 func allowPingForAllGroups() bool {
-	path, all := "/proc/sys/net/"+pingGroups, fmt.Sprintf("0\t%d\n", highestGID())
+	path := "/proc/sys/net/" + pingGroups
+	all := fmt.Sprintf("0\t%d\n", highestGID())
 	if os.WriteFile(path, []byte(all), 0) != nil {
 		return false
 	}

@@ -31,7 +31,8 @@ func Run(cmd *exec.Cmd, watch func(ended <-chan struct{})) error {
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", cmd.Args[0], err)
 	}
-	ended, watched := make(chan struct{}), make(chan struct{})
+	ended := make(chan struct{})
+	watched := make(chan struct{})
 	go func() {
 		defer close(watched)
 		watch(ended)

@@ -26,7 +26,8 @@ func TestSignalsThatArriveTogetherAreOneInterrupt(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				signals, done := make(chan os.Signal, len(tc.gaps)), make(chan struct{})
+				signals := make(chan os.Signal, len(tc.gaps))
+				done := make(chan struct{})
 				go func() {
 					for _, gap := range tc.gaps {
 						time.Sleep(gap)

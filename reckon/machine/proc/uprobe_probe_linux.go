@@ -113,7 +113,9 @@ func (r *ring) next() (pid int, ok bool) {
 	records := r.data[page:]
 	for r.read < atomic.LoadUint64(&control.Data_head) {
 		at := func(i uint64) uint32 { return binary.NativeEndian.Uint32(records[(r.read+i)%uint64(page):]) } // records are aligned to eight bytes
-		kind, size, process := at(0), at(4)>>16, at(8)
+		kind := at(0)
+		size := at(4) >> 16
+		process := at(8)
 		r.read += uint64(size)
 		atomic.StoreUint64(&control.Data_tail, r.read)
 		if kind == unix.PERF_RECORD_SAMPLE {

@@ -44,7 +44,8 @@ func TestFindBehindC(t *testing.T) {
 		testenv.Skip(t, err)
 	}
 	dir := t.TempDir()
-	source, program := filepath.Join(dir, "main.go"), filepath.Join(dir, "program")
+	source := filepath.Join(dir, "main.go")
+	program := filepath.Join(dir, "program")
 	if err := os.WriteFile(source, []byte("package main\n\nfunc main() { f() }\n\n//go:noinline\nfunc f() { println() }\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}

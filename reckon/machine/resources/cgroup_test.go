@@ -23,7 +23,9 @@ func groupWith(t *testing.T, all files) Cgroup {
 }
 
 func TestUnreached(t *testing.T) {
-	cpu, memory, disk := reckon.Limits{CPU: 0.1}, reckon.Limits{Memory: 1 << 20}, reckon.Limits{IO: 500_000}
+	cpu := reckon.Limits{CPU: 0.1}
+	memory := reckon.Limits{Memory: 1 << 20}
+	disk := reckon.Limits{IO: 500_000}
 	const v1 = "blkio.throttle.io_service_bytes"
 	for name, tc := range map[string]struct {
 		limits reckon.Limits

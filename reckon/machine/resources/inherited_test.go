@@ -73,7 +73,8 @@ func TestQuota(t *testing.T) {
 		var cores float64
 		var throttled time.Duration
 		if q := quotaIn(machine(tc.groups, tc.mounts, tc.files)); q != nil {
-			cores, throttled = q.Cores, q.Throttled()
+			cores = q.Cores
+			throttled = q.Throttled()
 		}
 		if cores != tc.cores || throttled != tc.throttled {
 			t.Errorf("%s: got %v cores, throttled for %v; want %v, %v", tc.name, cores, throttled, tc.cores, tc.throttled)

@@ -20,7 +20,8 @@ func ownCPUs() (all CPUs) {
 	core := map[int]int{}
 	for cpu := 0; len(all) < set.Count(); cpu++ {
 		if set.IsSet(cpu) {
-			all, core[cpu] = append(all, cpu), firstSibling(cpu)
+			all = append(all, cpu)
+			core[cpu] = firstSibling(cpu)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b int) int { return cmp.Compare(core[a], core[b]) })

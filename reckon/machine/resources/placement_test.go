@@ -34,7 +34,8 @@ func TestAllocate(t *testing.T) {
 }
 
 func TestFoldersIgnoresOtherLinks(t *testing.T) {
-	scratch, parent := t.TempDir(), t.TempDir()
+	scratch := t.TempDir()
+	parent := t.TempDir()
 	links := filepath.Join(scratch, LinksDir)
 	if err := os.Mkdir(links, 0o777); err != nil {
 		t.Fatal(err)

@@ -111,7 +111,8 @@ func (l *WriteLedger) Split(last, now Writes) (own, other float64, ok bool) {
 	if !now.Known {
 		return 0, 0, false
 	}
-	written, added := now.Disk-last.Disk, now.Own-l.submitted
+	written := now.Disk - last.Disk
+	added := now.Own - l.submitted
 	l.submitted = now.Own
 	if written < 0 || added < 0 { // the sum can fall when a process ends
 		l.pending = max(l.pending, now.Dirty)

@@ -34,7 +34,8 @@ func TestTheCommandsWritesAreNeverThoseOfOtherWork(t *testing.T) {
 		last := Writes{Known: true}
 		for _, s := range tc.steps {
 			now := Writes{Disk: last.Disk + s.written, Own: last.Own + s.submitted, Dirty: s.dirty}
-			now.Busy, now.Known = s.state == "busy", s.state != "secret"
+			now.Busy = s.state == "busy"
+			now.Known = s.state != "secret"
 			own, other, ok := ledger.Split(last, now)
 			if ok && own+other != s.written {
 				t.Errorf("%s: got %v and %v bytes, want %v together", tc.name, own, other, s.written)
@@ -57,7 +58,8 @@ func TestEarlierRunsDoNotClaimAFlood(t *testing.T) {
 		now := last
 		now.Disk += 12.5e6
 		_, other, _ := ledger.Split(last, now)
-		got, last = got+other, now
+		got = got + other
+		last = now
 	}
 	if got != 1.5e9 {
 		t.Errorf("got %v bytes of other work, want 1.5e9", got)

@@ -246,7 +246,8 @@ func (d *device) write(b []byte, at int64) error {
 			return err
 		}
 		done := copy(cached[at%deviceBlock:], b)
-		b, at = b[done:], at+int64(done)
+		b = b[done:]
+		at = at + int64(done)
 	}
 	if len(d.cache) > maxCachedBlocks {
 		return d.writeBack()
@@ -262,7 +263,8 @@ func (d *device) cacheBlock(n int64, whole bool) ([]byte, error) {
 	}
 	var b []byte
 	if last := len(d.free) - 1; last >= 0 {
-		b, d.free = d.free[last], d.free[:last]
+		b = d.free[last]
+		d.free = d.free[:last]
 	} else {
 		b = make([]byte, deviceBlock)
 	}

@@ -73,7 +73,8 @@ func serve(image, seed string) error {
 		EntryTimeout: &forever, AttrTimeout: &forever,
 	})
 	conn := os.NewFile(controlFD, "control")
-	in, out := json.NewDecoder(conn), json.NewEncoder(conn)
+	in := json.NewDecoder(conn)
+	out := json.NewEncoder(conn)
 	if err = errors.Join(err, leaveDisks(image)); err != nil {
 		return errors.Join(err, out.Encode(err.Error()))
 	}
@@ -126,7 +127,10 @@ var (
 )
 
 func (f *deviceFile) Getattr(_ context.Context, _ fusefs.FileHandle, out *fuse.AttrOut) syscall.Errno {
-	out.Mode, out.Size, out.Blocks, out.Blksize = syscall.S_IFREG|0o600, uint64(f.size), uint64(f.size/DeviceSector), deviceBlock
+	out.Mode = syscall.S_IFREG | 0o600
+	out.Size = uint64(f.size)
+	out.Blocks = uint64(f.size / DeviceSector)
+	out.Blksize = deviceBlock
 	return 0
 }
 
@@ -178,7 +182,8 @@ func startDevice(image, at string, seed uint64, log io.Writer) (*deviceServer, e
 	if err != nil {
 		return nil, err
 	}
-	ours, theirs := os.NewFile(uintptr(pair[0]), "control"), os.NewFile(uintptr(pair[1]), "control")
+	ours := os.NewFile(uintptr(pair[0]), "control")
+	theirs := os.NewFile(uintptr(pair[1]), "control")
 	defer theirs.Close()
 	conn, err := net.FileConn(ours)
 	ours.Close()
@@ -195,7 +200,8 @@ func startDevice(image, at string, seed uint64, log io.Writer) (*deviceServer, e
 	}
 	defer kernel.Close() // so that the file fails when the process ends
 	cmd := proc.Command(role, image, strconv.FormatUint(seed, 10))
-	cmd.Stderr, cmd.ExtraFiles = log, []*os.File{theirs, kernel}
+	cmd.Stderr = log
+	cmd.ExtraFiles = []*os.File{theirs, kernel}
 	cmd.SysProcAttr.Unshareflags = unix.CLONE_NEWNS
 	s := &deviceServer{at: at, conn: conn, in: json.NewDecoder(conn), ended: make(chan struct{})}
 	started := make(chan struct{})

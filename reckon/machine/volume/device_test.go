@@ -47,7 +47,8 @@ func contents(t *testing.T, d *device, at int64, n int) []byte {
 func TestCache(t *testing.T) {
 	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
-	old, now := bytes.Repeat([]byte("o"), 2*deviceBlock), bytes.Repeat([]byte("n"), deviceBlock+700)
+	old := bytes.Repeat([]byte("o"), 2*deviceBlock)
+	now := bytes.Repeat([]byte("n"), deviceBlock+700)
 	must(t, d.write(old, deviceBlock))
 	must(t, d.flush())
 	if !bytes.Equal(m[deviceBlock:3*deviceBlock], old) {

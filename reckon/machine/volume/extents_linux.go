@@ -56,7 +56,8 @@ func (v *Volume) locateLog() error {
 		}
 		defer f.Close()
 		found, err := extents(f)
-		all, files = append(all, found...), files+1
+		all = append(all, found...)
+		files = files + 1
 		return err
 	})
 	if err != nil || files == 0 {
@@ -89,7 +90,8 @@ func extents(f *os.File) (all []deviceExtent, err error) {
 		}
 	}
 	for {
-		request.length, request.count = ^uint64(0)-request.start, uint32(len(request.extents))
+		request.length = ^uint64(0) - request.start
+		request.count = uint32(len(request.extents))
 		if _, _, errno := unix.Syscall(unix.SYS_IOCTL, f.Fd(), fiemap, uintptr(unsafe.Pointer(&request))); errno != 0 {
 			return nil, fmt.Errorf("find %s on its disk: %w", f.Name(), errno)
 		}

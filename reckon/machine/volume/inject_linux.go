@@ -154,8 +154,10 @@ func (c *faultCheck) observeFault() (seen string, err error) {
 // observeHungFlush starts a flush, and returns an error if it completes within wait. Otherwise the flush stays in
 // progress, because it may take long.
 func (c *faultCheck) observeHungFlush(wait time.Duration) (seen string, err error) {
-	w, hung := &c.v.flushed, make(chan error, 1)
-	c.hung, c.hungFile = hung, w.file
+	w := &c.v.flushed
+	hung := make(chan error, 1)
+	c.hung = hung
+	c.hungFile = w.file
 	go func() { hung <- w.flush() }()
 	select {
 	case err := <-hung:
@@ -241,7 +243,8 @@ func (c *faultCheck) chooseByte() error {
 			return nil // it may have been removed
 		}
 		if info, err := e.Info(); err == nil && info.ModTime().After(newest) {
-			newest, c.damagedFile = info.ModTime(), path
+			newest = info.ModTime()
+			c.damagedFile = path
 		}
 		return nil
 	})
@@ -260,7 +263,8 @@ func (c *faultCheck) chooseByte() error {
 		return errors.Join(fmt.Errorf("%s has nothing from byte %d on", c.damagedFile, c.flaw.Byte), err)
 	}
 	c.offset = int64(c.flaw.Byte + next)
-	c.original, c.flaw.Bit = b[next], 1
+	c.original = b[next]
+	c.flaw.Bit = 1
 	c.flaw.At, err = diskOffset(f, c.offset)
 	return err
 }

@@ -210,7 +210,8 @@ func (v *Volume) Cut(stop, kill func() error) (seen string, err error) {
 	}
 	if stop == nil {
 		nothing := func() error { return nil }
-		stop, kill = nothing, nothing
+		stop = nothing
+		kill = nothing
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -273,7 +274,10 @@ func (v *Volume) Release() {
 }
 
 // clearFaults removes all faults and restores power. It is an argument for configure.
-func (v *Volume) clearFaults() { v.flaws, v.off = nil, false }
+func (v *Volume) clearFaults() {
+	v.flaws = nil
+	v.off = false
+}
 
 // unmountTime bounds how long a process that has ended may still have files open.
 const unmountTime = 10 * time.Second

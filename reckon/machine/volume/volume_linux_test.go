@@ -107,7 +107,8 @@ func TestPowerCutAtOnce(t *testing.T) {
 
 func TestPowerCut(t *testing.T) {
 	v := made(t)
-	kept, lost := filepath.Join(v.Dir(), "kept"), filepath.Join(v.Dir(), "lost")
+	kept := filepath.Join(v.Dir(), "kept")
+	lost := filepath.Join(v.Dir(), "lost")
 	for i := range 10 {
 		write(t, kept, strings.Repeat("k", 10_000+i), true)
 		write(t, lost, "l", false)

@@ -32,7 +32,8 @@ type witness struct {
 func (w *witness) flush() error {
 	w.mu.Lock()
 	w.next++
-	file, number := w.file, w.next
+	file := w.file
+	number := w.next
 	w.mu.Unlock()
 	if _, err := file.WriteAt(binary.BigEndian.AppendUint64(nil, number), 0); err != nil {
 		return err

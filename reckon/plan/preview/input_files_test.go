@@ -24,13 +24,16 @@ func readInput(t *testing.T, flag, content string, more plan.Flags) (reading, wa
 	flags := plan.Flags{flag: {path}}
 	switch flag {
 	case "wan-matrix":
-		w.Topology, flags["number-nodes"] = "wan", []string{"2"}
+		w.Topology = "wan"
+		flags["number-nodes"] = []string{"2"}
 	case "disk-distribution":
 		w.Fault = "slow-disk"
 	case "fault-trace", "fault-distribution":
-		w.Fault, flags["fault-target"] = "shape", []string{"n2"}
+		w.Fault = "shape"
+		flags["fault-target"] = []string{"n2"}
 	case "faults":
-		w.Fault, flags[flag] = "timeline", []string{"slow-disk disk-distribution=" + path}
+		w.Fault = "timeline"
+		flags[flag] = []string{"slow-disk disk-distribution=" + path}
 	}
 	maps.Copy(flags, more)
 	p, err := plan.New(w, flags)
@@ -143,7 +146,8 @@ func TestARowThatBeginsWithASpreadsheetsErrorIsNamed(t *testing.T) {
 
 func TestAFaultTakesATotalLossInEitherSyntax(t *testing.T) {
 	planned := func(flags plan.Flags) (string, error) {
-		flags["fault-target"], flags["seed"] = []string{"n2"}, []string{"1"}
+		flags["fault-target"] = []string{"n2"}
+		flags["seed"] = []string{"1"}
 		p, err := planOfFault("shape", flags)
 		if err != nil {
 			return "", err

@@ -41,7 +41,8 @@ type masking struct {
 // OverlapWarnings returns a sentence for each fault with injections whose targets were dead throughout.
 // If the run is a list of only those two faults, it gives the flags that run them one after the other.
 func OverlapWarnings(all []Injection, warmup time.Duration) (warnings []string) {
-	kills, total := killsByNode(all), map[string]int{}
+	kills := killsByNode(all)
+	total := map[string]int{}
 	var found []masking
 	for _, in := range all {
 		total[in.Fault]++
@@ -51,7 +52,8 @@ func OverlapWarnings(all []Injection, warmup time.Duration) (warnings []string) 
 		}
 		i := slices.IndexFunc(found, func(m masking) bool { return m.fault == in.Fault })
 		if i < 0 {
-			i, found = len(found), append(found, masking{fault: in.Fault, killer: killer, from: in.From})
+			i = len(found)
+			found = append(found, masking{fault: in.Fault, killer: killer, from: in.From})
 		}
 		found[i].count++
 		if found[i].killer.From == killer.From {
@@ -73,7 +75,8 @@ type source struct {
 // useless returns an error for each source of which no injection tests anything.
 func useless(all []Injection, warmup time.Duration) map[source]error {
 	kills := killsByNode(all)
-	found, isUseful := map[source]masking{}, map[source]bool{}
+	found := map[source]masking{}
+	isUseful := map[source]bool{}
 	for _, in := range all {
 		source := source{in.Fault, in.Entry}
 		killer, masked := kills.maskingKill(in)

@@ -159,13 +159,15 @@ func (m *model) applyEnd(e plan.End) {
 		failed := Injection{Fault: e.Injection.Fault, Entry: e.Injection.Entry}
 		target := targetOf(m.plan, e.Injection)
 		if e.Injection.Once.None() && slices.Contains(m.plan.Setting.Nodes, target) { // it may have found the node dead
-			failed.From, failed.To = e.Injection.From, e.Injection.To
+			failed.From = e.Injection.From
+			failed.To = e.Injection.To
 			failed.Targets = [][]string{{target}}
 		}
 		m.injections = append(m.injections, failed) // advice must not drop it
 		return
 	}
-	m.healing[e.Injection.Index], m.details[e.Injection.Index] = in.Heal, in.Detail
+	m.healing[e.Injection.Index] = in.Heal
+	m.details[e.Injection.Index] = in.Detail
 	m.disrupts[e.Injection.Index] = m.isDisrupting
 	if e.Injection.Once.None() { // otherwise its time is not known
 		m.injections = append(m.injections, m.acting)
@@ -179,7 +181,10 @@ func (m *model) recordError(s plan.Injection, err error) {
 }
 
 // freeze takes the snapshot that all injections planned for one instant share.
-func (m *model) freeze() { m.frozenLeader, m.states = m.leader(), nil }
+func (m *model) freeze() {
+	m.frozenLeader = m.leader()
+	m.states = nil
+}
 
 // leader returns the current leader, or "" if no node can lead.
 func (m *model) leader() string {

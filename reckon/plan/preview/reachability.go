@@ -41,7 +41,8 @@ func (r Reachability) String() string {
 // cell returns the sign for packets between two groups: from the first host of one to the last of
 // the other.
 func (r Reachability) cell(from, to []string) string {
-	a, b := from[0], to[len(to)-1]
+	a := from[0]
+	b := to[len(to)-1]
 	switch {
 	case a == b:
 		return "·"
@@ -81,7 +82,8 @@ func (r Reachability) groups() (groups [][]string) {
 	nodes := len(groups)
 	touched := map[string]bool{}
 	for p := range r.Overlay {
-		touched[p.From], touched[p.To] = true, true
+		touched[p.From] = true
+		touched[p.To] = true
 	}
 	for _, c := range r.Clients {
 		if touched[c] {

@@ -52,7 +52,8 @@ func sharedTraffic(p *plan.Plan, leader string) map[link.Path]float64 {
 		}
 	}
 	for i, client := range p.Setting.Clients {
-		t, used := estimateTraffic(p, i), p.Setting.Used(client)
+		t := estimateTraffic(p, i)
+		used := p.Setting.Used(client)
 		for _, node := range used {
 			add(client, node, t.written/float64(len(used)))
 			add(node, client, t.read/float64(len(used)))

@@ -6,7 +6,8 @@ import "strings"
 // they have half of the shorter one's words in common. A plan that is reduced may come to fail in another
 // way, and a machine that is busy may be one.
 func IsSameFailure(a, b string) bool {
-	first, second := wordsOf(a), wordsOf(b)
+	first := wordsOf(a)
+	second := wordsOf(b)
 	common := 0
 	for w := range first {
 		if second[w] {

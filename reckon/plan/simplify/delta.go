@@ -19,7 +19,8 @@ func Minimize(n int, fails func(keep []int) bool) {
 		for from := 0; from < len(keep); {
 			rest := slices.Concat(keep[:from], keep[min(from+size, len(keep)):])
 			if len(rest) > 0 && fails(rest) {
-				keep, reduced = rest, true
+				keep = rest
+				reduced = true
 				continue // what came after has moved here
 			}
 			from += size

@@ -36,7 +36,8 @@ func TestReduce(t *testing.T) {
 	runs := 0
 	small := Reduce(c, func(c Case) bool {
 		runs++
-		nodes, rate := 3, 100.0
+		nodes := 3
+		rate := 100.0
 		if v := c.Flags["number-nodes"]; len(v) > 0 {
 			nodes, _ = strconv.Atoi(v[0])
 		}

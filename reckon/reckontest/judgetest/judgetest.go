@@ -93,7 +93,8 @@ func (r *recording) probes(at time.Duration) {
 	paths := r.paths()
 	for _, path := range paths {
 		s := r.p.Links[path]
-		x, delay := link.Expect(s, link.ProbePackets, r.p.Bounds.Late), s.Delay.Seconds()*1e3
+		x := link.Expect(s, link.ProbePackets, r.p.Bounds.Late)
+		delay := s.Delay.Seconds() * 1e3
 		r.event(at, history.NewProbe(history.Measurement{
 			Path: path.String(), Shape: s.String(), Sent: link.ProbePackets, Fewest: &x.Fewest, Most: &x.Most,
 			Delay: &history.Delay{P50: delay, P99: delay}, Bounds: &history.Range{From: x.Floor.Seconds() * 1e3, To: x.Ceiling.Seconds() * 1e3},
@@ -123,15 +124,24 @@ func (r *recording) links(at time.Duration) {
 
 // do records that the client did the operation at that time, and that it took 5 ms.
 func (r *recording) do(op history.Op, client string, process int, at time.Duration) {
-	op.Client, op.Process, op.Due, op.Call, op.Return, op.Outcome, op.Member = client, process, at, at, at+5*time.Millisecond, history.OK, "n1"
+	op.Client = client
+	op.Process = process
+	op.Due = at
+	op.Call = at
+	op.Return = at + 5*time.Millisecond
+	op.Outcome = history.OK
+	op.Member = "n1"
 	if op.Kind == history.Write {
 		r.revision = max(r.revision, reckon.FirstRevision) + 1
 		c := history.Change{Revision: r.revision, Version: r.last[op.Key].Version + 1, Key: op.Key, Value: op.Value, Member: "n1"}
 		r.must(r.dir.Change(c))
-		r.last[op.Key], op.Revision = c, c.Revision
+		r.last[op.Key] = c
+		op.Revision = c.Revision
 	} else {
 		c := r.last[op.Key]
-		op.Value, op.Revision, op.Version = c.Value, c.Revision, c.Version
+		op.Value = c.Value
+		op.Revision = c.Revision
+		op.Version = c.Version
 	}
 	r.ops++
 	r.must(r.dir.Op(op))

@@ -25,7 +25,8 @@ func (t task) backUp(ctx context.Context, to string) (string, undoFunc, error) {
 	}
 	// The stream outlives ctx, which ends with the load.
 	streamCtx, cancel := context.WithCancel(t.RunCtx)
-	begun, ended := make(chan struct{}), make(chan struct{})
+	begun := make(chan struct{})
+	ended := make(chan struct{})
 	var arrival history.Event
 	var streamErr error
 	go func() {

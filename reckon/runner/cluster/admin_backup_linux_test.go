@@ -67,7 +67,8 @@ func backupAdministrator(t *testing.T, store reckon.System) (a *Administrator, k
 }
 
 func TestEachBackupIsRecordedAndRemoved(t *testing.T) {
-	damaged, broken := admin.DamagedSnapshotError("is empty"), errors.New("connection reset")
+	damaged := admin.DamagedSnapshotError("is empty")
+	broken := errors.New("connection reset")
 	for name, tc := range map[string]struct {
 		ends       []error
 		inspection error

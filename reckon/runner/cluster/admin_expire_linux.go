@@ -70,7 +70,8 @@ func (t task) expireCertificates(
 	err := eventually(verifyCtx, func() error {
 		err := verify(verifyCtx, true)
 		if err != nil && t.isUnresponsive() {
-			caveat, err = ", once "+t.m.Name+" answers again", nil
+			caveat = ", once " + t.m.Name + " answers again"
+			err = nil
 		}
 		return err
 	})

@@ -32,7 +32,8 @@ func (t task) loseData(system admin.System) (string, undoFunc, error) {
 			return fmt.Errorf("add %s: %w", t.m.Name, err)
 		}
 		t.Change(t.m.Name, func(m *reckon.Member, _ *reckon.System) {
-			m.Joins, m.Peers = true, strings.Join(peers, " ")
+			m.Joins = true
+			m.Peers = strings.Join(peers, " ")
 		})
 		t.recordHeal("it joins " + strings.Join(peers, " and ") + " as a new member, without data")
 		return nil

@@ -62,8 +62,10 @@ func TestFilledAndKilled(t *testing.T) {
 
 // A member that lags raises its alarm after the heal: the cluster still knows then that it was filled on purpose.
 func TestAlarmAfterTheHeal(t *testing.T) {
-	o, store := operate(t, "n2"), &quota{}
-	o.System, o.Changes = store, emptyLog{}
+	o := operate(t, "n2")
+	store := &quota{}
+	o.System = store
+	o.Changes = emptyLog{}
 	_, heal, err := task{o, unseen{}, o.member("n2")}.fill(t.Context(), store)
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +102,8 @@ func (r *reports) Space(context.Context, reckon.Member, reckon.Dial) (admin.Spac
 func TestCompactionIsCountedByTheStore(t *testing.T) {
 	type spaces = []*admin.Space
 	before := &admin.Space{OldestRevision: 100, Compactions: 1, Compacted: 30}
-	ended, counted := &admin.Space{Compactions: 2, Compacted: 30}, &admin.Space{Compactions: 2, Compacted: 42}
+	ended := &admin.Space{Compactions: 2, Compacted: 30}
+	counted := &admin.Space{Compactions: 2, Compacted: 42}
 	const unknown = -1
 	for _, tc := range []struct {
 		name, running string
@@ -116,7 +119,8 @@ func TestCompactionIsCountedByTheStore(t *testing.T) {
 		{"restarted", "n2", 5000, spaces{{}, counted}, unknown},
 	} {
 		o := operate(t, tc.running)
-		o.System, o.Bound = &reports{spaces: tc.spaces}, time.Hour
+		o.System = &reports{spaces: tc.spaces}
+		o.Bound = time.Hour
 		got := *cmp.Or(task{o, unseen{}, o.member("n2")}.awaitCompaction(*before, tc.revision), new(int64(unknown)))
 		if got != tc.want {
 			t.Errorf("%s: got %d, want %d", tc.name, got, tc.want)

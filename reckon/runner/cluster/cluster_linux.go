@@ -180,7 +180,8 @@ func (c *Cluster) Settle(ctx context.Context) (since time.Duration, leader strin
 // HandOver asks the leader to hand over until it answers or no longer leads. Each attempt has its own deadline, because
 // etcd asks raft only once, and goes on waiting after raft has given up. The caller must see who leads then.
 func (c *Cluster) HandOver(ctx context.Context, leader, next string) error {
-	from, to := c.find(leader), c.find(next)
+	from := c.find(leader)
+	to := c.find(next)
 	for {
 		deadline := time.Now().Add(max(c.Transfer, c.ElectionTimeout))
 		attempt, cancel := context.WithDeadline(ctx, deadline)

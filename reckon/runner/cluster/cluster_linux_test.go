@@ -55,7 +55,8 @@ func TestHoldsHealInAnyOrder(t *testing.T) {
 
 func TestReleaseTwiceIsOnce(t *testing.T) {
 	b := newBed(t, "n1")
-	first, second := b.hold(t, 0, reckon.Dead), b.hold(t, 1, reckon.Dead)
+	first := b.hold(t, 0, reckon.Dead)
+	second := b.hold(t, 1, reckon.Dead)
 	first()
 	first()
 	if got := b.state(t, "n1"); got != "" {
@@ -234,7 +235,8 @@ func TestOnlyADeathBySIGKILLIsRecordedAsAKill(t *testing.T) {
 func TestHoldsSayWhatIs(t *testing.T) {
 	b := newBed(t, "n1")
 	pid := b.find("n1").process.PID()
-	first, second := b.hold(t, 0, reckon.Dead), b.hold(t, 1, reckon.Dead)
+	first := b.hold(t, 0, reckon.Dead)
+	second := b.hold(t, 1, reckon.Dead)
 	for _, want := range []string{
 		fmt.Sprintf("verified n1 struck: process %d of n1 is gone (signal: killed)\n", pid),
 		fmt.Sprintf("verified n1 struck: process %d of n1 is gone (signal: killed), and was before: held so by fault 1", pid),

@@ -20,7 +20,8 @@ func (c *Connections) Drop(paths []link.Path) (verify func() (seen string, err e
 	ends := map[host.FilteredConnection]string{} // with their hosts
 	for _, s := range sockets {
 		if !s.opening {
-			ends[s.FilteredConnection], ends[s.otherEnd()] = s.host, s.peer
+			ends[s.FilteredConnection] = s.host
+			ends[s.otherEnd()] = s.peer
 		}
 	}
 	if len(ends) == 0 {
@@ -67,7 +68,8 @@ func (c *Connections) watchSilence(paths []link.Path, ends map[host.FilteredConn
 				return "", fmt.Errorf("%s received %d segments from %s on a dropped connection",
 					s.host, s.received-old.received, s.peer)
 			}
-			open, sent = open+1, sent+s.sent-old.sent
+			open = open + 1
+			sent = sent + s.sent - old.sent
 		}
 		return fmt.Sprintf("%d connections were dropped; their %d remaining sockets have since sent %d segments and "+
 			"received none", len(ends)/2, open, sent), nil

@@ -62,9 +62,12 @@ func (s socket) path() link.Path {
 // socketsOn returns the sockets of the paths' connections. A connection may have only one: the other may be gone, or
 // have the address from before host.Redirect.
 func (c *Connections) socketsOn(paths []link.Path) (found []socket, err error) {
-	selected, hosts := map[link.Path]bool{}, map[string]bool{}
+	selected := map[link.Path]bool{}
+	hosts := map[string]bool{}
 	for _, p := range paths {
-		selected[p], hosts[p.From], hosts[p.To] = true, true, true
+		selected[p] = true
+		hosts[p.From] = true
+		hosts[p.To] = true
 	}
 	for name := range hosts {
 		all, err := c.socketsOf(name)
@@ -93,8 +96,10 @@ func (c *Connections) socketsOf(name string) (found []socket, err error) {
 		}
 	}
 	for _, s := range all {
-		id, state := s.InetDiagMsg.ID, s.InetDiagMsg.State
-		local, remote := addrPort(id.Source, id.SourcePort), addrPort(id.Destination, id.DestinationPort)
+		id := s.InetDiagMsg.ID
+		state := s.InetDiagMsg.State
+		local := addrPort(id.Source, id.SourcePort)
+		remote := addrPort(id.Destination, id.DestinationPort)
 		if s.TCPInfo == nil || c.names[remote.Addr()] == "" { // a socket in TIME-WAIT has no counters
 			continue
 		}

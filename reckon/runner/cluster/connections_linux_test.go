@@ -229,7 +229,9 @@ func TestRefuseKeepsOpenConnections(t *testing.T) {
 
 func TestOverlappingRefusalsHealIndependently(t *testing.T) {
 	l := newLab(t)
-	first, second, third := l.refuse(ab), l.refuse(ab, cb), l.refuse(ab)
+	first := l.refuse(ab)
+	second := l.refuse(ab, cb)
+	third := l.refuse(ab)
 	first()
 	l.wantRefused(ab, cb)
 	second()

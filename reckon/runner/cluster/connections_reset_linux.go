@@ -19,14 +19,16 @@ func (c *Connections) Reset(paths []link.Path, target string) (seen string, err 
 	if err != nil {
 		return "", err
 	}
-	ends, hosts := map[host.FilteredConnection]bool{}, map[string]bool{}
+	ends := map[host.FilteredConnection]bool{}
+	hosts := map[string]bool{}
 	for _, preferred := range []func(socket) bool{
 		func(s socket) bool { return s.host == target },
 		func(s socket) bool { return s.accepted },
 	} {
 		for _, s := range sockets {
 			if preferred(s) && !ends[s.otherEnd()] {
-				ends[s.FilteredConnection], hosts[s.host] = true, true
+				ends[s.FilteredConnection] = true
+				hosts[s.host] = true
 			}
 		}
 	}

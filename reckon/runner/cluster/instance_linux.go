@@ -88,7 +88,8 @@ func (p powerSwitch) Hold(host string, _ reckon.State) (seen string, release fun
 	hold := func(s reckon.State) error {
 		observed, release, err := p.processes.Hold(host, s)
 		if err == nil {
-			seen, releases = observed, append(releases, release)
+			seen = observed
+			releases = append(releases, release)
 		}
 		return err
 	}

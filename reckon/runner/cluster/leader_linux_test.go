@@ -27,7 +27,8 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 	b := newBed(t, "n1", "n2")
 	b.find("n1").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
 	told := b.TakeSnapshot()
-	first, second := b.ViewFor(0, told), b.ViewFor(1, told)
+	first := b.ViewFor(0, told)
+	second := b.ViewFor(1, told)
 	n, err := first.Leader(t.Context())
 	if err != nil || n.Name() != "n1" {
 		t.Fatalf("%v leads, %v", n, err)

@@ -46,7 +46,8 @@ func outcome(seen string, err error) string {
 }
 
 func TestShapeMismatch(t *testing.T) {
-	slow, rated := link.Shape{Delay: 20 * millisecond}, link.Shape{Delay: 20 * millisecond, Rate: 1e9}
+	slow := link.Shape{Delay: 20 * millisecond}
+	rated := link.Shape{Delay: 20 * millisecond, Rate: 1e9}
 	const floor = 19800 * time.Microsecond
 	for _, tc := range []struct {
 		shape  link.Shape
@@ -124,7 +125,8 @@ func TestJudgementsDependOnLaterChanges(t *testing.T) {
 		{healed(false, true), 9, true, "false"},
 	} {
 		v := hostlessVerifier(t, link.Shape{MTU: 500})
-		m, train := v.snapshot(), newTrain(n1n2, 10, repeated(millisecond, tc.arrived)...)
+		m := v.snapshot()
+		train := newTrain(n1n2, 10, repeated(millisecond, tc.arrived)...)
 		train.Size = 501
 		if tc.changed {
 			v.countChange(link.CutPaths(n1n2))
@@ -140,7 +142,8 @@ func TestOnlyACutExcusesLostProbes(t *testing.T) {
 	for _, later := range []link.Shape{{Delay: millisecond}, {Loss: 0.5}, {Rate: 1e6}, {Duplicate: 0.5}, {Cut: true}} {
 		for _, wasAccepted := range []bool{true, false} {
 			v := hostlessVerifier(t, link.Shape{Delay: 20 * millisecond})
-			m, trains := v.snapshot(), []*Train{newTrain(n1n2, 10)}
+			m := v.snapshot()
+			trains := []*Train{newTrain(n1n2, 10)}
 			v.countChange(link.Matrix{n1n2: later})
 			unchanged := map[*Train]bool{trains[0]: wasAccepted}
 			errs := map[string]error{}
@@ -167,7 +170,8 @@ func TestOnlyACutExcusesLostProbes(t *testing.T) {
 
 func TestTooLongADelayIsNotExcusedByALaterChange(t *testing.T) {
 	v := hostlessVerifier(t, link.Shape{})
-	m, train := v.snapshot(), newTrain(n1n2, 10, repeated(time.Second, 10)...)
+	m := v.snapshot()
+	train := newTrain(n1n2, 10, repeated(time.Second, 10)...)
 	v.countChange(link.CutPaths(n1n2))
 	got := outcome(v.matchesPlan(m, []*Train{train}, map[*Train]bool{train: true}))
 	if want := "error: n1>n2, which is to be wire, delayed probes by 1s"; got != want {
@@ -254,7 +258,8 @@ func TestTrainTimeout(t *testing.T) {
 }
 
 func TestProbeEvent(t *testing.T) {
-	none, all := 0, 3
+	none := 0
+	all := 3
 	for _, tc := range []struct {
 		shape  link.Shape
 		delays []time.Duration
@@ -269,7 +274,8 @@ func TestProbeEvent(t *testing.T) {
 			nil, history.Measurement{Path: "n1>n2", Shape: "cut", Sent: 3, Lost: 3, Fewest: &all, Most: &all},
 		},
 	} {
-		got, want := probeEvent(n1n2, tc.shape, 3, tc.delays, slack), history.NewProbe(tc.want)
+		got := probeEvent(n1n2, tc.shape, 3, tc.delays, slack)
+		want := history.NewProbe(tc.want)
 		if fmt.Sprint(got.Data) != fmt.Sprint(want.Data) {
 			t.Errorf("%v: got %v, want %v", tc.shape, got.Data, want.Data)
 		}
@@ -280,7 +286,8 @@ func TestPacketAge(t *testing.T) {
 	stamp := time.Unix(1000, 5)
 	oob := make([]byte, unix.CmsgSpace(16))
 	header := (*unix.Cmsghdr)(unsafe.Pointer(&oob[0]))
-	header.Level, header.Type = unix.SOL_SOCKET, unix.SCM_TIMESTAMPNS
+	header.Level = unix.SOL_SOCKET
+	header.Type = unix.SCM_TIMESTAMPNS
 	header.SetLen(unix.CmsgLen(16))
 	binary.NativeEndian.PutUint64(oob[unix.CmsgLen(0):], 1000)
 	binary.NativeEndian.PutUint64(oob[unix.CmsgLen(8):], 5)
@@ -337,7 +344,8 @@ func TestAwaitCountsFromTheLastProbe(t *testing.T) {
 		{&Train{}, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			p, timeout := NewProber(clockSince{time.Now()}, nil), func(*Train) time.Duration { return 100 * millisecond }
+			p := NewProber(clockSince{time.Now()}, nil)
+			timeout := func(*Train) time.Duration { return 100 * millisecond }
 			var err error
 			got := timed(func() { err = p.Await(t.Context(), []*Train{tc.train}, timeout, (*Train).Reached) })
 			if got != tc.want || err != nil {
@@ -359,7 +367,8 @@ func (f countingFabric) Counters(context.Context) (map[link.Path]link.Counters, 
 
 func TestWaitingForTheCounters(t *testing.T) {
 	const limit = slack + time.Second + counterInterval
-	before, trains := map[link.Path]link.Counters{n1n2: {Packets: 100, Cut: 100}}, []*Train{newTrain(n1n2, 5)}
+	before := map[link.Path]link.Counters{n1n2: {Packets: 100, Cut: 100}}
+	trains := []*Train{newTrain(n1n2, 5)}
 	for packets, want := range map[uint64]string{
 		105: "0s <nil>, 0s <nil>",
 		104: fmt.Sprintf("%v <nil>, %[1]v the links counted 4 packets as cut on n1>n2, where 5 probes were sent",
@@ -385,7 +394,8 @@ func TestWaitingForTheCounters(t *testing.T) {
 
 func TestAChangeWaitsForTheHealOfItsPaths(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v, heal := hostlessVerifier(t, link.Shape{}), newObservation(link.CutPaths(n1n2))
+		v := hostlessVerifier(t, link.Shape{})
+		heal := newObservation(link.CutPaths(n1n2))
 		v.heals = []*Observation{heal}
 		took := timed(func() { v.AwaitHeals(t.Context(), link.CutPaths(n1n2.Back())) })
 		if took != 0 || heal.validUntil() < time.Hour {

@@ -94,7 +94,8 @@ func TestHealsAtOneInstant(t *testing.T) {
 	l.survey(wires)
 	l.flood("n1", "n2")
 	cut := link.Matrix{p: {Cut: true}}
-	first, second := l.inject(0, cut), l.inject(1, cut)
+	first := l.inject(0, cut)
+	second := l.inject(1, cut)
 	l.verifier.Wait()
 	f := &heard{Fabric: l.verifier.Fabric}
 	f.then = func() { // once the counters have been read

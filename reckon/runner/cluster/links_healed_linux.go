@@ -56,7 +56,8 @@ func (v *Verifier) probeHealed(paths []link.Path, s *Observation) (seen string, 
 		return "", nil, err
 	}
 	defer v.Prober.Forget(all)
-	trains, large := all[:len(orders)], all[len(orders):]
+	trains := all[:len(orders)]
+	large := all[len(orders):]
 	if err := v.awaitAccepted(before, all); err != nil {
 		return "", nil, err
 	}
@@ -115,7 +116,8 @@ func (r healRound) checkNothingCut(trains []*Train) error {
 
 // enteredUncut reports whether the train's probes entered the link uncut, although it may be cut now.
 func (r healRound) enteredUncut(t *Train) bool {
-	before, after := r.before[t.Path], r.after[t.Path]
+	before := r.before[t.Path]
+	after := r.after[t.Path]
 	onlyPassed := after.Cut == before.Cut && after.Packets > before.Packets
 	return r.unchanged[t] && onlyPassed
 }

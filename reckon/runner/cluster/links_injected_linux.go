@@ -48,10 +48,13 @@ func (v *Verifier) probeOnce(overlay link.Matrix, cut, degraded []link.Path, s *
 		return "", err
 	}
 	defer v.Prober.Forget(all)
-	trains, large := all[:len(orders)], all[len(orders):]
+	trains := all[:len(orders)]
+	large := all[len(orders):]
 	maps.Copy(down, v.Downs.Held()) // in case another injection took one down just now
-	cuts, uncut := trains[:len(cut)], trains[len(cut):]
-	degradedTrains, controls := uncut[:len(degraded)], uncut[len(degraded):]
+	cuts := trains[:len(cut)]
+	uncut := trains[len(cut):]
+	degradedTrains := uncut[:len(degraded)]
+	controls := uncut[len(degraded):]
 	if err := v.awaitCutCounted(before, connectedTrains(cuts, down)); err != nil {
 		return "", err
 	}
@@ -145,7 +148,8 @@ func (v *Verifier) trainTimeout(m linkSnapshot, t *Train) time.Duration {
 func (v *Verifier) neighbours(overlay link.Matrix, cut []link.Path, links link.Matrix) (ps []link.Path) {
 	touched := map[string]bool{}
 	for _, p := range cut {
-		touched[p.From], touched[p.To] = true, true
+		touched[p.From] = true
+		touched[p.To] = true
 	}
 	hosts := v.Prober.Hosts()
 	for _, from := range hosts {

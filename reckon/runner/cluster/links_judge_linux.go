@@ -68,7 +68,8 @@ func (v *Verifier) matchesPlan(m linkSnapshot, trains []*Train, unchanged map[*T
 		case mismatch == "" && (unchanged[t] || len(delays) == sent):
 			matching = append(matching, t)
 		case unchanged[t] && mismatchAllowingLoss(s, sent, delays, v.Slack) == "":
-			maybeCut, lost = append(maybeCut, t), lost+sent-len(delays)
+			maybeCut = append(maybeCut, t)
+			lost = lost + sent - len(delays)
 		}
 	}
 	var findings []string
@@ -97,7 +98,8 @@ func shapeMismatch(s link.Shape, sent int, delays []time.Duration, slack time.Du
 
 // mismatchAllowingLoss is like shapeMismatch but allows any number of additional lost probes.
 func mismatchAllowingLoss(s link.Shape, sent int, delays []time.Duration, slack time.Duration) string {
-	e, lost := link.Expect(s, sent, slack), sent-len(delays)
+	e := link.Expect(s, sent, slack)
+	lost := sent - len(delays)
 	switch {
 	case lost < e.Fewest:
 		return fmt.Sprintf("lost %d of %d probes", lost, sent)

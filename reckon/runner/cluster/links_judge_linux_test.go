@@ -49,8 +49,11 @@ func TestProbesAfterTheHeal(t *testing.T) {
 // arrived must be as late as it was to be.
 func TestJudgeUnderALaterCut(t *testing.T) {
 	p := path("n1", "n2")
-	slow, lossy, now := link.Shape{Delay: 20 * millisecond}, link.Shape{Delay: 20 * millisecond, Loss: 0.5}, slices.Repeat[[]time.Duration]
-	rated, bursty := link.Shape{Delay: 20 * millisecond, Rate: 1_000_000}, link.Shape{Delay: 20 * millisecond, Burst: link.Burst{P: 0.1, R: 0.5, Bad: 1}}
+	slow := link.Shape{Delay: 20 * millisecond}
+	lossy := link.Shape{Delay: 20 * millisecond, Loss: 0.5}
+	now := slices.Repeat[[]time.Duration]
+	rated := link.Shape{Delay: 20 * millisecond, Rate: 1_000_000}
+	bursty := link.Shape{Delay: 20 * millisecond, Burst: link.Burst{P: 0.1, R: 0.5, Bad: 1}}
 	for _, c := range []struct {
 		unmet      bool // the links changed before the probes had met them
 		s          link.Shape
@@ -73,7 +76,8 @@ func TestJudgeUnderALaterCut(t *testing.T) {
 			t.Fatal(err)
 		}
 		v := NewVerifier(VerifierConfig{Prober: NewProber(stopped{}, nil), Net: net, Slack: slack})
-		m, b := v.snapshot(), newTrain(p, c.sent, c.delays...)
+		m := v.snapshot()
+		b := newTrain(p, c.sent, c.delays...)
 		if _, err := net.Degrade(t.Context(), link.Matrix{p: {Cut: true}}); err != nil {
 			t.Fatal(err)
 		}

@@ -39,7 +39,8 @@ func (v *Verifier) checkOversizeDropped(m linkSnapshot, large []*Train, unchange
 // healedMTUOrders returns orders for packets that were too large for the removed overlay and must now pass.
 func healedMTUOrders(m linkSnapshot, overlay link.Matrix, paths []link.Path) (orders []Order) {
 	for _, p := range paths {
-		size, shape := overlay[p].MTU+1, m.links[p]
+		size := overlay[p].MTU + 1
+		shape := m.links[p]
 		fits := shape.MTU == 0 || size <= shape.MTU
 		if overlay[p].MTU > 0 && !shape.Cut && fits {
 			orders = append(orders, Order{Path: p, N: probesToPass(shape), Size: size})

@@ -110,7 +110,8 @@ func stampArrivals(c *net.UDPConn) error {
 
 // read notes the packets that arrive at the host, until the socket is closed.
 func (p *Prober) read(name string, c *net.UDPConn) {
-	buf, oob := make([]byte, host.MTU), make([]byte, 64)
+	buf := make([]byte, host.MTU)
+	oob := make([]byte, 64)
 	for {
 		n, m, _, _, err := c.ReadMsgUDPAddrPort(buf, oob)
 		if errors.Is(err, net.ErrClosed) {
@@ -131,7 +132,8 @@ func packetAge(oob []byte, now time.Time) time.Duration {
 	}
 	for _, m := range messages {
 		if m.Header.Level == unix.SOL_SOCKET && m.Header.Type == unix.SCM_TIMESTAMPNS && len(m.Data) >= 16 {
-			s, ns := binary.NativeEndian.Uint64(m.Data), binary.NativeEndian.Uint64(m.Data[8:])
+			s := binary.NativeEndian.Uint64(m.Data)
+			ns := binary.NativeEndian.Uint64(m.Data[8:])
 			if d := now.Round(0).Sub(time.Unix(int64(s), int64(ns))); d > 0 && d < 10*time.Second {
 				return d
 			}
@@ -147,7 +149,8 @@ func (p *Prober) recordArrival(hostName string, packet []byte, when time.Duratio
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	t, i := p.trains[binary.BigEndian.Uint32(packet)], int(binary.BigEndian.Uint32(packet[4:]))
+	t := p.trains[binary.BigEndian.Uint32(packet)]
+	i := int(binary.BigEndian.Uint32(packet[4:]))
 	if t == nil || t.Path.To != hostName {
 		return
 	}
@@ -155,7 +158,8 @@ func (p *Prober) recordArrival(hostName string, packet []byte, when time.Duratio
 		return
 	}
 	t.arrived[i] = true
-	t.delays, t.arrivalTimes = append(t.delays, when-t.sent[i]), append(t.arrivalTimes, when)
+	t.delays = append(t.delays, when-t.sent[i])
+	t.arrivalTimes = append(t.arrivalTimes, when)
 }
 
 // An Order is how many probes to send on a path.
@@ -221,7 +225,8 @@ func (p *Prober) sendOne(from *net.UDPConn, id uint32, number int, t *Train) err
 	packet = binary.BigEndian.AppendUint32(packet, crc32.ChecksumIEEE(packet))
 	packet = append(packet, make([]byte, max(0, t.Size-link.ProbeBytes))...)
 	p.mu.Lock()
-	t.sent, t.arrived = append(t.sent, p.Clock.Now()), append(t.arrived, false)
+	t.sent = append(t.sent, p.Clock.Now())
+	t.arrived = append(t.arrived, false)
 	p.mu.Unlock()
 	_, err := from.WriteToUDPAddrPort(packet, to)
 	if errors.Is(err, unix.ENETUNREACH) || errors.Is(err, unix.EHOSTUNREACH) || errors.Is(err, unix.ENETDOWN) {

@@ -200,7 +200,8 @@ type linkSnapshot struct {
 
 func (v *Verifier) snapshot() linkSnapshot {
 	v.mu.Lock()
-	changes, cuts := maps.Clone(v.changes), maps.Clone(v.cuts)
+	changes := maps.Clone(v.changes)
+	cuts := maps.Clone(v.cuts)
 	v.mu.Unlock()
 	return linkSnapshot{v.Net.Links(), changes, cuts}
 }

@@ -97,7 +97,8 @@ func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) li
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { host.CloseAll(hosts) })
-	by, ports := map[string]*host.Host{}, []host.Port{}
+	by := map[string]*host.Host{}
+	ports := []host.Port{}
 	for _, h := range hosts {
 		by[h.Name()], ports = h, append(ports, h.Port())
 	}
@@ -187,7 +188,8 @@ func TestSurveyCountsItsProbesAndChecksTheMTU(t *testing.T) {
 	l := newLabOf(t, plan, honest)
 	before := l.prober.Clock.Now()
 	l.survey(plan)
-	took, got := l.prober.Clock.Now()-before, l.h.Events[len(l.h.Events)-1].Data
+	took := l.prober.Clock.Now() - before
+	got := l.h.Events[len(l.h.Events)-1].Data
 	if got["paths"] != 6 || got["probed"] != 6 || got["packets"] != 60 || got["took_s"] > took.Seconds() {
 		t.Errorf("got %v within %v, want 60 packets on 6 paths", got, took)
 	}
@@ -274,13 +276,15 @@ func TestLinkInjectionsAreVerified(t *testing.T) {
 			[]string{"packets of 501 bytes vanished on n2>n3", "packets of 501 bytes pass n2>n3"},
 		},
 		{"a cut over a cut", func(l *linkLab) {
-			a, b := l.inject(0, cut), l.inject(1, cut)
+			a := l.inject(0, cut)
+			b := l.inject(1, cut)
 			a()
 			l.verifier.Wait()
 			b()
 		}, []string{"2 paths are still cut by another fault", "probes pass n1>n2 n2>n1"}},
 		{"a cut over a slow link", func(l *linkLab) {
-			a, b := l.inject(0, slow), l.inject(1, cut)
+			a := l.inject(0, slow)
+			b := l.inject(1, cut)
 			l.verifier.Wait() // or the slow link is healed before anybody can see it
 			b()
 			a()

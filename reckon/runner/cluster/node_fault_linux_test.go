@@ -57,7 +57,8 @@ func TestOnlyAFaultInEffectExplainsAnExit(t *testing.T) {
 					t.Errorf("got the events %q", b.events)
 				}
 			}
-			got, want := b.find("n1").activeFaults.Load(), tc.fails == nil && !tc.healed
+			got := b.find("n1").activeFaults.Load()
+			want := tc.fails == nil && !tc.healed
 			if (got == 1) != want || got < 0 {
 				t.Errorf("got %d faults in effect", got)
 			}
@@ -126,7 +127,8 @@ func TestFaultsThatANodeCannotHave(t *testing.T) {
 
 func TestOnlyNewControlGroupsRestartAProcess(t *testing.T) {
 	n := newBed(t, "n1").find("n1")
-	first, missing := n.process.PID(), []string{filepath.Join(t.TempDir(), "cgroup.procs")}
+	first := n.process.PID()
+	missing := []string{filepath.Join(t.TempDir(), "cgroup.procs")}
 	for _, files := range [][]string{missing, nil} {
 		if pid, err := n.SetCgroups(files, files != nil); pid != first || err != nil || n.hasExited() {
 			t.Errorf("%v: got process %d, %v, want %d to keep running", files, pid, err, first)
@@ -154,7 +156,8 @@ func TestHoldsOfOtherProcessesAreRecorded(t *testing.T) {
 		"c1":   func(v *View) reckon.Node { return v.Instance("c1") },
 		"api1": func(v *View) reckon.Node { return v.Nodes()[0] },
 	} {
-		v, log := newVirtual(time.Second, "n1"), &powerLog{}
+		v := newVirtual(time.Second, "n1")
+		log := &powerLog{}
 		v.Workers = fakeWorkers{holder: log, standIn: "api1"}
 		release, err := hold(v.ViewFor(0, nil)).Hold(t.Context(), reckon.Paused)
 		if err == nil {

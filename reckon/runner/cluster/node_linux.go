@@ -59,7 +59,8 @@ func (n *node) hold(injection int, s reckon.State, grace time.Duration) (seen st
 	defer n.mu.Unlock()
 	requested := s
 	s = s.Held()
-	others, dead := n.holds.By(s), n.holds.By(reckon.Dead)
+	others := n.holds.By(s)
+	dead := n.holds.By(reckon.Dead)
 	switch {
 	case s == reckon.Paused && len(dead) > 0 && injection == clusterstate.ByHand:
 		return "", fmt.Errorf("pause %s: it is dead, held so by %s", n.Name(), clusterstate.Holders(dead))

@@ -42,7 +42,9 @@ func (n *node) start() error {
 			return fmt.Errorf("start %s: %w", n.Name(), err)
 		}
 		defer cgroup.Close(opened)
-		command.Path, command.Args, command.ExtraFiles = "", args, opened
+		command.Path = ""
+		command.Args = args
+		command.ExtraFiles = opened
 	}
 	p, err := n.host.Start(command)
 	if err != nil {
@@ -53,7 +55,8 @@ func (n *node) start() error {
 			return errors.Join(fmt.Errorf("start %s: %w", n.Name(), err), p.Kill())
 		}
 	}
-	n.process, n.killed = p, false
+	n.process = p
+	n.killed = false
 	n.logHead = output
 	c.Monitor.Ran(n.Name())
 	go n.watch(p)

@@ -47,9 +47,12 @@ func (o *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
 		if o.lastAnswer != never && end-o.lastAnswer > timeout {
 			o.resumed = end
 		}
-		o.lastAnswer, o.answeredCall = max(o.lastAnswer, end), max(o.answeredCall, call)
+		o.lastAnswer = max(o.lastAnswer, end)
+		o.answeredCall = max(o.answeredCall, call)
 	} else if call > o.failedCall {
-		o.failedCall, o.failedEnd, o.failed = call, end, true
+		o.failedCall = call
+		o.failedEnd = end
+		o.failed = true
 	}
 	switch serves := o.answeredCall > o.failedCall || o.lastAnswer > o.failedEnd; {
 	case !serves:
@@ -61,7 +64,10 @@ func (o *opOutcomes) record(ok bool, call, end, timeout time.Duration) {
 
 // processEnded notes that the node's process ended. Earlier answers say nothing about the next process.
 func (o *opOutcomes) processEnded(now time.Duration) {
-	o.since, o.failedCall, o.failedEnd, o.failed = never, now, now, false
+	o.since = never
+	o.failedCall = now
+	o.failedEnd = now
+	o.failed = false
 }
 
 // A nodeHeal is the heal of a fault on one node.

@@ -46,7 +46,8 @@ func (s *Snapshot) Found(leader string, states map[string]reckon.State) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.leader == "" {
-		s.leader, s.states = leader, maps.Clone(states)
+		s.leader = leader
+		s.states = maps.Clone(states)
 	}
 	return s.leader
 }
@@ -61,5 +62,6 @@ func (s *Snapshot) KeepLeader(earlier *Snapshot) {
 	if s.states == nil {
 		s.states = map[string]reckon.State{}
 	}
-	s.leader, s.states[leader] = leader, state
+	s.leader = leader
+	s.states[leader] = state
 }

@@ -236,7 +236,8 @@ func (r *Run) settle(ctx, run context.Context) (settled bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	settled, r.stable = s.Settled, s.Stable
+	settled = s.Settled
+	r.stable = s.Stable
 	r.serving = slices.DeleteFunc(slices.Clone(r.Plan.Members), func(m reckon.Member) bool {
 		return !slices.Contains(s.Readable, m.Name)
 	})

@@ -28,7 +28,8 @@ func (e *events) Event(event history.Event) error {
 // What a signal brings about before the load is an interruption, whatever the error is; what the run itself ends by
 // makes it inconclusive.
 func TestInterruptionsAreNoHarnessErrors(t *testing.T) {
-	few, broken := errors.New("0 nodes are there, want 2"), errors.New("the links ended")
+	few := errors.New("0 nodes are there, want 2")
+	broken := errors.New("the links ended")
 	signalled, cancel := context.WithCancel(t.Context())
 	cancel()
 	aborted, abort := context.WithCancelCause(t.Context())

@@ -82,7 +82,9 @@ func TestFinalReadsOutlastChangesOfLeader(t *testing.T) {
 		{"the member refuses for good", [][2]time.Duration{{0, time.Hour}}, election, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			start, p, rec := time.Now(), &plan.Plan{}, &answerCounter{}
+			start := time.Now()
+			p := &plan.Plan{}
+			rec := &answerCounter{}
 			p.System = refusingStore{start: start, spans: tc.refuses}
 			p.Workloads = []plan.Named[reckon.Workload]{{Value: finalKeys{n: keys}}}
 			p.Options.FailureTimeout = election

@@ -66,7 +66,9 @@ func (p *progress) setLeaderless() {
 func (p *progress) startLoad(start, end time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.now.Phase, p.start, p.end = "load", start, end
+	p.now.Phase = "load"
+	p.start = start
+	p.end = end
 }
 
 // applyEvent updates the progress from an event.
@@ -74,7 +76,9 @@ func (p *progress) applyEvent(e history.Event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.activeFaults == nil {
-		p.activeFaults, p.holds, p.undone = map[int]string{}, map[string]int{}, map[int][]string{}
+		p.activeFaults = map[int]string{}
+		p.holds = map[string]int{}
+		p.undone = map[int][]string{}
 		p.actions = map[int][]history.Event{}
 	}
 	i, _ := e.InjectionNumber()
@@ -118,7 +122,8 @@ func (p *progress) applyEvent(e history.Event) {
 		if p.now.Leaderless {
 			return // the event names the node that faults on the leader target instead
 		}
-		p.now.Leader, p.now.Term = e.Subject, e.Term()
+		p.now.Leader = e.Subject
+		p.now.Term = e.Term()
 		p.leaders = append(p.leaders, e)
 		if e.Subject == "" {
 			p.note(e.At, "no node leads")
@@ -200,7 +205,8 @@ func (p *progress) takeSnapshot(now time.Duration) Progress {
 	for _, i := range slices.Sorted(maps.Keys(p.activeFaults)) {
 		out.InEffect = append(out.InEffect, p.activeFaults[i])
 	}
-	p.latencies, p.now.Notes = load.Latencies{}, nil
+	p.latencies = load.Latencies{}
+	p.now.Notes = nil
 	return out
 }
 

@@ -155,7 +155,8 @@ func evenly(gap time.Duration) iter.Seq[reckon.Op] {
 type dead struct{ acknowledging }
 
 func (dead) Do(_ context.Context, op reckon.Op) reckon.Op {
-	op.Outcome, op.Error = history.Failed, "the client program ended"
+	op.Outcome = history.Failed
+	op.Error = "the client program ended"
 	return op
 }
 

@@ -85,11 +85,13 @@ func TestCutShort(t *testing.T) {
 	const n, apart = 60, 10 * time.Millisecond
 	var ops []reckon.Op
 	for i := range n {
-		value, due := string(rune('A'+i)), time.Duration(i)*apart
+		value := string(rune('A' + i))
+		due := time.Duration(i) * apart
 		ops = append(ops, reckon.Op{Kind: history.Write, Key: "k", Value: value, Due: due})
 	}
 	now := clock.NewMonotonic(clock.Epoch())
-	from, began := now.Now()-time.Second, float64(time.Now().Add(-time.Second).UnixMicro())/1e6
+	from := now.Now() - time.Second
+	began := float64(time.Now().Add(-time.Second).UnixMicro()) / 1e6
 	var said strings.Builder
 	for _, i := range rand.Perm(n) { // as they end
 		if at := began + ops[i].Due.Seconds(); i%20 != 7 { // three have not ended

@@ -172,7 +172,8 @@ func match(schedule []reckon.Op, results []result) error {
 		return fmt.Errorf("it gave %d results for %d operations", len(results), len(schedule))
 	}
 	slices.SortStableFunc(results, func(a, b result) int { return cmp.Compare(*a.Other.Expected, *b.Other.Expected) })
-	minBase, maxBase := math.Inf(1), math.Inf(-1)
+	minBase := math.Inf(1)
+	maxBase := math.Inf(-1)
 	for i, r := range results {
 		op := schedule[i]
 		if i > 0 && *r.Other.Expected == *results[i-1].Other.Expected {
@@ -187,7 +188,8 @@ func match(schedule []reckon.Op, results []result) error {
 			return fmt.Errorf("it submitted %s before it was due", op)
 		}
 		base := *r.Other.Expected - op.Due.Seconds()
-		minBase, maxBase = min(minBase, base), max(maxBase, base)
+		minBase = min(minBase, base)
+		maxBase = max(maxBase, base)
 	}
 	if maxBase-minBase > clockTolerance.Seconds() {
 		return fmt.Errorf("its expected_start does not follow the schedule: it is off by up to %.0f ms",
@@ -213,7 +215,8 @@ func matchPartial(schedule []reckon.Op, results []result) ([]result, error) {
 		}
 		return math.Abs(*r.Other.Expected - base - schedule[i].Due.Seconds())
 	}
-	ambiguous, i := 0, 0
+	ambiguous := 0
+	i := 0
 	for k := range results {
 		r := &results[k]
 		for distance(i+1, r) <= distance(i, r) {
@@ -251,7 +254,8 @@ func (r result) applyTo(op *reckon.Op, base int64, members []reckon.Member) {
 		return time.Duration(int64(seconds)*int64(time.Second) + int64(fraction*float64(time.Second)) - base)
 	}
 	op.Call, op.Return = instant(*r.Submitted)-floatTimeError, instant(*r.Returned)+floatTimeError
-	op.Member, op.Error = memberAt(r.Other.Target, members), ""
+	op.Member = memberAt(r.Other.Target, members)
+	op.Error = ""
 	op.Via = op.Member
 	op.Outcome = history.Unknown
 	if r.Result != success {
@@ -261,7 +265,8 @@ func (r result) applyTo(op *reckon.Op, base int64, members []reckon.Member) {
 		}
 		return
 	}
-	op.Outcome, op.Revision = history.OK, r.Other.Revision
+	op.Outcome = history.OK
+	op.Revision = r.Other.Revision
 	if op.Kind == history.Read {
 		op.Unobserved = !r.readValue(&op.Value)
 	}

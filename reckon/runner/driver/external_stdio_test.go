@@ -168,7 +168,8 @@ func TestExternalOutcomes(t *testing.T) {
 	} {
 		m := must(readFrame(strings.NewReader(frame(`{"kind":"result","t_submitted":1700000000.25,"t_result":1700000000.5,"result":"` + c.result + `","op_kind":"` + c.op.Kind.String() + `","other":{"expected_start":1700000000,` + c.other + `}}`))))
 		m.applyTo(&c.op, 1_700_000_000_000_000_000, members)
-		c.want.Call, c.want.Return = 250*time.Millisecond-floatTimeError, 500*time.Millisecond+floatTimeError
+		c.want.Call = 250*time.Millisecond - floatTimeError
+		c.want.Return = 500*time.Millisecond + floatTimeError
 		if c.op != c.want {
 			t.Errorf("%s: got %+v\nwant %+v", c.name, c.op, c.want)
 		}

@@ -113,7 +113,8 @@ func (l *lineWriter) run() {
 		_, err := l.w.Write(out)
 		l.mu.Lock()
 		l.written += int64(len(out))
-		spare, l.err = out, err
+		spare = out
+		l.err = err
 		l.cond.Broadcast()
 	}
 }

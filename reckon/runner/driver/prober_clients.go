@@ -91,7 +91,8 @@ func (c *clientPool) close() {
 type unreachableClient struct{ err error }
 
 func (u unreachableClient) Do(_ context.Context, op reckon.Op) reckon.Op {
-	op.Outcome, op.Error = history.Failed, "never sent: "+u.err.Error()
+	op.Outcome = history.Failed
+	op.Error = "never sent: " + u.err.Error()
 	return op
 }
 

@@ -73,7 +73,8 @@ func (m *oneMember) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	time.Sleep(time.Millisecond)
 	op.Outcome = history.OK
 	if op.Kind == history.Write && m.store.full != nil && m.store.full(m.member) {
-		op.Outcome, op.Error = history.Unknown, "no space"
+		op.Outcome = history.Unknown
+		op.Error = "no space"
 	}
 	return op
 }
@@ -190,7 +191,8 @@ func TestProbesOnRecord(t *testing.T) {
 		b := newBench(t, liars{deaf: func(m string) bool { return m == "n2" }, full: func(m string) bool { return m == "n3" }}, "n1", "n2", "n3")
 		time.Sleep(20 * time.Second)
 		b.stop()
-		count, last := map[string]int{}, map[int]reckon.Op{}
+		count := map[string]int{}
+		last := map[int]reckon.Op{}
 		slices.SortStableFunc(b.ops, func(a, b reckon.Op) int { return int(a.Call - b.Call) })
 		for _, op := range b.ops {
 			count[op.Via]++

@@ -26,7 +26,8 @@ func (d *driver) startWatches(ctx context.Context, start time.Duration) {
 				return
 			}
 			client.Watch(ctx, w.Value, func(n history.Notice) {
-				n.Stream, n.At = w.Name, d.clock.Now()
+				n.Stream = w.Name
+				n.At = d.clock.Now()
 				d.recordNotice(n)
 			})
 		})

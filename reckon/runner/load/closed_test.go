@@ -19,7 +19,8 @@ func offerClosed(t *testing.T, callers int, do clientFunc) (recorded []reckon.Op
 		if err != nil {
 			t.Error(err)
 		}
-		offered, lag = n, time.Duration(l.Max())
+		offered = n
+		lag = time.Duration(l.Max())
 	})
 	slices.SortStableFunc(recorded, func(a, b reckon.Op) int { return int(a.Call - b.Call) })
 	return recorded, offered, lag
@@ -90,7 +91,8 @@ func BenchmarkClosed(b *testing.B) {
 // The share of each client adds up to all callers.
 func TestCallersAreShared(t *testing.T) {
 	for clients := range 5 {
-		s, sum := reckon.Setting{InFlight: 256}, 0
+		s := reckon.Setting{InFlight: 256}
+		sum := 0
 		for i := range clients + 1 {
 			s.Clients = append(s.Clients, fmt.Sprint(i))
 		}

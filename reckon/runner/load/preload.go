@@ -43,7 +43,9 @@ type Preload struct {
 
 // Run writes all keys, and retries unacknowledged writes with new values. Its error says how far it came.
 func (p *Preload) Run() error {
-	p.start, p.window, p.inFlight = p.Clock.Now(), plan.AtOnce, map[string]int{}
+	p.start = p.Clock.Now()
+	p.window = plan.AtOnce
+	p.inFlight = map[string]int{}
 	p.lastAck = p.start
 	p.timeout = plan.TimeoutsOf(p.Setting, p.Parts.Options.HostRate).Preload
 	for _, w := range p.Parts.Preloaders() {
@@ -110,9 +112,11 @@ func (p *Preload) awaitWrites(count, bytes int) error {
 		p.bytes -= p.inFlight[op.Key]
 		delete(p.inFlight, op.Key)
 		if op.Outcome == history.OK {
-			p.acknowledged, p.lastAck = p.acknowledged+1, op.Return
+			p.acknowledged = p.acknowledged + 1
+			p.lastAck = op.Return
 		} else {
-			p.missing[op.Key], p.lastError = true, op.Error
+			p.missing[op.Key] = true
+			p.lastError = op.Error
 		}
 	}
 	return nil

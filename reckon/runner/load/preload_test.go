@@ -44,21 +44,28 @@ func (l *serialLink) Now() time.Duration { return l.now }
 
 func (l *serialLink) send(op reckon.Op) {
 	l.busyUntil = max(l.busyUntil, l.now) + l.perWrite
-	op.Call, op.Return, op.Outcome = l.now, l.busyUntil, history.OK
+	op.Call = l.now
+	op.Return = l.busyUntil
+	op.Outcome = history.OK
 	switch {
 	case op.Return > op.Call+preloadTimeout:
-		op.Return, op.Outcome, op.Error = op.Call+preloadTimeout, history.Unknown, "timed out"
+		op.Return = op.Call + preloadTimeout
+		op.Outcome = history.Unknown
+		op.Error = "timed out"
 	case l.refuses != nil && l.refuses(op):
-		op.Outcome, op.Error = history.Failed, "refused"
+		op.Outcome = history.Failed
+		op.Error = "refused"
 	default:
 		l.written[op.Key] = true
 	}
-	l.inFlight, l.sent = append(l.inFlight, op), l.sent+1
+	l.inFlight = append(l.inFlight, op)
+	l.sent = l.sent + 1
 	l.mostInFlight = max(l.mostInFlight, len(l.inFlight))
 }
 
 func (l *serialLink) next() (op reckon.Op, err error) {
-	op, l.inFlight = l.inFlight[0], l.inFlight[1:]
+	op = l.inFlight[0]
+	l.inFlight = l.inFlight[1:]
 	l.now = max(l.now, op.Return)
 	return op, nil
 }

@@ -314,7 +314,8 @@ func (f *failedAttempts) add(err error, from, to time.Duration) {
 
 // recordGivenUp records why an injection is not tried again.
 func (n *Nemesis) recordGivenUp(ctx context.Context, s plan.Injection, failed failedAttempts, maySkip bool) {
-	cause, err := context.Cause(ctx), failed.lastErr
+	cause := context.Cause(ctx)
+	err := failed.lastErr
 	isRunCutShort := cause != nil && cause != ErrLoadEnded
 	wasCanceled := errors.Is(err, context.Canceled) || errors.Is(err, ErrLoadEnded)
 	wasEndedByLoad := wasCanceled && cause == ErrLoadEnded

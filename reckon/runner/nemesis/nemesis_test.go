@@ -252,7 +252,8 @@ func TestHealsThatNeedEachOther(t *testing.T) {
 // the same leader as before, unless it found none.
 func TestSnapshotsOfOneInstant(t *testing.T) {
 	a := agenda{timeout: time.Second, target: FakeTarget{}}
-	first, second := a.snapshotFor(3*time.Second, 5*time.Second), a.snapshotFor(3*time.Second, 5*time.Second+time.Millisecond)
+	first := a.snapshotFor(3*time.Second, 5*time.Second)
+	second := a.snapshotFor(3*time.Second, 5*time.Second+time.Millisecond)
 	if first != second {
 		t.Error("two injections of one instant see different things")
 	}
@@ -262,7 +263,8 @@ func TestSnapshotsOfOneInstant(t *testing.T) {
 	if late := a.snapshotFor(3*time.Second, 7*time.Second); late == first {
 		t.Error("an injection that is two election timeouts late sees the past")
 	}
-	leads, looks := "n1", 0
+	leads := "n1"
+	looks := 0
 	var seen []string
 	n := New(Config{
 		Clock: since{time.Now()}, ElectionTimeout: time.Second, Bound: time.Minute, Event: func(history.Event) {},
@@ -332,7 +334,9 @@ func TestInjectionsSayWhenTheyBegan(t *testing.T) {
 		}
 
 		// One that acts and never takes effect says since when the store may have felt it.
-		events, s.From, s.To = nil, 11*time.Second, 12*time.Second
+		events = nil
+		s.From = 11 * time.Second
+		s.To = 12 * time.Second
 		s.Inject = func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 			c.at = clock.Now()
 			time.Sleep(time.Second)

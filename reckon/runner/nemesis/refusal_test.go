@@ -14,7 +14,8 @@ import (
 )
 
 func TestAMissKeepsTheStoresRefusal(t *testing.T) {
-	refused, broken := errors.New("not now"), errors.New("connection reset")
+	refused := errors.New("not now")
+	broken := errors.New("connection reset")
 	type injectFunc = func(context.Context, reckon.Cluster) (reckon.Injection, error)
 	// failing fails with the error once, and then waits until the load ends.
 	failing := func(err error) injectFunc {

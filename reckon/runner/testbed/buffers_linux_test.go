@@ -38,7 +38,8 @@ func TestHostsGetTheLargestBuffersOnlyUnderNetem(t *testing.T) {
 }
 
 func TestSocketSampleShowsAFullSendBuffer(t *testing.T) {
-	bed, path := twoNodes(t, "userspace", link.CongestionHost), link.Path{From: "n1", To: "n2"}
+	bed := twoNodes(t, "userspace", link.CongestionHost)
+	path := link.Path{From: "n1", To: "n2"}
 	bed.sendBuffer = smallBuffer
 	sampler, err := bed.newSocketSampler()
 	if err != nil {

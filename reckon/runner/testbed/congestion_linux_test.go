@@ -19,7 +19,8 @@ func twoNodes(t *testing.T, links, name string) *Testbed {
 	t.Helper()
 	hosttest.Need(t)
 	p := &plan.Plan{Links: link.Matrix{{From: "n1", To: "n2"}: {}, {From: "n2", To: "n1"}: {}}}
-	p.Options.Links, p.Options.CongestionControl = links, name
+	p.Options.Links = links
+	p.Options.CongestionControl = name
 	for i, n := range []string{"n1", "n2"} {
 		addr := netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})
 		p.Hosts = append(p.Hosts, plan.Host{Name: n, Addr: addr})

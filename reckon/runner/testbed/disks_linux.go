@@ -98,7 +98,8 @@ func (t *Testbed) Inject(p cluster.Process, h reckon.NodeFault) (end func() (str
 // starve applies resource limits to the process. With a memory or I/O limit, the process is restarted in its control
 // group, like a container whose limits are lowered.
 func (t *Testbed) starve(p cluster.Process, l reckon.Limits) (end func() (string, error), seen string, err error) {
-	member, pid := p.Name(), p.PID()
+	member := p.Name()
+	pid := p.PID()
 	var device unix.Stat_t
 	if l.IO > 0 {
 		if err := unix.Stat(t.Disks[member].Dir(), &device); err != nil {

@@ -59,7 +59,8 @@ func (k kernelProbes) autoBackend(p *plan.Plan, log io.Writer) string {
 
 // startLinks starts the backend that --links names.
 func startLinks(p *plan.Plan, hub *host.Host, log io.Writer) (Fabric, error) {
-	name, seed := p.Options.Links, p.Options.Seed
+	name := p.Options.Links
+	seed := p.Options.Seed
 	if name == "auto" {
 		name = thisKernel.autoBackend(p, log)
 	}

@@ -12,7 +12,9 @@ import (
 )
 
 func TestAutoTakesAFabricThatCanLimitRates(t *testing.T) {
-	perfect, delayed, limited := link.Shape{}, link.Shape{Delay: 1e6}, link.Shape{Rate: 1e6}
+	perfect := link.Shape{}
+	delayed := link.Shape{Delay: 1e6}
+	limited := link.Shape{Rate: 1e6}
 	for _, tc := range []struct {
 		missing  string // modules
 		shape    link.Shape

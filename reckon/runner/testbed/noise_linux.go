@@ -23,7 +23,8 @@ import (
 //
 // It also records what this command and other work wrote to the disks that hold dataDirs.
 func SampleNoise(ctx context.Context, event func(history.Event), dataDirs ...string) {
-	quota, disks := resources.CPUQuota(), resources.DisksOf(dataDirs)
+	quota := resources.CPUQuota()
+	disks := resources.DisksOf(dataDirs)
 	last := readNoise(quota, disks)
 	ledger := resources.LedgerFrom(last.writes)
 	clock.Every(ctx, resources.SampleInterval, func() {

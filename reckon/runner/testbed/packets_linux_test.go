@@ -28,7 +28,8 @@ func TestTheLastDropsAreAskedFor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	fabric, k := &asked{}, &capture.Capture{}
+	fabric := &asked{}
+	k := &capture.Capture{}
 	config := testConfig(t)
 	config.Clock = clock.NewMonotonic(clock.Epoch())
 	config.Packets = new(capture.Set)

@@ -95,16 +95,19 @@ func (s *socketSampler) sample() (map[link.Path]link.Sockets, error) {
 
 // sumByPath adds up the sockets of each path. It counts segments since its last call.
 func (s *socketSampler) sumByPath(byHost map[string][]*netlink.InetDiagTCPInfoResp) map[link.Path]link.Sockets {
-	paths, counts := map[link.Path]link.Sockets{}, make(map[socketID]socketCounters, len(s.last))
+	paths := map[link.Path]link.Sockets{}
+	counts := make(map[socketID]socketCounters, len(s.last))
 	for from, sockets := range byHost {
 		for _, socket := range sockets {
 			remote, _ := netip.AddrFromSlice(socket.InetDiagMsg.ID.Destination)
-			to, info := s.names[remote.Unmap()], socket.TCPInfo
+			to := s.names[remote.Unmap()]
+			info := socket.TCPInfo
 			// Nobody waits for what is left in a socket that its program has closed.
 			if to == "" || to == from || info == nil || info.State != unix.BPF_TCP_ESTABLISHED {
 				continue
 			}
-			id, path := socketID{from, socket.InetDiagMsg.ID.Cookie}, link.Path{From: from, To: to}
+			id := socketID{from, socket.InetDiagMsg.ID.Cookie}
+			path := link.Path{From: from, To: to}
 			counts[id] = socketCounters{info.Data_segs_out, info.Total_retrans, info.Sndbuf_limited}
 			sum := paths[path]
 			if info.Retransmits < deadTimeouts {

@@ -114,7 +114,8 @@ func (c *Client) DoThrough(member int, op history.Op, done func(history.Op)) { c
 func (c *Client) do(op history.Op, only int, done func(history.Op)) *call {
 	c.ids++
 	x := &call{id: c.ids, due: c.loop.Now() + c.timeout, op: op, only: only, done: done}
-	x.op.Call, x.op.Outcome = c.loop.Now(), history.Unknown
+	x.op.Call = c.loop.Now()
+	x.op.Outcome = history.Unknown
 	x.ask = c.memory.fill(&x.op)
 	c.calls[x.id] = x
 	c.timed = append(c.timed, x)
@@ -164,7 +165,8 @@ func (c *Client) assign(x *call) {
 }
 
 func (c *Client) send(x *call, k *conn) {
-	x.conn, x.sent = k, true
+	x.conn = k
+	x.sent = true
 	x.op.Via = c.net.Host(k.member)
 	if k.silent < 0 {
 		k.silent = c.loop.Now()
@@ -179,7 +181,8 @@ func (c *Client) write(k *conn, p network.Packet) {
 		k.unsent = append(k.unsent, p)
 		return
 	}
-	p.From, p.To = c.host, k.member
+	p.From = c.host
+	p.To = k.member
 	p.Stream = true
 	p.Patience = c.keepalive.timeout
 	c.net.Send(p)
@@ -218,7 +221,8 @@ func (c *Client) receive(p network.Packet) {
 
 // establish begins a new connection. It does not wait behind what the member went on sending to the old one.
 func (c *Client) establish(k *conn) {
-	k.up, k.tries = true, 0
+	k.up = true
+	k.tries = 0
 	c.net.Reset(c.host, k.member)
 	for _, p := range k.unsent {
 		c.write(k, p)
@@ -348,7 +352,8 @@ func (c *Client) end(x *call, why string) {
 	if why != "" {
 		switch {
 		case !x.sent:
-			x.op.Outcome, x.op.Error = history.Failed, "never sent: "+why
+			x.op.Outcome = history.Failed
+			x.op.Error = "never sent: " + why
 		case x.op.Kind == history.Read:
 			x.op.Outcome = history.Failed
 			fallthrough

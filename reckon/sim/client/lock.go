@@ -58,11 +58,13 @@ func (c *Client) doUnderLock(op history.Op, only int, done func(history.Op)) {
 			op.Queued, op.Waited = h.queued-called, c.loop.Now()-h.queued
 		}
 		if err != "" {
-			op.Outcome, op.Error = history.Failed, fmt.Sprintf("never sent: the lock %s was not acquired: %s", op.Lock, err)
+			op.Outcome = history.Failed
+			op.Error = fmt.Sprintf("never sent: the lock %s was not acquired: %s", op.Lock, err)
 			if op.LockMissed = !h.paused; h.paused {
 				op.Error = fmt.Sprintf("never sent: paused with the lock %s: %s", op.Lock, err)
 			}
-			op.Return, op.Via = c.loop.Now(), h.via
+			op.Return = c.loop.Now()
+			op.Via = h.via
 			end(op)
 			return
 		}
@@ -107,7 +109,8 @@ func (h *holder) acquire(lock string) string {
 	for h.client.loop.Now() < h.until {
 		got := h.ask(history.Op{Txn: &history.Txn{Then: []history.Action{{Do: history.Get, Key: lock + "/", Prefix: true}}}})
 		if got.Outcome == history.OK {
-			first, own := history.KV{}, history.KV{}
+			first := history.KV{}
+			own := history.KV{}
 			for _, kv := range got.Txn.Answers[0].Keys {
 				if first.Created == 0 || kv.Created < first.Created {
 					first = kv

@@ -36,13 +36,15 @@ func (s *sightings) fill(op *history.Op) *history.Op {
 // take gives the operation its answer.
 func (s *sightings) take(x *call, r *Response) {
 	op := &x.op
-	op.Store, op.Revision = r.Store, r.Revision
+	op.Store = r.Store
+	op.Revision = r.Revision
 	switch {
 	case op.Verb != history.Data:
 		op.TTL = r.TTL
 	case op.Txn != nil:
 		t := *op.Txn
-		t.Held, t.Answers = r.Held, r.Answers
+		t.Held = r.Held
+		t.Answers = r.Answers
 		op.Txn = &t
 		s.learn(x.ask.Txn, r)
 	case op.Kind == history.Write:
@@ -50,7 +52,9 @@ func (s *sightings) take(x *call, r *Response) {
 			s.saw(op.Key, op.Value, op.Revision, op.Store)
 		}
 	default:
-		op.Value, op.Version, op.Created = r.Value, r.Version, r.Created
+		op.Value = r.Value
+		op.Version = r.Version
+		op.Created = r.Created
 		s.saw(op.Key, op.Value, op.Revision, op.Store)
 	}
 }

@@ -104,7 +104,8 @@ func Parse(nodes int, text string) (Graph, error) {
 		if !both {
 			a, b, _ = strings.Cut(part, ">")
 		}
-		from, to := strings.Index(letters[:nodes], a), strings.Index(letters[:nodes], b)
+		from := strings.Index(letters[:nodes], a)
+		to := strings.Index(letters[:nodes], b)
 		if len(a) != 1 || len(b) != 1 || from < 0 || to < 0 || from == to {
 			return g, fmt.Errorf("connection %q: want two different nodes out of %s, such as L<>a or a>L",
 				part, strings.Join(strings.Split(letters[:nodes], ""), ", "))

@@ -33,7 +33,8 @@ func TestEveryGraphOnce(t *testing.T) {
 // burnside counts the graphs with one node fixed: the mean, over all permutations of the others, of how
 // many graphs each leaves as they are, which is 2 to the number of its cycles of arcs.
 func burnside(nodes int) int {
-	sum, perms := 0, 0
+	sum := 0
+	perms := 0
 	p := make([]int, nodes)
 	for code := range pow(nodes, nodes) {
 		c := code
@@ -45,7 +46,8 @@ func burnside(nodes int) int {
 			continue
 		}
 		perms++
-		seen, cycles := map[[2]int]bool{}, 0
+		seen := map[[2]int]bool{}
+		cycles := 0
 		for a := range nodes {
 			for b := range nodes {
 				if a == b || seen[[2]int{a, b}] {
@@ -167,7 +169,8 @@ func searched(g digraph.Graph) (digraph.Prospect, int) {
 			best = max(best, digraph.NeedsRelay)
 		}
 		for _, leader := range in {
-			direct, willing := true, true
+			direct := true
+			willing := true
 			for _, i := range in {
 				direct = direct && (i == leader || g.Has(i, leader) && g.Has(leader, i))
 				willing = willing && log[i] <= log[leader]
@@ -196,7 +199,8 @@ func connected(g digraph.Graph, set []int) bool {
 			for a := range g.Nodes {
 				for b := range g.Nodes {
 					if knows[a] && !knows[b] && g.Has(a, b) {
-						knows[b], grown = true, true
+						knows[b] = true
+						grown = true
 					}
 				}
 			}

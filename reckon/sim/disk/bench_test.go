@@ -15,7 +15,8 @@ func BenchmarkIO(b *testing.B) {
 	l := loop.New(1)
 	rng := rand.New(rand.NewPCG(1, 2))
 	block := make([]byte, 4096)
-	ios, cuts := 0, 0
+	ios := 0
+	cuts := 0
 	for i := range 6 {
 		d := New(l, i, fmt.Sprint(i), NVMe)
 		var next func(error)

@@ -44,7 +44,8 @@ func (c *content) write(at int, b []byte) {
 	c.grow(at + len(b))
 	for len(b) > 0 {
 		n := copy(c.own(at / PageSize)[at%PageSize:], b)
-		at, b = at+n, b[n:]
+		at = at + n
+		b = b[n:]
 	}
 }
 
@@ -79,7 +80,8 @@ func (c *content) take(other *content, from, to int) {
 	}
 	for from < to {
 		n := from / PageSize
-		start, end := n*PageSize, min((n+1)*PageSize, to)
+		start := n * PageSize
+		end := min((n+1)*PageSize, to)
 		whole := end-from == PageSize
 		if !whole {
 			copy(c.own(n)[from-start:], other.pages[n].bytes[from-start:end-start])

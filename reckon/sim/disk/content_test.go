@@ -15,14 +15,16 @@ func TestContentsAreAsSlices(t *testing.T) {
 	grow := func(i, size int) { slabs[i] = append(slabs[i], make([]byte, max(0, size-len(slabs[i])))...) }
 	shared := 0
 	for range 2_000 {
-		i, j := rng.IntN(3), rng.IntN(3)
+		i := rng.IntN(3)
+		j := rng.IntN(3)
 		from := rng.IntN(len(slabs[i]) + 1)
 		switch rng.IntN(12) {
 		case 0:
 			contents[i].truncate(from)
 			slabs[i] = slabs[i][:from:from]
 		case 1:
-			contents[i], slabs[i] = contents[j].clone(), slices.Clone(slabs[j])
+			contents[i] = contents[j].clone()
+			slabs[i] = slices.Clone(slabs[j])
 		case 2, 3:
 			if from < len(slabs[i]) {
 				contents[i].flip(from, 4)

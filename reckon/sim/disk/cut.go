@@ -50,7 +50,8 @@ func (d *Disk) PowerCut(c Cut) {
 	d.names = nil
 	d.files = maps.Clone(d.medium)
 	for _, f := range d.files {
-		f.cache, f.dirty = f.medium.clone(), nil
+		f.cache = f.medium.clone()
+		f.dirty = nil
 		f.cacheRot = maps.Clone(f.mediumRot)
 	}
 }

@@ -226,7 +226,8 @@ func (d *Disk) Sync(name string, done func(error)) {
 	if err == nil {
 		covered = len(f.dirty)
 	}
-	lost, began := d.lie > 0, d.loop.Now()
+	lost := d.lie > 0
+	began := d.loop.Now()
 	d.request(d.syncLatency(), d.later, func() {
 		d.synced, d.syncTime = d.synced+1, d.syncTime+d.loop.Now()-began
 		if err == nil {

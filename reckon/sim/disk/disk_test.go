@@ -421,7 +421,8 @@ func TestSlowSyncs(t *testing.T) {
 	fixed()
 	mend := b.SlowSyncs(Latency{Base: time.Millisecond, Spread: 50 * time.Millisecond})
 	const syncs = 100_000
-	long, sum := 0, time.Duration(0)
+	long := 0
+	sum := time.Duration(0)
 	for range syncs {
 		d := took(sync)
 		if sum += d; d > 302*time.Millisecond { // of which 1 ms is a sync's own

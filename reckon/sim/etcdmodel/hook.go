@@ -30,9 +30,13 @@ func (s *system) Forge(kind string, from, to int, term uint64) (any, error) {
 	case node.OrderToStand:
 		m.Type = raftpb.MsgTimeoutNow.Enum()
 	case node.VoteRequest:
-		m.Type, m.Term, m.Index, m.LogTerm = raftpb.MsgVote.Enum(), new(term+1), new(uint64(1)), new(uint64(1))
+		m.Type = raftpb.MsgVote.Enum()
+		m.Term = new(term + 1)
+		m.Index = new(uint64(1))
+		m.LogTerm = new(uint64(1))
 	case node.Heartbeat:
-		m.Type, m.Term = raftpb.MsgHeartbeat.Enum(), new(term+1)
+		m.Type = raftpb.MsgHeartbeat.Enum()
+		m.Term = new(term + 1)
 	case node.Acknowledgement:
 		m.Type, m.Index = raftpb.MsgAppResp.Enum(), new(s.lastOf(to))
 	default:
@@ -54,7 +58,8 @@ func (s *system) lastOf(host int) uint64 {
 // Differ compares the logs on two disks, up to what both have and the cluster has committed. By log
 // matching, entries of one index and term are the same.
 func (s *system) Differ(a, b int) error {
-	x, y := s.media[a], s.media[b]
+	x := s.media[a]
+	y := s.media[b]
 	if x == nil || y == nil {
 		return fmt.Errorf("hosts %d and %d have not both been started", a, b)
 	}

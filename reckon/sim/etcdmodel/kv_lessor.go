@@ -22,7 +22,9 @@ const revokeAgain = 3 * time.Second
 // Promote makes the lessor the leader's: every lease of the store begins again, and lives longer by
 // extend, in which clients may not have known the leader.
 func (l *lessor) Promote(s *kv, now, extend time.Duration) {
-	l.primary, l.expiry, l.retry = true, map[int64]time.Duration{}, map[int64]time.Duration{}
+	l.primary = true
+	l.expiry = map[int64]time.Duration{}
+	l.retry = map[int64]time.Duration{}
 	for id, ttl := range s.leases {
 		l.expiry[id] = now + extend + time.Duration(ttl)*time.Second
 	}
@@ -43,12 +45,15 @@ func (l *lessor) spread() {
 	ids := slices.SortedFunc(maps.Keys(l.expiry), func(a, b int64) int {
 		return cmp.Or(cmp.Compare(l.expiry[a], l.expiry[b]), cmp.Compare(a, b))
 	})
-	from, n := l.expiry[ids[0]], 0
+	from := l.expiry[ids[0]]
+	n := 0
 	until := from + time.Second
 	for _, id := range ids {
 		at := l.expiry[id]
 		if at > until {
-			from, until, n = at, at+time.Second, 1
+			from = at
+			until = at + time.Second
+			n = 1
 			continue
 		}
 		if n++; n > endsPerSecond {

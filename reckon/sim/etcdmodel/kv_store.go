@@ -169,10 +169,12 @@ func (k *kv) Txn(t *history.Txn) (held bool, answers []history.Answer, changed b
 		switch a.Do {
 		case history.Put:
 			advance(k, a.Key, a.Value, a.Lease, false)
-			answers, changed = append(answers, history.Answer{}), true
+			answers = append(answers, history.Answer{})
+			changed = true
 		case history.Delete:
 			n := k.remove(k.keys(a, k.past))
-			answers, changed = append(answers, history.Answer{Count: n}), changed || n > 0
+			answers = append(answers, history.Answer{Count: n})
+			changed = changed || n > 0
 		default:
 			answer, _ := k.Range(a) // checked above
 			answers = append(answers, answer)
@@ -305,7 +307,8 @@ func restoreKV(t *Tape, b []byte) (*kv, error) {
 			return s, nil
 		}
 		if t.changes[n].end == len(b) {
-			s.past, s.revision = n+1, t.changes[n].revision
+			s.past = n + 1
+			s.revision = t.changes[n].revision
 			return s, nil
 		}
 	}
@@ -325,10 +328,13 @@ func (k *kv) read(r *reader) {
 	r.b = r.b[1:]
 	switch kind {
 	case putRecord, putRecord | sameRevision, deleteRecord, deleteRecord | sameRevision:
-		key, value, lease := r.text(), "", int64(0)
+		key := r.text()
+		value := ""
+		lease := int64(0)
 		deleted := kind&deleteRecord != 0
 		if !deleted {
-			value, lease = r.text(), r.number()
+			value = r.text()
+			lease = r.number()
 		}
 		if kind&sameRevision == 0 {
 			k.revision++
@@ -339,7 +345,8 @@ func (k *kv) read(r *reader) {
 	case compactedRecord:
 		k.compacted = r.number()
 	case leaseRecord:
-		id, ttl := r.number(), r.number()
+		id := r.number()
+		ttl := r.number()
 		if k.leases[id] != 0 {
 			r.bad = true
 			return

@@ -77,7 +77,8 @@ func (t *Tape) read(i int) (key, value []byte, lease int64) {
 	r := reader{b: t.encoding(i)[1:]}
 	key = r.bytes()
 	if t.changes[i].version > 0 {
-		value, lease = r.bytes(), r.number()
+		value = r.bytes()
+		lease = r.number()
 	}
 	return key, value, lease
 }
@@ -87,7 +88,8 @@ func (t *Tape) add(key string, revision int64, deleted bool) {
 	c := change{revision: revision}
 	place := len(t.changes)
 	if !deleted {
-		c.created, c.version = revision, 1
+		c.created = revision
+		c.version = 1
 		if i := t.last(key, place); i >= 0 && t.changes[i].version > 0 {
 			c.created, c.version = t.changes[i].created, t.changes[i].version+1
 		}

@@ -88,7 +88,8 @@ func TestSnapshotsHoldTheState(t *testing.T) {
 // Stores on one tape are what they would be on tapes of their own, also where their pasts part.
 func TestTheTapeIsOnlyShared(t *testing.T) {
 	tape := newTape()
-	one, two := newKV(tape), newKV(tape)
+	one := newKV(tape)
+	two := newKV(tape)
 	alone := newKV(newTape())
 	fill(t, one, rand.New(rand.NewPCG(3, 4)), 200)
 	fill(t, two, rand.New(rand.NewPCG(3, 4)), 150)

@@ -86,8 +86,10 @@ func (srv *Server) sendFirst(all []*raftpb.Message, t raftpb.MessageType) (rest 
 
 // continueAfterSave goes on with the Ready when it is on the disk.
 func (srv *Server) continueAfterSave(err error) {
-	rd, messages := srv.inHand, srv.unsent
-	srv.inHand, srv.unsent = raft.Ready{}, nil
+	rd := srv.inHand
+	messages := srv.unsent
+	srv.inHand = raft.Ready{}
+	srv.unsent = nil
 	if err != nil {
 		srv.env.Exit(fmt.Errorf("save state and entries: %w", err)) // as etcd does: it cannot know what is on the disk
 		return
@@ -114,7 +116,8 @@ func (srv *Server) continueAfterSave(err error) {
 // softState notes who leads.
 func (srv *Server) softState(s *raft.SoftState) {
 	changed := s.Lead != srv.lead
-	srv.lead, srv.leads = s.Lead, s.RaftState == raft.StateLeader
+	srv.lead = s.Lead
+	srv.leads = s.RaftState == raft.StateLeader
 	if srv.leads {
 		srv.counting = counting{}
 	}
@@ -159,7 +162,8 @@ func (srv *Server) execute(entry []byte) error {
 	}
 	r := &client.Response{Revision: result.Revision, Store: srv.store.Revision(), Held: result.Held, Answers: result.Answers, TTL: c.TTL}
 	if result.Refused != nil {
-		r.Error, r.Definite = result.Refused.Error(), true
+		r.Error = result.Refused.Error()
+		r.Definite = true
 	}
 	srv.answer(number, r)
 	return nil

@@ -156,7 +156,9 @@ func (w *wal) cut(done func(error)) {
 	head := appendState(appendMark(nil, w.mark), w.state)
 	w.cutting = true
 	finish := func(err error) {
-		w.segment, w.size, w.cutting = name, len(head), false
+		w.segment = name
+		w.size = len(head)
+		w.cutting = false
 		done(err)
 		waiting := w.waiting
 		w.waiting = nil

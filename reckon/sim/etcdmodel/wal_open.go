@@ -45,7 +45,9 @@ func openWAL(d *disk.Disk, o WALOptions, guard func(func(error)) func(error)) (*
 		}
 	}
 	tail := segments[len(segments)-1]
-	l.segment, l.number, l.size = tail.name, tail.number, tail.end
+	l.segment = tail.name
+	l.number = tail.number
+	l.size = tail.end
 	if err := l.settle(len(tail.content)); err != nil {
 		return nil, nil, fmt.Errorf("open log: %w", err)
 	}
@@ -53,7 +55,9 @@ func openWAL(d *disk.Disk, o WALOptions, guard func(func(error)) func(error)) (*
 	if c.State == nil || c.Snapshot == (walMark{}) {
 		return nil, nil, fmt.Errorf("open log: it has no head: %w", errTorn)
 	}
-	l.state, l.mark, l.last = c.State, c.Snapshot, max(r.last, c.Snapshot.Index)
+	l.state = c.State
+	l.mark = c.Snapshot
+	l.last = max(r.last, c.Snapshot.Index)
 	c.Data, err = readSnapshot(d, c.Snapshot)
 	if err != nil {
 		return nil, nil, err
@@ -212,7 +216,9 @@ func (r *walReader) add(kind byte, payload []byte) error {
 		}
 		// A snapshot of another history than the log's replaces all of the log.
 		if m == c.Snapshot && r.atMark != m.Term {
-			c.Entries, r.atMark, r.last = nil, m.Term, m.Index
+			c.Entries = nil
+			r.atMark = m.Term
+			r.last = m.Index
 		}
 	default:
 		return errDamage
@@ -243,7 +249,10 @@ func (r *walReader) decode(payload []byte) (*raftpb.Entry, error) {
 		return nil, errDamage
 	}
 	x.kind = raftpb.EntryType(rest[0])
-	x.Index, x.Term, x.Type, x.Data = &x.index, &x.term, &x.kind, nil
+	x.Index = &x.index
+	x.Term = &x.term
+	x.Type = &x.kind
+	x.Data = nil
 	if len(rest) > 1 {
 		x.Data = rest[1:len(rest):len(rest)]
 	}

@@ -46,7 +46,9 @@ func newBench(t *testing.T, seed uint64, o WALOptions) *bench {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.log, b.written, b.last = log, map[uint64]uint64{}, walFirst.Index
+	b.log = log
+	b.written = map[uint64]uint64{}
+	b.last = walFirst.Index
 	b.promised = promise{last: walFirst.Index, term: 1, mark: walFirst}
 	return b
 }
@@ -118,7 +120,8 @@ func (b *bench) reopen(what string) {
 		}
 	}
 	b.agrees(what, c, last)
-	b.log, b.last = log, last
+	b.log = log
+	b.last = last
 	for _, e := range c.Entries {
 		b.written[e.GetIndex()] = e.GetTerm()
 	}

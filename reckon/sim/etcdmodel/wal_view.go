@@ -33,8 +33,10 @@ func newWALView(d *disk.Disk) *walView {
 
 // turn begins with the segment of that number.
 func (v *walView) turn(segment uint64) {
-	v.segment, v.at = segment, 0
-	v.name, v.next = segmentName(segment), segmentName(segment+1)
+	v.segment = segment
+	v.at = 0
+	v.name = segmentName(segment)
+	v.next = segmentName(segment + 1)
 }
 
 // Update reads what has come to the medium.
@@ -128,7 +130,9 @@ func (v *walView) add(kind byte, payload []byte) {
 			return
 		}
 		if index <= v.base || index > v.Last()+1 {
-			v.base, v.baseTerm, v.terms = index-1, 0, v.terms[:0]
+			v.base = index - 1
+			v.baseTerm = 0
+			v.terms = v.terms[:0]
 		}
 		v.cut(index)
 		if n := len(v.terms); n > 0 && v.terms[n-1].term == term {
@@ -148,7 +152,9 @@ func (v *walView) add(kind byte, payload []byte) {
 			return
 		}
 		if m.Index > v.Last() || m.Index >= v.base && v.TermOf(m.Index) != m.Term {
-			v.base, v.baseTerm, v.terms = m.Index, m.Term, v.terms[:0]
+			v.base = m.Index
+			v.baseTerm = m.Term
+			v.terms = v.terms[:0]
 		}
 	}
 }

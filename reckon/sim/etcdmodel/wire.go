@@ -24,7 +24,8 @@ func (e *envelope) fresh(last *int) bool {
 	if e.received || e.start < *last {
 		return false
 	}
-	e.received, *last = true, e.start
+	e.received = true
+	*last = e.start
 	return true
 }
 

@@ -137,7 +137,8 @@ func (c *Checker) Status(n int, s Status, logTerm func(uint64) uint64) {
 	a := c.node(n)
 	was := a.status
 	fresh := a.fresh
-	a.status, a.fresh = s, false
+	a.status = s
+	a.fresh = false
 	if s.Leader && (fresh || !was.Leader || was.Term != s.Term) {
 		a.own = 0
 		c.checkElection(n, s, logTerm)
@@ -233,7 +234,8 @@ func (c *Checker) Applied(n int, e Entry, state uint64) {
 	if e.Index != a.at+1 {
 		c.recordViolation(StateMachineSafety, "%s applies index %d after %d", c.name(n), e.Index, a.at)
 	}
-	a.at, a.state = e.Index, state
+	a.at = e.Index
+	a.state = state
 	other := c.applied.at(e.Index)
 	switch {
 	case !other.known:
@@ -248,7 +250,8 @@ func (c *Checker) Applied(n int, e Entry, state uint64) {
 // Restored reports that the node's state is now that of a snapshot.
 func (c *Checker) Restored(n int, index, state uint64) {
 	a := c.node(n)
-	a.at, a.state = index, state
+	a.at = index
+	a.state = state
 	if other := c.applied.at(index); other.known && other.state != state {
 		c.recordViolation(StateMachineSafety, "%s restored a state at index %d that differs from the one of %s", c.name(n), index, c.name(int(other.node)))
 	}

@@ -76,7 +76,8 @@ func (c *Coroutine) Await(within time.Duration, cond func() bool) bool {
 	}
 	c.parking++
 	mine := c.parking
-	c.cond, c.timedOut = cond, false
+	c.cond = cond
+	c.timedOut = false
 	c.loop.parked = append(c.loop.parked, c)
 	c.loop.After(within, c.label, func() {
 		if c.cond == nil || c.parking != mine {

@@ -208,5 +208,6 @@ func (l *Loop) Close() {
 	for _, c := range l.tasks {
 		c.stop()
 	}
-	l.tasks, l.parked = nil, nil
+	l.tasks = nil
+	l.parked = nil
 }

@@ -31,7 +31,8 @@ func TestQueueAgreesWithContainerHeap(t *testing.T) {
 	var o oracle
 	for i := range 20_000 {
 		if len(q) > 0 && rng.IntN(5) < 2 {
-			a, b := q.pop(), heap.Pop(&o).(event)
+			a := q.pop()
+			b := heap.Pop(&o).(event)
 			if a.seq != b.seq {
 				t.Fatalf("popped event %d, container/heap pops %d", a.seq, b.seq)
 			}
@@ -137,7 +138,8 @@ func TestShuffleDrawsTheOrderOfWhatIsDueAtOnce(t *testing.T) {
 		_ = l.Run(Stop{})
 		return got
 	}
-	a, b := order(1), order(1)
+	a := order(1)
+	b := order(1)
 	if !slices.Equal(a, b) {
 		t.Error("one seed has two orders")
 	}
@@ -153,7 +155,8 @@ func TestHoldKeepsOneHostsWorkBack(t *testing.T) {
 		l.At(time.Duration(i)*ms, Label{Subject: 1}, func() { got = append(got, fmt.Sprint("n1 ", l.Now())) })
 		l.At(time.Duration(i)*ms, Label{Subject: 2}, func() { got = append(got, fmt.Sprint("n2 ", l.Now())) })
 	}
-	first, second := l.Hold(1), l.Hold(1)
+	first := l.Hold(1)
+	second := l.Hold(1)
 	l.At(5*ms, Label{Subject: Nobody}, func() { first(); first() })
 	l.At(6*ms, Label{Subject: Nobody}, second)
 	_ = l.Run(Stop{})

@@ -44,7 +44,8 @@ func (q *queue) push(e event) {
 
 func (q *queue) pop() event {
 	h := *q
-	next, last := h[0], h[len(h)-1]
+	next := h[0]
+	last := h[len(h)-1]
 	h[len(h)-1] = event{} // so that what it refers to can be collected
 	h = h[:len(h)-1]
 	*q = h

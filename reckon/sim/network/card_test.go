@@ -19,9 +19,13 @@ func TestPathsShareTheirHostsRate(t *testing.T) {
 			l := loop.New(1)
 			n := New(l, strings.Split("abcdefghi", "")[:hosts])
 			n.LimitHosts(rate)
-			bits, last := 0, time.Duration(0)
+			bits := 0
+			last := time.Duration(0)
 			for to := 1; to < hosts; to++ {
-				n.Receive(to, func(p Packet) { bits, last = bits+8*p.Size, l.Now() })
+				n.Receive(to, func(p Packet) {
+					bits = bits + 8*p.Size
+					last = l.Now()
+				})
 				for range packets {
 					n.Send(Packet{From: 0, To: to, Size: size})
 					n.Send(Packet{From: to, To: 0, Size: size}) // through another card

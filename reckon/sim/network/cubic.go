@@ -45,7 +45,9 @@ func (w *window) grow(now, minRTT time.Duration, acked int) {
 	}
 	size := float64(w.size)
 	if w.epoch == never {
-		w.epoch, w.reno, w.origin = now, size, max(size, float64(w.lastMax))
+		w.epoch = now
+		w.reno = size
+		w.origin = max(size, float64(w.lastMax))
 		w.k = math.Cbrt((w.origin - size) / cubicC)
 	}
 	w.reno += renoAlpha * float64(acked) / size
@@ -60,7 +62,8 @@ func (w *window) grow(now, minRTT time.Duration, acked int) {
 		needed = min(needed, 20) // at least 5 % per round trip while the bandwidth is unknown
 	}
 	if w.acked += acked; w.acked >= needed {
-		w.size, w.acked = w.size+1, 0
+		w.size = w.size + 1
+		w.acked = 0
 	}
 }
 
@@ -71,7 +74,9 @@ func (w *window) noteLoss() {
 	} else {
 		w.lastMax = w.size
 	}
-	w.threshold, w.epoch, w.acked = max(int(float64(w.size)*cubicBeta), minThreshold), never, 0
+	w.threshold = max(int(float64(w.size)*cubicBeta), minThreshold)
+	w.epoch = never
+	w.acked = 0
 }
 
 // noteRTT ends slow start if the round trip has grown.

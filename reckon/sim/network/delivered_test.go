@@ -23,7 +23,8 @@ func TestDeliveredFollowsTheWire(t *testing.T) {
 		var last uint64
 		for at := every; at <= 5*time.Second; at += every {
 			w.do(at, func() {
-				now, fits := w.Delivered()[ab].Bytes, rate/8*every.Seconds()
+				now := w.Delivered()[ab].Bytes
+				fits := rate / 8 * every.Seconds()
 				if got := float64(now - last); got > fits+mtu || got < 0.8*fits {
 					t.Errorf("on the host: %t, at %v: got %v bytes, want about %v", onHost, at, got, fits)
 				}
@@ -31,7 +32,8 @@ func TestDeliveredFollowsTheWire(t *testing.T) {
 			})
 		}
 		w.run()
-		there, back := w.Delivered()[ab], w.Delivered()[ab.Back()]
+		there := w.Delivered()[ab]
+		back := w.Delivered()[ab.Back()]
 		if there.Packets < segments || there.Bytes != there.Packets*mtu || back.Packets < segments/2 {
 			t.Errorf("on the host: %t: got %+v, and %+v back, want all segments and their acks", onHost, there, back)
 		}

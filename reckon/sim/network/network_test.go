@@ -119,7 +119,8 @@ func TestJitterSpreadsDelays(t *testing.T) {
 		w.send(i)
 	}
 	w.run()
-	least, most := slices.Min(w.at), slices.Max(w.at)
+	least := slices.Min(w.at)
+	most := slices.Max(w.at)
 	if least < 6*ms || least > 6*ms+ms/10 || most > 14*ms || most < 14*ms-ms/10 {
 		t.Errorf("delays from %v to %v, want 6 to 14 ms", least, most)
 	}
@@ -174,10 +175,12 @@ func evenFlow(t *testing.T, s link.Shape, size int, share float64, length time.D
 	rate float64, last time.Duration, drops uint64,
 ) {
 	w := newWire(t, 1, s)
-	bits, end := 0, time.Duration(0)
+	bits := 0
+	end := time.Duration(0)
 	w.Receive(1, func(p Packet) {
 		end = w.loop.Now()
-		bits, last = bits+8*p.Size, end-p.Payload.(time.Duration)
+		bits = bits + 8*p.Size
+		last = end - p.Payload.(time.Duration)
 	})
 	gap := time.Duration(float64(size) * 8e9 / float64(s.Rate) / share)
 	var send func()

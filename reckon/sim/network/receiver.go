@@ -51,7 +51,8 @@ func (s *stream) acknowledge(a ack, mayDelay bool) {
 		s.delayed.made += ackDelay
 		return
 	}
-	s.delayed.made, s.quickAcks = never, max(0, s.quickAcks-1)
+	s.delayed.made = never
+	s.quickAcks = max(0, s.quickAcks-1)
 	s.sendAck(a)
 }
 
@@ -67,7 +68,8 @@ func (s *stream) sendAck(a ack) {
 		s.transmitAck(a)
 		return
 	}
-	cuts, later := s.cuts, a
+	cuts := s.cuts
+	later := a
 	s.network.loop.At(a.made, loop.Label{Kind: loop.Message, Subject: loop.Nobody, Content: uint64(a.order)}, func() {
 		if !s.isClosed() && s.cuts == cuts {
 			s.transmitAck(later)

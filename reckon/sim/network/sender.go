@@ -93,7 +93,9 @@ func (s *stream) flush() {
 	if s.sent == s.written {
 		return
 	}
-	now, wasIdle, before := s.now(), s.segments.len() == 0, s.sent
+	now := s.now()
+	wasIdle := s.segments.len() == 0
+	before := s.sent
 	if wasIdle {
 		s.window.resume(now, now-s.lastSent, s.rto())
 	}
@@ -113,9 +115,12 @@ func (s *stream) extendLastSegment() {
 	if s.segments.len() == 0 || s.route.isRateLimited() || s.route.shape.MTU > 0 {
 		return
 	}
-	g, more := s.segments.back(), s.written-s.sent
+	g := s.segments.back()
+	more := s.written - s.sent
 	if g.sent == s.now() && g.size+more <= mss && !s.hasLoss() {
-		g.size, g.end, s.sent = g.size+more, s.written, s.written
+		g.size = g.size + more
+		g.end = s.written
+		s.sent = s.written
 		s.route.counters.Bytes += uint64(more)
 		s.route.arrived.Bytes += uint64(more) // a little early, but no rate limits this path
 		s.gap = min(s.gap, s.segments.end-1)
@@ -141,14 +146,17 @@ func (s *stream) retransmit(number int) {
 
 // transmit puts a segment on the wire.
 func (s *stream) transmit(number int) {
-	g, now := s.segments.at(number), s.now()
+	g := s.segments.at(number)
+	now := s.now()
 	s.transmissions++
 	s.prrSent++
 	s.route.segments++
 	if g.order > 0 {
 		s.route.retransmitted++
 	}
-	g.sent, g.order, s.lastSent = now, s.transmissions, now
+	g.sent = now
+	g.order = s.transmissions
+	s.lastSent = now
 	arrives := s.route.transmit(now, headerSize+g.size)
 	if arrives == never {
 		s.dropEnd = max(s.dropEnd, number+1)
@@ -171,7 +179,8 @@ func (s *stream) readAcks() {
 }
 
 func (s *stream) handleAck(a *ack) {
-	now, first := a.arrives, s.segments.first
+	now := a.arrives
+	first := s.segments.first
 	newly := s.markDelivered(a)
 	if newly == 0 {
 		return
@@ -263,9 +272,13 @@ func (s *sender) detectLosses(now time.Duration) (found bool) {
 		}
 	}
 	if found && s.state == open {
-		s.priorSize, s.prrAcked, s.prrSent = s.window.size, 0, 0
+		s.priorSize = s.window.size
+		s.prrAcked = 0
+		s.prrSent = 0
 		s.window.noteLoss()
-		s.state, s.recoveryEnd, s.probeEnd = fastRecovery, s.segments.end, 0
+		s.state = fastRecovery
+		s.recoveryEnd = s.segments.end
+		s.probeEnd = 0
 	}
 	return found
 }
@@ -291,9 +304,12 @@ func (s *sender) reduceWindow(newly int, progress bool) {
 
 // noteUsage records how much of the window the sender uses (tcp_cwnd_validate).
 func (s *sender) noteUsage() {
-	outstanding, limited := s.segments.len(), s.counts[inFlight] >= s.window.size
+	outstanding := s.segments.len()
+	limited := s.counts[inFlight] >= s.window.size
 	if limited || s.segments.first >= s.usageEnd || (!s.windowLimited && outstanding > s.maxOutstanding) {
-		s.windowLimited, s.maxOutstanding, s.usageEnd = limited, outstanding, s.segments.end
+		s.windowLimited = limited
+		s.maxOutstanding = outstanding
+		s.usageEnd = s.segments.end
 	}
 }
 
@@ -326,7 +342,8 @@ func (s *sender) setTimer(now, since time.Duration) {
 	if left := since + s.timerLength - now; left > 0 {
 		length = min(length, left)
 	}
-	s.timerLength, s.timerProbes = length, true
+	s.timerLength = length
+	s.timerProbes = true
 }
 
 // timerDeadline returns when the timer fires, or never. The longer a timer, the coarser the instants at which it can
@@ -401,8 +418,10 @@ func (s *stream) timeOut(now time.Duration) {
 			s.window.noteLoss()
 		}
 		s.window = window{size: 1, threshold: s.window.threshold, epoch: never}
-		s.state, s.recoveryEnd = afterTimeout, s.segments.end
+		s.state = afterTimeout
+		s.recoveryEnd = s.segments.end
 	}
-	s.probeEnd, s.lossAt = 0, never
+	s.probeEnd = 0
+	s.lossAt = never
 	s.retransmit(s.segments.first)
 }

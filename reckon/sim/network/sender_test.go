@@ -62,7 +62,8 @@ func TestThroughputUnderLossFitsMathis(t *testing.T) {
 			w := newDuplex(t, 1, link.Shape{Delay: delay, Loss: loss}, link.Shape{Delay: delay})
 			w.write(0, segments, "x")
 			w.run()
-			got, want := segments/w.at[0].Seconds(), 1.22/math.Sqrt(loss)/(2*delay).Seconds()
+			got := segments / w.at[0].Seconds()
+			want := 1.22 / math.Sqrt(loss) / (2 * delay).Seconds()
 			if got < 0.7*want || got > 1.2*want {
 				t.Errorf("loss %v, delay %v: got %.0f segments a second, want about %.0f", loss, delay, got, want)
 			}

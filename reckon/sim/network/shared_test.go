@@ -43,7 +43,8 @@ func (s *sites) limit(rates func(from, to string) link.Shared) {
 	for a, from := range strings.Split(s.regions, "") {
 		for b, to := range strings.Split(s.regions, "") {
 			if shared := rates(from, to); from != to {
-				shared.From, shared.To = from, to
+				shared.From = from
+				shared.To = to
 				m[link.Path{From: s.Host(a), To: s.Host(b)}] = link.Shape{Shared: shared}
 			}
 		}
@@ -139,7 +140,8 @@ func TestSharedRateKeepsOrderDespiteJitter(t *testing.T) {
 	share := func(s link.Shape) link.Matrix {
 		return link.Matrix{there: s}.ShareRates(map[string]string{"s": "a", "t": "b"})
 	}
-	jitter, rate := link.Shape{Delay: 30 * ms, Jitter: 20 * ms}, link.Shape{Rate: burstRate}
+	jitter := link.Shape{Delay: 30 * ms, Jitter: 20 * ms}
+	rate := link.Shape{Rate: burstRate}
 	for name, tc := range map[string]struct{ baseline, overlay link.Matrix }{
 		"both on the link": {share(link.Shape{Delay: 30 * ms, Jitter: 20 * ms, Rate: burstRate}), nil},
 		"a fault's jitter": {share(rate), share(jitter)},

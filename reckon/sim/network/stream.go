@@ -110,7 +110,8 @@ func (s *stream) isBufferFull() bool {
 
 // admit moves messages into the send buffer while it has room.
 func (s *stream) admit() {
-	now, blockedSince := s.now(), s.lastWrite
+	now := s.now()
+	blockedSince := s.lastWrite
 	for ; s.admitted < s.messages.end && !s.isBufferFull(); s.admitted++ {
 		m := s.messages.at(s.admitted)
 		expired := m.Expiry > 0 && now > m.queued+m.Expiry
@@ -170,7 +171,8 @@ func (s *stream) loseSegments() {
 	s.cuts++
 	for i := s.segments.first; i < s.segments.end; i++ {
 		if g := s.segments.at(i); g.arrives > now {
-			g.arrives, s.gap = never, min(s.gap, i)
+			g.arrives = never
+			s.gap = min(s.gap, i)
 		}
 	}
 	for s.scheduled > s.messages.first && s.messages.at(s.scheduled-1).arrives > now {
@@ -235,7 +237,8 @@ func (s *stream) wake() {
 // redial tries to replace a connection that timed out. Only the newest message is kept, as the first of the new one.
 // A sender that is blocked in a write to the old connection uses the new one only after that write has timed out.
 func (s *stream) redial() {
-	r, p := s.route, s.messages.back().Packet
+	r := s.route
+	p := s.messages.back().Packet
 	writeDeadline := s.lastWrite + p.ReadTimeout // etcd gives writes as long as reads
 	switch {
 	case s.isOrphan:

@@ -160,7 +160,10 @@ func (n *Node) stop(s State) {
 		n.env.alive = false
 	}
 	ran := n.program != nil
-	n.state, n.env, n.program, n.gaveUp = s, nil, nil, false
+	n.state = s
+	n.env = nil
+	n.program = nil
+	n.gaveUp = false
 	n.loop.Drop(n.ID)
 	for peer, talked := range n.peers {
 		if s != Off {

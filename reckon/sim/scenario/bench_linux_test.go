@@ -93,7 +93,8 @@ func benchWorld(b *testing.B, s Scenario) *world.World {
 // A boot: reading a log of a thousand entries, and starting raft on it.
 func BenchmarkBoot(b *testing.B) {
 	s := benchScenario(1, 100)
-	s.Timeline, s.Lasts = nil, 10*time.Second
+	s.Timeline = nil
+	s.Lasts = 10 * time.Second
 	w := benchWorld(b, s)
 	defer w.Close()
 	if err := s.Play(w); err != nil {

@@ -117,7 +117,9 @@ var became = regexp.MustCompile(`became (\S+) at term`)
 
 // logged counts raft's steps by the lines that it logs.
 func logged(n *node.Node, c Coverage) func(string) {
-	start, state, before := 0, "", ""
+	start := 0
+	state := ""
+	before := ""
 	return func(line string) {
 		defer func() { before = line }()
 		if strings.Contains(line, "] restored snapshot [") && strings.Contains(line, "lastindex") {

@@ -81,11 +81,17 @@ func (d draw) call(e *Entry, k Kind) {
 	percent := d.IntN(50)
 	switch k {
 	case Kill:
-		e.Do, e.After, e.Within = who+" kill", "writes", writing
+		e.Do = who + " kill"
+		e.After = "writes"
+		e.Within = writing
 	case PowerCut:
-		e.Do, e.After, e.Within = who+" power-cut "+left, "writes", writing
+		e.Do = who + " power-cut " + left
+		e.After = "writes"
+		e.Within = writing
 	case Blackout:
-		e.Do, e.After, e.Within = "nodes power-cut "+left, "writes", writing
+		e.Do = "nodes power-cut " + left
+		e.After = "writes"
+		e.Within = writing
 	case Freeze:
 		e.Do = who + " freeze"
 	case Isolate:

@@ -16,15 +16,21 @@ import (
 
 // parse reads the operation.
 func (o Operation) parse() (op history.Op, err error) {
-	op.Due, op.Client, op.Via = o.At, cmp.Or(o.Client, "c1"), o.Through
+	op.Due = o.At
+	op.Client = cmp.Or(o.Client, "c1")
+	op.Via = o.Through
 	verb, rest, _ := strings.Cut(o.Do, " ")
 	switch key, value, assigned := strings.Cut(rest, "="); {
 	case verb == "read" && rest != "":
 		op.Key = rest
 	case verb == "delete" && rest != "":
-		op.Kind, op.Delete, op.Key = history.Write, true, rest
+		op.Kind = history.Write
+		op.Delete = true
+		op.Key = rest
 	case verb == "write" && assigned && key != "":
-		op.Kind, op.Key, op.Value = history.Write, key, value
+		op.Kind = history.Write
+		op.Key = key
+		op.Value = value
 	default:
 		return op, fmt.Errorf("%q: want read KEY, write KEY=VALUE or delete KEY", o.Do)
 	}
@@ -72,7 +78,8 @@ func (l *Load) draw(rng *rand.Rand, clients []string, lasts time.Duration) iter.
 		for i := 0; ; i++ {
 			op := history.Op{Due: time.Duration(float64(i) / l.Rate * float64(time.Second)), Client: clients[i%len(clients)], Key: strconv.Itoa(rng.IntN(l.Keys))}
 			if rng.Float64() < l.Writes {
-				op.Kind, op.Value = history.Write, strconv.Itoa(i)
+				op.Kind = history.Write
+				op.Value = strconv.Itoa(i)
 			}
 			if op.Due >= lasts || !yield(op) {
 				return

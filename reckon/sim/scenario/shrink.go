@@ -37,7 +37,8 @@ func (s *Shrinker) Reduce(scenario Scenario) (Scenario, int, error) {
 	if failure == nil {
 		return scenario, s.tries, errSound
 	}
-	s.name, scenario.Finds = failure.Name, failure.Name
+	s.name = failure.Name
+	scenario.Finds = failure.Name
 	scenario = s.end(scenario, w, failure)
 	for size := -1; size != weight(scenario) && !s.isStopped(); {
 		size = weight(scenario)
@@ -109,7 +110,8 @@ func (s *Shrinker) first(scenario *Scenario) (w *world.World, f *world.Failure) 
 		s.tries++
 		in, found := run(try)
 		if found != nil && (f == nil || found.Name == scenario.Finds) {
-			w, f = in, found
+			w = in
+			f = found
 			scenario.Seed = seed
 		}
 		if scenario.Finds == "" || f != nil && f.Name == scenario.Finds {

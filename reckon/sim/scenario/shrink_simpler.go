@@ -48,7 +48,10 @@ func (s *Shrinker) simplerLoad(scenario Scenario) Scenario {
 func (s *Shrinker) simplerCluster(scenario Scenario) Scenario {
 	for _, change := range []func(*Scenario){
 		func(scenario *Scenario) { scenario.Cluster.Shuffle = false },
-		func(scenario *Scenario) { scenario.Cluster.SnapshotEvery, scenario.Cluster.SnapshotKeep = 0, 0 },
+		func(scenario *Scenario) {
+			scenario.Cluster.SnapshotEvery = 0
+			scenario.Cluster.SnapshotKeep = 0
+		},
 		func(scenario *Scenario) { scenario.Cluster.SnapshotKeep = 0 },
 		func(scenario *Scenario) { scenario.Cluster.SnapshotEvery = min(scenario.Cluster.SnapshotEvery, 10) },
 		func(scenario *Scenario) { scenario.Cluster.Segment = 0 },
@@ -77,7 +80,10 @@ var parts = regexp.MustCompile(` [a-z]+=\S+`)
 // simplerInjections leaves out conditions, ends, and parts of the calls.
 func (s *Shrinker) simplerInjections(scenario Scenario) Scenario {
 	for i := range scenario.Timeline {
-		scenario = s.try(scenario, func(scenario *Scenario) { scenario.Timeline[i].After, scenario.Timeline[i].Within = "", 0 })
+		scenario = s.try(scenario, func(scenario *Scenario) {
+			scenario.Timeline[i].After = ""
+			scenario.Timeline[i].Within = 0
+		})
 		scenario = s.try(scenario, func(scenario *Scenario) { scenario.Timeline[i].For = 0 })
 		for _, left := range []string{"prefix", "any", "keep"} {
 			scenario = s.try(scenario, func(scenario *Scenario) {
@@ -167,10 +173,12 @@ func (s *Shrinker) anyMember(scenario Scenario) Scenario {
 // plainer gives keys and values short names, in the order of their first use.
 func (s *Shrinker) plainer(scenario Scenario) Scenario {
 	return s.try(scenario, func(scenario *Scenario) {
-		keys, values := map[string]string{}, 0
+		keys := map[string]string{}
+		values := 0
 		for i, o := range scenario.Operations {
 			verb, rest, _ := strings.Cut(o.Do, " ")
-			key, written := o.Key(), strings.Contains(rest, "=")
+			key := o.Key()
+			written := strings.Contains(rest, "=")
 			if keys[key] == "" {
 				keys[key] = fmt.Sprintf("k%d", len(keys)+1)
 			}

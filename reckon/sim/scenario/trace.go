@@ -70,9 +70,12 @@ func markOf(e history.Event) (TraceMark, bool) {
 	m := TraceMark{At: e.At, Host: e.Subject}
 	switch e.Kind {
 	case history.Injected:
-		m.Host, m.What, m.Bad = e.Detail, e.Subject, true
+		m.Host = e.Detail
+		m.What = e.Subject
+		m.Bad = true
 	case history.Healed:
-		m.Host, m.What = "", e.Subject+" is over"
+		m.Host = ""
+		m.What = e.Subject + " is over"
 	case history.Leads:
 		m.What = "leads"
 	case history.Down:

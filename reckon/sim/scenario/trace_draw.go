@@ -79,7 +79,8 @@ func (d *drawing) x(host string) int {
 }
 
 func (d *drawing) frame() {
-	width, height := leftSide+laneWidth*len(d.trace.Hosts), topSide+rowHeight*(len(d.rows)+1)
+	width := leftSide + laneWidth*len(d.trace.Hosts)
+	height := topSide + rowHeight*(len(d.rows)+1)
 	fmt.Fprintf(d, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%d" font-family="sans-serif" font-size="11">`+"\n", width, height, width)
 	fmt.Fprint(d, `<defs><marker id="tip" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0 8 4 0 8z" fill="#36c"/></marker></defs>`+"\n")
 	fmt.Fprintf(d, `<rect width="%d" height="%d" fill="#fff"/>`+"\n", width, height)
@@ -93,17 +94,23 @@ func (d *drawing) frame() {
 }
 
 func (d *drawing) arrow(m TraceMessage) {
-	x1, y1, x2, y2 := d.x(m.From), d.y(m.Sent), d.x(m.To), d.y(m.Ended)
+	x1 := d.x(m.From)
+	y1 := d.y(m.Sent)
+	x2 := d.x(m.To)
+	y2 := d.y(m.Ended)
 	style := `stroke="#36c" marker-end="url(#tip)"`
 	if m.Lost {
-		x2, y2 = (x1+x2)/2, (y1+y2)/2
+		x2 = (x1 + x2) / 2
+		y2 = (y1 + y2) / 2
 		style = `stroke="#c33" stroke-dasharray="4 3"`
 		fmt.Fprintf(d, `<text x="%d" y="%d" text-anchor="middle" fill="#c33">✕</text>`, x2, y2+4)
 	}
 	fmt.Fprintf(d, `<path d="M%d %dL%d %d" %s/>`, x1, y1, x2, y2, style)
-	anchor, x := "start", x1+8
+	anchor := "start"
+	x := x1 + 8
 	if m.To != m.From && x2 < x1 {
-		anchor, x = "end", x1-8
+		anchor = "end"
+		x = x1 - 8
 	}
 	fmt.Fprintf(d, `<text x="%d" y="%d" text-anchor="%s" fill="#235" stroke="#fff" stroke-width="3" paint-order="stroke">%s</text>`+"\n", x, y1-2, anchor, html.EscapeString(m.What))
 }
@@ -113,9 +120,11 @@ func (d *drawing) mark(m TraceMark) {
 	if m.Bad {
 		fill = "#c33"
 	}
-	x, anchor := d.x(m.Host), "middle"
+	x := d.x(m.Host)
+	anchor := "middle"
 	if !slices.Contains(d.trace.Hosts, m.Host) {
-		x, anchor = leftSide+4, "start"
+		x = leftSide + 4
+		anchor = "start"
 		fmt.Fprintf(d, `<path d="M%d %dH%d" stroke="%s" stroke-dasharray="2 4"/>`, leftSide, d.y(m.At), leftSide+laneWidth*len(d.trace.Hosts), fill)
 	} else {
 		fmt.Fprintf(d, `<circle cx="%d" cy="%d" r="4" fill="%s"/>`, x, d.y(m.At), fill)

@@ -37,7 +37,8 @@ func (t *Trace) Page(scenario []byte, file string) (text, drawing []byte, err er
 	if !drained {
 		end = t.world.Loop.Now()
 	}
-	title, says := "A simulated scenario", "Everything held."
+	title := "A simulated scenario"
+	says := "Everything held."
 	if failure != nil {
 		title = "Violated: " + failure.Name
 		says = fmt.Sprintf("%s, at event %d, after %v.", failure.Detail, failure.Step, failure.At.Round(time.Microsecond))

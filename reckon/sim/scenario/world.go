@@ -65,9 +65,11 @@ func parseShape(spec string) (link.Shape, error) {
 func (c Cluster) options(members int) etcdmodel.Options {
 	o := etcdmodel.Etcd(members, c.ElectionTimeout, c.PreVote)
 	if c.SnapshotEvery > 0 {
-		o.SnapshotCount, o.CatchUp = c.SnapshotEvery, c.SnapshotKeep
+		o.SnapshotCount = c.SnapshotEvery
+		o.CatchUp = c.SnapshotKeep
 	}
-	o.Log.SegmentSize, o.Defect = c.Segment, c.Defect
+	o.Log.SegmentSize = c.Segment
+	o.Defect = c.Defect
 	return o
 }
 

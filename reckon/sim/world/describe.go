@@ -37,7 +37,8 @@ func (w *World) Describe(out io.Writer) {
 	for i := range w.Network.Hosts() {
 		for j := range w.Network.Hosts() {
 			p := link.Path{From: w.Network.Host(i), To: w.Network.Host(j)}
-			flying, kept := w.Network.InFlight(p), len(w.Network.Kept(p))
+			flying := w.Network.InFlight(p)
+			kept := len(w.Network.Kept(p))
 			if shape := w.Network.Shape(p); i != j && (flying+kept > 0 || shape.Cut) {
 				fmt.Fprintf(t, "%s\t%v\t%d\t%d\n", p, shape, flying, kept)
 			}

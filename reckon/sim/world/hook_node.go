@@ -80,7 +80,8 @@ func swapDisks(other string) (act, error) {
 			node.SwapDisks(a, b)
 		}
 		swap()
-		back, then := w.AllowExit(a, swap), w.AllowExit(b, func() {})
+		back := w.AllowExit(a, swap)
+		then := w.AllowExit(b, func() {})
 		a.Start(w.Boot)
 		b.Start(w.Boot)
 		return func() { back(); then() }, nil

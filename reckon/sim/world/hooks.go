@@ -49,7 +49,8 @@ func (w *World) Clone(n *node.Node) (over func(), err error) {
 // Forge delivers, over the path, a message that its sender never sent.
 func (w *World) Forge(kind string, p link.Path) error {
 	system, ok := w.system.(node.Forger)
-	from, to := w.Network.Number(p.From), w.Network.Number(p.To)
+	from := w.Network.Number(p.From)
+	to := w.Network.Number(p.To)
 	switch {
 	case !ok:
 		return errors.New("its members send each other nothing that could be made up")

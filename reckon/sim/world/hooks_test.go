@@ -153,7 +153,8 @@ func TestFalseMessages(t *testing.T) {
 
 func TestNodeAndClockHooks(t *testing.T) {
 	w := etcd(t)
-	n, other := w.Nodes[0], w.Nodes[1]
+	n := w.Nodes[0]
+	other := w.Nodes[1]
 	// Node.
 	n.Kill()             // as SIGKILL: the disk's cache stays
 	n.Start(time.Second) // after a second

@@ -21,7 +21,8 @@ func TestJitterIsEachSimulationsOwn(t *testing.T) {
 		}
 		return b
 	}
-	one, two := draw(1), draw(2)
+	one := draw(1)
+	two := draw(2)
 	if bytes.Equal(one, two) {
 		t.Error("two seeds have one jitter")
 	}
@@ -34,7 +35,8 @@ func TestJitterIsEachSimulationsOwn(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	a, b := make([]byte, 32), make([]byte, 32)
+	a := make([]byte, 32)
+	b := make([]byte, 32)
 	_, _ = rand.Reader.Read(a)
 	_, _ = rand.Reader.Read(b)
 	if bytes.Equal(a, b) || bytes.Equal(a, one) {

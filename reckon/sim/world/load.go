@@ -88,7 +88,8 @@ func (w *World) Settled(bound time.Duration) bool {
 		if w.RecordLeader != nil {
 			w.RecordLeader()
 		}
-		leader, since := w.Leader(), w.Loop.Now()
+		leader := w.Leader()
+		since := w.Loop.Now()
 		lost := w.Until(since+history.StableTenure(w.ElectionTimeout), func() bool { return !w.Serves() || w.Leader() != leader })
 		if !lost {
 			return w.Loop.Failure() == nil

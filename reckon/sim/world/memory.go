@@ -55,7 +55,9 @@ func (s *memoryServer) Receive(from int, payload any) {
 		if lie {
 			c = past[s.rng.IntN(len(past))]
 		}
-		a.Value, a.Version, a.Revision = c.Value, c.Version, c.Revision
+		a.Value = c.Value
+		a.Version = c.Version
+		a.Revision = c.Revision
 	}
 	s.env.Send(network.Packet{To: from, Size: a.Size(), Hash: a.Hash(), Stream: true, Payload: a})
 }

@@ -238,7 +238,8 @@ func (w *World) Leader() *node.Node {
 	for _, n := range w.Nodes {
 		if m := Member(n); m != nil && !n.Frozen() {
 			if s := m.Status(); s.Leads && (leader == nil || s.Term > term) {
-				leader, term = n, s.Term
+				leader = n
+				term = s.Term
 			}
 		}
 	}

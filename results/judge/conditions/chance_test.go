@@ -82,7 +82,8 @@ func TestClientsOfARoleAreComparedByTheRole(t *testing.T) {
 		setup := results.Setup{Balance: balance, FirstLeader: leader, PinnedNodes: &[]string{pinned}}
 		return slowedRun(plan.Flags{"fault-target": {"random"}}, setup, hit)
 	}
-	own, renamed := run("follower", "n1", "n2", "n2"), run("follower", "n2", "n3", "n3")
+	own := run("follower", "n1", "n2", "n2")
+	renamed := run("follower", "n2", "n3", "n3")
 	other := run("follower", "n2", "n3", "n1")
 	got := ChanceConditions([]Conditions{own}, []Conditions{renamed, other})
 	if got[0][0] != got[1][0] || got[0][0] == got[1][1] {
@@ -91,7 +92,8 @@ func TestClientsOfARoleAreComparedByTheRole(t *testing.T) {
 	if got := Warning(true, [][]Conditions{{own}, {other}}); !strings.Contains(got, "a pinned client's node") {
 		t.Errorf("with one row that spares the clients' follower: got the warning %q, want one on that", got)
 	}
-	onLeader, onNearest := run("leader", "n1", "n1", "n1"), run("pinned", "n2", "n1", "n2")
+	onLeader := run("leader", "n1", "n1", "n1")
+	onNearest := run("pinned", "n2", "n1", "n2")
 	if got := Warning(true, [][]Conditions{{onLeader}, {onNearest}}); got != "" {
 		t.Errorf("with rows that vary --balance: got the warning %q, want none", got)
 	}

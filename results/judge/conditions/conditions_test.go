@@ -24,7 +24,8 @@ import (
 // planOf plans four arguments, which flags follow as " --NAME=VALUE".
 func planOf(t *testing.T, line string) *plan.Plan {
 	t.Helper()
-	args, flags := strings.Split(line, " --"), plan.Flags{}
+	args := strings.Split(line, " --")
+	flags := plan.Flags{}
 	for _, arg := range args[1:] {
 		name, value, _ := strings.Cut(arg, "=")
 		flags[name] = []string{value}
@@ -133,9 +134,11 @@ func TestExamplesVaryOnlyWhatTheySay(t *testing.T) {
 		for _, c := range cells {
 			key := c.Configuration(matrix.Dimensions(cells))
 			if !slices.Contains(configurations, key) {
-				configurations, rows = append(configurations, key), append(rows, nil)
+				configurations = append(configurations, key)
+				rows = append(rows, nil)
 			}
-			run, i := conditions.OfPlan(c.Plan(), results.PlanFile{}), slices.Index(configurations, key)
+			run := conditions.OfPlan(c.Plan(), results.PlanFile{})
+			i := slices.Index(configurations, key)
 			run.FirstLeader = c.FirstLeader
 			rows[i] = append(rows[i], run)
 		}

@@ -31,7 +31,8 @@ func configured(fromFile, typed string) Config {
 	for word := range strings.FieldsSeq(fromFile) {
 		name, value, _ := strings.Cut(word, ":")
 		if name == "system" {
-			run.Import.SystemBefore, run.Args.System = run.Args.System, value
+			run.Import.SystemBefore = run.Args.System
+			run.Args.System = value
 			continue
 		}
 		run.Flags[name] = append([]string{value}, run.Flags[name]...)
@@ -62,7 +63,8 @@ func TestSettingsTellVersionsOfAConfigurationApart(t *testing.T) {
 		"a removed flag":     {"etcd-flag:heartbeat-interval=100 etcd-flag:snapshot-count=5", "", 2},
 		"no pre-vote":        {first + " system:etcd-no-pre-vote", "", 2},
 	} {
-		a, b := configured(first, ""), configured(tc.fromFile, tc.typed)
+		a := configured(first, "")
+		b := configured(tc.fromFile, tc.typed)
 		for _, order := range [][]Config{{a, b, a, {}}, {b, a, b, {}}} {
 			if got, want := ConfigVersions(order), []int{1, tc.want, 1, 1}; !slices.Equal(got, want) {
 				t.Errorf("%s: got the versions %v, want %v", name, got, want)

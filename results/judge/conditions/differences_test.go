@@ -18,10 +18,13 @@ type record struct {
 
 // edits change a record. A run is written as their names, and as NAME=VALUE for a given flag.
 var edits = map[string]func(*record){
-	"lossy":  func(r *record) { r.LossOrRateLimit = true },
-	"block":  func(r *record) { r.Disk = "block" },
-	"netem":  func(r *record) { r.Backend = "netem" },
-	"user":   func(r *record) { r.Machine["user"], r.Machine["tcp_send_buffer"] = "an ordinary user", "131072" },
+	"lossy": func(r *record) { r.LossOrRateLimit = true },
+	"block": func(r *record) { r.Disk = "block" },
+	"netem": func(r *record) { r.Backend = "netem" },
+	"user": func(r *record) {
+		r.Machine["user"] = "an ordinary user"
+		r.Machine["tcp_send_buffer"] = "131072"
+	},
 	"raised": func(r *record) { r.Machine["tcp_send_buffer_with_netem"] = "67108864" },
 	"large":  func(r *record) { r.PeakInFlight = 65537 },
 	"half":   func(r *record) { r.PeakInFlight = 65536 },
@@ -32,7 +35,8 @@ var edits = map[string]func(*record){
 	"pinned": func(r *record) { r.NodesDiffer = true },
 	"equal":  func(r *record) { r.NodesDiffer = false },
 	"wan": func(r *record) {
-		r.NodesDiffer, r.Regions = true, &map[string]string{"n1": "paris", "n2": "tokyo", "n3": "ohio", "n4": "paris"}
+		r.NodesDiffer = true
+		r.Regions = &map[string]string{"n1": "paris", "n2": "tokyo", "n3": "ohio", "n4": "paris"}
 	},
 	"kill":     func(r *record) { r.Args.Fault = "kill-n" },
 	"in-block": func(r *record) { r.Block = "1.1" },
@@ -43,9 +47,14 @@ var edits = map[string]func(*record){
 	"n4":       func(r *record) { r.Setup.FirstLeader = "n4" },
 	"took":     func(r *record) { r.tookLeader = true },
 	"hit-n3":   func(r *record) { r.target = "n3" },
-	"external": func(r *record) { r.Backend, r.Disk = "", "" },
+	"external": func(r *record) {
+		r.Backend = ""
+		r.Disk = ""
+	},
 	"simulated": func(r *record) {
-		r.Backend, r.Disk, r.Versions = results.Simulated, "", map[string]string{"simulator": "3"}
+		r.Backend = results.Simulated
+		r.Disk = ""
+		r.Versions = map[string]string{"simulator": "3"}
 	},
 	"2df476fc": func(r *record) {
 		r.PlanFile.FirstLeader = ""
@@ -188,7 +197,8 @@ func TestWarning(t *testing.T) {
 }
 
 func TestRowsOfDifferentStudiesAreNotCompared(t *testing.T) {
-	dirs, blocks := [][]Conditions{rowOf(""), nil, rowOf("")}, [][]Conditions{rowOf("block"), rowOf("block")}
+	dirs := [][]Conditions{rowOf(""), nil, rowOf("")}
+	blocks := [][]Conditions{rowOf("block"), rowOf("block")}
 	if got := Warning(true, dirs, blocks); got != "" {
 		t.Errorf("got %q, want no warning", got)
 	}

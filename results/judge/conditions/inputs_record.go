@@ -13,7 +13,8 @@ import (
 // RecordInputs adds those of the names that are regular files to the origin, and returns their keys. A file keeps the key
 // that it has, even if its path is spelled differently now. The hash of a file that was ever called secret is withheld.
 func RecordInputs(o *plan.Origin, public, secret []string) (keys []string) {
-	published, hidden := InputSums{}, plan.PrivateSums{} // copies, because plans share their origin
+	published := InputSums{}
+	hidden := plan.PrivateSums{} // copies, because plans share their origin
 	maps.Copy(published, o.Inputs)
 	maps.Copy(hidden, o.Withheld)
 	keyOf := keysByPath(*o)
@@ -44,7 +45,8 @@ func RecordInputs(o *plan.Origin, public, secret []string) (keys []string) {
 		}
 	}
 	if len(published)+len(hidden) > 0 { // plan.json omits a zero origin
-		o.Inputs, o.Withheld = published, hidden
+		o.Inputs = published
+		o.Withheld = hidden
 	}
 	return keys
 }
@@ -87,7 +89,8 @@ func relativeToProject(o *plan.Origin, name string) string {
 
 // JoinInputs returns the origin with the inputs that only the other has. So an input keeps its first hash.
 func JoinInputs(o, other plan.Origin) plan.Origin {
-	published, hidden := InputSums{}, plan.PrivateSums{}
+	published := InputSums{}
+	hidden := plan.PrivateSums{}
 	for _, from := range []plan.Origin{other, o} {
 		maps.Copy(published, from.Inputs)
 		for name, sum := range from.Withheld {
@@ -98,7 +101,8 @@ func JoinInputs(o, other plan.Origin) plan.Origin {
 		hidden[name] = cmp.Or(o.Inputs[name], hidden[name])
 		delete(published, name)
 	}
-	o.Inputs, o.Withheld = published, hidden
+	o.Inputs = published
+	o.Withheld = hidden
 	o.Directory = cmp.Or(o.Directory, other.Directory)
 	return o
 }

@@ -42,7 +42,8 @@ func TestOtherProgramsAreNoticed(t *testing.T) {
 			Prepared: &reckon.Prepared{Path: "etcd", SHA256: sumOf("etcd")},
 		}
 	}
-	first, second := runWith("v1", "a"), runWith("v2", "b")
+	first := runWith("v1", "a")
+	second := runWith("v2", "b")
 	if got := (InputSums{}).Changed(first); !slices.Equal(got, []string{"etcd"}) || len(InputSums{}.Changed(second)) > 0 {
 		t.Errorf("got the changes %q, want etcd for the first run only", got)
 	}

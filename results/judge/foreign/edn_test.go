@@ -90,7 +90,8 @@ func TestNextPassesOverTheListAroundAllValues(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", given, err)
 			}
-			got, last = append(got, ednText(v)), r.Line()
+			got = append(got, ednText(v))
+			last = r.Line()
 		}
 		if fmt.Sprint(got) != "[{:a 1} {:a 2} {:a 3}]" || last != line {
 			t.Errorf("%s: got %v, the last on line %d; want line %d", given, got, last, line)

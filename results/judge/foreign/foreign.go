@@ -81,7 +81,8 @@ var formats = []struct {
 // Formats returns the names of the formats, each with what it is.
 func Formats() (names, docs []string) {
 	for _, f := range formats {
-		names, docs = append(names, f.name), append(docs, f.doc)
+		names = append(names, f.name)
+		docs = append(docs, f.doc)
 	}
 	return names, docs
 }

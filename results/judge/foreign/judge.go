@@ -67,7 +67,8 @@ var models = []model{
 // Models returns the names of the models, each with what it is.
 func Models() (names, docs []string) {
 	for _, m := range models {
-		names, docs = append(names, m.name), append(docs, m.doc)
+		names = append(names, m.name)
+		docs = append(docs, m.doc)
 	}
 	return names, docs
 }
@@ -193,7 +194,8 @@ func (h History) cycles(Promise, time.Duration) (Verdict, error) {
 	r, who := check.Cycles(txns)
 	if timeless && r.Verdict == check.Valid { // the order in time was not judged, or not of all
 		for i := range txns {
-			txns[i].Call, txns[i].Return = 0, 0
+			txns[i].Call = 0
+			txns[i].Return = 0
 		}
 		r, who = check.Cycles(txns)
 	}

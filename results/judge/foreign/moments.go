@@ -101,7 +101,8 @@ func entry(v any, line int, take func(moment) error) error {
 		case "key":
 			e.key = ednText(x.Value)
 		case "value":
-			e.value, e.valued = x.Value, true
+			e.value = x.Value
+			e.valued = true
 		case "final?":
 			e.final = x.Value == true
 		case "time":
@@ -272,7 +273,8 @@ func parseColumns(columns []string, line int, take func(moment) error) error {
 	if values, err := parseEDNAll(columns[4]); err != nil && len(values) == 0 {
 		return err
 	} else if len(values) > 0 {
-		e.value, e.valued = values[0], true // a reason may follow, in any form
+		e.value = values[0]
+		e.valued = true // a reason may follow, in any form
 	}
 	return e.completeEntry(take)
 }

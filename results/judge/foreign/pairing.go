@@ -34,7 +34,8 @@ func (p *pairing) take(m moment) error {
 	p.moments++
 	p.untimed = p.untimed || !m.timed
 	if p.moments > 1 {
-		p.tied, p.unsorted = p.tied || m.time == p.latest, p.unsorted || m.time < p.latest
+		p.tied = p.tied || m.time == p.latest
+		p.unsorted = p.unsorted || m.time < p.latest
 	}
 	p.latest = m.time
 	i, busy := p.open[m.process]
@@ -60,9 +61,11 @@ func (p *pairing) take(m moment) error {
 	}
 	p.places[i].end = p.moments
 	o := &p.ops[i]
-	o.End, o.Final = m.time, o.Final || m.final
+	o.End = m.time
+	o.Final = o.Final || m.final
 	p.untimed = p.untimed || o.End < o.Call
-	o.Failed, o.Unknown = m.what == "fail", m.what == "info"
+	o.Failed = m.what == "fail"
+	o.Unknown = m.what == "info"
 	switch {
 	case m.what == "ok" && o.Do == "txn":
 		o.Parts = m.parts
@@ -70,7 +73,8 @@ func (p *pairing) take(m moment) error {
 		o.Unknown = !m.valued // it says nothing
 		o.Value = ednText(m.answer(o.Key))
 	case o.Failed && o.Do == "cas" && p.answered:
-		o.Failed, o.Unmatched = false, true
+		o.Failed = false
+		o.Unmatched = true
 	}
 	return nil
 }
@@ -96,7 +100,8 @@ func (p *pairing) begin(m moment) error {
 	default:
 		o.From, o.Value = ednText(pair[0]), ednText(pair[1])
 	}
-	p.ops, p.places = append(p.ops, o), append(p.places, span{p.moments, after})
+	p.ops = append(p.ops, o)
+	p.places = append(p.places, span{p.moments, after})
 	return nil
 }
 
@@ -127,16 +132,20 @@ func (p *pairing) end() (History, error) {
 			continue
 		}
 		if p.untimed || p.tied && !p.unsorted {
-			o.Call, o.End = p.places[i].call, p.places[i].end
+			o.Call = p.places[i].call
+			o.End = p.places[i].end
 		}
 		if o.Unbegun {
-			o.Call, o.End = before, after
+			o.Call = before
+			o.End = after
 		}
 		if pairs && o.Key != "" && o.Do != "cas" {
 			o.Key, o.Value = "", "["+o.Key+" "+o.Value+"]"
 		}
 		o.Nil = o.Do == "read" && o.Value == "nil"
-		o.Key, o.From, o.Value = shown(o.Key), shown(o.From), shown(o.Value)
+		o.Key = shown(o.Key)
+		o.From = shown(o.From)
+		o.Value = shown(o.Value)
 		h = append(h, o)
 	}
 	return h, nil

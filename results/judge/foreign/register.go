@@ -90,7 +90,8 @@ func (h History) needed(initial string) History {
 	found := map[string]int64{} // by value: when somebody had certainly found it, or after
 	writers := map[string]int{initial: 1, "": 1}
 	for _, o := range h {
-		value, end := o.Value, o.End
+		value := o.Value
+		end := o.End
 		if o.Do == "append" || o.Unmatched {
 			return slices.Clone(h)
 		}
@@ -116,7 +117,8 @@ func (h History) needed(initial string) History {
 				continue
 			}
 			if writers[o.Value] == 1 && o.Call <= end && end < after {
-				o.Unknown, o.End = false, end
+				o.Unknown = false
+				o.End = end
 			}
 		}
 		kept = append(kept, o)

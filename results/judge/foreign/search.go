@@ -71,12 +71,15 @@ func newSearch(ops []Op) *search {
 			continue
 		}
 		s.end[ends[0]] = int32(len(s.op))
-		s.op, ends = append(s.op, noOp), ends[1:]
+		s.op = append(s.op, noOp)
+		ends = ends[1:]
 	}
-	s.next, s.prev = make([]int32, len(s.op)), make([]int32, len(s.op))
+	s.next = make([]int32, len(s.op))
+	s.prev = make([]int32, len(s.op))
 	for e := range s.op {
 		after := (e + 1) % len(s.op)
-		s.next[e], s.prev[after] = int32(after), int32(e)
+		s.next[e] = int32(after)
+		s.prev[after] = int32(e)
 	}
 	return s
 }
@@ -105,11 +108,13 @@ func (s *search) run(initial string, limit time.Duration) check.Verdict {
 		i := s.op[e]
 		switch {
 		case i == noOp && !unknown: // what begins later comes later
-			unknown, e = true, s.next[0]
+			unknown = true
+			e = s.next[0]
 			continue
 		case i == noOp:
 			if since++; e > s.furthest {
-				s.furthest, since = e, 0
+				s.furthest = e
+				since = 0
 			}
 			if len(order) == 0 {
 				return check.Invalid
@@ -123,7 +128,8 @@ func (s *search) run(initial string, limit time.Duration) check.Verdict {
 			last := order[len(order)-1]
 			order = order[:len(order)-1]
 			s.putBack(last.op)
-			state, top = last.state, last.top
+			state = last.state
+			top = last.top
 			unknown, e = s.following(last.op, state)
 			continue
 		case s.ops[i].Unknown != unknown:
@@ -134,7 +140,10 @@ func (s *search) run(initial string, limit time.Duration) check.Verdict {
 			s.take(i)
 			if s.isNew(after, max(top, i)) {
 				order = append(order, step{i, state, top})
-				state, top, unknown, e = after, max(top, i), false, s.next[0]
+				state = after
+				top = max(top, i)
+				unknown = false
+				e = s.next[0]
 				continue
 			}
 			s.putBack(i)
@@ -232,7 +241,8 @@ func (s *search) id(v value) int32 {
 	id, known := s.ids[v]
 	if !known {
 		id = int32(len(s.values))
-		s.ids[v], s.values = id, append(s.values, v)
+		s.ids[v] = id
+		s.values = append(s.values, v)
 	}
 	return id
 }

@@ -25,7 +25,8 @@ func asPorcupine(h History, initial string) check.Verdict {
 	if porcupine.CheckOperations(porcupine.Model{
 		Init: func() any { return initial },
 		Step: func(state, input, _ any) (bool, any) {
-			o, now := input.(Op), state.(string)
+			o := input.(Op)
+			now := state.(string)
 			switch {
 			case o.Do == "write":
 				return true, o.Value
@@ -46,7 +47,8 @@ func asPorcupine(h History, initial string) check.Verdict {
 
 // random returns a history of a register with few values, in which some answers are guesses.
 func random(rng *rand.Rand, size, processes int, verbs []string, guess int) (h History) {
-	now, state := int64(0), ""
+	now := int64(0)
+	state := ""
 	free := make([]int64, processes)
 	for range size {
 		p := rng.IntN(processes)
@@ -136,7 +138,8 @@ func isSmallest(t *testing.T, h History, initial string) {
 			if o.Do == "read" {
 				continue
 			}
-			o.Unknown, o.Unmatched = true, false
+			o.Unknown = true
+			o.Unmatched = false
 		}
 		sooner = append(sooner, o)
 	}

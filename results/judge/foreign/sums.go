@@ -55,7 +55,8 @@ func (h History) set(p Promise, _ time.Duration) (v Verdict, err error) {
 		at, known := places[name]
 		if !known {
 			at = int32(len(names))
-			places[name], names = at, append(names, name)
+			places[name] = at
+			names = append(names, name)
 		}
 		return at
 	}

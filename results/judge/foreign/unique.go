@@ -38,7 +38,8 @@ func (h History) constructOrder(initial string, limit time.Duration) (_ check.Ve
 	record := history.History{Ops: make([]history.Op, len(h))}
 	hasReads := false
 	for i, o := range h {
-		call, end := time.Duration(o.Call), time.Duration(o.End)
+		call := time.Duration(o.Call)
+		end := time.Duration(o.End)
 		op := history.Op{Process: i, Kind: history.Read, Due: call, Call: call, Return: end, Outcome: o.outcome()}
 		w, isWritten := writer[o.Value]
 		switch {

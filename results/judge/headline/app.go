@@ -62,7 +62,8 @@ func mostFailedAtOnce(instances []results.AppInstance) bool {
 	var starts, ends []float64
 	for _, in := range instances {
 		for _, span := range in.Failing {
-			starts, ends = append(starts, span[0]), append(ends, span[1])
+			starts = append(starts, span[0])
+			ends = append(ends, span[1])
 		}
 	}
 	slices.Sort(starts)

@@ -9,7 +9,8 @@ import (
 // With one probe a second, a short pause has too few probes for an outage.
 func TestHeadlineTellsAnInstanceFromTheApplication(t *testing.T) {
 	const whole, single = "Application down for 3.00 s", "An instance down for 3.00 s"
-	early, late := [][2]float64{{1, 4}}, [][2]float64{{4, 7}}
+	early := [][2]float64{{1, 4}}
+	late := [][2]float64{{4, 7}}
 	for name, c := range map[string]struct {
 		failing [][][2]float64 // by instance
 		want    string

@@ -76,7 +76,8 @@ func Answer(s results.Summary) string {
 // Of returns the headline of a run.
 func Of(s *results.Summary) Headline {
 	h := Headline{Status: StatusOf(s.Verdict, s.Thresholds)}
-	reason, room := firstReason(s), maxHeadlineWords-1
+	reason := firstReason(s)
+	room := maxHeadlineWords - 1
 	sentences := make([]string, len(slots))
 	fill := func(p priority, reserved int) {
 		for i, slot := range slots {

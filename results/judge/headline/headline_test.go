@@ -54,17 +54,25 @@ func TestHeadlineHasLatencyAndPasses(t *testing.T) {
 			func(s *summary) { s.Kibishii.LoadOutcomes.Passed = 0 }, latency + passes + lost,
 		},
 		"a long reason leaves no room for the latency": {
-			func(s *summary) { s.Verdict, s.Reason = results.StatusUnknown, strings.Repeat("why ", 30) },
+			func(s *summary) {
+				s.Verdict = results.StatusUnknown
+				s.Reason = strings.Repeat("why ", 30)
+			},
 			unanswered + passes + lost,
 		},
 		"a reason of one sentence keeps its advice": {
-			func(s *summary) { s.Verdict, s.Reason = results.StatusUnknown, strings.Repeat("why ", 21)+"advice." },
+			func(s *summary) {
+				s.Verdict = results.StatusUnknown
+				s.Reason = strings.Repeat("why ", 21) + "advice."
+			},
 			"advice. No outage. " + unanswered + lost,
 		},
 		"the passes give way to lost writes and files": {
 			func(s *summary) {
-				s.Verdict, s.Reason = results.StatusUnknown, strings.Repeat("why ", 30)
-				s.Kibishii.Targeted, s.Kibishii.StalledAtEnd = true, true
+				s.Verdict = results.StatusUnknown
+				s.Reason = strings.Repeat("why ", 30)
+				s.Kibishii.Targeted = true
+				s.Kibishii.StalledAtEnd = true
 			},
 			unanswered + lost + " 0 of 40 files damaged.",
 		},

@@ -28,7 +28,8 @@ func TestTheHeadlineNamesOnlyALikelyCause(t *testing.T) {
 		{results.Downtime{}, "2 faults"},
 	} {
 		tc.outage.Scope = results.OfAll
-		tc.outage.From, tc.outage.Length = cmp.Or(tc.outage.From, 1), 2000
+		tc.outage.From = cmp.Or(tc.outage.From, 1)
+		tc.outage.Length = 2000
 		s.Findings.Outages = []results.Downtime{tc.outage}
 		if got, want := outageSlot(&s), "Longest outage 2.00 s ("+tc.want+")"; got != want {
 			t.Errorf("got %q, want %q", got, want)

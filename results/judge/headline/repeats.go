@@ -23,7 +23,8 @@ func FaultGroups(s *results.Summary) (groups []FaultGroup) {
 		k := s.Injections[i]
 		place, known := places[source{k.Fault, k.Entry}]
 		if !known || k.Marked {
-			place, groups = len(groups), append(groups, nil)
+			place = len(groups)
+			groups = append(groups, nil)
 			places[source{k.Fault, k.Entry}] = place
 		}
 		groups[place] = append(groups[place], i)

@@ -146,7 +146,8 @@ func endedDown(o Outcome) bool {
 
 // mayHaveLatenciesOfUnanswered reports whether more operations may have a latency than were answered with success.
 func mayHaveLatenciesOfUnanswered(o Outcome) bool {
-	all, counted := o.Answers.All, o.Latency.All
+	all := o.Answers.All
+	counted := o.Latency.All
 	if all == nil || counted == nil {
 		return false
 	}

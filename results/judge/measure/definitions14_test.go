@@ -20,7 +20,8 @@ func TestRejoinChangedIn14OnlyWithLocalReadsOrShapedLinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kill, shape := results.Injection{Action: &results.Action{Kind: results.Killed}}, results.Injection{}
+	kill := results.Injection{Action: &results.Action{Kind: results.Killed}}
+	shape := results.Injection{}
 	for _, tc := range []struct {
 		name             string
 		injections       []results.Injection

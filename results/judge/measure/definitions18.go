@@ -35,7 +35,8 @@ func redefinedIn18(m Measure, o Outcome) bool {
 // unlistedBefore18 returns the certain outages of parts that an older summary does not list, although they are half a
 // second longer than the listed ones. It allowed as much as the part's minimum outage length, and the load's pauses.
 func (o Outcome) unlistedBefore18() (all []results.Downtime) {
-	listed, longest := o.feltOutages(), 0.0
+	listed := o.feltOutages()
+	longest := 0.0
 	for _, d := range listed {
 		longest = max(longest, d.Length)
 	}

@@ -78,7 +78,8 @@ func mayJoinOutages(o Outcome) bool {
 			return false
 		}
 		for i := 1; i < len(p.Outages); i++ {
-			first, second := p.Outages[i-1], p.Outages[i]
+			first := p.Outages[i-1]
+			second := p.Outages[i]
 			between := [2]float64{first[1], second[0]}
 			if second[1]-first[0] <= longestHalfLost(o, p) && 1e3*longestHealthy(o, between) < *p.Usual {
 				return true

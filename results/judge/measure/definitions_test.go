@@ -16,7 +16,8 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 	calm.Outages.Members = []results.Part{{Name: "n1"}}
 	faulty.Setup = &results.Setup{LinkLatency: &[2]float64{20, 20}}
 	faulty.Outages.Members = []results.Part{{Name: "n1", Reads: &results.Gap{Possible: [][2]float64{{1, 2}}}}}
-	faulty.FaultFrom, faulty.Kibishii = new(1.0), &results.Kibishii{Damaged: []results.DamagedPath{{}}}
+	faulty.FaultFrom = new(1.0)
+	faulty.Kibishii = &results.Kibishii{Damaged: []results.DamagedPath{{}}}
 	ttr, _ := Find("ttr")
 	for did, want := range map[results.ActionKind]bool{results.Killed: true, results.Partitioned: false} {
 		o := faulty
@@ -42,13 +43,16 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 
 func TestDefinitions7ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	killedLeader := func() (o Outcome) {
-		o.LoadEnd, o.FaultFrom, o.Setup = 30, new(10.0), &results.Setup{LinkLatency: &[2]float64{20, 20}}
+		o.LoadEnd = 30
+		o.FaultFrom = new(10.0)
+		o.Setup = &results.Setup{LinkLatency: &[2]float64{20, 20}}
 		o.Injections = []results.Injection{{
 			InEffect: new(10.0), Healed: new(20.0), Action: &results.Action{Kind: results.Killed},
 		}}
 		o.Unavailability.Outages = []results.Outage{{At: [2]float64{10, 12}}}
 		o.Outages.Members = []results.Part{{Name: "n1", Unable: [][2]float64{{10, 12}}}}
-		o.Answers.All, o.Latency.All = &results.AnswerStats{Sent: 100, Unanswered: 10}, &results.Quantiles{N: 90}
+		o.Answers.All = &results.AnswerStats{Sent: 100, Unanswered: 10}
+		o.Latency.All = &results.Quantiles{N: 90}
 		return o
 	}
 	staysDown := func(o *Outcome) { o.Unavailability.Outages[0].At[1] = 30 }
@@ -87,11 +91,17 @@ func TestDefinitions7ChangeOnlyWhatTheyCorrect(t *testing.T) {
 
 func TestDefinitions8ChangeOnlyWhatTheyCorrect(t *testing.T) {
 	killedLeader := func() (o Outcome) {
-		o.LoadEnd, o.FaultFrom, o.Setup = 30, new(10.0), &results.Setup{Nodes: 1, Version: "etcd 3.7.5"}
-		o.Injections, o.Leaders.Changes = []results.Injection{{TookLeader: true}}, 1
+		o.LoadEnd = 30
+		o.FaultFrom = new(10.0)
+		o.Setup = &results.Setup{Nodes: 1, Version: "etcd 3.7.5"}
+		o.Injections = []results.Injection{{TookLeader: true}}
+		o.Leaders.Changes = 1
 		o.Outages.Members = []results.Part{{Name: "n1", Unable: [][2]float64{{10, 20}}}}
-		o.Outages.Members[0].Length, o.Outages.Members[0].Ops.Offered, o.Outages.Members[0].Usual = 40, 9, new(500.0)
-		o.Answers.After, o.Latency.After = &results.AnswerStats{Sent: 100}, &results.Quantiles{P50: 120, P99: 165}
+		o.Outages.Members[0].Length = 40
+		o.Outages.Members[0].Ops.Offered = 9
+		o.Outages.Members[0].Usual = new(500.0)
+		o.Answers.After = &results.AnswerStats{Sent: 100}
+		o.Latency.After = &results.Quantiles{P50: 120, P99: 165}
 		return o
 	}
 	names := []string{"outage", "p99", "errors", "throughput", "throughput after", "leader changes", "member outage"}

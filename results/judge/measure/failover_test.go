@@ -40,7 +40,8 @@ func TestObservedFailoversNeedALostLeader(t *testing.T) {
 func TestAGapIsAFailoverOnlyIfALostLeaderWasReplaced(t *testing.T) {
 	gap := [2]float64{3, 4}
 	u := results.Unavailability{Gap: gap, Recoveries: []results.Recovery{{Gap: &gap}}}
-	onLeader, elsewhere := faultOnLeader(3, 9), []results.Injection{{}}
+	onLeader := faultOnLeader(3, 9)
+	elsewhere := []results.Injection{{}}
 	for name, tc := range map[string]struct {
 		leaders    []results.Leadership
 		injections []results.Injection
@@ -92,7 +93,8 @@ func TestEachShortFailoverCountsOnce(t *testing.T) {
 func TestFailoverBeginsAtTheLoss(t *testing.T) {
 	injectedAt := 3.25
 	fault := []results.Injection{{TookLeader: true, InEffect: &injectedAt}}
-	old, next := results.Leadership{Node: "n1"}, results.Leadership{At: 4.4, Node: "n2"}
+	old := results.Leadership{Node: "n1"}
+	next := results.Leadership{At: 4.4, Node: "n2"}
 	none := results.Leadership{At: 3.5}
 	for name, c := range map[string]struct {
 		firstWait  float64

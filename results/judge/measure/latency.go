@@ -129,7 +129,8 @@ func latencies() (all []Measure) {
 
 func (s statistic) inPhase(p phase) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
-		q, length := opSet{phase: p}.latency(o), p.seconds(o)
+		q := opSet{phase: p}.latency(o)
+		length := p.seconds(o)
 		due := o.Throughput.Offered * length * nearly
 		switch a := (opSet{phase: p}).answers(o); {
 		case a == nil && o.slice != nil:
@@ -161,7 +162,8 @@ func (s statistic) ofAnswered(ops opSet, o Outcome) float64 {
 func (s statistic) ofKind(kind string) func(Outcome) (float64, int) {
 	return func(o Outcome) (float64, int) {
 		ops := opSet{wholeLoad, kind}
-		q, service := ops.latency(o), ops.service(o)[0]
+		q := ops.latency(o)
+		service := ops.service(o)[0]
 		switch {
 		case q == nil && service.Measured():
 			return math.Inf(1), 0 // some were due, and none was acknowledged

@@ -19,7 +19,8 @@ type ownOutage struct {
 // clients, or of one kind, counts too, unless it is the same event as one of the whole slice.
 func sliceOutage(o Outcome) (float64, int) {
 	whole := opSet{}.service(o)[0]
-	own, longest := o.outagesIn(whole), 0.0
+	own := o.outagesIn(whole)
+	longest := 0.0
 	for _, d := range own {
 		longest = max(longest, boundOfLength(d.Downtime))
 	}

@@ -177,7 +177,8 @@ func StoreWorstPeriods(s *results.Summary, periods iter.Seq[Period]) {
 	}
 	for of, w := range worst {
 		m := periodMeasures()[of.measure]
-		narrowed, selector := o, Selector{}
+		narrowed := o
+		selector := Selector{}
 		if of.slice != nil {
 			narrowed = o.narrowedTo(of.slice)
 			selector = SelectorOf(*of.slice)

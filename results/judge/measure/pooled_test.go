@@ -33,7 +33,10 @@ func TestLimitsOnAllClientsAreMissedForSome(t *testing.T) {
 		{"its reads", "< 2s", "ttr,reads outage,after heal",
 			with(func(d *results.Downtime) { d.Kind = "reads" })},
 		{"all writes", "< 2s", "ttr,after heal",
-			with(func(d *results.Downtime) { d.Scope, d.Kind = results.OfAll, "writes" })},
+			with(func(d *results.Downtime) {
+				d.Scope = results.OfAll
+				d.Kind = "writes"
+			})},
 		{"without a fault", "< 2s", "ttr,reads outage,writes outage",
 			with(func(d *results.Downtime) { d.Injection = nil })},
 		{"all clients", "< 2s", "", with(func(d *results.Downtime) { d.Scope = results.OfAll })},

@@ -51,7 +51,8 @@ func TestNoMarkedRunCanChangeAnExactMedian(t *testing.T) {
 		var runs []Reading
 		var possible []float64
 		for range 1 + rng.IntN(7) {
-			v, room := float64(rng.IntN(10)), float64(1+rng.IntN(10))
+			v := float64(rng.IntN(10))
+			room := float64(1 + rng.IntN(10))
 			r := []Reading{exact(v), exact(v), exact(v), atLeast(v), unclear(v, v+room)}[rng.IntN(5)]
 			runs = append(runs, r)
 			possible = append(possible, min(r.High, v+room*rng.Float64()))

@@ -47,7 +47,8 @@ func SelectorOf(s results.Slice) Selector { return Selector{s.Label, foldName(s.
 func parseSelector(text string) (s Selector, err error) {
 	for term := range strings.SplitSeq(text, ",") {
 		label, name, _ := strings.Cut(term, "=")
-		label, name = strings.TrimSpace(label), foldName(name)
+		label = strings.TrimSpace(label)
+		name = foldName(name)
 		switch {
 		case name == "":
 			return s, errors.New("want LABEL=NAME in the braces, as in p99{region=tokyo,kind=write}")
@@ -65,9 +66,11 @@ func parseSelector(text string) (s Selector, err error) {
 		case s.Label != "":
 			return s, errors.New("a selector takes only one region, client or node; * selects the worst")
 		case label == string(results.ByNode) && (name == results.LeaderRole || name == results.FollowerRole):
-			s.Label, s.Name = results.ByRole, name
+			s.Label = results.ByRole
+			s.Name = name
 		default:
-			s.Label, s.Name = results.SliceLabel(label), name
+			s.Label = results.SliceLabel(label)
+			s.Name = name
 		}
 	}
 	return s, nil

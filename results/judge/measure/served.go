@@ -16,7 +16,8 @@ func (m Measure) ServedAll(o Outcome) bool {
 		return false
 	}
 	rate, _ := m.of(o)
-	sent, missedNone := float64(answers.Sent)/p.seconds(o), answers.Unanswered == 0
+	sent := float64(answers.Sent) / p.seconds(o)
+	missedNone := answers.Unanswered == 0
 	if m.ByLimit {
 		percent, _ := shareWithinSLO(p)(o)
 		missedNone = percent == 100

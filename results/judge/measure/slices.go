@@ -41,7 +41,8 @@ func (m Measure) Select(s Selector) (Measure, error) {
 		return m, fmt.Errorf("%s is not measured by region, client, node, kind or fault; outage, %s are",
 			m.Called(), opsMeasures)
 	}
-	own, whole := m.Selector(), m.Whole()
+	own := m.Selector()
+	whole := m.Whole()
 	if (own.Kind != "" && s.Kind != "") || (own.Label != "" && s.Label != "") {
 		return m, fmt.Errorf("%s is already of one slice, so it cannot be divided further", m.Called())
 	}
@@ -65,7 +66,8 @@ func (m Measure) Select(s Selector) (Measure, error) {
 
 // forSlice returns the measure of a slice, for a measure of the whole load.
 func (m Measure) forSlice(s Selector) Measure {
-	whole, phase := m, m.selects.phase.name
+	whole := m
+	phase := m.selects.phase.name
 	withSelector := func(name string) string { return strings.TrimSuffix(name, phase) + s.String() + phase }
 	m.Name, m.Short, m.Label = withSelector(m.Name), withSelector(m.Called()), m.Label+" "+s.String()
 	m.Printed += " " + s.String()
@@ -127,8 +129,10 @@ func (m Measure) badness(slice Outcome) float64 {
 
 // narrowedTo returns the outcome with the numbers and the outages of a slice in place of those of the whole load.
 func (o Outcome) narrowedTo(s *results.Slice) Outcome {
-	l, a := s.Latency, s.Answers
-	o.slice, o.Throughput = s, s.Throughput
+	l := s.Latency
+	a := s.Answers
+	o.slice = s
+	o.Throughput = s.Throughput
 	o.Latency = results.Latency{All: l.All, Before: l.Before, During: l.During, After: l.After}
 	o.Answers = results.Answers{All: a.All, Before: a.Before, During: a.During, After: a.After}
 	if o.Degradation != nil {

@@ -28,7 +28,9 @@ func group(name string, rows []Measure) []Measure {
 		m := &rows[i]
 		m.Group, m.Label = name, cmp.Or(m.Label, m.Title())
 		unit, quantity := m.kind.scale()
-		m.Unit, m.Quantity, m.Doc = unit, cmp.Or(m.Quantity, quantity, m.Label), cmp.Or(m.Doc, m.Label)
+		m.Unit = unit
+		m.Quantity = cmp.Or(m.Quantity, quantity, m.Label)
+		m.Doc = cmp.Or(m.Doc, m.Label)
 		m.Printed = cmp.Or(m.Printed, m.Label)
 		m.selects = cmp.Or(m.selects, m.ops)
 	}
@@ -314,7 +316,8 @@ func slowest(o Outcome) (float64, int) {
 
 // timeDegraded is unbounded if service was still degraded or down when the load ended.
 func timeDegraded(o Outcome) (float64, int) {
-	d, total := o.Degradation, o.Unavailability.Total()
+	d := o.Degradation
+	total := o.Unavailability.Total()
 	switch {
 	case d == nil:
 		return math.NaN(), 0

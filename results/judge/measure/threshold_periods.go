@@ -119,7 +119,8 @@ func (w worstPeriod) describe(o Outcome) string {
 // judgeTotalAfterFaults judges a threshold on a total of the phase "after" together with the gaps between faults.
 // Judging each gap alone would let a harmless fault divide the total.
 func (t Threshold) judgeTotalAfterFaults(o Outcome, election time.Duration) check.Result {
-	m, gaps := t.Measure, FaultGaps(o.Injections)
+	m := t.Measure
+	gaps := FaultGaps(o.Injections)
 	if m.within == nil || *m.within != afterPhase || len(gaps) == 0 {
 		return check.Result{Verdict: check.Valid}
 	}

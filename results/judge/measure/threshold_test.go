@@ -11,26 +11,37 @@ import (
 )
 
 func TestThresholds(t *testing.T) {
-	from, ttr := 3.0, 1500.0
+	from := 3.0
+	ttr := 1500.0
 	o := Outcome{Ops: results.Ops{Offered: 1000, OK: 990}, FaultFrom: &from, FaultTo: &from, LoadEnd: 9}
-	o.Unavailability.TTR, o.Unavailability.Censored = []*float64{&ttr}, []bool{false}
+	o.Unavailability.TTR = []*float64{&ttr}
+	o.Unavailability.Censored = []bool{false}
 	o.Degradation = &results.Degradation{WithinSLO: results.ByPhase[*results.Share]{During: &results.Share{Ratio: 0.6}}}
 	never := o
-	never.Unavailability.TTR, never.Unavailability.Censored, never.Unavailability.Recoveries = []*float64{nil}, []bool{true}, []results.Recovery{{Kind: results.NotRecovered, Took: new(1400.0)}}
-	never.Unavailability.LongestGap, never.Unavailability.Usual, never.Unavailability.Lasted = 1400, new(500.0), true
+	never.Unavailability.TTR = []*float64{nil}
+	never.Unavailability.Censored = []bool{true}
+	never.Unavailability.Recoveries = []results.Recovery{{Kind: results.NotRecovered, Took: new(1400.0)}}
+	never.Unavailability.LongestGap = 1400
+	never.Unavailability.Usual = new(500.0)
+	never.Unavailability.Lasted = true
 	both := o // the second of two faults lasts until the end
-	both.Unavailability.TTR, both.Unavailability.Censored = []*float64{&ttr, nil}, []bool{false, true}
+	both.Unavailability.TTR = []*float64{&ttr, nil}
+	both.Unavailability.Censored = []bool{false, true}
 	london := results.Part{Name: "c3", Region: "london", Gap: results.Gap{Length: 3300, Usual: new(500.0)}}
 	shut := o
-	shut.Unavailability.LongestGap, shut.Unavailability.Usual, shut.Outages.Clients = 40.6, new(500.0), []results.Part{{Name: "c1"}, london}
+	shut.Unavailability.LongestGap = 40.6
+	shut.Unavailability.Usual = new(500.0)
+	shut.Outages.Clients = []results.Part{{Name: "c1"}, london}
 	gone := o // until the load ended, six seconds after the heal; and with a fault that was not healed before that
-	gone.Unavailability.TTR, gone.Unavailability.Censored = []*float64{&ttr, nil}, []bool{false, true}
+	gone.Unavailability.TTR = []*float64{&ttr, nil}
+	gone.Unavailability.Censored = []bool{false, true}
 	gone.Unavailability.Recoveries = []results.Recovery{{Kind: results.RecoveredAfterHeal, Took: &ttr, AfterHeal: new(500.0)}, {Kind: results.NotRecovered, Took: new(6500.0)}}
 	open := gone
 	open.FaultTo = new(9.0)
 	wait := o // no outage, and the load ended while clients waited as they do now and then
 	wait.Unavailability.Usual = new(500.0)
-	wait.Unavailability.TTR, wait.Unavailability.Censored = []*float64{nil}, []bool{true}
+	wait.Unavailability.TTR = []*float64{nil}
+	wait.Unavailability.Censored = []bool{true}
 	wait.Unavailability.Recoveries = []results.Recovery{{Kind: results.NotRecovered, Took: new(5900.0), Gap: &[2]float64{8.8, 9}}}
 	later := gone // in an outage that began long after the heal
 	later.Unavailability.Usual = new(500.0)
@@ -123,7 +134,8 @@ func TestMeasures(t *testing.T) {
 		if seen[m.Name] || seen[m.Short] && m.Short != "" {
 			t.Errorf("%s is there twice", m.Name)
 		}
-		seen[m.Name], seen[m.Short] = true, true
+		seen[m.Name] = true
+		seen[m.Short] = true
 		if v, _ := m.of(Outcome{}); !math.IsNaN(v) && m.Name != "leader changes" {
 			t.Errorf("%s of nothing is %v", m.Name, v)
 		}

@@ -17,12 +17,14 @@ func (t Threshold) hiddenByUnanswered(o Outcome, limit float64) string {
 	if !m.OmitsUnanswered || !t.Below || t.valueOnly || m.ops.answers(o) == nil {
 		return ""
 	}
-	a, allowed := m.ops.answers(o), m.tail
+	a := m.ops.answers(o)
+	allowed := m.tail
 	if !m.isQuantile {
 		allowed = NotableShare
 	}
 	const form = "%s of the operations got no answer, %s"
-	share, limited := human.Share(a.UnansweredShare()), t.limitedUnanswered(o)
+	share := human.Share(a.UnansweredShare())
+	limited := t.limitedUnanswered(o)
 	if float64(a.Unanswered-limited) > allowed*float64(a.Sent) {
 		return fmt.Sprintf(form, share, "and "+m.Title()+" allows "+human.Share(allowed))
 	}
@@ -50,7 +52,8 @@ func newScope(ops opSet, s Selector) opScope {
 	if s.Label == results.ByFault {
 		scope.phase = phases[1]
 	} else if s.Name != anyName {
-		scope.label, scope.name = s.Label, s.Name
+		scope.label = s.Label
+		scope.name = s.Name
 	}
 	return scope
 }
@@ -103,7 +106,8 @@ func (t Threshold) limitedUnanswered(o Outcome) (n int) {
 		label           results.SliceLabel
 		byKind, byPhase bool
 	}
-	counted, sums := map[opScope]bool{}, map[division]int{}
+	counted := map[opScope]bool{}
+	sums := map[division]int{}
 	for _, other := range t.beside {
 		switch scope, ok := other.unansweredScope(); {
 		case !ok || counted[scope]:

@@ -51,9 +51,13 @@ func (s opSet) answers(o Outcome) *results.AnswerStats {
 // service returns the gaps that concern the operations: those of the outcome's slice, or else those of all clients.
 // The gap of their own kind comes first.
 func (s opSet) service(o Outcome) []*results.Gap {
-	total, reads, writes := o.Unavailability.Total(), o.Outages.Reads, o.Outages.Writes
+	total := o.Unavailability.Total()
+	reads := o.Outages.Reads
+	writes := o.Outages.Writes
 	if p := o.part(); p != nil {
-		total, reads, writes = p.Gap, p.Reads, p.Writes
+		total = p.Gap
+		reads = p.Reads
+		writes = p.Writes
 	}
 	if o.slice != nil {
 		s.kind = o.slice.Kind
@@ -100,7 +104,8 @@ func (s opSet) staysDown(o Outcome) bool {
 // heldUpShare returns the share of the acknowledged operations that have no latency, because an outage held them up
 // when the load ended.
 func (s opSet) heldUpShare(o Outcome) float64 {
-	a, q := s.answers(o), s.latency(o)
+	a := s.answers(o)
+	q := s.latency(o)
 	if a == nil || q == nil || a.HeldUp == 0 {
 		return 0
 	}
@@ -155,7 +160,8 @@ func (m Measure) omittedText(o Outcome) string {
 	if !m.OmitsUnanswered {
 		return ""
 	}
-	all, counted := m.ops.answers(o), m.ops.latency(o)
+	all := m.ops.answers(o)
+	counted := m.ops.latency(o)
 	if all == nil || counted == nil || counted.N >= all.Sent {
 		return ""
 	}

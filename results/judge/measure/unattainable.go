@@ -11,7 +11,8 @@ import (
 // Unattainable reports whether the run's plan rules the threshold out on any machine: the links alone take too long,
 // or faults left no majority for too long. election is the system's election timeout.
 func (t Threshold) Unattainable(o Outcome, election time.Duration) bool {
-	m, outcomes := t.Measure, []Outcome{o}
+	m := t.Measure
+	outcomes := []Outcome{o}
 	if m.whole != nil {
 		m, outcomes = *m.whole, m.slicesOf(o)
 	}
@@ -117,7 +118,8 @@ func (m Measure) leastLatency(alone, gap, length float64) float64 {
 
 // span returns when the phase began and ended, in seconds.
 func (p phase) span(o Outcome) [2]float64 {
-	from, lengths := o.Warmup, o.lengths()
+	from := o.Warmup
+	lengths := o.lengths()
 	for _, earlier := range lengths[:max(0, p.index)] {
 		from += earlier
 	}

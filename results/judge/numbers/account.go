@@ -82,7 +82,8 @@ func lateWrites(h *history.History, byKey changesByKey, unknown []int) *results.
 			gaveUp[c.Revision] = at
 		}
 	}
-	late, remain := map[int64]bool{}, 0
+	late := map[int64]bool{}
+	remain := 0
 	for _, changes := range byKey {
 		newest := time.Duration(0) // the latest call among the acknowledged writes so far
 		for i, c := range changes {
@@ -106,7 +107,8 @@ func lateWrites(h *history.History, byKey changesByKey, unknown []int) *results.
 func staleReads(h *history.History, byKey changesByKey, reads []int) *results.StaleReads {
 	stale := results.StaleReads{Of: len(reads)}
 	for _, i := range reads {
-		o, oldest := h.At(i), time.Duration(0)
+		o := h.At(i)
+		oldest := time.Duration(0)
 		changes := byKey[o.Key]
 		firstMissed := sort.Search(len(changes), func(i int) bool { return changes[i].Revision > o.Store })
 		for _, c := range changes[firstMissed:] {
@@ -118,7 +120,8 @@ func staleReads(h *history.History, byKey changesByKey, reads []int) *results.St
 			}
 		}
 		if oldest > 0 {
-			stale.N, stale.Oldest = stale.N+1, max(stale.Oldest, human.Millis(oldest))
+			stale.N = stale.N + 1
+			stale.Oldest = max(stale.Oldest, human.Millis(oldest))
 		}
 	}
 	if stale.N == 0 {

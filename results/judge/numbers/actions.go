@@ -156,7 +156,8 @@ func partitionOf(r *record, paths map[link.Path]bool) *results.Action {
 	includesAll := func(names []string) bool {
 		return !slices.ContainsFunc(names, func(h string) bool { return !slices.Contains(hosts, h) })
 	}
-	nodes, clients := r.Info.NodesIn(r.H), r.Info.ClientsIn(r.H)
+	nodes := r.Info.NodesIn(r.H)
+	clients := r.Info.ClientsIn(r.H)
 	switch {
 	case includesAll(nodes) && includesAll(clients):
 		d.Rest = "all others"

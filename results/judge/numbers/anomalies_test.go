@@ -102,7 +102,8 @@ func TestMembersThatForgotKeys(t *testing.T) {
 	read := func(key, value string, call float64) []history.Op {
 		return opsOf(call, call+1, history.Op{Outcome: history.OK, Member: "n1", Key: key, Value: value})
 	}
-	had, lacks := read("k", "a", 1), read("k", "", 5)
+	had := read("k", "a", 1)
+	lacks := read("k", "", 5)
 	once := []results.Forgotten{{Member: "n1", Reads: 1, Keys: 1, At: [2]float64{6, 6}}}
 	for _, tc := range []struct {
 		name string
@@ -143,7 +144,9 @@ func TestEventsThatAStreamMissed(t *testing.T) {
 		{"another key", notice{}, notice{Kind: history.WatchCreated, Store: 1}, nil},
 	} {
 		r := withChangesOfK(readingOf(Info{}, slices.Concat(writeOf(2, 1, 2), writeOf(3, 2, 3), writeOf(4, 3, 4))), 4)
-		tc.opened.Kind, tc.opened.At, tc.last.At = history.WatchOpened, instant(2), instant(10)
+		tc.opened.Kind = history.WatchOpened
+		tc.opened.At = instant(2)
+		tc.last.At = instant(10)
 		r.H.Notices = []notice{tc.opened, tc.last}
 		var want []Delay
 		for _, at := range tc.want {

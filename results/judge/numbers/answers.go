@@ -61,7 +61,8 @@ func endsInOutage(r *record, s outage.Service) bool {
 
 // worstNode returns the node that more than half of the unanswered operations were sent through, or nil.
 func worstNode(r *record, outcomes *opOutcomes, slo time.Duration) *results.NodeUnanswered {
-	byNode, all := map[string]int{}, 0
+	byNode := map[string]int{}
+	all := 0
 	for i, o := range r.sloOps(slo) {
 		if !outcomes.Served(i, o) {
 			_, via := r.H.Hosts(i)

@@ -19,7 +19,8 @@ func TestOperationsHeldUpAtTheEnd(t *testing.T) {
 	over := outage.Service{Outages: []outage.Stretch{{}}}
 	justOver := outage.Service{Outages: []outage.Stretch{{To: instant(20)}}}
 	down := func(name string) []outage.Part { return []outage.Part{{Name: name, Service: open}} }
-	local, leaderless := Info{LocalReads: true}, Info{LocalReads: true, Leaderless: true}
+	local := Info{LocalReads: true}
+	leaderless := Info{LocalReads: true, Leaderless: true}
 	for _, tc := range []struct {
 		name        string
 		info        Info
@@ -122,7 +123,8 @@ func TestTalliesAddUp(t *testing.T) {
 		one[0][0] = tally{n, []time.Duration{time.Duration(5 - n)}, nil, n, n, n, rateCount{n, n}, rateCount{n, n}}
 		all = append(all, one)
 	}
-	got, want := sumTallies(all)[0][0], tally{7, []time.Duration{1, 3, 4}, nil, 7, 7, 7, rateCount{7, 7}, rateCount{7, 7}}
+	got := sumTallies(all)[0][0]
+	want := tally{7, []time.Duration{1, 3, 4}, nil, 7, 7, 7, rateCount{7, 7}, rateCount{7, 7}}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
@@ -135,14 +137,17 @@ func TestSlicesOfTheLoad(t *testing.T) {
 	ops := slices.Concat(okRead(1, 2), okWrite(1, 2), sentVia("", okWrite(1, 2), sentBy("c2", okWrite(1, 2))))
 	info := Info{Pinned: map[string]string{"c2": "n2"}, Regions: map[string]string{"c2": "eu"}}
 	r := readingOf(info, ops, slices.Concat(leading(0, "n1", 2), leading(3, "n2", 3), faultEvents(0, 5, 10))...)
-	got, windows := map[string]int{}, map[string]int{}
+	got := map[string]int{}
+	windows := map[string]int{}
 	for _, s := range r.Numbers().Slices {
 		if a := s.Answers.All; a != nil {
 			name := strings.TrimSpace(s.Name + " " + s.Kind)
 			got[name], windows[name] = a.Sent, r.WindowsOf(s, seconds(20), time.Second)[0].Due
 		}
 	}
-	follower, leader, unknown := results.FollowerRole, results.LeaderRole, results.UnknownNode
+	follower := results.FollowerRole
+	leader := results.LeaderRole
+	unknown := results.UnknownNode
 	want := map[string]int{
 		"read": 1, "write": 3, "eu": 1, "eu write": 1, "c1": 3, "c1 read": 1, "c1 write": 2, "c2": 1, "c2 write": 1,
 		"n1": 2, "n1 read": 1, "n1 write": 1, "n2": 1, "n2 write": 1, unknown: 1, unknown + " write": 1,
@@ -163,8 +168,14 @@ func TestStagesAndErrors(t *testing.T) {
 		inStage(history.Preload, lostWrite(-2, -1)), inStage(history.Probing, okRead(1, 2)),
 	))
 	var want results.Stages
-	want.Load.Offered, want.Load.OK, want.Load.Failed, want.Load.Unknown = 6, 3, 2, 1
-	want.Load.Writes, want.Load.Idle, want.Preload.Offered, want.Preload.Unknown = 2, 1, 1, 1
+	want.Load.Offered = 6
+	want.Load.OK = 3
+	want.Load.Failed = 2
+	want.Load.Unknown = 1
+	want.Load.Writes = 2
+	want.Load.Idle = 1
+	want.Preload.Offered = 1
+	want.Preload.Unknown = 1
 	expect(t, "stages", countStages(r.H), want)
 	took := func(least, most float64) *results.TimeRange { return &results.TimeRange{Min: least, Max: most} }
 	expect(t, "errors", errorCounts(r.H), []results.ErrorCount{

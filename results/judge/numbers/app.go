@@ -102,7 +102,8 @@ func appService(r *record, window faultWindow, name string, instances []*appProb
 	var claimed, proven []history.Span
 	for _, in := range instances {
 		claims, proofs := apprecord.LeaderTerms(in.leader, probed.End)
-		claimed, proven = append(claimed, claims...), append(proven, proofs...)
+		claimed = append(claimed, claims...)
+		proven = append(proven, proofs...)
 		s.Instances = append(s.Instances, results.AppInstance{
 			Name: in.instance, Longest: appGap(r, probed, in), Answers: in.answers,
 			Failing: periodSeconds(r, failingPeriods(in.serving, probed.End)), Leading: periodSeconds(r, claims),

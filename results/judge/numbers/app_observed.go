@@ -41,26 +41,31 @@ func appObserved(r *record) *results.AppObserved {
 		case apprecord.Watching:
 			o.Watches = append(o.Watches, appHolding(r, e))
 		case apprecord.Baseline:
-			o.Traced, baseline = apprecord.IsTraced(e), max(0, len(samples)-1)
+			o.Traced = apprecord.IsTraced(e)
+			baseline = max(0, len(samples)-1)
 		case apprecord.Used:
 			samples = append(samples, usageSample{apprecord.UsageOf(e), e.At})
 		case apprecord.RuleKept, apprecord.RuleBroken, apprecord.RuleWarned, apprecord.RuleUnchecked:
 			f := apprecord.FindingOf(e)
-			o.Rules, o.UpdateDelay = append(o.Rules, appRule(f)), max(o.UpdateDelay, human.Millis(f.Delay))
+			o.Rules = append(o.Rules, appRule(f))
+			o.UpdateDelay = max(o.UpdateDelay, human.Millis(f.Delay))
 		}
 	}
 	if len(o.Rules) == 0 || len(samples) == 0 {
 		return nil
 	}
-	o.Unregistered, o.StillUnregistered = human.Millis(unregisteredTime(samples)), samples[len(samples)-1].MissingKeys > 0
-	before, after := samples[baseline], samples[len(samples)-1]
+	o.Unregistered = human.Millis(unregisteredTime(samples))
+	o.StillUnregistered = samples[len(samples)-1].MissingKeys > 0
+	before := samples[baseline]
+	after := samples[len(samples)-1]
 	o.Watchers = results.AppCount{Before: before.Watchers, After: after.Watchers}
 	o.Leases = results.AppCount{Before: before.Leases, After: after.Leases}
 	for _, p := range apprecord.ProblemsIn(r.H.Events) {
 		o.Watchers.Leaks = o.Watchers.Leaks || p.What == apprecord.LeakedWatchers
 		o.Leases.Leaks = o.Leases.Leaks || p.What == apprecord.LeakedLeases
 	}
-	o.UsualRate, o.PeakRate = requestRate(samples[0], before), peakRequestRate(samples[baseline:])
+	o.UsualRate = requestRate(samples[0], before)
+	o.PeakRate = peakRequestRate(samples[baseline:])
 	for i := range samples { // etcd's Go client repeats such a request by itself, 40 times a second
 		samples[i].Requests -= samples[i].Leaderless
 	}
@@ -99,7 +104,8 @@ func requestRate(from, to usageSample) float64 {
 
 // peakRequestRate returns the highest rate over a rateWindow, or the mean rate if the samples span less.
 func peakRequestRate(samples []usageSample) float64 {
-	peak, from := requestRate(samples[0], samples[len(samples)-1]), 0
+	peak := requestRate(samples[0], samples[len(samples)-1])
+	from := 0
 	for _, s := range samples {
 		for ; s.at-samples[from].at >= rateWindow; from++ {
 			peak = max(peak, requestRate(samples[from], s))

@@ -62,7 +62,8 @@ func TestDistinctAnswersOfAnInstance(t *testing.T) {
 
 func TestPeakRequestRate(t *testing.T) {
 	sample := func(at float64, requests int) (s usageSample) {
-		s.at, s.Requests = instant(at), requests
+		s.at = instant(at)
+		s.Requests = requests
 		return s
 	}
 	samples := []usageSample{sample(0, 100), sample(4, 500), sample(5, 600), sample(10, 650)}

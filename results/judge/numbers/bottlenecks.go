@@ -48,7 +48,8 @@ func findBottlenecks(
 		var between [][2]float64
 		healed := *s.FaultFrom
 		for _, at := range unionSpans(s.LoadEnd, injected.FaultSpans()) {
-			between, healed = append(between, [2]float64{healed, at[0]}), at[1]
+			between = append(between, [2]float64{healed, at[0]})
+			healed = at[1]
 		}
 		add("between", append(between, [2]float64{healed, *s.FaultTo})...)
 		add(PhaseNames[After], [2]float64{*s.FaultTo, s.LoadEnd})
@@ -71,7 +72,8 @@ func spansByFault(r *record, injections []results.Injection) (all [][][2]float64
 		did := cmp.Or(k.Action, &results.Action{})
 		from := source{k.Fault, strings.Join(slices.Concat(did.Hosts, did.From, k.Impaired, k.LinksOf), " "), k.Entry}
 		if _, known := places[from]; !known {
-			places[from], all = len(all), append(all, nil)
+			places[from] = len(all)
+			all = append(all, nil)
 		}
 		all[places[from]] = append(all[places[from]], [2]float64{*k.Acted, *cmp.Or(k.Healed, new(r.Since(r.LoadEnd)))})
 	}

@@ -48,11 +48,14 @@ func TestBottlenecksHaveAPhaseForEachFaultAndTarget(t *testing.T) {
 			const fsyncs = "etcd_disk_wal_fsync_duration_seconds"
 			sample := map[string]float64{fsyncs + "_count": 10 * s, fsyncs + "_sum": sum}
 			events = append(events, eventAt(s, history.NewMetrics("n1", sample)))
-			fsync, took := 0.001, 0.01
+			fsync := 0.001
+			took := 0.01
 			if slices.ContainsFunc(tc.slow, func(at [2]float64) bool { return at[0] <= s && s < at[1] }) {
-				fsync, took = 0.05, tc.writes
+				fsync = 0.05
+				took = tc.writes
 			}
-			sum, ops = sum+10*fsync, append(ops, steady(okWrite, s, min(20, s+1), 0.1, took)...)
+			sum = sum + 10*fsync
+			ops = append(ops, steady(okWrite, s, min(20, s+1), 0.1, took)...)
 		}
 		d := readingOf(info, ops, events...).Numbers().Bottlenecks.Disk
 		expect(t, tc.name, fmt.Sprint(d.Phase, " ", d.Fsync, " ", d.Full), tc.want)

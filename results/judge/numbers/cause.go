@@ -35,7 +35,8 @@ func attributeCause(s results.Summary, d *results.Downtime, began, floor float64
 		heal = false
 	}
 	if i := faultOnMember(s, *d, window/2e3); i >= 0 {
-		cause, heal = i, false
+		cause = i
+		heal = false
 	}
 	if i := commandNear(s, d.From, floor); i >= 0 {
 		if cause < 0 || heal || math.Abs(*s.Injections[cause].Acted-d.From) > math.Abs(s.Typed[i].At-d.From) {
@@ -46,7 +47,8 @@ func attributeCause(s results.Summary, d *results.Downtime, began, floor float64
 	if cause < 0 {
 		return
 	}
-	d.Injection, d.Heal = &cause, heal
+	d.Injection = &cause
+	d.Heal = heal
 	k := s.Injections[cause]
 	causedAt := *k.InEffect
 	if heal {
@@ -95,7 +97,8 @@ func faultOnMember(s results.Summary, d results.Downtime, within float64) int {
 	}
 	// Invariant: among the earlier injections, partition is the first partition near the outage's start, and nodeFault
 	// is the last node fault that lasted until its end.
-	partition, nodeFault := -1, -1
+	partition := -1
+	nodeFault := -1
 	for i, k := range s.Injections {
 		if k.InEffect == nil {
 			continue
@@ -170,7 +173,8 @@ func cutFromLeader(s results.Summary, k results.Injection, member string) bool {
 // tolerance follows from floor, the minimum outage length. It extends both ways, because an operation in flight began
 // before the command acted. A command on a member is preferred, as the likelier cause.
 func commandNear(s results.Summary, begin, floor float64) int {
-	last, tolerance := -1, floor/1e3
+	last := -1
+	tolerance := floor / 1e3
 	onMember := func(t results.Typed) bool {
 		return slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == t.Host })
 	}

@@ -66,12 +66,16 @@ func TestCauseOfADowntime(t *testing.T) {
 		{"a near kill of the member", "n1", kill(9), 0, cause{Injection: new(0)}},
 		{"an earlier kill of the member", "n1", kill(8.75), 0, cause{Injection: new(1)}},
 	} {
-		s, d := results.Summary{Injections: tc.injections}, downtime(tc.of, 10, 12)
+		s := results.Summary{Injections: tc.injections}
+		d := downtime(tc.of, 10, 12)
 		if tc.typed > 0 {
 			s.Typed = []results.Typed{{At: tc.typed}}
 		}
 		attributeCause(s, &d, 10, 1000)
-		d.Scope, d.Of, d.From, d.Length = tc.want.Scope, "", 0, 0
+		d.Scope = tc.want.Scope
+		d.Of = ""
+		d.From = 0
+		d.Length = 0
 		expect(t, tc.name, d, tc.want)
 	}
 }
@@ -204,7 +208,8 @@ func TestDefragmentationIsTheCauseOfLastResort(t *testing.T) {
 		{"a command", "", nil, []results.Typed{{At: 10}}, ""},
 		{"another member", "n1", nil, nil, ""},
 	} {
-		s, d := results.Summary{Injections: tc.injections, Typed: tc.typed}, downtime(tc.of, 10, 12)
+		s := results.Summary{Injections: tc.injections, Typed: tc.typed}
+		d := downtime(tc.of, 10, 12)
 		s.Defragmentations = []results.Defragmentation{{Member: "n2", At: 10, Took: 2000}}
 		explain(s, &d, 10, 500)
 		expect(t, tc.name, d.Defragmenting, tc.want)

@@ -28,7 +28,8 @@ func replayCluster(r *record, injections []results.Injection) *clusterState {
 
 // unableSpans returns when each member was unable to serve. See results.Part.Unable.
 func unableSpans(r *record, state *faultState, leaderless [][2]float64) map[string][][2]float64 {
-	silences, kills := statusSilences(r), killTimes(r)
+	silences := statusSilences(r)
+	kills := killTimes(r)
 	all := map[string][][2]float64{}
 	for _, m := range state.members {
 		var down []Span
@@ -71,7 +72,8 @@ func killedIn(kills []time.Duration, s Span) bool {
 
 // statusSilences returns, by node, the spans in which it did not answer status requests.
 func statusSilences(r *record) map[string][]Silence {
-	spans, since := map[string][]Silence{}, map[string]time.Duration{}
+	spans := map[string][]Silence{}
+	since := map[string]time.Duration{}
 	for _, e := range r.H.Events {
 		from, down := since[e.Subject]
 		switch {
@@ -91,7 +93,8 @@ func statusSilences(r *record) map[string][]Silence {
 // keptOutSpans returns when faults kept each node from serving: it was stopped, or cut off from a majority, from all
 // clients or from the leader. It adds the times in which isHindered holds.
 func (c *clusterState) keptOutSpans(isHindered func(s *replay.State, node string) bool) memberSpans {
-	all, restarting := memberSpans{}, map[string]bool{}
+	all := memberSpans{}
+	restarting := map[string]bool{}
 	for _, s := range c.timeline.Changes() {
 		at := s.Event.At
 		for _, node := range c.state.members {

@@ -86,7 +86,8 @@ func errorCounts(h *history.History) []results.ErrorCount {
 			}
 		}
 		took := counts[k].Took
-		took.Min, took.Max = min(took.Min, ms), max(took.Max, ms)
+		took.Min = min(took.Min, ms)
+		took.Max = max(took.Max, ms)
 		counts[k].N++
 		counts[k].Via[o.Via]++
 	}

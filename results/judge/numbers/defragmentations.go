@@ -21,7 +21,8 @@ func readDefragmentations(r *record) (all []results.Defragmentation) {
 // of the load. It returns "" if all defragmentations together cover less than half of that time. If only is not empty,
 // other members are ignored.
 func defragmentingMember(all []results.Defragmentation, only string, from, to float64) (member string) {
-	took, total := map[string]float64{}, 0.0
+	took := map[string]float64{}
+	total := 0.0
 	for _, d := range all {
 		if overlap := min(to, d.At+d.Took/1e3) - max(from, d.At); overlap > 0 && (only == "" || d.Member == only) {
 			total += overlap

@@ -12,7 +12,8 @@ import (
 
 // The fault acts at 5 s. The election timeout is 1 s.
 func TestLimitOfTheSLO(t *testing.T) {
-	slow, preload := slices.Concat(okWrite(1, 1.25), okWrite(5, 5.01), lostWrite(1, 1.01)), inStage(history.Preload,
+	slow := slices.Concat(okWrite(1, 1.25), okWrite(5, 5.01), lostWrite(1, 1.01))
+	preload := inStage(history.Preload,
 		okWrite(-1, -0.5))
 	for _, tc := range []struct {
 		name  string
@@ -79,7 +80,8 @@ func TestDegradedPeriod(t *testing.T) {
 	} {
 		var ops []history.Op
 		for i, answered := range tc.windows {
-			from, to := tc.start+float64(i), tc.start+float64(i)+float64(answered-'0')/4
+			from := tc.start + float64(i)
+			to := tc.start + float64(i) + float64(answered-'0')/4
 			ops = slices.Concat(ops, steady(okWrite, from, to, 0.25, 0.01), steady(lostWrite, to, from+1, 0.25, 0.01))
 		}
 		r := readingOf(Info{}, ops, faultEvents(0, tc.fault, unhealed)...)

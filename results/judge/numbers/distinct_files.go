@@ -47,7 +47,8 @@ func countDistinctFiles(k *results.Kibishii, passes []check.JudgedPass) {
 // addCheck adds one verification, which found that many files intact.
 func (t *treeTally) addCheck(n history.PassNode, intact int64) {
 	damaged := min(n.Missing+n.Corrupted, max(0, t.generated-intact)) + n.Extra // Missing also counts directories
-	t.files, t.damagedFiles = max(t.files, intact+damaged), max(t.damagedFiles, damaged)
+	t.files = max(t.files, intact+damaged)
+	t.damagedFiles = max(t.damagedFiles, damaged)
 	t.damagedPaths = max(t.damagedPaths, int64(len(n.Damage))+n.More)
 	for _, d := range n.Damage {
 		t.listed[d.Path] = true

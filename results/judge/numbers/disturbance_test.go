@@ -40,7 +40,8 @@ func writes(own, other float64) values {
 
 // samples returns a quiet second, the steps, and another quiet second.
 func samples(steps ...step) []history.Event {
-	events, second := []history.Event{history.NewNoise(quiet)}, []step{{4, 250, quiet}}
+	events := []history.Event{history.NewNoise(quiet)}
+	second := []step{{4, 250, quiet}}
 	for _, s := range slices.Concat(second, steps, second) {
 		for range s.n {
 			at := events[len(events)-1].At + time.Duration(s.millis)*time.Millisecond
@@ -64,7 +65,8 @@ func brief(all []results.Disturbance) string {
 
 func TestFindNeedsEvidenceThatTheStoreCannotCause(t *testing.T) {
 	late := step{4, 300, cpuBurst}
-	idle, neighbour := with(quiet, values{busy: 5}), with(quiet, values{busy: 58, otherCPU: 50})
+	idle := with(quiet, values{busy: 5})
+	neighbour := with(quiet, values{busy: 58, otherCPU: 50})
 	for _, tc := range []struct {
 		name  string
 		steps []step
@@ -134,7 +136,8 @@ func TestTheStartOfTheLoadIsNoBurstOfTheStore(t *testing.T) {
 }
 
 func TestSteadyWorkNeedsNoLateSample(t *testing.T) {
-	full, neighbour := step{8, 250, cpuBurst}, step{4, 250, with(quiet, values{busy: 58, otherCPU: 50})}
+	full := step{8, 250, cpuBurst}
+	neighbour := step{4, 250, with(quiet, values{busy: 58, otherCPU: 50})}
 	for _, tc := range []struct {
 		name       string
 		steps      []step

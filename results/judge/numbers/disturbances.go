@@ -19,7 +19,8 @@ func (r *Reading) AllDisturbances() []results.Disturbance {
 		return all
 	}
 	slowFsyncs := replay.ReadBottlenecks(r.H, r.timeline, r.Info.HostRate).SlowFsyncsFunc()
-	writeLatency, start := r.writeLatencyFunc(), r.Since(r.measuredFrom())
+	writeLatency := r.writeLatencyFunc()
+	start := r.Since(r.measuredFrom())
 	var kept []results.Disturbance
 	for _, d := range all {
 		if !isOtherWrites(d) {

@@ -19,7 +19,8 @@ func TestDowntimes(t *testing.T) {
 		g := results.Gap{Usual: new(500.0), Outages: spans}
 		for _, at := range spans {
 			if ms := 1e3 * (at[1] - at[0]); ms > g.Length {
-				g.Length, g.At = ms, at
+				g.Length = ms
+				g.At = at
 			}
 		}
 		return g
@@ -131,7 +132,8 @@ func TestFaultOfAMember(t *testing.T) {
 		}
 	}
 
-	s.Leaders.List, s.Injections[0].Action.From = []results.Leadership{{Node: "n1"}}, []string{"n4"}
+	s.Leaders.List = []results.Leadership{{Node: "n1"}}
+	s.Injections[0].Action.From = []string{"n4"}
 	d := results.Downtime{Scope: results.OfMember, Of: "n4", From: 2.8}
 	if attributeCause(s, &d, d.From, 500); *d.Injection != 0 {
 		t.Errorf("n4: fault %d, want the one that cut it from the leader", *d.Injection)
@@ -156,7 +158,8 @@ func TestImpairedLeader(t *testing.T) {
 		t.Errorf("faults %d and %d, want 0 and 1", impaired, took)
 	}
 	injections = []results.Injection{at(1.21), at(1.51)}
-	injections[0].ImpairedLeader, injections[1].ImpairedLeader = true, true
+	injections[0].ImpairedLeader = true
+	injections[1].ImpairedLeader = true
 	if got, _ := causeOf(injections, 1.3, 500); got != 0 {
 		t.Errorf("fault %d, want the one that had acted when the outage began", got)
 	}
@@ -226,7 +229,8 @@ func TestAmidFaults(t *testing.T) {
 		},
 		"another came long after it": {results.Injection{ImpairedLeader: true}, 9, false},
 	} {
-		c.own.Acted, c.own.InEffect = new(7.0), new(7.0)
+		c.own.Acted = new(7.0)
+		c.own.InEffect = new(7.0)
 		s := results.Summary{Injections: []results.Injection{c.own, {Acted: &c.other, InEffect: &c.other}}}
 		d := results.Downtime{Scope: results.OfAll, From: 7.01, Length: 16_000, Injection: new(0)}
 		if addConcurrentFaults(s, &d); hasAmbiguousCause(s, d) != c.amid {
@@ -367,7 +371,8 @@ func TestMemberAroundItsFault(t *testing.T) {
 	} {
 		got := Downtimes(served(func(o *history.Op) {
 			if o.Due >= c.from && o.Due < c.to {
-				o.Outcome, o.Return = history.Failed, o.Due+time.Second
+				o.Outcome = history.Failed
+				o.Return = o.Due + time.Second
 			}
 		},
 			history.NewHeld(0, "n3", history.Dead).When(killed), history.NewInjected(history.Injection{Fault: "kill-n"}).When(killed),
@@ -402,7 +407,8 @@ func TestFailuresThatNameNoMember(t *testing.T) {
 	s := served(func(o *history.Op) {
 		if at := o.Due.Seconds(); at >= 10 && at < 20 {
 			if o.Outcome, o.Via = history.Failed, ""; at >= 13 {
-				o.Stage, o.Via = history.Probing, "n3"
+				o.Stage = history.Probing
+				o.Via = "n3"
 			}
 		}
 	})
@@ -427,9 +433,11 @@ func TestOutageWithoutAMajority(t *testing.T) {
 		case due >= 10*s && due < 16*s:
 			o.Outcome = history.Failed
 		case due >= 16*s && due < 20*s: // which is an answer
-			o.Outcome, o.Error = history.Failed, "etcdserver: requested lease not found"
+			o.Outcome = history.Failed
+			o.Error = "etcdserver: requested lease not found"
 			if due%(100*time.Millisecond) == 0 {
-				o.Outcome, o.Error = history.OK, ""
+				o.Outcome = history.OK
+				o.Error = ""
 			}
 		}
 		h.Ops = append(h.Ops, o)

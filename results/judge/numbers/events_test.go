@@ -195,7 +195,9 @@ func TestEventsOfAControlPlane(t *testing.T) {
 
 func TestTotalsOfPasses(t *testing.T) {
 	pass := func(command string, call, ret float64, outcome history.Outcome, n history.PassNode) history.Pass {
-		n.Node, n.Started, n.Completed = "c1", instant(call+0.25), instant(ret-0.5)
+		n.Node = "c1"
+		n.Started = instant(call + 0.25)
+		n.Completed = instant(ret - 0.5)
 		p := history.Pass{
 			Command: command, Number: 1, Stage: "load", Call: instant(call), Return: instant(ret), Outcome: outcome,
 			Starting: []string{"c1"}, Completed: []string{"c1"}, Nodes: []history.PassNode{n},

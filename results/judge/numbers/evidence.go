@@ -57,7 +57,8 @@ func (r *record) Probed(d results.Downtime) *results.Answering {
 func (inj *injectionLog) Unwritten(d results.Downtime) *[2]float64 {
 	writes, lastAck, nextAck := writesAround(inj.rec, d.From+d.Length/2e3)
 	firstDue := forever
-	sooner, later := map[string]bool{}, map[string]bool{} // members that left writes unanswered outside the outage
+	sooner := map[string]bool{}
+	later := map[string]bool{} // members that left writes unanswered outside the outage
 	for _, i := range writes {
 		due := inj.rec.Since(inj.rec.H.Row(i).Due)
 		if due <= lastAck || due > nextAck-history.MinOutageMillis/1e3 {

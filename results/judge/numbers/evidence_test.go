@@ -22,7 +22,8 @@ func TestProbed(t *testing.T) {
 	probe("n2", 12, history.OK)
 	probe("n1", 13, history.Failed)
 	probe("n3", 14.5, history.OK)
-	d, want := results.Downtime{From: 10, Length: 5000}, &results.Answering{Members: []string{"n2"}, Failed: []string{"n1"}, From: 12.125}
+	d := results.Downtime{From: 10, Length: 5000}
+	want := &results.Answering{Members: []string{"n2"}, Failed: []string{"n1"}, From: 12.125}
 	if got := NewReading(h, Info{}).Probed(d); !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, want %+v", got, want)
 	}

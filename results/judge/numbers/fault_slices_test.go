@@ -73,7 +73,9 @@ func TestEachInjectionHasItsOperations(t *testing.T) {
 }
 
 func TestAnInjectionsRatesCountTheAnswersWithinIt(t *testing.T) {
-	late, afterHeal, afterLoad := okWrite(2, 3.5), okWrite(3.9, 4.1), okWrite(19.9, 20.5)
+	late := okWrite(2, 3.5)
+	afterHeal := okWrite(3.9, 4.1)
+	afterLoad := okWrite(19.9, 20.5)
 	s := summaryByFault(Info{}, spanList{{2, 4}, {10.05, 10.06}, {18, 21}}, slices.Concat(late, afterHeal, afterLoad))
 	for i, want := range []results.Throughput{
 		{Offered: 11, OK: 10.5, Goodput: new(10.0)}, {}, {Offered: 10.5, OK: 10, Goodput: new(10.0)},

@@ -46,8 +46,11 @@ func readingOf(info Info, ops []history.Op, events ...history.Event) *Reading {
 
 // opsOf returns one operation of c1 through n1 that is like o. It is a list, so that tables can concatenate them.
 func opsOf(due, returned float64, o history.Op) []history.Op {
-	o.Due, o.Call, o.Return = instant(due), instant(due), instant(returned)
-	o.Client, o.Via = "c1", "n1"
+	o.Due = instant(due)
+	o.Call = instant(due)
+	o.Return = instant(returned)
+	o.Client = "c1"
+	o.Via = "n1"
 	return []history.Op{o}
 }
 
@@ -101,7 +104,10 @@ func inStage(stage history.Stage, ops ...[]history.Op) []history.Op {
 }
 
 func afterLockWait(waited float64, ops ...[]history.Op) []history.Op {
-	return withEdit(func(o *history.Op) { o.Lock, o.Waited = "l", seconds(waited) }, ops...)
+	return withEdit(func(o *history.Op) {
+		o.Lock = "l"
+		o.Waited = seconds(waited)
+	}, ops...)
 }
 
 // faultEvents returns the events of fault n, which has the effects from acted until healed.
@@ -157,7 +163,8 @@ func leading(s float64, node string, term uint64) []history.Event {
 
 // faultAt returns k with its times.
 func faultAt(acted, healed float64, k results.Injection) results.Injection {
-	k.Acted, k.InEffect = &acted, &acted
+	k.Acted = &acted
+	k.InEffect = &acted
 	if healed != unhealed {
 		k.Healed = &healed
 	}

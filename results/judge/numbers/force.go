@@ -113,7 +113,9 @@ func replayFaultEvent(r *record, injections []results.Injection, f *faultState, 
 	if f.effects[i] == nil {
 		f.effects[i] = &faultEffect{}
 	}
-	e, effect, leader := next.Event, f.effects[i], f.now.LastLeader
+	e := next.Event
+	effect := f.effects[i]
+	leader := f.now.LastLeader
 	switch e.Kind {
 	case history.Held, history.Released, history.Degraded, history.Restored, history.Healed:
 	default:
@@ -122,12 +124,14 @@ func replayFaultEvent(r *record, injections []results.Injection, f *faultState, 
 	// A member that went down while a node fault was being injected was restarted for that fault.
 	nodeFault := e.Kind == history.Held && !stopsMember(e.State)
 	if at, wentDown := f.lastDown[e.Subject]; nodeFault && wentDown && faultBegun(r, injections, i, at) {
-		effect.restarted, effect.tookLeader = e.Subject, leader == e.Subject
+		effect.restarted = e.Subject
+		effect.tookLeader = leader == e.Subject
 	}
 	if slices.ContainsFunc(e.Overlay, f.isClientPath) {
 		effect.hitClients = true
 	}
-	hadLeader, hadMajority := f.hasMajority(leader), f.anyMajority()
+	hadLeader := f.hasMajority(leader)
+	hadMajority := f.anyMajority()
 	f.noteEffect(e, effect)
 	f.now = next
 	if hadLeader && hadMajority && !f.hasMajority(leader) {
@@ -155,7 +159,8 @@ func (f *faultState) isClientPath(l history.Layer) bool {
 
 // applyExitOrReturn applies the exit of a member's process, or the member's first answer after one.
 func (f *faultState) applyExitOrReturn(next *replay.State) {
-	e, hadMajority := next.Event, f.anyMajority()
+	e := next.Event
+	hadMajority := f.anyMajority()
 	f.now = next
 	if e.Exited() && hadMajority && (!f.anyMajority() || e.Subject == f.now.LastLeader) {
 		f.attributeExit(e)
@@ -221,7 +226,8 @@ func (f *faultState) noteEffect(e history.Event, effect *faultEffect) {
 
 // noteHold adds a Held or Released event to the effect.
 func (f *faultState) noteHold(e history.Event, effect *faultEffect) {
-	effect.acted, effect.redundant = true, false
+	effect.acted = true
+	effect.redundant = false
 	if e.Kind == history.Held && !stopsMember(e.State) && !slices.Contains(effect.faultedMembers, e.Subject) {
 		effect.faultedMembers = append(effect.faultedMembers, e.Subject)
 		effect.clockOnly = strings.HasPrefix(string(e.State), "clock")
@@ -236,9 +242,11 @@ func (f *faultState) noteOverlay(e history.Event, effect *faultEffect) {
 		return
 	}
 	if !effect.acted {
-		effect.acted, effect.redundant = true, true // until one of its paths makes a difference
+		effect.acted = true
+		effect.redundant = true // until one of its paths makes a difference
 	}
-	ownCuts, withExits := 0, f.withExits()
+	ownCuts := 0
+	withExits := f.withExits()
 	if e.Kind == history.Restored {
 		ownCuts = 1
 	}

@@ -20,7 +20,8 @@ func TestActionOfAFault(t *testing.T) {
 	partition := func(hosts, from, rest string) *action {
 		return &action{Kind: results.Partitioned, Hosts: names(hosts), From: names(from), Rest: rest}
 	}
-	seen, seenHealed := history.NewVerified(0, history.EndInjected, "n1", ""), history.NewVerified(0, history.EndHealed,
+	seen := history.NewVerified(0, history.EndInjected, "n1", "")
+	seenHealed := history.NewVerified(0, history.EndHealed,
 		"", "")
 	for _, tc := range []struct {
 		name    string
@@ -109,14 +110,18 @@ func TestEffectsOfAFault(t *testing.T) {
 	} {
 		r := readingOf(Info{Clients: names("c1")}, nil, append(leading(0, "n1", 2), tc.events...)...)
 		got := r.injections[len(r.injections)-1]
-		got.Acted, got.InEffect, got.Healed, got.Action = nil, nil, nil, nil
+		got.Acted = nil
+		got.InEffect = nil
+		got.Healed = nil
+		got.Action = nil
 		expect(t, tc.name, got, tc.want)
 	}
 }
 
 // The fault lasts from 5 to 10 s. n1 does not answer status requests until 12 s.
 func TestWhenAMemberIsUnableToServe(t *testing.T) {
-	during, untilUp := spanList{{5, 10}}, spanList{{5, 12}}
+	during := spanList{{5, 10}}
+	untilUp := spanList{{5, 12}}
 	for _, tc := range []struct {
 		name       string
 		info       Info
@@ -185,7 +190,8 @@ func TestFaultBehindAnExit(t *testing.T) {
 		k.Impaired = []string{"n1"}
 		return faultAt(acted, unhealed, k)
 	}
-	plain, full := results.Injection{}, results.Injection{Fault: "full-disk"}
+	plain := results.Injection{}
+	full := results.Injection{Fault: "full-disk"}
 	for _, tc := range []struct {
 		name       string
 		injections faultList
@@ -205,7 +211,9 @@ func TestFaultBehindAnExit(t *testing.T) {
 	} {
 		r := readingOf(Info{}, nil, eventAt(10, history.NewExited("n1", errSilent)))
 		r.injections = tc.injections
-		tc.want.Member, tc.want.At, tc.want.Why = "n1", 10, errSilent.Error()
+		tc.want.Member = "n1"
+		tc.want.At = 10
+		tc.want.Why = errSilent.Error()
 		expect(t, tc.name, findExits(r.record, r.injections), []results.Exit{tc.want})
 	}
 	exit := func(at float64) history.Event { return eventAt(at, history.NewExited("n1", errSilent)) }

@@ -18,10 +18,12 @@ func (r *Reading) PlaceStale(stale *results.StaleReads) {
 	var oldest, oldestBefore time.Duration
 	check.EachStale(r.H, func(o *history.Op, age time.Duration) {
 		if age > oldest {
-			oldest, stale.Member = age, o.Member
+			oldest = age
+			stale.Member = o.Member
 		}
 		if o.Return < r.FaultFrom {
-			stale.Before, oldestBefore = stale.Before+1, max(oldestBefore, age)
+			stale.Before = stale.Before + 1
+			oldestBefore = max(oldestBefore, age)
 		}
 	})
 	stale.OldestBefore = human.Millis(oldestBefore)
@@ -51,11 +53,14 @@ func (r *record) LostRevocations() (n int) {
 // Forgotten returns the members that, during the load, reported a key as missing after they had returned a value for
 // it.
 func (r *record) Forgotten() (all []results.Forgotten) {
-	byMember, counted := map[string]results.Forgotten{}, map[[2]string]bool{}
+	byMember := map[string]results.Forgotten{}
+	counted := map[[2]string]bool{}
 	for _, o := range readsOfLostKeys(r.H) {
-		f, at := byMember[o.Member], r.Since(o.Return)
+		f := byMember[o.Member]
+		at := r.Since(o.Return)
 		if f.Reads == 0 {
-			f.Member, f.At[0] = o.Member, at
+			f.Member = o.Member
+			f.At[0] = at
 		}
 		f.Reads++
 		if key := [2]string{o.Member, o.Key}; !counted[key] {

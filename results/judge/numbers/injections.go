@@ -202,9 +202,14 @@ func addFaultEffects(r *record, injections []results.Injection, state *faultStat
 			continue // it acted, but was never recorded as injected
 		}
 		s := &injections[i]
-		s.Impaired, s.Restarted = effect.faultedMembers, effect.restarted
-		s.TookLeader, s.TookMajority, s.ImpairedLeader = effect.tookLeader, effect.tookMajority, effect.hitLeader
-		s.Redundant, s.Clock, s.Clients = effect.redundant, effect.clockOnly, effect.hitClients
+		s.Impaired = effect.faultedMembers
+		s.Restarted = effect.restarted
+		s.TookLeader = effect.tookLeader
+		s.TookMajority = effect.tookMajority
+		s.ImpairedLeader = effect.hitLeader
+		s.Redundant = effect.redundant
+		s.Clock = effect.clockOnly
+		s.Clients = effect.hitClients
 		s.Nothing = effect.emptyOverlay && !effect.acted
 		if effect.leaderBackAt > 0 {
 			s.LeaderBack = new(r.Since(effect.leaderBackAt))

@@ -76,11 +76,13 @@ func stallsOf(requests []*history.Row) (stalls []history.Span) {
 	slices.Sort(answers)
 	slices.SortFunc(failed, func(a, b *history.Row) int { return cmp.Compare(a.Due, b.Due) })
 	for len(failed) > 0 {
-		stall, next := history.Span{From: failed[0].Due}, time.Duration(math.MaxInt64)
+		stall := history.Span{From: failed[0].Due}
+		next := time.Duration(math.MaxInt64)
 		if i, _ := slices.BinarySearch(answers, stall.From+1); i < len(answers) {
 			next = answers[i]
 		}
-		n, anyLost := 0, false
+		n := 0
+		anyLost := false
 		for ; n < len(failed) && failed[n].Due < next; n++ {
 			stall.To = max(stall.To, min(failed[n].Return, next))
 			anyLost = anyLost || !failed[n].Answered()

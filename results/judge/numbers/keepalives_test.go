@@ -9,7 +9,10 @@ import (
 )
 
 func asKeepAlives(ops []history.Op) []history.Op {
-	return withEdit(func(o *history.Op) { o.Kind, o.Verb = history.Write, history.KeepAlive }, ops)
+	return withEdit(func(o *history.Op) {
+		o.Kind = history.Write
+		o.Verb = history.KeepAlive
+	}, ops)
 }
 
 // n1 is paused from 5 to 10 s, and then answers one probe. It passes keep-alives on from then on.

@@ -62,7 +62,8 @@ func controlPlaneNumbers(r *record, window faultWindow, avail *availability) *re
 
 // acceptedShare returns the acknowledged share of the writes whose due time is selected, or nil if there are none.
 func acceptedShare(h *history.History, selected func(due time.Duration) bool) *float64 {
-	due, acked := 0, 0
+	due := 0
+	acked := 0
 	for _, o := range h.Rows() {
 		if o.Stage == history.Load && o.Kind == history.Write && selected(o.Due) {
 			due++
@@ -90,7 +91,8 @@ func scarceWrites(r *record, avail *availability) *results.Scarce {
 	if len(partial) == 0 {
 		return nil
 	}
-	from, to := partial[0].From, partial[len(partial)-1].To
+	from := partial[0].From
+	to := partial[len(partial)-1].To
 	// The share is not nil, because an outage of writes begins when one is due.
 	share := acceptedShare(r.H, func(due time.Duration) bool { return from <= due && due < to })
 	return &results.Scarce{At: [2]float64{r.Since(from), r.Since(to)}, Accepted: *share}

@@ -38,7 +38,8 @@ func TestControlPlaneIsSummarised(t *testing.T) {
 		at(50, history.NewUnrolled(2, 30*time.Second)),
 	}}
 	got := numbers.NewReading(h, numbers.Info{Duration: time.Minute}).Numbers().Kubernetes
-	back, ready := 29.0, 35.0
+	back := 29.0
+	ready := 35.0
 	want := &results.Kubernetes{
 		Restarts: []results.Restart{
 			{Component: "kube-scheduler", Node: "n1", At: 28, Back: &back, How: "exit status 1"},

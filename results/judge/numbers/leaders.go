@@ -39,7 +39,8 @@ func (c *clusterState) leaderships() (all []results.Leadership) {
 
 // leaderlessSpans returns the times in which nobody led, or only a member that a fault had stopped, as a pause does.
 func (c *clusterState) leaderlessSpans() [][2]float64 {
-	all, end := c.leaderships(), c.rec.Since(c.rec.LoadEnd)
+	all := c.leaderships()
+	end := c.rec.Since(c.rec.LoadEnd)
 	spans := noLeader(all, end)
 	if c.rec.Info.Leaderless {
 		return spans

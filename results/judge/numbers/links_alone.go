@@ -149,7 +149,8 @@ func (t *routeTimer) timeOf(i int, o *history.Row, g opGroup) (_ routeTime, know
 		request.Bytes = t.payload
 	}
 	// If the cluster changed meanwhile, the operation may have taken either route.
-	first, last := t.timeline.At(o.Call), t.timeline.At(o.Return)
+	first := t.timeline.At(o.Call)
+	last := t.timeline.At(o.Return)
 	least := t.latency(route{last, request})
 	most := least
 	if first != last && first.Leader != "" {

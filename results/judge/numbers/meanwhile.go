@@ -16,7 +16,8 @@ func addConcurrentFaults(s results.Summary, d *results.Downtime) {
 	if d.Injection == nil {
 		return
 	}
-	from, pause := d.From+inFlightMargin, 0.0
+	from := d.From + inFlightMargin
+	pause := 0.0
 	if d.Scope != results.OfMember {
 		pause = d.Unseen / 1e3
 		if !d.Heal {
@@ -177,7 +178,8 @@ func LeaderlessWithoutOutage(s results.Summary) (spans [][2]float64) {
 	for _, at := range unionSpans(s.LoadEnd, noLeader(s.Leaders.List, s.LoadEnd), s.Outages.NoMajority) {
 		for _, o := range outagesTouching(s.Unavailability.Outages, at) {
 			if o.At[0] < at[1] && at[0] < o.At[1] {
-				spans, at[0] = append(spans, [2]float64{at[0], o.At[0]}), o.At[1]
+				spans = append(spans, [2]float64{at[0], o.At[0]})
+				at[0] = o.At[1]
 			}
 		}
 		spans = append(spans, at)

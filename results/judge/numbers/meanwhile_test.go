@@ -13,7 +13,8 @@ func memberDownIn(name string, outages ...[2]float64) results.Part {
 
 // Fault 0 causes an outage from 10 to 12 s. The load had paused for 2 s.
 func TestConcurrentFaults(t *testing.T) {
-	tookLeader, tookMajority := results.Injection{TookLeader: true}, results.Injection{TookMajority: true}
+	tookLeader := results.Injection{TookLeader: true}
+	tookMajority := results.Injection{TookMajority: true}
 	for _, tc := range []struct {
 		name, of string
 		heal     bool
@@ -34,7 +35,9 @@ func TestConcurrentFaults(t *testing.T) {
 		{"a member has no pause", "n1", false, faultAt(5, 10.125, tookLeader), false},
 	} {
 		d := downtime(tc.of, 10, 12)
-		d.Injection, d.Heal, d.Unseen = new(0), tc.heal, 2000
+		d.Injection = new(0)
+		d.Heal = tc.heal
+		d.Unseen = 2000
 		addConcurrentFaults(results.Summary{Injections: faultList{lastingFrom(10), tc.other}}, &d)
 		expect(t, tc.name, len(d.Others) == 1, tc.want)
 	}
@@ -43,7 +46,8 @@ func TestConcurrentFaults(t *testing.T) {
 // A fault on n1 acts at 5 s, and an outage of all clients begins at 10 s.
 func TestEffectLingersUntilTheMemberIsBack(t *testing.T) {
 	n1 := []string{"n1"}
-	kill, links := results.Injection{Action: killOf("n1")}, results.Injection{LinksOf: n1}
+	kill := results.Injection{Action: killOf("n1")}
+	links := results.Injection{LinksOf: n1}
 	for _, tc := range []struct {
 		name       string
 		injections faultList
@@ -74,7 +78,8 @@ func TestEffectLingersUntilTheMemberIsBack(t *testing.T) {
 }
 
 func TestSparedMembers(t *testing.T) {
-	during, served := spanList{{10, 11}}, results.Ops{OK: 1}
+	during := spanList{{10, 11}}
+	served := results.Ops{OK: 1}
 	s := results.Summary{Outages: results.Outages{LocalReads: true, Members: []results.Part{
 		{Name: "n1", Ops: served, Unable: spanList{{1, 2}}},
 		{Name: "n2"},
@@ -95,9 +100,11 @@ func TestAmbiguousCause(t *testing.T) {
 		kind   = results.Injection
 		change = func(*results.Summary, *results.Downtime)
 	)
-	leader, killsLeader := kind{TookLeader: true}, kind{TookLeader: true, Action: killOf("n1")}
+	leader := kind{TookLeader: true}
+	killsLeader := kind{TookLeader: true, Action: killOf("n1")}
 	at := func(acted float64, k kind) kind { return faultAt(acted, unhealed, k) }
-	old, rival := lastingFrom(2), lastingFrom(9.5)
+	old := lastingFrom(2)
+	rival := lastingFrom(9.5)
 	after := func(end float64) change {
 		return func(s *results.Summary, _ *results.Downtime) {
 			s.Unavailability.Outages = []results.Outage{{At: [2]float64{5, end}}}
@@ -137,9 +144,11 @@ func TestAmbiguousCause(t *testing.T) {
 		{"a hit leader after an outage", at(10, kind{ImpairedLeader: true}), old, after(10), true},
 		{"a hit leader during an outage", at(10, kind{ImpairedLeader: true}), old, after(11), false},
 	} {
-		s, d := results.Summary{Injections: faultList{tc.cause, tc.other}}, downtime("", 10, 12)
+		s := results.Summary{Injections: faultList{tc.cause, tc.other}}
+		d := downtime("", 10, 12)
 		s.Outages.Members = make([]results.Part, 4)
-		d.Injection, d.Others = new(0), []int{1}
+		d.Injection = new(0)
+		d.Others = []int{1}
 		if tc.change != nil {
 			tc.change(&s, &d)
 		}
@@ -189,7 +198,8 @@ func TestMembersThatWereAlreadyDown(t *testing.T) {
 	type change = func(*results.Part, *results.Downtime)
 	unasked := func(from, length float64) change {
 		return func(m *results.Part, _ *results.Downtime) {
-			m.Absences[0].UnaskedFrom, m.Absences[0].Unasked = from, length
+			m.Absences[0].UnaskedFrom = from
+			m.Absences[0].Unasked = length
 		}
 	}
 	for _, tc := range []struct {
@@ -200,12 +210,21 @@ func TestMembersThatWereAlreadyDown(t *testing.T) {
 		{"down from 5 to 15 s", func(*results.Part, *results.Downtime) {}, true},
 		{"back as it begins", func(m *results.Part, _ *results.Downtime) { m.Outages[0][1] = 10.25 }, false},
 		{"down just before the fault", func(m *results.Part, _ *results.Downtime) { m.Outages[0][0] = 8.5 }, false},
-		{"down before a heal", func(m *results.Part, d *results.Downtime) { m.Outages[0][0], d.Heal = 9, true }, true},
+		{"down before a heal", func(m *results.Part, d *results.Downtime) {
+			m.Outages[0][0] = 9
+			d.Heal = true
+		}, true},
 		{"failed at the fault", func(m *results.Part, _ *results.Downtime) { m.Absences[0].Failed = 9 }, false},
 		{"an older summary", func(m *results.Part, _ *results.Downtime) { m.Absences = nil }, false},
-		{"it served reads", func(m *results.Part, d *results.Downtime) { m.Reads, d.Kind = &results.Gap{}, "reads" },
+		{"it served reads", func(m *results.Part, d *results.Downtime) {
+			m.Reads = &results.Gap{}
+			d.Kind = "reads"
+		},
 			false},
-		{"it served no reads", func(m *results.Part, d *results.Downtime) { m.Reads, d.Kind = &m.Gap, "reads" }, true},
+		{"it served no reads", func(m *results.Part, d *results.Downtime) {
+			m.Reads = &m.Gap
+			d.Kind = "reads"
+		}, true},
 		{"not asked from then on", unasked(10, 1000), false},
 		{"not asked later", unasked(10.25, 1000), true},
 		{"asked just after", unasked(9, 1250), true},
@@ -214,8 +233,10 @@ func TestMembersThatWereAlreadyDown(t *testing.T) {
 			m.Unable = m.Outages
 		}, true},
 	} {
-		m, d := memberDownIn("n1", [2]float64{5, 15}), downtime("", 10, 12)
-		m.Absences, d.Injection = []results.Absence{{Failed: 5}}, new(0)
+		m := memberDownIn("n1", [2]float64{5, 15})
+		d := downtime("", 10, 12)
+		m.Absences = []results.Absence{{Failed: 5}}
+		d.Injection = new(0)
 		tc.change(&m, &d)
 		s := results.Summary{
 			Injections: faultList{lastingFrom(9)}, Outages: results.Outages{Members: []results.Part{m}},
@@ -242,7 +263,8 @@ func TestReturnAfterTheLastRelevantFault(t *testing.T) {
 		{"an isolated leader", "n1", until14(results.Injection{Action: isolationOf("n2"), TookLeader: true}), 1000},
 	} {
 		d := downtime(tc.of, 10, 15)
-		d.Injection, d.Others = new(0), []int{1}
+		d.Injection = new(0)
+		d.Others = []int{1}
 		s := results.Summary{Injections: faultList{faultAt(10, 12, results.Injection{Action: killOf("n3")}), tc.other}}
 		expect(t, tc.name, afterFaults(s, d), tc.want)
 		d.Others = nil

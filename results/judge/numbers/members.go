@@ -19,7 +19,8 @@ import (
 func memberAbsences(
 	r *record, state *faultState, member outage.Part, unable, readGaps [][2]float64,
 ) (all []results.Absence) {
-	longUnable, failing := longSpans(unable), slices.Clone(unable)
+	longUnable := longSpans(unable)
+	failing := slices.Clone(unable)
 	for _, o := range slices.Concat(member.Reads.Outages, member.Reads.Possible) {
 		failing = append(failing, r.span(o))
 	}
@@ -27,13 +28,15 @@ func memberAbsences(
 	// In the other gaps the member was just not asked.
 	readGaps = slices.DeleteFunc(readGaps, func(at [2]float64) bool { return overlapSorted(at, failing) == 0 })
 	for _, o := range slices.Concat(member.Outages, member.Possible) {
-		at, widest := r.span(o), [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Later)}
+		at := r.span(o)
+		widest := [2]float64{r.Since(o.From - o.Sooner), r.Since(o.To + o.Later)}
 		for _, span := range spansTouching(longUnable, widest) {
 			if o.Outage && span[0] <= at[1] && at[0] <= span[1] {
 				at = [2]float64{max(widest[0], min(at[0], span[0])), min(widest[1], max(at[1], span[1]))}
 			}
 		}
-		from, to := r.instantAt(at[0]), r.instantAt(at[1])
+		from := r.instantAt(at[0])
+		to := r.instantAt(at[1])
 		noReads := 0.0
 		if readGaps != nil { // it answers none while it is unable to serve
 			noReads = stats.Round(overlapSorted(r.span(o), readGaps)+1e3*(at[1]-at[0])-human.Millis(o.Length()), 3)
@@ -90,12 +93,16 @@ func addAbsence(s results.Summary, m *results.Part, i int, d *results.Downtime) 
 		return d.From
 	}
 	a := m.Absences[i]
-	d.From, d.Length, d.Lasted = a.From, 1e3*(a.To-a.From), a.To >= s.LoadEnd
+	d.From = a.From
+	d.Length = 1e3 * (a.To - a.From)
+	d.Lasted = a.To >= s.LoadEnd
 	d.Kept = a.Kept > d.Length/2
 	if d.Kept {
 		d.After = a.After
 	}
-	d.KeptFor, d.Unasked, d.Unable = a.Kept, unaskedMillis(a, m.Unable), a.Unable
+	d.KeptFor = a.Kept
+	d.Unasked = unaskedMillis(a, m.Unable)
+	d.Unable = a.Unable
 	d.Unseen = stats.Round(1e3*(a.Widest[1]-a.Widest[0])-d.Length, 3)
 	// Reads were served if they worked for half a second, and for either a second or a notable share of the outage.
 	servedReads := a.NoReads < min(d.Length-history.MinOutageMillis, max(results.MinPartShare*d.Length, d.Length-1000))

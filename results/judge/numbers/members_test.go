@@ -32,7 +32,10 @@ func TestAbsenceIncludesAdjoiningInability(t *testing.T) {
 			absence{From: 9, To: 14, Kept: 4000, Unable: 2000, NoReads: 3000}},
 	} {
 		want := tc.want
-		want.Widest, want.Failed, want.Unasked, want.UnaskedFrom = [2]float64{8, 16}, 10.5, 1000, 11
+		want.Widest = [2]float64{8, 16}
+		want.Failed = 10.5
+		want.Unasked = 1000
+		want.UnaskedFrom = 11
 		want.After = 1e3 * (want.To - 13)
 		expect(t, tc.name, memberAbsences(r.record, r.state, member, tc.unable, tc.readGaps), []absence{want})
 	}
@@ -44,7 +47,8 @@ func TestGapsBetweenLocalReads(t *testing.T) {
 		okWrite(0, 5), inStage(history.Final, okRead(0, 6)), opsOf(0, 7, history.Op{Outcome: history.Failed}),
 		sentVia("n2", okRead(0, 8)),
 	))
-	one, asked := make([]outage.Stretch, 1), outage.Service{Asked: 1}
+	one := make([]outage.Stretch, 1)
+	asked := outage.Service{Asked: 1}
 	got := findReadGaps(r.record, []outage.Part{
 		{Name: "n1", Reads: asked, Service: outage.Service{Outages: one, Possible: one}},
 		{Name: "n2", Reads: asked},
@@ -56,15 +60,20 @@ func TestGapsBetweenLocalReads(t *testing.T) {
 func TestDetailsOfAnAbsence(t *testing.T) {
 	s := results.Summary{LoadEnd: 20}
 	a := results.Absence{From: 16, To: 20, Widest: [2]float64{15, 20}, Failed: 17, Kept: 2000, After: 700}
-	a.Unasked, a.UnaskedFrom = 1500, 18
+	a.Unasked = 1500
+	a.UnaskedFrom = 18
 	m := &results.Part{Absences: []results.Absence{a}, Unable: spanList{{19, 20}}}
 	var d results.Downtime
 	expect(t, "first failure", addAbsence(s, m, 0, &d), 17)
 	want := results.Downtime{From: 16, Length: 4000, Lasted: true, KeptFor: 2000, Unasked: 1000, Unseen: 1000}
 	expect(t, "kept for half of it", d, want)
 
-	m.Absences[0].Kept, m.Unable = 2001, spanList{{18.75, 20}}
-	want.Kept, want.KeptFor, want.After, want.Unasked = true, 2001, 700, 0
+	m.Absences[0].Kept = 2001
+	m.Unable = spanList{{18.75, 20}}
+	want.Kept = true
+	want.KeptFor = 2001
+	want.After = 700
+	want.Unasked = 0
 	addAbsence(s, m, 0, &d)
 	expect(t, "kept for longer", d, want)
 
@@ -72,7 +81,8 @@ func TestDetailsOfAnAbsence(t *testing.T) {
 		from, kept float64
 		want       bool
 	}{{5, 1001, true}, {5, 1000, false}, {6, 1001, false}} {
-		old, d := &results.Part{Gap: results.Gap{At: [2]float64{5, 7}, Length: 2000}, Kept: tc.kept}, downtime("n1",
+		old := &results.Part{Gap: results.Gap{At: [2]float64{5, 7}, Length: 2000}, Kept: tc.kept}
+		d := downtime("n1",
 			tc.from, 7)
 		addAbsence(s, old, 0, &d)
 		expect(t, fmt.Sprintf("older summary, %+v", tc), d.Kept, tc.want)
@@ -120,7 +130,8 @@ func TestOutagesOfOneKindOfAMember(t *testing.T) {
 			[]listed{{[2]float64{1, 3}, false, 2000}, {[2]float64{5, 7}, false, 2000}}},
 	} {
 		m := memberDownIn("n1", tc.both...)
-		m.Ops.Offered, m.Writes = tc.offered, &results.Gap{Usual: new(500.0), Outages: tc.writes}
+		m.Ops.Offered = tc.offered
+		m.Writes = &results.Gap{Usual: new(500.0), Outages: tc.writes}
 		s := results.Summary{LoadEnd: 20, Outages: results.Outages{Writes: &results.Gap{Outages: tc.ofAll}}}
 		var got []listed
 		for _, d := range singleKindOutages(s, &m) {
@@ -136,7 +147,8 @@ func TestTotalDowntimeOfAMember(t *testing.T) {
 		member = results.Part
 	)
 	down := func(outages ...[2]float64) results.Gap { return results.Gap{Outages: outages} }
-	atEnd, possibleAtEnd := down([2]float64{18, 20}), results.Gap{Possible: spanList{{18, 20}}}
+	atEnd := down([2]float64{18, 20})
+	possibleAtEnd := results.Gap{Possible: spanList{{18, 20}}}
 	local := member{Gap: down([2]float64{2, 5}), Unable: spanList{{8, 9}}, Reads: &results.Gap{}}
 	local.Absences = []results.Absence{
 		{From: 2, To: 5, Widest: [2]float64{1, 5}, NoReads: 700, Unasked: 1500}, {NoReads: 9000, Unasked: 9000},
@@ -168,7 +180,8 @@ func TestTotalDowntimeOfAMember(t *testing.T) {
 		{results.Simulated, 500, spanList{{18, 20}}, true},
 	} {
 		s := results.Summary{LoadEnd: 20}
-		s.Links.Backend, s.Outages.LockWait = tc.backend, tc.lockWait
+		s.Links.Backend = tc.backend
+		s.Outages.LockWait = tc.lockWait
 		expect(t, fmt.Sprintf("%+v", tc), memberDown(s, member{Gap: atEnd, Unable: tc.unable}),
 			total{Length: 2000, Lasted: tc.lasted, PossiblyLasted: !tc.lasted})
 	}

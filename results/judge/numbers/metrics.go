@@ -29,7 +29,8 @@ func memberMetrics(h *history.History) map[string]map[string]results.Metric {
 			if !ok {
 				m = results.Metric{First: v, Max: v}
 			}
-			m.Last, m.Max = v, max(m.Max, v)
+			m.Last = v
+			m.Max = max(m.Max, v)
 			metrics[name] = m
 		}
 	}
@@ -69,7 +70,8 @@ func generatorLag(r *record, window faultWindow, outcomes *opOutcomes) results.L
 		}
 		lags = append(lags, o.Call-o.Due)
 		if r.isMeasured(o) && outcomes.Acknowledged(i, o) && window.phaseOf(o.Due, o.Return) == Before {
-			withLag, withoutLag = append(withLag, o.Latency()), append(withoutLag, o.Return-o.Call)
+			withLag = append(withLag, o.Latency())
+			withoutLag = append(withoutLag, o.Return-o.Call)
 		}
 	}
 	if len(withLag) > 0 {
@@ -84,7 +86,9 @@ func generatorLag(r *record, window faultWindow, outcomes *opOutcomes) results.L
 
 // hostMetrics returns the mean and maximum of each of the machine's metrics during the load.
 func hostMetrics(r *record) map[string]results.Level {
-	sums, counts, out := map[string]float64{}, map[string]int{}, map[string]results.Level{}
+	sums := map[string]float64{}
+	counts := map[string]int{}
+	out := map[string]results.Level{}
 	for _, e := range r.H.Events {
 		if e.Kind != history.Noise || e.At < r.loadStart || e.At > r.LoadEnd {
 			continue

@@ -157,7 +157,8 @@ const explainMargin = 3
 // back to indexes into s.Injections.
 func (ii *injectionIndex) explain(s results.Summary, d *results.Downtime, failed, floor float64) {
 	margin := explainMargin + floor/1e3
-	from, to := min(d.From-d.Unseen/1e3, failed)-margin, max(d.To(), failed)+margin
+	from := min(d.From-d.Unseen/1e3, failed) - margin
+	to := max(d.To(), failed) + margin
 	indexes := append(pick(ii.indexes, ii.faults.near(duration(from), duration(to))), ii.unfinished...)
 	slices.Sort(indexes)
 	indexes = slices.Compact(indexes)

@@ -13,7 +13,8 @@ func TestIndexFindsTheSameCause(t *testing.T) {
 	upTo := func(tenths int) time.Duration { return time.Duration(rng.IntN(tenths)) * 100 * time.Millisecond }
 	sometimes := func() bool { return rng.IntN(4) == 0 }
 	for range 200 {
-		faults, at := make([]outage.Fault, rng.IntN(30)), time.Duration(0)
+		faults := make([]outage.Fault, rng.IntN(30))
+		at := time.Duration(0)
 		for i := range faults {
 			at += upTo(40)
 			faults[i] = outage.Fault{
@@ -26,7 +27,8 @@ func TestIndexFindsTheSameCause(t *testing.T) {
 		}
 		index := newFaultIndex(faults)
 		for range 50 {
-			s, floor := outage.Stretch{From: upTo(700), Unseen: upTo(20)}, upTo(20)
+			s := outage.Stretch{From: upTo(700), Unseen: upTo(20)}
+			floor := upTo(20)
 			want := outage.CauseOf(outage.Began(s.From, s.Unseen, faults), faults, floor)
 			if got := index.causeOf(s, floor); got != want {
 				t.Fatalf("%+v, floor %v: got %+v, want %+v among %+v", s, floor, got, want, faults)

@@ -90,7 +90,8 @@ func outagesByPart(
 	addMemberAbsences(r, cluster, out.Members, avail.serviceOfNodes())
 	out.NoMajority = r.spanSeconds(cluster.state.noMajority[wholeCluster])
 	out.Exits = findExits(r, injections)
-	out.LockWait, out.KeepAlives = human.Millis(counts.maxLockWait), counts.hasKeepAlives && !counts.hasReads
+	out.LockWait = human.Millis(counts.maxLockWait)
+	out.KeepAlives = counts.hasKeepAlives && !counts.hasReads
 	return out
 }
 

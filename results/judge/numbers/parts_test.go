@@ -77,7 +77,8 @@ func TestOutageCoveredByAWiderOne(t *testing.T) {
 	} {
 		p := part{results.OfClient, "eu", results.PartGap{Part: &results.Part{Name: "c1"}, Gap: gapWith()}}
 		d := downtime("c1", 10, 13)
-		d.Idle, d.Possibly = tc.idle, tc.possibly
+		d.Idle = tc.idle
+		d.Possibly = tc.possibly
 		expect(t, tc.name, coveredByWider(p, d, newDowntimeIndex(tc.wider)), tc.want)
 	}
 	for name, want := range map[string]bool{"eu": true, "us": false} {
@@ -94,17 +95,24 @@ func TestOutageBelowTheFloorIsCoveredAtAnyTime(t *testing.T) {
 
 func TestOwnOutagesCountTheUnlistedOnes(t *testing.T) {
 	gap := gapWith([2]float64{1, 2}, [2]float64{3, 5}, [2]float64{6, 7}, [2]float64{18, 20})
-	gap.Possible, gap.Answered = spanList{{4, 5}, {9, 10}}, []float64{0, 0, 0.09, 0.1}
+	gap.Possible = spanList{{4, 5}, {9, 10}}
+	gap.Answered = []float64{0, 0, 0.09, 0.1}
 	p := part{scope: results.OfClient, PartGap: results.PartGap{Part: &results.Part{Name: "c1"}, Gap: gap}}
 	want := []results.Downtime{downtime("c1", 6, 7), downtime("c1", 18, 20), downtime("c1", 9, 10)}
-	want[0].Unlisted, want[0].UnlistedFor, want[1].Unlisted, want[1].UnlistedFor = 2, 3000, 2, 3000
-	want[1].Lasted, want[1].Answered, want[2].Possibly = true, 0.1, true
+	want[0].Unlisted = 2
+	want[0].UnlistedFor = 3000
+	want[1].Unlisted = 2
+	want[1].UnlistedFor = 3000
+	want[1].Lasted = true
+	want[1].Answered = 0.1
+	want[2].Possibly = true
 	expect(t, "outages", ownOutages(results.Summary{LoadEnd: 20}, p, []results.Downtime{downtime("", 0, 5)}), want)
 }
 
 func TestCertainOutagesComeFirst(t *testing.T) {
 	s := results.Summary{LoadEnd: 20}
-	s.Outages.Reads, s.Outages.Writes = gapWith([2]float64{1, 2}, [2]float64{3, 5}), gapWith([2]float64{6, 6.5})
+	s.Outages.Reads = gapWith([2]float64{1, 2}, [2]float64{3, 5})
+	s.Outages.Writes = gapWith([2]float64{6, 6.5})
 	s.Outages.Writes.Possible = spanList{{10, 19}}
 	s.Outages.Reads.Possible = spanList{{7, 10}}
 	var got []float64
@@ -134,8 +142,10 @@ func TestMemberOutageWithinAShortGap(t *testing.T) {
 
 // The writes of all clients are down from 10 to 20 s. c1 sends one at 10 s.
 func TestOutageOfTheOnlySendersIsDropped(t *testing.T) {
-	possible, ofWrites := downtime("c1", 10, 20), downtime("c1", 10, 20)
-	possible.Possibly, ofWrites.Kind = true, "writes"
+	possible := downtime("c1", 10, 20)
+	ofWrites := downtime("c1", 10, 20)
+	possible.Possibly = true
+	ofWrites.Kind = "writes"
 	for _, tc := range []struct {
 		name    string
 		c2Sends float64
@@ -153,7 +163,8 @@ func TestOutageOfTheOnlySendersIsDropped(t *testing.T) {
 		{"c2 sends at the very end", 19.5, downtime("c1", 10, 20), true},
 	} {
 		ops := slices.Concat(lostWrite(10, 20), sentBy("c2", lostWrite(tc.c2Sends, 20)))
-		r, d := readingOf(Info{Regions: map[string]string{"c1": "eu", "c2": "eu"}}, ops), downtime("", 10, 20)
+		r := readingOf(Info{Regions: map[string]string{"c1": "eu", "c2": "eu"}}, ops)
+		d := downtime("", 10, 20)
 		d.Kind = "writes"
 		expect(t, tc.name, len(r.DropClientOutages([]results.Downtime{d, tc.other})) == 1, tc.dropped)
 		ofBoth := downtime("", 10, 20)

@@ -111,9 +111,12 @@ func addDamage(r *record, k *results.Kibishii, pass check.JudgedPass) {
 		case p.Command != "verify":
 			intact = n.Rechecked
 		case n.State == "success":
-			k.Files, k.Bytes = k.Files+n.Files, k.Bytes+n.Bytes
+			k.Files = k.Files + n.Files
+			k.Bytes = k.Bytes + n.Bytes
 		}
-		k.Missing, k.Corrupted, k.Extra = k.Missing+n.Missing, k.Corrupted+n.Corrupted, k.Extra+n.Extra
+		k.Missing = k.Missing + n.Missing
+		k.Corrupted = k.Corrupted + n.Corrupted
+		k.Extra = k.Extra + n.Extra
 		k.Checked += intact + n.Missing + n.Corrupted + n.Extra
 		for _, d := range n.Damage {
 			samePath := func(x results.DamagedPath) bool { return x.Node == n.Node && x.Path == d.Path }
@@ -144,7 +147,9 @@ func addPassTimes(r *record, window faultWindow, k *results.Kibishii, passes []c
 			passed[phase] = append(passed[phase], p.LastCompletion()-p.Call)
 		}
 	}
-	k.Time, k.Longest, k.Standstill = passTimesByPhase(passed), longestByPhase(all), longestByPhase(stalls)
+	k.Time = passTimesByPhase(passed)
+	k.Longest = longestByPhase(all)
+	k.Standstill = longestByPhase(stalls)
 }
 
 // measuredPasses returns the passes of the load that did not end in its warm-up.

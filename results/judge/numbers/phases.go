@@ -31,7 +31,8 @@ func newFaultWindow(r *record, injections []results.Injection) faultWindow {
 		if !s.TookEffect() {
 			continue
 		}
-		from, to := r.instantAt(*s.Acted), r.LoadEnd
+		from := r.instantAt(*s.Acted)
+		to := r.LoadEnd
 		if s.Healed != nil {
 			to = r.instantAt(*s.Healed)
 		}

@@ -23,7 +23,8 @@ type faultImpact struct {
 
 // longestStretches returns, for each fault, the longest stretch that ended after it acted and before the next did.
 func longestStretches(faults []outage.Fault, all outage.Part) []outage.Stretch {
-	next, longest := 0, make([]outage.Stretch, len(faults))
+	next := 0
+	longest := make([]outage.Stretch, len(faults))
 	for s := range all.Stretches() {
 		for next < len(faults) && faults[next].Acted < s.To {
 			next++
@@ -39,7 +40,8 @@ func longestStretches(faults []outage.Fault, all outage.Part) []outage.Stretch {
 // load takes precedence. For a fault without an outage, it returns the longest stretch that ended after the fault acted
 // and before the next one did.
 func faultImpacts(parts outage.Parts, index *faultIndex) []faultImpact {
-	faults, outages := index.faults, parts.All.Outages
+	faults := index.faults
+	outages := parts.All.Outages
 	longest := longestStretches(faults, parts.All)
 	candidates := slices.Clone(outages)
 	for _, s := range longest {
@@ -84,7 +86,8 @@ func causedImpacts(stretches []outage.Stretch, index *faultIndex, floor time.Dur
 		if !s.Outage {
 			worse = outage.Longer(s, worst.Stretch)
 		} else if s.Open { // service never came back, which is worse than any earlier outage
-			impact.took, worse = max(impact.took, worst.took), true
+			impact.took = max(impact.took, worst.took)
+			worse = true
 		}
 		if worse {
 			impacts[c.Fault] = impact
@@ -116,11 +119,14 @@ func recoveryFrom(
 		rec.Kind = results.NotRecovered
 		return rec, nil, true
 	case !f.Outage:
-		rec.Kind, rec.Took = results.RecoveredNoOutage, new(human.Millis(f.Length()))
+		rec.Kind = results.RecoveredNoOutage
+		rec.Took = new(human.Millis(f.Length()))
 	case f.byHeal:
-		rec.Kind, rec.AfterHeal = results.RecoveredFromHeal, rec.Took // which may have begun long after the heal
+		rec.Kind = results.RecoveredFromHeal
+		rec.AfterHeal = rec.Took // which may have begun long after the heal
 	case f.To > healed && !recoveredWithoutHeal(r, timeline, k, f.To, effect):
-		rec.Kind, rec.AfterHeal = results.RecoveredAfterHeal, new(human.Millis(f.To-healed))
+		rec.Kind = results.RecoveredAfterHeal
+		rec.AfterHeal = new(human.Millis(f.To - healed))
 	}
 	return rec, rec.Took, false
 }
@@ -156,7 +162,8 @@ func serviceAroundHeal(
 	var during, after outage.Stretch
 	to := min(window.faultTo, r.LoadEnd)
 	for s := range parts.All.Stretches() {
-		head, tail := s, s // its parts before and after the heal
+		head := s
+		tail := s // its parts before and after the heal
 		head.To, head.Open = min(s.To, to), s.Open || s.To > to
 		tail.From = max(s.From, window.faultTo)
 		if s.To > window.FaultFrom && head.Length() > during.Length() {

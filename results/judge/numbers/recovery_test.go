@@ -33,7 +33,8 @@ func TestRecoveryFromEachFault(t *testing.T) {
 	}
 	afterHeal := func(r recovery, ms float64) recovery { r.AfterHeal = &ms; return r }
 	prolonged := func(r recovery) recovery { r.Prolonged = true; return r }
-	kill, inFault := faultEvents(0, 5, 10, killing("n1")), results.RecoveredInFault
+	kill := faultEvents(0, 5, 10, killing("n1"))
+	inFault := results.RecoveredInFault
 	for _, tc := range []struct {
 		name    string
 		events  list
@@ -109,7 +110,10 @@ func TestOutagesInTheSummary(t *testing.T) {
 		{At: [2]float64{10, 11}, Injection: new(0), Heal: true, Through: "n2"},
 	})
 
-	waits := withEdit(func(o *history.Op) { o.Lock, o.Waited = "l", o.Return-o.Due-time.Millisecond }, ops)
+	waits := withEdit(func(o *history.Op) {
+		o.Lock = "l"
+		o.Waited = o.Return - o.Due - time.Millisecond
+	}, ops)
 	r = readingOf(Info{}, waits, faultEvents(0, 5, 10)...)
 	s := r.Numbers()
 	expect(t, "outages without lock waits", s.Unavailability.Outages, nil)
@@ -162,7 +166,10 @@ func TestKindThatIsTooRare(t *testing.T) {
 		{"writes", outage.Service{}, rare, "writes"},
 		{"reads", rare, with(func(s *outage.Service) { s.Asked = 0 }), "reads"},
 		{"twice the floor", outage.Service{}, with(func(s *outage.Service) { s.Floor = seconds(6) }), ""},
-		{"outages", outage.Service{}, with(func(s *outage.Service) { s.Outages, s.Possible = one, one }), ""},
+		{"outages", outage.Service{}, with(func(s *outage.Service) {
+			s.Outages = one
+			s.Possible = one
+		}), ""},
 		{"a high rate", outage.Service{}, with(func(s *outage.Service) { s.Ten = 0 }), ""},
 	} {
 		all := outage.Part{Service: outage.Service{Floor: seconds(3)}, Reads: tc.reads, Writes: tc.writes}

@@ -112,7 +112,8 @@ func sampleIntervals(r *record) iter.Seq[sampleInterval] {
 			if !ok || !r.Loaded || inLoad <= 0 {
 				continue
 			}
-			before, now := previous.Sample(), e.Sample()
+			before := previous.Sample()
+			now := e.Sample()
 			if now[metricStart] != before[metricStart] || now[metricCPU] < before[metricCPU] {
 				before = nil
 			}

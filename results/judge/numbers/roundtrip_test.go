@@ -20,7 +20,8 @@ func TestLatency(t *testing.T) {
 		return history.NewDegraded(0, link.Matrix{p: s}.Layers(), "")
 	}
 	dead := func(node string) history.Event { return history.NewHeld(0, node, history.Dead) }
-	viaLeader, viaN3 := tripRequest{Client: "c1", Node: "n1"}, tripRequest{Client: "c1", Node: "n3"}
+	viaLeader := tripRequest{Client: "c1", Node: "n1"}
+	viaN3 := tripRequest{Client: "c1", Node: "n3"}
 	large := tripRequest{Client: "c1", Node: "n1", Bytes: 1000}
 	for _, tc := range []struct {
 		name     string
@@ -61,7 +62,8 @@ func TestLatency(t *testing.T) {
 		},
 		{name: "the hosts' rate", nodes: 3, request: large, hostRate: 8e6, want: 24 * ms},
 	} {
-		m, links := tripModel{HostRate: tc.hostRate}, link.Matrix{}
+		m := tripModel{HostRate: tc.hostRate}
+		links := link.Matrix{}
 		for i := range tc.nodes {
 			m.Nodes = append(m.Nodes, fmt.Sprint("n", i+1))
 		}
@@ -73,7 +75,8 @@ func TestLatency(t *testing.T) {
 				} else if a == "n1" {
 					shape.Delay = ms
 				}
-				links[path(a, b)], links[path(b, a)] = shape, shape
+				links[path(a, b)] = shape
+				links[path(b, a)] = shape
 			}
 		}
 		events := append([]history.Event{history.NewLeads("n1", 2)}, tc.events...)

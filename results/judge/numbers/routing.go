@@ -17,7 +17,8 @@ func (r *record) Misdirected(s results.Summary, all []results.Downtime) {
 	for _, m := range s.Outages.Members {
 		unavailable[m.Name] = unionSpans(s.LoadEnd, m.Unable, m.Outages)
 	}
-	byTime, totals := newDowntimeIndex(all), totalDowntimes(all)
+	byTime := newDowntimeIndex(all)
+	totals := totalDowntimes(all)
 	for i, shares := range sharesByMember(r, all) {
 		d := &all[i]
 		m := explainingMember(s, *d, byTime)
@@ -58,11 +59,13 @@ func downRecipients(
 	share := 0.0
 	for _, m := range s.Outages.Members {
 		if 2*downtime(m.Name) >= d.Length && shares[m.Name] > 0 {
-			members, share = append(members, m.Name), share+shares[m.Name]
+			members = append(members, m.Name)
+			share = share + shares[m.Name]
 		}
 	}
 	if m := dominantMember(shares); m != "" && downtime(m) > 0 {
-		members, share = []string{m}, shares[m]
+		members = []string{m}
+		share = shares[m]
 	}
 	otherUp := slices.ContainsFunc(s.Outages.Members, func(m results.Part) bool {
 		return !slices.Contains(members, m.Name) && 2*downtime(m.Name) < d.Length
@@ -97,7 +100,8 @@ func sharesByMember(r *record, all []results.Downtime) []map[string]float64 {
 	for i, d := range all {
 		if d.Scope != results.OfMember {
 			key := partKey{d.Of, d.Kind}
-			byPart[key], during = append(byPart[key], i), append(during, d.Span())
+			byPart[key] = append(byPart[key], i)
+			during = append(during, d.Span())
 		}
 	}
 	if len(byPart) == 0 {
@@ -107,7 +111,8 @@ func sharesByMember(r *record, all []results.Downtime) []map[string]float64 {
 		slices.SortFunc(indexes, func(a, b int) int { return cmp.Compare(all[a].From, all[b].From) })
 	}
 	during = unionSpans(forever, during)
-	sent, due := make([]map[string]float64, len(all)), make([]float64, len(all))
+	sent := make([]map[string]float64, len(all))
+	due := make([]float64, len(all))
 	count := func(indexes []int, at float64, via string) {
 		const epsilon = 1e-7 // an outage excludes its end
 		n := sort.Search(len(indexes), func(n int) bool { return all[indexes[n]].To()-epsilon >= at })
@@ -166,7 +171,8 @@ func explainingMember(s results.Summary, d results.Downtime, all *downtimeIndex)
 		if member != "" && member != m.Of {
 			return ""
 		}
-		member, down = m.Of, append(down, m.Span())
+		member = m.Of
+		down = append(down, m.Span())
 	}
 	if down = unionSpans(forever, down); len(down) == 0 {
 		return ""

@@ -42,10 +42,12 @@ func TestDownMembersThatGotNearlyAllOperations(t *testing.T) {
 		{"one of them was mostly up", byMember{"n1": 0.4, "n2": 0.4}, byMember{"n1": 2, "n2": 1}, nil},
 		{"no other was up", byMember{"n1": 1}, byMember{"n1": 1, "n2": 2, "n3": 2, "n4": 2}, nil},
 	} {
-		s, unavailable := results.Summary{}, map[string]spanList{}
+		s := results.Summary{}
+		unavailable := map[string]spanList{}
 		for _, m := range []string{"n1", "n2", "n3", "n4"} {
-			s.Outages.Members, unavailable[m] = append(s.Outages.Members,
-				memberDownIn(m)), spanList{{10, 10 + tc.down[m]}}
+			s.Outages.Members = append(s.Outages.Members,
+				memberDownIn(m))
+			unavailable[m] = spanList{{10, 10 + tc.down[m]}}
 		}
 		expect(t, tc.name, downRecipients(s, downtime("", 10, 14), tc.shares, unavailable), tc.want)
 	}
@@ -97,10 +99,12 @@ func TestMemberThatExplainsAClientsOutage(t *testing.T) {
 		{"an isolated client", results.Injection{Action: isolationOf("c1")}, list{n1}, 0, 0, ""},
 		{"a killed member", results.Injection{Action: killOf("n1")}, list{n1}, 0, 0, "n1"},
 	} {
-		s, d := results.Summary{Injections: faultList{tc.fault}}, downtime("c1", 10, 14)
+		s := results.Summary{Injections: faultList{tc.fault}}
+		d := downtime("c1", 10, 14)
 		s.Outages.Clients = []results.Part{{Name: "c1"}}
 		s.Unavailability.Outages = []results.Outage{{At: [2]float64{10, 10 + tc.ofAll}}}
-		d.Injection, d.Answered = new(0), tc.answered
+		d.Injection = new(0)
+		d.Answered = tc.answered
 		expect(t, tc.name, explainingMember(s, d, newDowntimeIndex(tc.others)), tc.want)
 		d.Scope = results.OfAll
 		expect(t, tc.name+", for all clients", explainingMember(s, d, newDowntimeIndex(tc.others)), "")
@@ -129,7 +133,8 @@ func TestMisdirectedOutages(t *testing.T) {
 			memberDownIn("n1", [2]float64{tc.from, 14}), {Name: "n2", Unable: spanList{{10, 14}}}, {Name: "n3"},
 		}
 		all := []results.Downtime{downtime("c1", 10, 14), downtime("n1", tc.from, 14)}
-		all[0].Injection, all[0].Late = new(0), 8000
+		all[0].Injection = new(0)
+		all[0].Late = 8000
 		readingOf(Info{}, ops).Misdirected(s, all)
 		d := all[0]
 		expect(t, fmt.Sprintf("%+v", tc), []any{d.Chance, d.Through, d.ThroughToo},

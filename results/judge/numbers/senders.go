@@ -16,7 +16,8 @@ func (r *record) DropClientOutages(all []results.Downtime) []results.Downtime {
 	if r.Info.LocalReads || len(clients) < 2 || !slices.ContainsFunc(all, ofOneKind) {
 		return all
 	}
-	due, byTime := dueTimes(r), newDowntimeIndex(all)
+	due := dueTimes(r)
+	byTime := newDowntimeIndex(all)
 	return slices.DeleteFunc(all, func(d results.Downtime) bool {
 		if !ofOneKind(d) {
 			return false

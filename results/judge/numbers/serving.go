@@ -55,8 +55,10 @@ func (av *availability) memberSilences(minOps int) map[string][]Silence {
 // by a defragmentation, or by clients that were still connecting.
 func (av *availability) Silences() map[string][]Silence {
 	const minOps = 3
-	r, window := av.rec, av.window
-	all, defragmentations := av.memberSilences(minOps), readDefragmentations(r)
+	r := av.rec
+	window := av.window
+	all := av.memberSilences(minOps)
+	defragmentations := readDefragmentations(r)
 	for member, spans := range all {
 		all[member] = slices.DeleteFunc(spans, func(s Silence) bool {
 			underFault := window.FaultFrom >= 0 && s.To > window.FaultFrom &&
@@ -84,9 +86,11 @@ type Ending struct {
 func (r *record) AroundEnd() Ending {
 	counts := func(o *history.Row) bool { return o.Stage == history.Load && !o.Serializable() }
 	needsMajority := func(o *history.Row) bool { return o.Stage == history.Load && !r.isLocalRead(o) }
-	end, lastAnswer := Ending{Through: map[[2]string]float64{}}, r.loadStart
+	end := Ending{Through: map[[2]string]float64{}}
+	lastAnswer := r.loadStart
 	for i, o := range r.H.Rows() {
-		at, probe := r.Since(o.Return), o.Stage == history.Probing && !r.Info.Fronted
+		at := r.Since(o.Return)
+		probe := o.Stage == history.Probing && !r.Info.Fronted
 		switch {
 		case !needsMajority(o) || !o.Answered():
 		case o.Return < r.LoadEnd:

@@ -16,7 +16,8 @@ import (
 // Setup returns the part of the plan that a summary repeats.
 func (i Info) Setup() results.Setup {
 	s := i.Conditions.Setup
-	s.Nodes, s.ElectionTimeout = len(i.Nodes), human.Millis(i.ElectionTimeout)
+	s.Nodes = len(i.Nodes)
+	s.ElectionTimeout = human.Millis(i.ElectionTimeout)
 	s.Version = results.SystemVersion(i.Fact("Versions", "system"))
 	s.NoPreVote = len(i.Args) > 0 && strings.HasPrefix(i.Args[0], "etcd-no-pre-vote")
 	var delays []float64
@@ -25,7 +26,10 @@ func (i Info) Setup() results.Setup {
 		if slices.Contains(i.Nodes, path.From) && (s.Nodes == 1 || slices.Contains(i.Nodes, path.To)) {
 			delays = append(delays, human.Millis(shape.Delay))
 			s.LinkJitter = max(s.LinkJitter, human.Millis(shape.Jitter))
-			shape.Delay, shape.Jitter, shape.Distribution, shape.Correlation.Jitter = 0, 0, link.Uniform, 0
+			shape.Delay = 0
+			shape.Jitter = 0
+			shape.Distribution = link.Uniform
+			shape.Correlation.Jitter = 0
 			if shape = shape.WithoutUplinks(); shape != (link.Shape{}) {
 				impairments[shape.String()] = true
 			}
@@ -59,7 +63,8 @@ var flagsWithFields = []string{
 
 // describeSetup adds to Info.Setup the other changed flags, and the defaults that decided this run's result.
 func describeSetup(r *record, cluster *clusterState) results.Setup {
-	s, shown := r.Info.Setup(), map[string]string{}
+	s := r.Info.Setup()
+	shown := map[string]string{}
 	for name, value := range r.Info.ChangedFlags {
 		if !slices.Contains(flagsWithFields, name) {
 			shown[name] = value
@@ -101,7 +106,8 @@ type linkConditions struct {
 }
 
 func readLinkConditions(r *record) linkConditions {
-	c, layers := linkConditions{lossOrRate: r.Info.HostRate > 0}, r.Info.Links.Layers()
+	c := linkConditions{lossOrRate: r.Info.HostRate > 0}
+	layers := r.Info.Links.Layers()
 	for _, shape := range r.Info.Links {
 		c.sharedRate = c.sharedRate || shape.Shared.Link > 0
 	}
@@ -114,7 +120,8 @@ func readLinkConditions(r *record) linkConditions {
 		}
 	}
 	for _, l := range layers {
-		c.lossOrRate, c.jitter = c.lossOrRate || l.Lossy || l.Rate > 0, c.jitter || l.Jitter > 0
+		c.lossOrRate = c.lossOrRate || l.Lossy || l.Rate > 0
+		c.jitter = c.jitter || l.Jitter > 0
 		c.delay = max(c.delay, l.Delay)
 	}
 	return c

@@ -49,7 +49,8 @@ func (n talliesByName) groups(groupOf func(name string) string) map[string][]str
 func tallyLoad(
 	r *record, window faultWindow, outcomes *opOutcomes, rates *rateWindows, slo time.Duration,
 ) (clients, nodes talliesByName) {
-	clients, nodes = talliesByName{}, talliesByName{}
+	clients = talliesByName{}
+	nodes = talliesByName{}
 	for _, c := range r.Info.Clients {
 		clients.of(c)
 	}
@@ -84,7 +85,10 @@ func addLoadNumbers(
 ) {
 	clients, nodes := tallyLoad(r, window, outcomes, rates, slo)
 	whole, byKind := slicesOf(rates, clients.sum(clients.names()))
-	reads, writes, l, a := byKind[history.Read], byKind[history.Write], whole.Latency, whole.Answers
+	reads := byKind[history.Read]
+	writes := byKind[history.Write]
+	l := whole.Latency
+	a := whole.Answers
 	s.Throughput = whole.Throughput
 	s.Latency = results.Latency{
 		All: l.All, Before: l.Before, During: l.During, After: l.After,
@@ -100,14 +104,18 @@ func addLoadNumbers(
 	addKinds := func(of results.Slice, parts [2]results.Slice) {
 		for kind, part := range parts {
 			if byKind[kind].Answers.All != nil { // the load has that kind
-				part.Label, part.Name, part.Nodes = of.Label, of.Name, of.Nodes
+				part.Label = of.Label
+				part.Name = of.Name
+				part.Nodes = of.Nodes
 				s.Slices = append(s.Slices, part)
 			}
 		}
 	}
 	add := func(label results.SliceLabel, name string, nodes []string, t *tallies) {
 		both, parts := slicesOf(rates, t)
-		both.Label, both.Name, both.Nodes = label, name, nodes
+		both.Label = label
+		both.Name = name
+		both.Nodes = nodes
 		s.Slices = append(s.Slices, both)
 		addKinds(both, parts)
 	}

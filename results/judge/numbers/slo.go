@@ -28,7 +28,8 @@ func (oc *opOutcomes) baselineLimit() (limit time.Duration, basis string) {
 	if oc.rec.Info.SLO > 0 {
 		return oc.rec.Info.SLO, "flag"
 	}
-	limit, basis = oc.rec.Info.ElectionTimeout, "election timeout"
+	limit = oc.rec.Info.ElectionTimeout
+	basis = "election timeout"
 	samples := func(wanted func(o *history.Row) bool) (all []time.Duration) {
 		for i, o := range oc.rec.H.Rows() {
 			if wanted(o) && oc.Acknowledged(i, o) {
@@ -101,7 +102,8 @@ func sharesByPhase(by [3]results.Share) (out results.ByPhase[*results.Share]) {
 	}
 	var all results.Share
 	for _, s := range by {
-		all.WithinSLO, all.Offered = all.WithinSLO+s.WithinSLO, all.Offered+s.Offered
+		all.WithinSLO = all.WithinSLO + s.WithinSLO
+		all.Offered = all.Offered + s.Offered
 	}
 	out.All, out.Before, out.During, out.After = ratio(all), ratio(by[Before]), ratio(by[During]), ratio(by[After])
 	return out

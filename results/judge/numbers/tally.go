@@ -27,7 +27,9 @@ type tallies [2][3]tally
 
 // tallyOp adds measured operation i, whose row is o, to each of the tallies.
 func (oc *opOutcomes) tallyOp(i int, o *history.Row, slo time.Duration, all ...*tally) {
-	acknowledged, served, withinSLO := oc.Acknowledged(i, o), oc.Served(i, o), oc.withinSLO(i, o, slo)
+	acknowledged := oc.Acknowledged(i, o)
+	served := oc.Served(i, o)
+	withinSLO := oc.withinSLO(i, o, slo)
 	for _, t := range all {
 		t.sent++
 		switch {
@@ -57,7 +59,8 @@ func (all *tallies) sort() {
 }
 
 func (t *tally) sort() {
-	t.latencies, t.refusals = stats.Ordered(t.latencies), stats.Ordered(t.refusals)
+	t.latencies = stats.Ordered(t.latencies)
+	t.refusals = stats.Ordered(t.refusals)
 }
 
 func (t tally) plus(u tally) tally {
@@ -76,7 +79,9 @@ func sumTallies(all []*tallies) *tallies {
 	case 1:
 		return all[0]
 	}
-	a, b, sum := sumTallies(all[:len(all)/2]), sumTallies(all[len(all)/2:]), new(tallies)
+	a := sumTallies(all[:len(all)/2])
+	b := sumTallies(all[len(all)/2:])
+	sum := new(tallies)
 	for kind := range sum {
 		for p := range sum[kind] {
 			sum[kind][p] = a[kind][p].plus(b[kind][p])
@@ -96,9 +101,11 @@ func merge(a, b []time.Duration) []time.Duration {
 	merged := make([]time.Duration, 0, len(a)+len(b))
 	for len(a) > 0 && len(b) > 0 {
 		if a[0] <= b[0] {
-			merged, a = append(merged, a[0]), a[1:]
+			merged = append(merged, a[0])
+			a = a[1:]
 		} else {
-			merged, b = append(merged, b[0]), b[1:]
+			merged = append(merged, b[0])
+			b = b[1:]
 		}
 	}
 	return append(append(merged, a...), b...)
@@ -131,7 +138,9 @@ func (t tally) share() results.Share {
 
 // numbersOf returns the numbers of sorted tallies, one for each phase.
 func numbersOf(rates *rateWindows, phases [3]tally) results.Slice {
-	before, during, after := phases[Before], phases[During], phases[After]
+	before := phases[Before]
+	during := phases[During]
+	after := phases[After]
 	all := before.plus(during).plus(after)
 	return results.Slice{
 		Latency: results.ByPhase[*results.Quantiles]{

@@ -112,7 +112,8 @@ func unloadedLatency(h *history.History, window faultWindow) time.Duration {
 // isPrompt reports whether the operation was answered as soon as a store without a backlog can. It allows for the delay
 // that faults add to the links, and for one pause of a lock holder.
 func (w *rateWindows) isPrompt(i int, o *history.Row) bool {
-	trips, took := w.delays.trips, o.Latency()
+	trips := w.delays.trips
+	took := o.Latency()
 	now := trips[max(0, sort.Search(len(trips), func(k int) bool { return trips[k].from > o.Due })-1)]
 	if !o.Plain() && w.rec.H.At(i).Lock != "" {
 		took -= w.pause
@@ -159,7 +160,8 @@ func (c rateCount) plus(d rateCount) rateCount { return rateCount{c.n + d.n, c.c
 func (w *rateWindows) count(i int, o *history.Row, slo time.Duration, all ...*tallies) {
 	p, counts := w.countsIn(i, o)
 	counts = counts && w.outcomes.Acknowledged(i, o)
-	withinSLO, caught := counts && w.outcomes.withinSLO(i, o, slo), w.caughtByFault(o)
+	withinSLO := counts && w.outcomes.withinSLO(i, o, slo)
+	caught := w.caughtByFault(o)
 	for _, to := range all {
 		phases := &to[o.Kind]
 		if counts {
@@ -204,7 +206,10 @@ func (w *rateWindows) throughput(before, during, after tally) results.Throughput
 	}
 	if sent > 0 {
 		good := w.rates(before.goodput, during.goodput, after.goodput)
-		t.Goodput, t.GoodputBefore, t.GoodputDuring, t.GoodputAfter = good.All, good.Before, good.During, good.After
+		t.Goodput = good.All
+		t.GoodputBefore = good.Before
+		t.GoodputDuring = good.During
+		t.GoodputAfter = good.After
 	}
 	return t
 }

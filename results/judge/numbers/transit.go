@@ -29,7 +29,8 @@ type linkDelays struct {
 // slow for an answer within the operation timeout.
 func roundTrips(r *record, timeline *replay.Timeline) []roundTrip {
 	longer := func(longest time.Duration, s *replay.State, p link.Path) time.Duration {
-		there, back := s.Shape(p), s.Shape(p.Back())
+		there := s.Shape(p)
+		back := s.Shape(p.Back())
 		both := there.Delay + there.Jitter + back.Delay + back.Jitter
 		if r.Info.OpTimeout > 0 && both >= r.Info.OpTimeout {
 			return longest

@@ -45,7 +45,8 @@ func slowMedian(r *record, window faultWindow, outcomes *opOutcomes, all outage.
 	if window.FaultFrom < 0 {
 		return nil
 	}
-	from, to := window.FaultFrom, min(window.faultTo, r.LoadEnd)
+	from := window.FaultFrom
+	to := min(window.faultTo, r.LoadEnd)
 	if n := len(all.Outages); n > 0 {
 		from = max(from, all.Outages[n-1].To)
 	}
@@ -85,7 +86,8 @@ const minSlowOps = 20
 func overallUnavailability(
 	r *record, injected *injectionLog, cluster *clusterState, parts outage.Parts,
 ) results.Unavailability {
-	n, all := len(injected.injections), parts.All
+	n := len(injected.injections)
+	all := parts.All
 	u := results.Unavailability{
 		Outages: []results.Outage{},
 		TTR:     make([]*float64, n), Censored: make([]bool, n), Recoveries: make([]results.Recovery, n),
@@ -94,8 +96,13 @@ func overallUnavailability(
 		return u
 	}
 	total := gapOf(r, all.Service)
-	u.LongestGap, u.Gap, u.Lasted = total.Length, total.At, total.Lasted
-	u.Usual, u.Down, u.Possible, u.Pauses = total.Usual, total.Down, total.Possible, total.Pauses
+	u.LongestGap = total.Length
+	u.Gap = total.At
+	u.Lasted = total.Lasted
+	u.Usual = total.Usual
+	u.Down = total.Down
+	u.Possible = total.Possible
+	u.Pauses = total.Pauses
 	if r.Info.LocalReads {
 		u.Slow = append(slowGaps(r, "writes", all.Writes), slowGaps(r, "reads", all.Reads)...)
 	} else {
@@ -106,7 +113,8 @@ func overallUnavailability(
 	for _, o := range all.Outages {
 		out := results.Outage{At: r.span(o), Lasted: o.Open, Answered: shareOfDue(o.Acked, o)}
 		if c := index.causeOf(o, all.Floor); c.Fault >= 0 {
-			out.Injection, out.Heal = new(injectionOf[c.Fault]), c.Heal
+			out.Injection = new(injectionOf[c.Fault])
+			out.Heal = c.Heal
 		}
 		u.Outages = append(u.Outages, out)
 	}
@@ -158,15 +166,19 @@ func addDominantMembers(r *record, outages []results.Outage) {
 // to the last. It returns nil if less than a third were acknowledged during the outages themselves, because their
 // length then describes them well.
 func answeredShare(h *history.History, outages []outage.Stretch) *float64 {
-	due, ok := 0, 0
+	due := 0
+	ok := 0
 	for _, o := range outages {
-		due, ok = due+o.Due, ok+o.Acked
+		due = due + o.Due
+		ok = ok + o.Acked
 	}
 	if 3*ok < due || due == 0 {
 		return nil
 	}
-	from, to := outages[0].From, outages[len(outages)-1].To
-	due, ok = 0, 0
+	from := outages[0].From
+	to := outages[len(outages)-1].To
+	due = 0
+	ok = 0
 	for _, o := range h.Rows() {
 		within := from <= o.Due && o.Due < to
 		if within && o.Stage == history.Load && !o.Serializable() {

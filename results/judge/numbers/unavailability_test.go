@@ -22,7 +22,8 @@ func load(client, via string, from, to time.Duration, answered bool) (ops []hist
 	for due := from; due < to; due += 10 * ms {
 		o := history.Op{Client: client, Via: via, Key: "k", Due: due, Call: due, Return: due + 5*ms, Outcome: history.OK}
 		if !answered {
-			o.Outcome, o.Error = history.Failed, "no answer"
+			o.Outcome = history.Failed
+			o.Error = "no answer"
 		}
 		ops = append(ops, o)
 	}

@@ -111,7 +111,9 @@ func (s *streamProgress) advance(n *history.Notice) {
 	s.end = n.At
 	switch n.Kind {
 	case history.WatchOpened:
-		s.key, s.prefix, s.next = n.Key, n.Prefix, max(s.next, n.From)
+		s.key = n.Key
+		s.prefix = n.Prefix
+		s.next = max(s.next, n.From)
 	case history.WatchCreated:
 		if s.next == 0 {
 			s.next = n.Store + 1
@@ -129,7 +131,9 @@ func (s *streamProgress) advance(n *history.Notice) {
 // waitedOn returns the member on which the stream waited longest for the event. A stream that hangs is moved, so the
 // member that delivers is often not the one that was late.
 func waitedOn(h *history.History, d Delay) string {
-	member, until, waited := d.Member, d.Acked+d.Late, map[string]time.Duration{}
+	member := d.Member
+	until := d.Acked + d.Late
+	waited := map[string]time.Duration{}
 	for _, n := range slices.Backward(h.Notices) {
 		opens := n.Stream == d.Stream && n.Kind == history.WatchOpened && n.Member != ""
 		if !opens || n.At >= until {

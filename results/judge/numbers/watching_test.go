@@ -64,7 +64,8 @@ func TestMissingEventsAreTheLatest(t *testing.T) {
 		{Stream: "c1/1", Kind: history.WatchOpened, Member: "n1", Prefix: true, From: 2}, {Stream: "c1/1", Kind: history.WatchCreated, Member: "n1", Store: 1},
 	}}
 	for i := range 100 {
-		at, late := time.Duration(i+1)*10*ms, ms
+		at := time.Duration(i+1) * 10 * ms
+		late := ms
 		if i == 98 {
 			late = 9 * ms
 		}

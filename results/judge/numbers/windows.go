@@ -43,7 +43,8 @@ func (l *slicedLoad) countWindows(
 		return &outside
 	}
 	for i, o := range l.sliceOps(s) {
-		due, answered := at(o.Due), at(o.Return)
+		due := at(o.Due)
+		answered := at(o.Return)
 		if len(onsets) > 0 && l.rec.isMeasured(o) {
 			due = at(l.rec.instantAt(onsets.TimeOf(l.rec.Since(o.Due), l.rec.Since(o.Return))))
 		}

@@ -36,7 +36,8 @@ func TestWorkloadValue(t *testing.T) {
 		{Stage: history.Load, Key: "bb", Due: 2 * time.Second},
 		{Stage: history.Final, Key: "after the load", Due: 3 * time.Second},
 	}}
-	some, none := &results.AnswerStats{Sent: 2, Unanswered: 1}, &results.AnswerStats{Sent: 2, Unanswered: 2}
+	some := &results.AnswerStats{Sent: 2, Unanswered: 1}
+	none := &results.AnswerStats{Sent: 2, Unanswered: 2}
 	type measure = results.WorkloadMeasure
 	for _, tc := range []struct {
 		name    string

@@ -85,7 +85,11 @@ func candidateFaults(faults []Fault, begin, margin time.Duration) (candidates []
 
 // nearFault returns the candidate that rules 1 to 5 of CauseOf select, or -1.
 func nearFault(faults []Fault, candidates []int, begin, margin time.Duration) int {
-	leaderLost, memberExited, leaderHit, before, after := -1, -1, -1, -1, -1
+	leaderLost := -1
+	memberExited := -1
+	leaderHit := -1
+	before := -1
+	after := -1
 	for _, i := range candidates {
 		f := faults[i]
 		switch near := (f.Acted - begin).Abs() <= margin; {

@@ -88,7 +88,8 @@ func TestANewFaultKeepsOutagesApart(t *testing.T) {
 		"it begins in the second": {38 * time.Second, 1},
 	} {
 		var requests []request
-		served, lost := strings.Repeat("+", 20), strings.Repeat("-", 12)
+		served := strings.Repeat("+", 20)
+		lost := strings.Repeat("-", 12)
 		for i, sign := range served + lost + "++++" + lost + served {
 			due := time.Duration(i) * time.Second
 			requests = append(requests, request{due: due, end: due + ms, lost: sign == '-'})

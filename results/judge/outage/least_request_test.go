@@ -13,7 +13,8 @@ import (
 // leastRequestService returns the service of 30 s of load. Each operation goes to one of three members that has the
 // fewest open. Those that meet the condition time out.
 func leastRequestService(seed uint64, rate int, timeout time.Duration, hangs func(*history.Op) bool) Part {
-	rng, load := rand.New(rand.NewPCG(seed, 0)), NewLoad(Config{})
+	rng := rand.New(rand.NewPCG(seed, 0))
+	load := NewLoad(Config{})
 	var open [3][]time.Duration // when the operations end
 	for i := range 30 * rate {
 		due := time.Duration(i) * time.Second / time.Duration(rate)
@@ -26,7 +27,8 @@ func leastRequestService(seed uint64, rate int, timeout time.Duration, hangs fun
 			Due: due, Call: due, Return: due + time.Duration(10+50*m)*time.Millisecond, Outcome: history.OK,
 		}
 		if hangs(&o) {
-			o.Outcome, o.Return = history.Unknown, due+timeout
+			o.Outcome = history.Unknown
+			o.Return = due + timeout
 		}
 		open[m] = append(open[m], o.Return)
 		load.Add(&o)

@@ -98,7 +98,8 @@ func mergeMarks(a, b marks) marks {
 		if b[0] < a[0] {
 			a, b = b, a
 		}
-		all, a = append(all, a[0]), a[1:]
+		all = append(all, a[0])
+		a = a[1:]
 	}
 	return append(append(all, a...), b...)
 }
@@ -133,7 +134,10 @@ func (m marks) stretches(end time.Duration) iter.Seq[Stretch] {
 			if !isDue(m[i]) {
 				continue
 			}
-			first, peakAt, count, peak := i, i, 0, 0
+			first := i
+			peakAt := i
+			count := 0
+			peak := 0
 			for ; i < len(m); i++ {
 				if isDue(m[i]) {
 					count++
@@ -141,7 +145,8 @@ func (m marks) stretches(end time.Duration) iter.Seq[Stretch] {
 					count -= 2
 				}
 				if count > peak {
-					peak, peakAt = count, i
+					peak = count
+					peakAt = i
 				} else if count <= 0 || markTime(m[i])-markTime(m[peakAt+1]) >= minOutage {
 					break
 				}

@@ -263,7 +263,8 @@ func withoutLockWait(o *history.Op) *history.Op {
 		return o
 	}
 	shortened := *o
-	shortened.Return, shortened.Waited = o.Return-o.Waited, 0
+	shortened.Return = o.Return - o.Waited
+	shortened.Waited = 0
 	return &shortened
 }
 
@@ -298,11 +299,14 @@ type Parts struct {
 func (l *Load) Parts(w Window) Parts {
 	sortByDue(l.unnamed.failures)
 	members := judgeParts(sortParts(l.members), func(name string, k *opsByKind) Part { return l.judgeMember(name, k, w) })
-	times, outages := map[string]*opsByKind{}, l.outagesByNumber(members)
+	times := map[string]*opsByKind{}
+	outages := l.outagesByNumber(members)
 	for name, requests := range l.clients {
 		times[name] = l.clientTimes(requests, outages)
 	}
-	clients, regions, all := sortParts(times), map[string]*opsByKind{}, &opsByKind{}
+	clients := sortParts(times)
+	regions := map[string]*opsByKind{}
+	all := &opsByKind{}
 	clientParts := judgeParts(clients, func(name string, k *opsByKind) Part {
 		return l.judgePart(name, k, w, clientGroup{})
 	})
@@ -370,7 +374,8 @@ func (l *Load) judgePart(name string, k *opsByKind, w Window, group clientGroup)
 			return group.mostMembersAnswer(s, kinds...) || group.sparesClients(s, kinds)
 		})
 	}
-	reads, writes := k.byKind[history.Read], k.byKind[history.Write]
+	reads := k.byKind[history.Read]
+	writes := k.byKind[history.Write]
 	p := Part{Name: name}
 	p.Reads, _ = judge(reads, history.Read)
 	p.Writes, p.stretches = judge(writes, history.Write)

@@ -52,7 +52,8 @@ func byTheWords(all []plain, end time.Duration) (found []Stretch) {
 		height := 0
 		for i := from; i <= to; i++ {
 			if n := count(from, i); n > height {
-				at, height = i, n
+				at = i
+				height = n
 			}
 		}
 		return at
@@ -79,7 +80,8 @@ func byTheWords(all []plain, end time.Duration) (found []Stretch) {
 			}
 		}
 		if top+1 < len(all) {
-			s.To, s.Open = all[top+1].at, false
+			s.To = all[top+1].at
+			s.Open = false
 		}
 		found = append(found, s)
 		from = top + 1
@@ -148,7 +150,8 @@ func TestRecordedRuns(t *testing.T) {
 			continue
 		}
 		lines++
-		name, want := strings.TrimSpace(line[:15]), strings.TrimSpace(line[15:])
+		name := strings.TrimSpace(line[:15])
+		want := strings.TrimSpace(line[15:])
 		if s, ok := parts[name]; !ok || shown(s) != want {
 			t.Errorf("%s: %s, another program found %s", name, shown(s), want)
 		}
@@ -171,11 +174,13 @@ func recorded(t *testing.T, run string, duration time.Duration) map[string]Servi
 	if _, err := history.EachOp(open("ops.jsonl"), func(o *history.Op) error { load.Add(o); return nil }); err != nil {
 		t.Fatal(err)
 	}
-	w, down := Window{Fault: Never}, map[string]time.Duration{}
+	w := Window{Fault: Never}
+	down := map[string]time.Duration{}
 	if _, err := history.EachLine(open("events.jsonl"), func(e *history.Event) error {
 		switch {
 		case e.Begins("load"):
-			w.Begin, w.End = e.At, e.At+duration
+			w.Begin = e.At
+			w.End = e.At + duration
 		case e.Kind == history.Held || e.Kind == history.Injected:
 			w.Fault = min(w.Fault, e.At)
 		case e.Kind == history.Down:
@@ -191,7 +196,8 @@ func recorded(t *testing.T, run string, duration time.Duration) map[string]Servi
 	p := load.Parts(w)
 	all := map[string]Service{"all": p.All.Service, "reads": p.All.Reads, "writes": p.All.Writes}
 	for _, c := range p.Clients {
-		all[c.Name], all[c.Name+" writes"] = c.Service, c.Writes
+		all[c.Name] = c.Service
+		all[c.Name+" writes"] = c.Writes
 	}
 	for _, m := range p.Members {
 		all["through "+m.Name] = m.Service
@@ -349,7 +355,8 @@ func TestCallersThatWait(t *testing.T) {
 		{64, "time out"}: 2 * time.Second, {64, "fail at once"}: time.Microsecond, {64, "are answered late"}: time.Minute,
 		{1, "time out"}: 2 * time.Second, {1, "are answered late"}: time.Minute,
 	} {
-		callers, name := h.callers, h.name
+		callers := h.callers
+		name := h.name
 		load := NewLoad(Config{Closed: true})
 		for caller := range callers {
 			for due := time.Duration(0); due < end; {
@@ -357,7 +364,8 @@ func TestCallersThatWait(t *testing.T) {
 				switch {
 				case o.Return < from || due >= to:
 				case due+timeout < to:
-					o.Outcome, o.Return = history.Unknown, max(from, due)+timeout
+					o.Outcome = history.Unknown
+					o.Return = max(from, due) + timeout
 				default:
 					o.Return = to + time.Duration(caller)*time.Microsecond
 				}

@@ -13,7 +13,8 @@ import (
 func inTurns(turns string) (all []request) {
 	for i, turn := range turns {
 		q := answeredIn(time.Duration(100*i), 0, 1, 10)[0]
-		q.member, q.lost = 1, turn == 'x'
+		q.member = 1
+		q.lost = turn == 'x'
 		switch turn {
 		case 's':
 			q.end += 500 * ms
@@ -100,7 +101,8 @@ func TestMisroutedRequestNeedsAServingMajority(t *testing.T) {
 
 // Member 0 answers a read of 1 s at 3 s, and a later read sooner.
 func TestRetriedReadBelongsToTheMemberThatWasDown(t *testing.T) {
-	early, late := spanMillis(500, 3000), spanMillis(900, 3000)
+	early := spanMillis(500, 3000)
+	late := spanMillis(900, 3000)
 	for _, tc := range []struct {
 		name    string
 		class   requestClass
@@ -116,7 +118,8 @@ func TestRetriedReadBelongsToTheMemberThatWasDown(t *testing.T) {
 		{"a write is not retried", writeClass, 500, downIn(history.Span{}, late, history.Span{}), 0},
 	} {
 		requests := slices.Concat(answeredAt(1000, 0, 1, 3000), answeredAt(2000, 0, 1, 3000-tc.sooner))
-		requests[0].class, requests[1].class = tc.class, tc.class
+		requests[0].class = tc.class
+		requests[1].class = tc.class
 		if got := newRouting(requests, tc.outages).classes[tc.class].requests[0].member; got != tc.want {
 			t.Errorf("%s: got member %d, want %d", tc.name, got, tc.want)
 		}
@@ -124,7 +127,8 @@ func TestRetriedReadBelongsToTheMemberThatWasDown(t *testing.T) {
 }
 
 func TestAnyOutageOfAMemberCountsForRouting(t *testing.T) {
-	certain, possible := Service{Outages: make([]Stretch, 1)}, Service{Possible: make([]Stretch, 1)}
+	certain := Service{Outages: make([]Stretch, 1)}
+	possible := Service{Possible: make([]Stretch, 1)}
 	load := &Load{memberNumbers: map[string]int32{"": 0}}
 	for i, p := range []Part{
 		{}, {Reads: certain, Writes: certain}, {Reads: certain, Writes: possible}, {Reads: possible, Writes: certain},

@@ -58,7 +58,8 @@ type memberOutages [][2]Service
 
 // outagesByNumber returns nil if no member had an outage, not even a possible one.
 func (l *Load) outagesByNumber(members []Part) memberOutages {
-	all, count := make(memberOutages, len(l.memberNumbers)), 0
+	all := make(memberOutages, len(l.memberNumbers))
+	count := 0
 	for _, m := range members {
 		if number, used := l.memberNumbers[m.Name]; used {
 			all[number] = [2]Service{history.Read: m.Reads, history.Write: m.Writes}
@@ -108,13 +109,15 @@ type rotation struct {
 }
 
 func newRouting(requests []request, outages memberOutages) *routing {
-	r, used := &routing{outages: outages}, map[int32]bool{}
+	r := &routing{outages: outages}
+	used := map[int32]bool{}
 	for _, q := range requests {
 		r.classes[q.class].requests = append(r.classes[q.class].requests, q)
 	}
 	for class := range r.classes {
 		c := &r.classes[class]
-		c.byMember, c.fastest = make([][]int32, len(outages)), slices.Repeat([]time.Duration{Never}, len(outages))
+		c.byMember = make([][]int32, len(outages))
+		c.fastest = slices.Repeat([]time.Duration{Never}, len(outages))
 		slices.SortFunc(c.requests, func(a, b request) int {
 			return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.end, b.end))
 		})
@@ -125,7 +128,8 @@ func newRouting(requests []request, outages memberOutages) *routing {
 			if q.member == unknownMember {
 				continue
 			}
-			c.byMember[q.member], used[q.member] = append(c.byMember[q.member], int32(i)), true
+			c.byMember[q.member] = append(c.byMember[q.member], int32(i))
+			used[q.member] = true
 			if !q.lost {
 				c.fastest[q.member] = min(c.fastest[q.member], q.end-q.due)
 			}
@@ -155,7 +159,8 @@ func reassignRetries(reads []request, outages memberOutages) {
 		earliest := Never
 		for member := range int32(len(outages)) {
 			if s, down := outages.certain(member, history.Read, q.due, q.end); down && s.From < earliest {
-				reads[i].member, earliest = member, s.From
+				reads[i].member = member
+				earliest = s.From
 			}
 		}
 	}
@@ -206,7 +211,8 @@ func (r *routing) isMisrouted(q request, i int) bool {
 
 // gotMostRequests reports whether more than half of the requests that became due in the span went to the member.
 func (r *routing) gotMostRequests(member int32, s history.Span) bool {
-	sent, all := 0, 0
+	sent := 0
+	all := 0
 	for _, c := range r.classes {
 		dueBefore := func(at time.Duration) (toMember, toAll int) {
 			toAll = sort.Search(len(c.requests), func(i int) bool { return c.requests[i].due >= at })
@@ -215,7 +221,8 @@ func (r *routing) gotMostRequests(member int32, s history.Span) bool {
 		}
 		sentBefore, allBefore := dueBefore(s.From)
 		sentByEnd, allByEnd := dueBefore(s.To)
-		sent, all = sent+sentByEnd-sentBefore, all+allByEnd-allBefore
+		sent = sent + sentByEnd - sentBefore
+		all = all + allByEnd - allBefore
 	}
 	return 2*sent > all
 }
@@ -229,12 +236,14 @@ const maxSkippedTurns = 10
 func (r *rotation) servedAround(member int32, i, reach int) bool {
 	own := r.byMember[member]
 	next, _ := slices.BinarySearch(own, int32(i))
-	notYetUsed, noLongerUsed := next == 0 && i >= reach, next == len(own) && i+reach < len(r.requests)
+	notYetUsed := next == 0 && i >= reach
+	noLongerUsed := next == len(own) && i+reach < len(r.requests)
 	if len(own) == 0 || notYetUsed || noLongerUsed {
 		return false
 	}
 	for _, j := range own[max(0, next-1):min(len(own), next+1)] {
-		q, distance := r.requests[j], max(int(j)-i, i-int(j))
+		q := r.requests[j]
+		distance := max(int(j)-i, i-int(j))
 		if distance > reach || q.lost || q.end-q.due-r.fastest[member] >= minOutage {
 			return false
 		}

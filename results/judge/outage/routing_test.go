@@ -23,7 +23,8 @@ func between(o *history.Op, from, to int) bool {
 }
 
 func (l routedLoad) service(seed uint64) Part {
-	rng, load := rand.New(rand.NewPCG(seed, 0)), NewLoad(Config{})
+	rng := rand.New(rand.NewPCG(seed, 0))
+	load := NewLoad(Config{})
 	for i := range 30 * l.rate {
 		due := time.Duration(i) * time.Second / time.Duration(l.rate)
 		o := history.Op{
@@ -34,7 +35,8 @@ func (l routedLoad) service(seed uint64) Part {
 			l.change(i, &o)
 		}
 		if o.Outcome != history.OK || (between(&o, 10, 20) && o.Via <= fmt.Sprint("n", l.failing)) {
-			o.Outcome, o.Return = history.Unknown, due+5*time.Second
+			o.Outcome = history.Unknown
+			o.Return = due + 5*time.Second
 		}
 		load.Add(&o)
 	}
@@ -62,7 +64,8 @@ func sendToN1If(condition func(int, *history.Op) bool) func(int, *history.Op) {
 // retryReads has n1 give up on the reads of 14 to 18 s at 20 s. The client then sends them to the other members.
 func retryReads(i int, o *history.Op) {
 	if between(o, 14, 18) && o.Via == "n1" && o.Kind == history.Read {
-		o.Via, o.Return = fmt.Sprint("n", 2+i%2), 20*time.Second
+		o.Via = fmt.Sprint("n", 2+i%2)
+		o.Return = 20 * time.Second
 	}
 }
 
@@ -121,7 +124,8 @@ func TestAClosedLoopKeepsItsOutage(t *testing.T) {
 			Due: due, Call: due, Return: due + 10*time.Millisecond, Outcome: history.OK,
 		}
 		if between(&o, 10, 20) && o.Via == "n1" {
-			o.Outcome, o.Return = history.Unknown, due+2*time.Second
+			o.Outcome = history.Unknown
+			o.Return = due + 2*time.Second
 		}
 		load.Add(&o)
 		due = o.Return

@@ -43,7 +43,8 @@ func (g clientGroup) halfDown(own []ownOutages) (all []Stretch) {
 		client, step int
 	}
 	var changes []change
-	sent, total := make([]int, len(own)), 0
+	sent := make([]int, len(own))
+	total := 0
 	for n, c := range g.clients {
 		sent[n] = len(c.times.byKind[history.Read].due) + len(c.times.byKind[history.Write].due)
 		total += sent[n]
@@ -53,7 +54,8 @@ func (g clientGroup) halfDown(own []ownOutages) (all []Stretch) {
 	}
 	slices.SortFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
 	open := make([]int, len(own)) // a client's lists overlap
-	down, sentByDown := 0, 0
+	down := 0
+	sentByDown := 0
 	for i, c := range changes {
 		wasDown := open[c.client] > 0
 		open[c.client] += c.step
@@ -110,7 +112,8 @@ func (g clientGroup) servedAnswers(kinds []history.Kind) (answers marks) {
 
 // nextTen returns the time in which the client's next ten operations of these kinds became due.
 func (c clientIndex) nextTen(from time.Duration, kinds []history.Kind) Stretch {
-	next, n := Stretch{From: from, To: Never}, 0
+	next := Stretch{From: from, To: Never}
+	n := 0
 	for _, q := range c.dueIn(next) {
 		if slices.Contains(kinds, q.class.kind()) {
 			if n++; n == minOutageOps {
@@ -137,7 +140,8 @@ func (g clientGroup) countFailures(c clientIndex, s Stretch, kinds []history.Kin
 // sparesClients reports whether some clients have an outage in the stretch, and no operation of the others failed.
 // A client that never sends these kinds of operations shows nothing.
 func (g clientGroup) sparesClients(s Stretch, kinds []history.Kind) bool {
-	anyDown, anySpared := false, false
+	anyDown := false
+	anySpared := false
 	for _, c := range g.clients {
 		switch {
 		case g.outagesOf(c, kinds).overlap(s.From, s.To):

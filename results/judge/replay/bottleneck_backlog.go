@@ -84,9 +84,11 @@ func (b Bottlenecks) backlogOf(path link.Path, samples []int) results.TCPBacklog
 	var segments, retransmitted uint64
 	var bytesPerRoundTrip float64
 	for _, i := range samples {
-		sockets, state := b.Traffic.Sockets[i][path], b.timeline.At(b.instant(b.Traffic.To[i]))
+		sockets := b.Traffic.Sockets[i][path]
+		state := b.timeline.At(b.instant(b.Traffic.To[i]))
 		unsent = append(unsent, float64(sockets.Unsent))
-		segments, retransmitted = segments+sockets.Segments, retransmitted+sockets.Retransmitted
+		segments = segments + sockets.Segments
+		retransmitted = retransmitted + sockets.Retransmitted
 		if rates := b.Traffic.Rates[path]; rates != nil {
 			roundTrip := max(minRoundTrip, state.Shape(path).Delay+state.Shape(path.Back()).Delay)
 			bytesPerRoundTrip += 1000 * rates[i] * roundTrip.Seconds() / float64(len(samples))

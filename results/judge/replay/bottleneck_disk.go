@@ -34,7 +34,8 @@ type FsyncInterval struct {
 // FsyncIntervals returns each node's intervals in order. One without fsyncs is joined with the next. There is none
 // while a node was dead or paused.
 func (b Bottlenecks) FsyncIntervals() map[string][]FsyncInterval {
-	all, last := map[string][]FsyncInterval{}, map[string]history.Event{}
+	all := map[string][]FsyncInterval{}
+	last := map[string]history.Event{}
 	wasPaused := PausedFunc(b.timeline)
 	for _, e := range b.events {
 		if (e.Kind == history.Held && e.State == history.Dead) || e.Kind == history.Ended {
@@ -47,12 +48,14 @@ func (b Bottlenecks) FsyncIntervals() map[string][]FsyncInterval {
 		ok = ok && before.Sample()[startTimeMetric] == e.Sample()[startTimeMetric]
 		count, sum := flushtime.Counters(e)
 		countBefore, sumBefore := flushtime.Counters(before)
-		count, sum = count-countBefore, sum-sumBefore
+		count = count - countBefore
+		sum = sum - sumBefore
 		if count != 0 || !ok {
 			last[e.Subject] = e
 		}
 		if ok && count > 0 && sum > 0 && !wasPaused(before, e) {
-			from, to := (before.At - b.start).Seconds(), (e.At - b.start).Seconds()
+			from := (before.At - b.start).Seconds()
+			to := (e.At - b.start).Seconds()
 			all[e.Subject] = append(all[e.Subject], FsyncInterval{from, to, 1e3 * sum / count})
 		}
 	}
@@ -139,7 +142,8 @@ func medianOverTime(intervals []FsyncInterval, p Phase) (ms float64, ok bool) {
 			if overlap := min(in.To, s.To) - max(in.From, s.From); overlap > 0 {
 				// An interval that reaches beyond the span counts less, as its mean includes other fsyncs.
 				weight := overlap * overlap / (in.To - in.From)
-				parts, total = append(parts, part{in.Mean, weight}), total+weight
+				parts = append(parts, part{in.Mean, weight})
+				total = total + weight
 			}
 		}
 	}

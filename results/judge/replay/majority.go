@@ -12,10 +12,12 @@ import (
 func (s *State) HasHealthyMajority(nodes []string) bool {
 	healthy := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return s.down[node] || s.isHeld(node) })
 	for 2*len(healthy) > len(nodes) {
-		worst, most := 0, 0
+		worst := 0
+		most := 0
 		for i, node := range healthy {
 			if n := s.impairedPaths(node, healthy); n > most {
-				worst, most = i, n
+				worst = i
+				most = n
 			}
 		}
 		if most == 0 {

@@ -30,7 +30,9 @@ func TestDefragmentationIsNamed(t *testing.T) {
 		from := load + 4*time.Second
 		for i := range h.Ops {
 			if o := &h.Ops[i]; o.Via == "n2" && o.Due >= from && o.Due < from+3*time.Second {
-				o.Outcome, o.Member, o.Error = history.Unknown, "", "context deadline exceeded"
+				o.Outcome = history.Unknown
+				o.Member = ""
+				o.Error = "context deadline exceeded"
 			}
 		}
 		h.Events = append(h.Events, history.NewDefragmented("n1", 20*time.Millisecond, nil).When(load+time.Second),

@@ -73,7 +73,8 @@ func addCheckCounts(f *results.Findings, s *results.Summary) {
 		if c.Leases != nil {
 			f.Leases = endedLeases(c.Leases)
 		}
-		f.Watchers, f.Unfenced = cmp.Or(c.Watchers, f.Watchers), cmp.Or(c.Unfenced, f.Unfenced)
+		f.Watchers = cmp.Or(c.Watchers, f.Watchers)
+		f.Unfenced = cmp.Or(c.Unfenced, f.Unfenced)
 	}
 	if verdict.HasUncountedStaleRead(s.Checks) {
 		f.Stale = nil
@@ -92,7 +93,8 @@ func endedLeases(c *check.Leases) *results.EndedLeases {
 		l.Outlived = c.Outlived
 	}
 	if c.Overdue >= minOutlivedMillis {
-		l.Remain, l.Overdue = c.Remain, c.Overdue
+		l.Remain = c.Remain
+		l.Overdue = c.Overdue
 	}
 	return l
 }

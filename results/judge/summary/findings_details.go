@@ -23,7 +23,8 @@ func addOutageDetails(f *results.Findings, s *results.Summary, r reading) {
 		d := &f.Outages[i]
 		d.Unsent = r.Unsent(*s, *d)
 		d.Already = r.Failing(*s, *d)
-		d.Length, d.Late = stats.Round(d.Length, 3), stats.Round(d.Late, 3)
+		d.Length = stats.Round(d.Length, 3)
+		d.Late = stats.Round(d.Late, 3)
 	}
 }
 
@@ -33,7 +34,8 @@ func addLockWaits(f *results.Findings, s *results.Summary, r reading) {
 		return
 	}
 	f.LockWait = s.Outages.LockWait
-	withWaits, without := r.WithLockWaits(*s), s.Unavailability.Total()
+	withWaits := r.WithLockWaits(*s)
+	without := s.Unavailability.Total()
 	longer := len(withWaits) > 0 && withWaits[0].Length >= without.Length+history.MinOutageMillis &&
 		totalLength(withWaits) >= without.Down
 	if longer || totalLength(withWaits) >= without.Down+2*history.MinOutageMillis {
@@ -64,7 +66,8 @@ func traceLostWrites(s *results.Summary, r reading, l *results.LostWrites) {
 		span = [2]float64{min(span[0], acked), max(span[1], acked)}
 		lastLost[o.Member] = max(lastLost[o.Member], acked)
 	}
-	l.By, l.At = slices.SortedFunc(maps.Keys(lastLost), link.CompareHosts), &span
+	l.By = slices.SortedFunc(maps.Keys(lastLost), link.CompareHosts)
+	l.At = &span
 	addFaultsOfLoss(s, r, l, lastLost)
 }
 
@@ -152,7 +155,8 @@ func loadEnd(s *results.Summary, r reading, f results.Findings) *results.LoadEnd
 		return d.Lasted && d.Scope == results.OfAll
 	})
 	around := r.AroundEnd()
-	silent, across := 1e3*(s.LoadEnd-around.Last), 1e3*(around.Next-around.Last) // milliseconds without an answer
+	silent := 1e3 * (s.LoadEnd - around.Last)
+	across := 1e3 * (around.Next - around.Last) // milliseconds without an answer
 	longEnough := silent >= *minOutage || across >= 2*(*minOutage)
 	if longEnough && around.Due >= minEvidenceOps {
 		end.Answered = around.Next
@@ -209,7 +213,8 @@ func crossCheck(s *results.Summary, r reading, all []results.Downtime) {
 	d := &all[i]
 	d.Probed = r.Probed(*d)
 	if d.Probed != nil && slices.Contains(d.Probed.Members, d.Through) {
-		d.Through, d.ThroughToo = "", nil
+		d.Through = ""
+		d.ThroughToo = nil
 	}
 	overlapsAsWrites := func(w results.Downtime) bool {
 		return w.Scope == results.OfAll && w.Kind == "writes" && results.Overlap(w.Span(), d.Span()) > 0

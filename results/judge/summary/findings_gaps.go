@@ -24,10 +24,13 @@ func longestGap(s *results.Summary, r reading) *results.LongestGap {
 	if s.Ops.Offered == 0 || total.Outage() {
 		return nil
 	}
-	g, at := &results.LongestGap{Length: total.Length}, total.At
+	g := &results.LongestGap{Length: total.Length}
+	at := total.At
 	if acted := s.Injected(); len(acted) == 1 {
 		if gap := s.Unavailability.Recoveries[acted[0]].Gap; gap != nil { // nil: nothing was asked after it
-			g.Length, g.Injection, at = stats.Round(1e3*(gap[1]-gap[0]), 3), &acted[0], *gap
+			g.Length = stats.Round(1e3*(gap[1]-gap[0]), 3)
+			g.Injection = &acted[0]
+			at = *gap
 		}
 	}
 	g.Unclear = unclearReason(s, r, g.Length, at)

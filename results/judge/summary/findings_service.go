@@ -40,7 +40,8 @@ func degradedService(s *results.Summary, r reading, f results.Findings) *results
 
 // addDegradedDuring fills in the fields for the time under the faults, if service was degraded then.
 func addDegradedDuring(service *results.DegradedService, s *results.Summary) {
-	d, during := s.Degradation, s.Degradation.WithinSLO.During
+	d := s.Degradation
+	during := s.Degradation.WithinSLO.During
 	if during == nil || during.Ratio > maxRatioDuring {
 		return
 	}
@@ -59,14 +60,16 @@ func sloMisses(s *results.Share) int { return s.Offered - s.WithinSLO }
 
 // addDegradedAfter fills in the fields for the time after the faults, if service stayed degraded.
 func addDegradedAfter(service *results.DegradedService, s *results.Summary, r reading, f results.Findings) {
-	d, after := s.Degradation, s.Degradation.WithinSLO.After
+	d := s.Degradation
+	after := s.Degradation.WithinSLO.After
 	if after == nil || s.FaultTo == nil {
 		return
 	}
 	if after.Ratio > maxRatioAfter || sloMisses(after) < minSLOMisses || !stayedDegraded(s, r, f) {
 		return
 	}
-	service.After, service.Until = &after.Ratio, *d.To
+	service.After = &after.Ratio
+	service.Until = *d.To
 	missesAtEnd, _ := r.BadSince(min(*d.To, s.LoadEnd-history.MinOutageMillis/1e3), d.Limit)
 	service.Lasted = *d.To > s.LoadEnd-1 && missesAtEnd > 0
 	if slices.Contains(f.WarningKinds, results.WarnShortLoad) { // the last operations had no time to miss the SLO
@@ -81,7 +84,8 @@ func addDegradedAfter(service *results.DegradedService, s *results.Summary, r re
 // stayedDegraded reports whether service was still degraded a second after the faults and the last outage of all
 // operations had ended. If the load ended within that second, a fifth of the operations must have missed the SLO.
 func stayedDegraded(s *results.Summary, r reading, f results.Findings) bool {
-	d, recovered := s.Degradation, *s.FaultTo
+	d := s.Degradation
+	recovered := *s.FaultTo
 	for _, o := range f.Outages {
 		if o.Scope == results.OfAll && o.Kind == "" {
 			recovered = max(recovered, o.To())
@@ -109,7 +113,8 @@ func notableShare(n, of int) float64 {
 // kind. The other kind was served, so they only reflect how the two kinds happened to be mixed. found also has the
 // outages of one kind that only repeat a client's. These do not replace the outage of that client.
 func dropMixedOutages(listed, found []results.Downtime) []results.Downtime {
-	listedSpans, foundSpans := singleKindSpans(listed), singleKindSpans(found)
+	listedSpans := singleKindSpans(listed)
+	foundSpans := singleKindSpans(found)
 	return slices.DeleteFunc(listed, func(d results.Downtime) bool {
 		if d.Scope == results.OfMember || d.Kind != "" {
 			return false
@@ -131,7 +136,8 @@ func countDroppedOutages(listed, found []results.Downtime) {
 		scope    results.Scope
 		of, kind string
 	}
-	count, length := map[operations]int{}, map[operations]float64{}
+	count := map[operations]int{}
+	length := map[operations]float64{}
 	add := func(all []results.Downtime, sign int) {
 		for _, d := range all {
 			if key := (operations{d.Scope, d.Of, d.Kind}); !d.Possibly {
@@ -144,7 +150,8 @@ func countDroppedOutages(listed, found []results.Downtime) {
 	add(listed, -1)
 	for i, d := range listed {
 		if key := (operations{d.Scope, d.Of, d.Kind}); !d.Possibly && count[key] > 0 {
-			listed[i].Unlisted, listed[i].UnlistedFor = d.Unlisted+count[key], stats.Round(d.UnlistedFor+length[key], 3)
+			listed[i].Unlisted = d.Unlisted + count[key]
+			listed[i].UnlistedFor = stats.Round(d.UnlistedFor+length[key], 3)
 		}
 	}
 }

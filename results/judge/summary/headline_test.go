@@ -252,7 +252,9 @@ func TestGapBeforeTheFault(t *testing.T) {
 // Nobody knows of all faults in a cluster of others, so none is said to have been there.
 func TestFaultsThatNobodyMarked(t *testing.T) {
 	observed := func(h *history.History, info *summary.Info) {
-		info.Elsewhere, info.Planned, info.Args = true, nil, []string{"etcd", "observed", "uniform", "marked"}
+		info.Elsewhere = true
+		info.Planned = nil
+		info.Args = []string{"etcd", "observed", "uniform", "marked"}
 		h.Events = slices.DeleteFunc(h.Events,
 			func(e history.Event) bool { _, isInjection := e.InjectionNumber(); return isInjection })
 	}
@@ -328,7 +330,9 @@ func TestListedOutage(t *testing.T) {
 		"none (gap 4.00 ms)":     {every: 10 * ms, answered: except()},
 		"not clear (gap 1.60 s)": {every: 200 * ms, answered: except([2]float64{20, 21.6})},
 	} {
-		c.length, c.from, c.to = at(30), at(10), at(29)
+		c.length = at(30)
+		c.from = at(10)
+		c.to = at(29)
 		if s := c.run(); s.Findings.Listed() != want {
 			t.Errorf("%q, want %q: %s", s.Findings.Listed(), want, s.Answer)
 		}
@@ -341,7 +345,10 @@ func TestGapAcrossTheFault(t *testing.T) {
 	c := scenario{length: at(30), from: at(10), to: at(20), every: 10 * ms, answered: gaps}
 	var h *history.History
 	var info summary.Info
-	c.record = func(recorded *history.History, i *summary.Info) { h, info = recorded, *i }
+	c.record = func(recorded *history.History, i *summary.Info) {
+		h = recorded
+		info = *i
+	}
 	s := c.run()
 	if took := s.Unavailability.Recoveries[0].Took; took == nil || *took < 1800 {
 		t.Errorf("%+v: %s", s.Unavailability.Recoveries, s.Answer)

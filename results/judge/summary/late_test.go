@@ -17,7 +17,8 @@ func TestALateEndIsNamedOnlyIfItMadeFaultsOverlap(t *testing.T) {
 		{"overlap", func(_, _ *results.Injection) {}, warning},
 		{"back to back", func(_, next *results.Injection) { next.Planned[0] = 10 }, warning},
 		{"a late exit, which decides the verdict", func(late, _ *results.Injection) {
-			late.Acted, late.Action = new(3.), &results.Action{Kind: results.Terminated}
+			late.Acted = new(3.)
+			late.Action = &results.Action{Kind: results.Terminated}
 		}, ""},
 		{"on time", func(late, _ *results.Injection) { late.Healed = new(10.01) }, ""},
 		{"never healed", func(late, _ *results.Injection) { late.Healed = nil }, ""},

@@ -29,7 +29,8 @@ func failedToElect(r reading, outages []results.Downtime) bool {
 		return (s.Leader == "" || s.Stopped(s.Leader)) && s.HasHealthyMajority(in.Nodes)
 	}
 	for _, leaderless := range replay.New(r.H.Events, in.Links, false).Spans(couldElect) {
-		from, to := r.Since(leaderless.From), r.Since(min(leaderless.To, r.LoadEnd))
+		from := r.Since(leaderless.From)
+		to := r.Since(min(leaderless.To, r.LoadEnd))
 		for _, d := range outages {
 			if min(to, d.From+d.Length/1e3)-max(from, d.From) >= limit {
 				return true

@@ -116,7 +116,10 @@ func TestLiesAreFound(t *testing.T) {
 			s.Unavailability.Recoveries[0].Kind = results.RecoveredNoOutage
 			s.Unavailability.TTR[0] = nil
 		},
-		"an outage is left out":      func(s *results.Summary) { s.Unavailability.Down, s.Unavailability.Outages = 0, nil },
+		"an outage is left out": func(s *results.Summary) {
+			s.Unavailability.Down = 0
+			s.Unavailability.Outages = nil
+		},
 		"a shorter gap is an outage": func(s *results.Summary) { *s.Unavailability.Usual /= 2 },
 		"a client was down for less": func(s *results.Summary) { s.Outages.Clients[0].Down /= 2 },
 		"the load ended before":      func(s *results.Summary) { s.Outages.Writes.Lasted = true },
@@ -191,9 +194,13 @@ func (sc scenario) run() results.Summary {
 		}
 		latency, ok := sc.answered(&o)
 		if o.Return = due + latency; !ok {
-			o.Outcome, o.Error, o.Return = history.Failed, "through "+o.Via+": deadline exceeded", due+5*time.Second
+			o.Outcome = history.Failed
+			o.Error = "through " + o.Via + ": deadline exceeded"
+			o.Return = due + 5*time.Second
 			if sc.lateUntil > 0 {
-				o.Outcome, o.Error, o.Return = history.OK, "", sc.lateUntil
+				o.Outcome = history.OK
+				o.Error = ""
+				o.Return = sc.lateUntil
 			}
 		}
 		h.Ops = append(h.Ops, o)
@@ -301,7 +308,8 @@ func TestOutageOfWrites(t *testing.T) {
 // Reads that are away at another time do not come back from the outage of writes.
 func TestOutagesOfWritesAndThenOfReads(t *testing.T) {
 	s := scenario{length: 40 * time.Second, from: 9 * time.Second, to: 30 * time.Second, every: 5 * ms, answered: func(o *history.Op) (time.Duration, bool) {
-		writes, reads := o.Due >= 9*time.Second && o.Due < 18*time.Second, o.Due >= 22*time.Second && o.Due < 29*time.Second
+		writes := o.Due >= 9*time.Second && o.Due < 18*time.Second
+		reads := o.Due >= 22*time.Second && o.Due < 29*time.Second
 		return 4 * ms, !(writes && o.Kind == history.Write || reads && o.Kind == history.Read)
 	}}.run()
 	recounted(t, s)

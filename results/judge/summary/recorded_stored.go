@@ -29,7 +29,8 @@ const firstWithSecondWait = 17
 func (r *Record) withStoredRecovery(checks []check.Result) []check.Result {
 	isRecovery := func(c check.Result) bool { return c.Name == "recovers" }
 	isLifted := func(e history.Event) bool { return e.Kind == history.Lifted }
-	now, stored := slices.IndexFunc(checks, isRecovery), slices.IndexFunc(r.Stored.Checks, isRecovery)
+	now := slices.IndexFunc(checks, isRecovery)
+	stored := slices.IndexFunc(r.Stored.Checks, isRecovery)
 	switch {
 	case now < 0 || stored < 0 || checks[now].Verdict != check.Unknown || r.Stored.Checks[stored].Verdict != check.Invalid:
 		return checks

@@ -57,7 +57,8 @@ func TestStrayAnswerIsNoService(t *testing.T) {
 // The end of a fault restarts no member that another fault holds dead.
 func TestStillHeld(t *testing.T) {
 	s := overlapping()
-	s.Injections[3].Action, s.Injections[3].Healed = s.Injections[2].Action, new(13.0)
+	s.Injections[3].Action = s.Injections[2].Action
+	s.Injections[3].Healed = new(13.0)
 	s.Injections[3].Served = []results.ServedAgain{{Member: "n1", At: 20.5, After: 7.5}}
 	if by, held := summary.StillHeld(s, 3); !held || by != 2 || summary.ServedAgain(s, 3) != nil {
 		t.Errorf("held: %v, by injection %d; served again: %v", held, by, summary.ServedAgain(s, 3))
@@ -82,7 +83,8 @@ func overlapping(outages ...results.Downtime) results.Summary {
 			&results.Action{Kind: results.Partitioned, Hosts: []string{"n2"}, From: []string{"n3"}}),
 		injection("one-way", 14, nil), injection("slow-link", 15, nil),
 	}
-	s.Injections[5].TookLeader, s.Injections[5].Healed = true, new(15.7)
+	s.Injections[5].TookLeader = true
+	s.Injections[5].Healed = new(15.7)
 	s.Injections[5].Detail = "lost the packets of n3"
 	s.Leaders.List = append(s.Leaders.List, results.Leadership{At: 11.5, Node: "n3", Term: 3})
 	s.Findings.Outages = outages

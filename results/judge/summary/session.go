@@ -20,7 +20,8 @@ func Session(h *history.History, in Info) (*history.History, Info) {
 	if !in.Session || !loaded || !ended {
 		return h, in
 	}
-	in.Duration, in.Planned = end-load, nil
+	in.Duration = end - load
+	in.Planned = nil
 	rewritten := *h
 	rewritten.Events = nil
 	var actions []history.Event // by number: what each fault did first

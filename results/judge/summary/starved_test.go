@@ -33,7 +33,8 @@ func TestStarvationExcusesOnlyLimitsOnSpeed(t *testing.T) {
 
 func TestADisturbanceExcusesOnlyWhatTheRestOfTheRunMeets(t *testing.T) {
 	const outage, neverMet = "outage < 1s", "p50 < 115ms"
-	during, before := [2]float64{1.3, 2.7}, [2]float64{0.2, 0.9}
+	during := [2]float64{1.3, 2.7}
+	before := [2]float64{0.2, 0.9}
 	for _, tc := range []struct {
 		name       string
 		at         [2]float64

@@ -13,7 +13,8 @@ func TestStickyClientsKnowOneMember(t *testing.T) {
 	h, info := resultstest.Scene{Ops: 300, Duration: 10 * time.Second, Seed: 1}.None()
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Via != "" {
-			o.Via, o.Member = "n1", "n1"
+			o.Via = "n1"
+			o.Member = "n1"
 		}
 	}
 	s := summary.Of(h, info, nil)

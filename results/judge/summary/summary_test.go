@@ -53,7 +53,8 @@ func parseInfo(t *testing.T, d *datadriven.TestData) Info {
 			case "election":
 				info.ElectionTimeout = duration(t, v)
 				// as plans have it
-				info.LagBound, info.LateBound = info.ElectionTimeout/10, info.ElectionTimeout/10
+				info.LagBound = info.ElectionTimeout / 10
+				info.LateBound = info.ElectionTimeout / 10
 			case "links":
 				info.Backend = v
 			case "clients":
@@ -96,7 +97,8 @@ func parseHistory(t *testing.T, input string) (*history.History, []check.Result)
 			h.Ops = append(h.Ops, parseOps(t, f[1:])...)
 		case f[0] == "probes":
 			for _, o := range parseOps(t, f[1:]) {
-				o.Stage, o.Via = history.Probing, o.Client
+				o.Stage = history.Probing
+				o.Via = o.Client
 				h.Ops = append(h.Ops, o)
 			}
 		case f[0] == "check":
@@ -153,7 +155,9 @@ func parseOps(t *testing.T, f []string) []history.Op {
 	}
 	var ops []history.Op
 	for due := duration(t, from); due < duration(t, to); due += every {
-		o.Due, o.Call, o.Return = due, due+lag, due+latency
+		o.Due = due
+		o.Call = due + lag
+		o.Return = due + latency
 		ops = append(ops, o)
 	}
 	return ops

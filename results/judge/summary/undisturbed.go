@@ -129,7 +129,8 @@ func (c cuts) history(h *history.History, ops iter.Seq2[int32, *history.Op]) *hi
 		}
 		stall := check.PassStall(&p)
 		c.shift(&stall.From, &stall.To, &p.Call, &p.Return)
-		p.Stood, p.Nodes = min(p.Stood, stall.Length()), slices.Clone(p.Nodes)
+		p.Stood = min(p.Stood, stall.Length())
+		p.Nodes = slices.Clone(p.Nodes)
 		for i := range p.Nodes {
 			c.shift(&p.Nodes[i].Started, &p.Nodes[i].Completed)
 		}

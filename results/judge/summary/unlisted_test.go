@@ -10,9 +10,12 @@ import (
 func TestDroppedOutagesCountAsUnlisted(t *testing.T) {
 	writes := results.Downtime{Scope: results.OfAll, Kind: "writes", From: 1, Length: 640, Unlisted: 1, UnlistedFor: 500}
 	client := results.Downtime{Scope: results.OfClient, Of: "c1", From: 1, Length: 5000}
-	dropped, possible := writes, writes
-	dropped.From, dropped.Length = 3, 565
-	possible.From, possible.Possibly = 5, true
+	dropped := writes
+	possible := writes
+	dropped.From = 3
+	dropped.Length = 565
+	possible.From = 5
+	possible.Possibly = true
 	listed := []results.Downtime{client, writes}
 	countDroppedOutages(listed, append(slices.Clone(listed), dropped, possible))
 	if got := listed[1]; got.Unlisted != 2 || got.UnlistedFor != 1065 {

@@ -130,7 +130,8 @@ func (l *changeLogChecker) logDefect(c *history.Change, format string, args ...a
 
 // checkRevisionOrder checks that the change log is in revision order. It applies to stores with global revisions.
 func (l *changeLogChecker) checkRevisionOrder() {
-	last, rebuilds := l.initialRevision(), l.eventsOf(history.Salvaged)
+	last := l.initialRevision()
+	rebuilds := l.eventsOf(history.Salvaged)
 	seen := map[string]bool{} // the keys that changed at the last revision
 	for i := range l.history.Changes {
 		c := &l.history.Changes[i]
@@ -150,7 +151,8 @@ func (l *changeLogChecker) checkRevisionOrder() {
 			l.logDefect(c, "the account changes key %s twice at revision %d", c.Key, c.Revision)
 		}
 		if c.Revision >= last {
-			last, seen[c.Key] = c.Revision, true
+			last = c.Revision
+			seen[c.Key] = true
 		}
 	}
 }
@@ -222,7 +224,8 @@ func (l *changeLogChecker) beforeSalvage(at time.Duration) bool {
 // checkVersions checks that a key's version rises by one with each change and restarts at one after a deletion. It
 // covers every key in the change log, including those that no client of the run uses.
 func (l *changeLogChecker) checkVersions() {
-	version, created := map[string]int64{}, map[string]int64{}
+	version := map[string]int64{}
+	created := map[string]int64{}
 	// Recordings of earlier releases lack creation revisions.
 	hasCreated := slices.ContainsFunc(l.history.Changes, func(c history.Change) bool { return c.Created != 0 })
 	for i := range l.history.Changes {
@@ -292,7 +295,8 @@ func withoutSecondRound(hashes []history.Event, members int) []history.Event {
 	}
 	newestFirst := func(a, b history.Event) int { return cmp.Compare(b.Data["revision"], a.Data["revision"]) }
 	sorted := slices.SortedStableFunc(slices.Values(hashes), newestFirst)
-	first, second := slices.Clone(sorted[:len(sorted)-members]), sorted[len(sorted)-members:]
+	first := slices.Clone(sorted[:len(sorted)-members])
+	second := sorted[len(sorted)-members:]
 	isRound := newestFirst(second[0], second[members-1]) == 0 && newestFirst(first[len(first)-1], second[0]) < 0
 	if !isRound || len(first) >= members {
 		return hashes

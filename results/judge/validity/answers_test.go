@@ -117,7 +117,8 @@ func TestAnsweredAtTheEndOfDeath(t *testing.T) {
 func TestAnsweredWithoutAMajority(t *testing.T) {
 	const ms = time.Millisecond
 	path := func(from, to string) link.Path { return link.Path{From: from, To: to} }
-	cut, slow := link.Shape{Cut: true}, link.Shape{Delay: 100 * ms}
+	cut := link.Shape{Cut: true}
+	slow := link.Shape{Delay: 100 * ms}
 	for _, x := range []struct {
 		name    string
 		overlay link.Matrix
@@ -143,7 +144,9 @@ func TestAnsweredWithoutAMajority(t *testing.T) {
 				Client: "c1", Member: "n1", Outcome: history.OK, Serializable: alone,
 				Call: 2 * time.Second, Return: 2*time.Second + took,
 			})
-			r.plan.Setting.Nodes, r.plan.Links, r.faults[0].overlay = []string{"n1", "n2", "n3"}, link.Matrix{}, x.overlay
+			r.plan.Setting.Nodes = []string{"n1", "n2", "n3"}
+			r.plan.Links = link.Matrix{}
+			r.faults[0].overlay = x.overlay
 			for _, from := range []string{"c1", "n1", "n2", "n3"} {
 				for _, to := range []string{"c1", "n1", "n2", "n3"} {
 					r.plan.Links[path(from, to)] = link.Shape{Delay: 10 * ms}

@@ -38,7 +38,10 @@ func TestCausesOfDefects(t *testing.T) {
 		}
 	}
 	lostProbe := read(func(o *op) {
-		o.Stage, o.Kind, o.Key, o.Call = history.Probing, history.Write, history.ServingKey, sec(33)
+		o.Stage = history.Probing
+		o.Kind = history.Write
+		o.Key = history.ServingKey
+		o.Call = sec(33)
 	})
 	n3Behind := func(x *testRun) {
 		x.System = hashingStore{}
@@ -49,8 +52,12 @@ func TestCausesOfDefects(t *testing.T) {
 	grant := func(x *testRun) {
 		planned := op{Kind: history.Write, Verb: history.Grant, Lease: 1, TTL: 3}
 		x.use(fixedLoad{planned})
-		planned.Client, planned.Outcome, planned.TTL = "c1", history.OK, 0
-		planned.Due, planned.Call, planned.Return = sec(10), sec(10), sec(11)
+		planned.Client = "c1"
+		planned.Outcome = history.OK
+		planned.TTL = 0
+		planned.Due = sec(10)
+		planned.Call = sec(10)
+		planned.Return = sec(11)
 		x.Ops = []op{planned}
 	}
 	checkGrant := func(r *validator) {
@@ -58,7 +65,9 @@ func TestCausesOfDefects(t *testing.T) {
 		r.checkTimes()
 	}
 	loadAt4 := read(func(o *op) { o.Store = 4 })
-	times, log, hashes := (*validator).checkTimes, (*validator).checkChangeLog, (*validator).checkHashes
+	times := (*validator).checkTimes
+	log := (*validator).checkChangeLog
+	hashes := (*validator).checkHashes
 	for _, tc := range []struct {
 		name  string
 		edit  func(*testRun)
@@ -73,7 +82,10 @@ func TestCausesOfDefects(t *testing.T) {
 		{"that from a client program",
 			together(read(func(o *op) { o.Version = -1 }), useClientProgram), times, "record"},
 		{"a return before the call", read(func(o *op) { o.Return = sec(9) }), times, "record"},
-		{"that with a wrong answer", read(func(o *op) { o.Return, o.Store = sec(9), 1 }), times, "record"},
+		{"that with a wrong answer", read(func(o *op) {
+			o.Return = sec(9)
+			o.Store = 1
+		}), times, "record"},
 		{"a lease without its TTL", grant, checkGrant, "harness"},
 		{"a node behind the load", together(n3Behind, read(func(o *op) { o.Store = 5 })), hashes, "store"},
 		{"a diverged node that is behind",

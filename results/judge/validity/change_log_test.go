@@ -25,7 +25,8 @@ func loggedRun() *testRun {
 	for i := range x.Changes {
 		x.Changes[i].Member = "n1"
 	}
-	x.Ops, x.Notices = []history.Op{{Store: 5, Return: sec(20)}}, []history.Notice{{Store: 5, At: sec(20)}}
+	x.Ops = []history.Op{{Store: 5, Return: sec(20)}}
+	x.Notices = []history.Notice{{Store: 5, At: sec(20)}}
 	return x
 }
 
@@ -35,7 +36,8 @@ func TestChangeLogIsCompleteAndInOrder(t *testing.T) {
 			x.Changes[4].Revision, x.event(history.Collected, "n1").Data["revision"] = revision, float64(revision)
 		}
 	}
-	unsettled, uncollected := removing(history.Settled), removing(history.Collected)
+	unsettled := removing(history.Settled)
+	uncollected := removing(history.Collected)
 	observe := func(x *testRun) { x.Plan.Observed = true }
 	fromN2 := func(x *testRun) {
 		x.event(history.Collected, "n1").Subject = "n2"
@@ -43,7 +45,10 @@ func TestChangeLogIsCompleteAndInOrder(t *testing.T) {
 			x.Changes[i].Member = "n2"
 		}
 	}
-	beyond := func(x *testRun) { x.Ops[0].Store, x.Notices[0].Store = 6, 6 }
+	beyond := func(x *testRun) {
+		x.Ops[0].Store = 6
+		x.Notices[0].Store = 6
+	}
 	expectEdits(t, (*validator).checkChangeLog, loggedRun, []editCase{
 		{"not collected", uncollected, "of n1 is missing"},
 		{"collected without settling", together(unsettled, func(x *testRun) { x.Changes = nil }), "collects none"},
@@ -62,11 +67,20 @@ func TestChangeLogIsCompleteAndInOrder(t *testing.T) {
 		{"a gap", endAt(6), "from revision 4 to revision 6"},
 		{"a gap in a shared store", together(endAt(6), func(x *testRun) { x.Setting.Shared = true }), ""},
 		{"a bump", together(endAt(15), adding(15, history.NewBumped("n1", 4, 10))), ""},
-		{"a step back", func(x *testRun) { x.Changes[3].Revision, x.Setting.Shared = 2, true },
+		{"a step back", func(x *testRun) {
+			x.Changes[3].Revision = 2
+			x.Setting.Shared = true
+		},
 			"revision 2 after revision 3"},
-		{"a key twice", func(x *testRun) { x.Changes[3].Revision, x.Setting.Shared = 3, true }, "key a twice"},
+		{"a key twice", func(x *testRun) {
+			x.Changes[3].Revision = 3
+			x.Setting.Shared = true
+		}, "key a twice"},
 		{"the empty store", func(x *testRun) {
-			x.Changes[0].Revision, x.Changes[0].Created, x.Changes[1].Created, x.Setting.Shared = 1, 1, 1, true
+			x.Changes[0].Revision = 1
+			x.Changes[0].Created = 1
+			x.Changes[1].Created = 1
+			x.Setting.Shared = true
 		}, "the empty store's"},
 		{"a skipped version", func(x *testRun) { x.Changes[4].Version = 3 }, "version 3 at revision 5"},
 		{"another creation", func(x *testRun) { x.Changes[4].Created = 0 }, "created at 3"},
@@ -88,7 +102,9 @@ func TestMaintenanceFollowsThePlan(t *testing.T) {
 	failing := defragment("n2", 20, 21, errors.New("busy"))
 	valid := func() *testRun {
 		x := loggedRun()
-		x.Options.CompactEvery, x.Options.DefragEvery, x.Options.HashEvery = sec(3), sec(3), sec(3)
+		x.Options.CompactEvery = sec(3)
+		x.Options.DefragEvery = sec(3)
+		x.Options.HashEvery = sec(3)
 		together(compact(13, "n1", 3), defragment("n1", 13, 17, nil), adding(13, history.NewHash("n1", 3, 0)),
 			adding(13, history.NewHash("n2", 3, 0)), adding(41, history.NewHash("n1", 4, 0)),
 			adding(42, history.NewHash("n1", 5, 0)))(x)

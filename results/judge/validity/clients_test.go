@@ -94,7 +94,10 @@ func (oneKey) Final(reckon.Setting) iter.Seq[reckon.Op] {
 // attempts returns an operation for each letter: y is acknowledged, and n fails.
 func attempts(outcomes string, o history.Op) (all []history.Op) {
 	for i, outcome := range outcomes {
-		o.Key, o.Value, o.Call, o.Outcome = "k", fmt.Sprint(i), time.Duration(i), history.Failed
+		o.Key = "k"
+		o.Value = fmt.Sprint(i)
+		o.Call = time.Duration(i)
+		o.Outcome = history.Failed
 		if outcome == 'y' {
 			o.Outcome = history.OK
 		}

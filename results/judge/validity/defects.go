@@ -53,7 +53,8 @@ func (l *defectList) defects() []Defect {
 		check         Name
 		record, store bool
 	}
-	count, lastListed := map[kind]int{}, map[kind]int{}
+	count := map[kind]int{}
+	lastListed := map[kind]int{}
 	var all []Defect
 	for _, d := range l.violations {
 		k := kind{d.Check, d.Record, d.Finding != ""}
@@ -73,7 +74,8 @@ func (l *defectList) defects() []Defect {
 
 // checkExactlyOnce checks that got has each name in want exactly once, and no other name.
 func (l *defectList) checkExactlyOnce(n Name, what string, got, want []string) {
-	got, want = slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))
+	got = slices.Sorted(slices.Values(got))
+	want = slices.Sorted(slices.Values(want))
 	for _, w := range want {
 		switch count := countOf(got, w); {
 		case count == 0:

@@ -59,7 +59,8 @@ func (c *answerChecker) newDelays(effects []effect) (d delays) {
 		d.edges = append(d.edges, e.during.From, e.during.To)
 	}
 	slices.Sort(d.edges)
-	d.edges, d.baseline = slices.Compact(d.edges), n.period()
+	d.edges = slices.Compact(d.edges)
+	d.baseline = n.period()
 	for range d.edges {
 		d.periods = append(d.periods, n.period())
 	}

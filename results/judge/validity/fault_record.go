@@ -47,9 +47,11 @@ func (f *faultRecord) add(e history.Event) {
 	case history.Healed:
 		f.healed = append(f.healed, e)
 	case history.Held:
-		f.held, f.holds = append(f.held, e), append(f.holds, e)
+		f.held = append(f.held, e)
+		f.holds = append(f.holds, e)
 	case history.Released:
-		f.released, f.holds = append(f.released, e), append(f.holds, e)
+		f.released = append(f.released, e)
+		f.holds = append(f.holds, e)
 	case history.Degraded:
 		f.degraded = append(f.degraded, e)
 	case history.Restored:

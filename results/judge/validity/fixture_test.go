@@ -33,11 +33,16 @@ type testRun struct {
 // timeout is 1 s, so a busy machine may be 5 s late. Operations time out after 2 s.
 func newRun(events ...history.Event) *testRun {
 	x := &testRun{Plan: &plan.Plan{}}
-	x.Options.Duration, x.Options.FailureTimeout, x.Options.OpTimeout = sec(20), sec(1), sec(2)
+	x.Options.Duration = sec(20)
+	x.Options.FailureTimeout = sec(1)
+	x.Options.OpTimeout = sec(2)
 	x.Setting.Duration = sec(20)
 	x.Setting.ElectionTimeout = sec(1)
-	x.Options.Links, x.Bounds.Settle, x.Bounds.Final = "auto", sec(10), sec(2)
-	x.Setting.Nodes, x.Setting.Clients = []string{"n1", "n2", "n3"}, []string{"c1", "c2"}
+	x.Options.Links = "auto"
+	x.Bounds.Settle = sec(10)
+	x.Bounds.Final = sec(2)
+	x.Setting.Nodes = []string{"n1", "n2", "n3"}
+	x.Setting.Clients = []string{"c1", "c2"}
 	x.Setting.Revisions = reckon.GlobalRevisions
 	for _, name := range x.Setting.Nodes {
 		x.Members = append(x.Members, reckon.Member{Name: name})

@@ -30,7 +30,8 @@ func newEventIndex(events []history.Event) *eventIndex {
 		switch e.Kind {
 		case history.Leads:
 			term = max(term, e.Term())
-			x.leads, x.terms = append(x.leads, e), append(x.terms, term)
+			x.leads = append(x.leads, e)
+			x.terms = append(x.terms, term)
 			x.changes = append(x.changes, e)
 		case history.Held, history.Released:
 			x.changes = append(x.changes, e)

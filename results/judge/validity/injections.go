@@ -51,9 +51,11 @@ func (ic *injectionChecker) checkFaultEvents(s plan.Injection) {
 		ic.harnessDefect(Injections, "fault %d (%s) acted, and is recorded as skipped", s.Index+1, s.Fault)
 	}
 	if !f.ranOnce() {
-		injections, heals := 0, 0
+		injections := 0
+		heals := 0
 		if f != nil {
-			injections, heals = len(f.injected), len(f.healed)
+			injections = len(f.injected)
+			heals = len(f.healed)
 		}
 		ic.harnessDefect(Injections, "fault %d (%s) was injected %d times and healed %d times",
 			s.Index+1, s.Fault, injections, heals)
@@ -70,7 +72,8 @@ func (ic *injectionChecker) checkFaultEvents(s plan.Injection) {
 		ic.harnessDefect(Injections, "fault %d (%s) is recorded as planned from %v to %v; the plan has %v to %v",
 			s.Index+1, s.Fault, injection.PlannedFrom, injection.PlannedTo, s.From, s.To)
 	}
-	took, tries := f.injected[0].Data["took_s"], injection.Tries
+	took := f.injected[0].Data["took_s"]
+	tries := injection.Tries
 	longest := ic.maxLateness()
 	if slices.ContainsFunc(f.held, history.Event.Terminated) || len(f.held)+len(f.degraded) == 0 {
 		longest += reckon.Grace // a process may take its time to end, and a leader to hand over
@@ -98,7 +101,8 @@ func (ic *injectionChecker) checkFaultQueue(queue []plan.Injection) {
 	var cutDelay time.Duration // of the latest injection, if it continued an intermittent fault
 	idleAt := ic.loadStart     // when the nemesis had finished the previous steps
 	for _, step := range plan.Ends(queue) {
-		s, f := step.Injection, ic.faults[step.Injection.Index]
+		s := step.Injection
+		f := ic.faults[step.Injection.Index]
 		if !step.Heal && s.Punctual {
 			shift = waited
 		}
@@ -117,7 +121,8 @@ func (ic *injectionChecker) checkFaultQueue(queue []plan.Injection) {
 			idleAt = max(idleAt, f.healed[0].At)
 			continue
 		}
-		triggered, at := ic.checkTrigger(s, due), f.injected[0].At
+		triggered := ic.checkTrigger(s, due)
+		at := f.injected[0].At
 		if f.actedAt() < triggered-time.Millisecond {
 			ic.harnessDefect(Injections, "fault %d (%s) first acted at %s, and was due at %s",
 				s.Index+1, s.Fault, ic.loadTime(f.actedAt()), ic.loadTime(triggered))
@@ -249,7 +254,8 @@ func (ic *injectionChecker) checkUndone(s plan.Injection, f *faultRecord) {
 // checkEffectTimes checks that the fault acted shortly before its Injected event, and was undone shortly before its
 // Healed event.
 func (ic *injectionChecker) checkEffectTimes(s plan.Injection, f *faultRecord) {
-	injected, healed := f.injected[0].At, f.healed[0].At
+	injected := f.injected[0].At
+	healed := f.healed[0].At
 	last := time.Duration(0)
 	for _, e := range slices.Concat(f.held, f.degraded) {
 		last = max(last, e.At)

@@ -31,8 +31,10 @@ func TestHealWaitsForOtherQueues(t *testing.T) {
 		r := asked(nil)
 		r.plan.Bounds.Settle = 3 * s
 		r.plan.Injections = []plan.Injection{{Queue: "a"}, {Queue: tc.queue, Index: 1}}
-		r.faults[0], r.faults[1] = record(5*s, 30*s), tc.other
-		r.faults[0].due, r.faults[0].administered = 10*s, true
+		r.faults[0] = record(5*s, 30*s)
+		r.faults[1] = tc.other
+		r.faults[0].due = 10 * s
+		r.faults[0].administered = true
 		if got := r.waitForOtherFaults(r.plan.Injections[0]); got != tc.want {
 			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
 		}

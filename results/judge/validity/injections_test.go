@@ -13,7 +13,8 @@ import (
 func (tr *testRun) addKill(node string, from, to float64) {
 	n := len(tr.Injections)
 	s := plan.Injection{Fault: "kill", Index: n}
-	s.From, s.To = sec(from-10), sec(to-10)
+	s.From = sec(from - 10)
+	s.To = sec(to - 10)
 	tr.Injections = append(tr.Injections, s)
 	tr.add(from, history.NewHeld(n, node, history.Dead))
 	tr.add(from,
@@ -69,7 +70,8 @@ func TestInjectionsAndHealsAreOnTime(t *testing.T) {
 	punctual := func(x *testRun) { x.Injections[1].Punctual = true }
 	triggered := func(at float64) func(*testRun) {
 		return func(x *testRun) {
-			x.Injections[0].Once, x.Injections[0].Within = reckon.Trigger{Kind: reckon.TriggerOps}, sec(1)
+			x.Injections[0].Once = reckon.Trigger{Kind: reckon.TriggerOps}
+			x.Injections[0].Within = sec(1)
 			together(adding(at, history.NewTriggered(0, "kill", "")), injectedAt(max(at, 12)),
 				healedAt(max(at, 12)+2))(x)
 		}

@@ -13,7 +13,9 @@ func cutsRun(delays ...float64) *testRun {
 		at := 12 + 2*float64(i)
 		x.addKill("n2", at+delay, at+1+delay)
 		s := &x.Injections[i]
-		s.From, s.To, s.Continues = sec(at-10), sec(at-9), i > 0
+		s.From = sec(at - 10)
+		s.To = sec(at - 9)
+		s.Continues = i > 0
 	}
 	return x
 }
@@ -30,7 +32,9 @@ func TestOnlyALastCutAtTheEndMayBeSkipped(t *testing.T) {
 	skipping := func(at float64, continues bool) func(*testRun) {
 		return func(x *testRun) {
 			s := plan.Injection{Fault: "kill", Index: len(x.Injections)}
-			s.From, s.To, s.Continues = sec(at-10), sec(at-10+0.002), continues
+			s.From = sec(at - 10)
+			s.To = sec(at - 10 + 0.002)
+			s.Continues = continues
 			x.Injections = append(x.Injections, s)
 			x.add(14, plan.NewRepeatSkipped(s.Index, s.Fault))
 		}

@@ -28,9 +28,11 @@ func (l *leaderChecker) checkObservations() {
 		if !f.ranOnce() {
 			continue
 		}
-		injected, healed := effectTimes(f.held, f.degraded), effectTimes(f.released, f.restored)
+		injected := effectTimes(f.held, f.degraded)
+		healed := effectTimes(f.released, f.restored)
 		for _, target := range f.targets {
-			injected[target], healed[target] = f.actedAt(), f.actedAt()
+			injected[target] = f.actedAt()
+			healed[target] = f.actedAt()
 		}
 		predatesResets := l.plan.Simulated && slices.ContainsFunc(f.verified, history.Event.PredatesResets)
 		if f.activeCut && !predatesResets {
@@ -250,7 +252,8 @@ func (l *leaderChecker) checkSettledLeader() {
 		}
 		stableAt := leads.At + history.StableTenure(l.plan.Options.FailureTimeout)
 		if l.plan.Setting.Leaderless {
-			stableAt, leads.Subject = 0, s.Subject
+			stableAt = 0
+			leads.Subject = s.Subject
 		}
 		if leads.Subject != s.Subject || s.At < stableAt || s.At > end {
 			l.harnessDefect(Leaders,

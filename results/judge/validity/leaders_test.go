@@ -85,7 +85,11 @@ func TestServingProbesSupportTheEvents(t *testing.T) {
 		for _, node := range x.Setting.Nodes {
 			probe := history.Op{Stage: history.Probing, Key: history.ServingKey, Via: node, Outcome: history.OK}
 			write := probe
-			write.Kind, write.Value, write.Revision, write.Call, write.Return = history.Write, "v", 2, sec(32), sec(33)
+			write.Kind = history.Write
+			write.Value = "v"
+			write.Revision = 2
+			write.Call = sec(32)
+			write.Return = sec(33)
 			probe.Return = sec(30)
 			x.Ops = append(x.Ops, write, probe)
 		}
@@ -103,7 +107,10 @@ func TestServingProbesSupportTheEvents(t *testing.T) {
 		{"no change log", func(x *testRun) { x.Changes = nil }, ""},
 		{"no settling", together(unlogged, removing(history.Settled), removing(history.Served)), ""},
 		{"an early write", op(0, func(o *history.Op) { o.Call = sec(31) }), "before the cluster was to settle"},
-		{"a failed write", op(0, func(o *history.Op) { o.Outcome, o.Revision = history.Failed, 0 }),
+		{"a failed write", op(0, func(o *history.Op) {
+			o.Outcome = history.Failed
+			o.Revision = 0
+		}),
 			"n1 is recorded as serving"},
 		{"an early read", op(1, func(o *history.Op) { o.Return = sec(29) }), "n1 is recorded as serving"},
 		{"too few members", setting(history.Settled, "n1", "members", 2), "2 members"},

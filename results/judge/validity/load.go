@@ -95,7 +95,8 @@ func (l *loadChecker) sentTask(x sentOp) task {
 // checkClients checks that each client's recorded load operations are exactly its planned ones, with their due times.
 // For closed-loop clients, which wait for each response, the plan fixes only the order.
 func (l *loadChecker) checkClients() {
-	byClient, closedLoop := map[string][]sentOp{}, l.plan.Setting.InFlight > 0
+	byClient := map[string][]sentOp{}
+	closedLoop := l.plan.Setting.InFlight > 0
 	for i, o := range l.history.Each() {
 		mayHaveSent := l.isClient
 		if o.Stage == history.Final { // final reads come from the members' hosts
@@ -190,7 +191,8 @@ func (l *loadChecker) plannedTasks(client int) iter.Seq[task] {
 		var sources []func() (reckon.Op, bool) // the stream of each head
 		for _, pull := range streams {
 			if t, ok := l.nextTask(pull); ok {
-				heads, sources = append(heads, t), append(sources, pull)
+				heads = append(heads, t)
+				sources = append(sources, pull)
 			}
 		}
 		for len(heads) > 0 {
@@ -206,7 +208,8 @@ func (l *loadChecker) plannedTasks(client int) iter.Seq[task] {
 			if t, ok := l.nextTask(sources[i]); ok {
 				heads[i] = t
 			} else {
-				heads, sources = slices.Delete(heads, i, i+1), slices.Delete(sources, i, i+1)
+				heads = slices.Delete(heads, i, i+1)
+				sources = slices.Delete(sources, i, i+1)
 			}
 		}
 	}
@@ -252,7 +255,8 @@ func (l *loadChecker) distinctDueTimes(tasks iter.Seq[task]) iter.Seq[task] {
 		last := -time.Microsecond
 		for t := range tasks {
 			due := max((t.due - l.loadStart).Round(time.Microsecond), last+time.Microsecond)
-			last, t.due = due, l.loadStart+due
+			last = due
+			t.due = l.loadStart + due
 			if !yield(t) {
 				return
 			}
@@ -280,7 +284,8 @@ func (l *loadChecker) checkDriverReports(byClient map[string][]sentOp) {
 				e.Subject, e.OpsSent(), len(byClient[e.Subject]))
 		}
 		l.checkAscending(Clients, e, "lag_p50_us", "lag_p99_us", "lag_max_us")
-		recorded, reported := float64(lag[e.Subject].Nanoseconds())/1e3, e.Data["lag_max_us"]
+		recorded := float64(lag[e.Subject].Nanoseconds()) / 1e3
+		reported := e.Data["lag_max_us"]
 		differs := reported < recorded*0.99-1 || reported > recorded*1.01+1 // by more than 1 % and 1 µs
 		if len(byClient[e.Subject]) > 0 && recorded < maxHistogramMicros && differs {
 			l.harnessDefect(Clients, "%s says that it was at most %.0f µs late, and by its operations it was %.0f µs",
@@ -307,7 +312,8 @@ func (l *loadChecker) checkPreload() {
 	planned := 0
 	for i, c := range l.plan.Setting.Clients {
 		for _, w := range l.plan.Preloaders() {
-			unacknowledged, retrying := map[string]bool{}, false
+			unacknowledged := map[string]bool{}
+			retrying := false
 			for n := range reckon.PreloadAttempts {
 				for op := range w.Value.Preload(l.plan.Setting, i, n) {
 					if retrying && !unacknowledged[op.Key] {
@@ -341,7 +347,8 @@ const finalTries = 3
 // checkFinalReads checks that, once the cluster had settled, every key was read through every member from that member's
 // host. A read is retried until it succeeds or has been tried finalTries times.
 func (l *loadChecker) checkFinalReads() {
-	recorded, planned := l.recordedFinalReads(), l.plannedFinalReads()
+	recorded := l.recordedFinalReads()
+	planned := l.plannedFinalReads()
 	for _, read := range slices.SortedFunc(maps.Keys(planned), compareFinalReads) {
 		l.checkFinalTries(read, recorded[read])
 	}

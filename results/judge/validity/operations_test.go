@@ -21,14 +21,34 @@ func TestTimesAndFieldsOfAnOperation(t *testing.T) {
 		return x
 	}
 	timed := func(stage history.Stage, due, call, returned float64) func(*testRun) {
-		return editing(func(o *op) { o.Stage, o.Due, o.Call, o.Return = stage, sec(due), sec(call), sec(returned) })
+		return editing(func(o *op) {
+			o.Stage = stage
+			o.Due = sec(due)
+			o.Call = sec(call)
+			o.Return = sec(returned)
+		})
 	}
 	from := func(client string) func(*testRun) { return editing(func(o *op) { o.Client = client }) }
 	fail := editing(func(o *op) {
-		o.Outcome, o.Error, o.Value, o.Revision, o.Version, o.Created, o.Store = history.Failed, "no", "", 0, 0, 0, 0
+		o.Outcome = history.Failed
+		o.Error = "no"
+		o.Value = ""
+		o.Revision = 0
+		o.Version = 0
+		o.Created = 0
+		o.Store = 0
 	})
-	write := editing(func(o *op) { o.Kind, o.Version, o.Created = history.Write, 0, 0 })
-	noRevision := editing(func(o *op) { o.Revision, o.Version, o.Created, o.Store = 0, 0, 0, 0 })
+	write := editing(func(o *op) {
+		o.Kind = history.Write
+		o.Version = 0
+		o.Created = 0
+	})
+	noRevision := editing(func(o *op) {
+		o.Revision = 0
+		o.Version = 0
+		o.Created = 0
+		o.Store = 0
+	})
 	expectEdits(t, (*validator).checkTimes, valid, []editCase{
 		{"no latency", timed(history.Load, 10, 10, 10), ""},
 		{"a return before the call", timed(history.Load, 10, 11, 10.5), "returned before"},
@@ -53,7 +73,11 @@ func TestTimesAndFieldsOfAnOperation(t *testing.T) {
 		{"a failed write with a revision", together(fail, write, editing(func(o *op) { o.Revision = 2 })),
 			"has an answer"},
 		{"a failure at another member", together(fail, editing(func(o *op) { o.Via = "n2" })), ""},
-		{"a deletion", together(write, editing(func(o *op) { o.Delete, o.Value, o.Revision = true, "", 0 })), ""},
+		{"a deletion", together(write, editing(func(o *op) {
+			o.Delete = true
+			o.Value = ""
+			o.Revision = 0
+		})), ""},
 		{"a deletion with a value", together(write, editing(func(o *op) { o.Delete = true })), "deletes its key"},
 		{"an unobserved read", editing(func(o *op) { o.Unobserved = true }), "is marked"},
 		{"one of a client program", together(useClientProgram, editing(func(o *op) { o.Unobserved = true })), ""},
@@ -62,13 +86,21 @@ func TestTimesAndFieldsOfAnOperation(t *testing.T) {
 		{"an unknown recipient", editing(func(o *op) { o.Via = "n9" }), "sent through n9"},
 		{"another recipient", editing(func(o *op) { o.Via = "n2" }), `and answered by "n1"`},
 		{"no member", editing(func(o *op) { o.Member = "" }), ""},
-		{"a missing key", editing(func(o *op) { o.Value, o.Revision, o.Version, o.Created = "", 0, 0, 0 }), ""},
+		{"a missing key", editing(func(o *op) {
+			o.Value = ""
+			o.Revision = 0
+			o.Version = 0
+			o.Created = 0
+		}), ""},
 		{"no creation from a client program", together(useClientProgram, editing(func(o *op) { o.Created = 0 })), ""},
 		{"a write of no value without a revision", together(write, noRevision, editing(func(o *op) { o.Value = "" })),
 			"without a revision or version"},
 		{"a lease outside the load", together(timed(history.Preload, 6, 6, 7), editing(func(o *op) { o.Lease = 1 })),
 			"no plain"},
-		{"no version", editing(func(o *op) { o.Version, o.Created = 0, 0 }), "without a revision or version"},
+		{"no version", editing(func(o *op) {
+			o.Version = 0
+			o.Created = 0
+		}), "without a revision or version"},
 		{"a write without a revision", together(write, noRevision), "without a revision or version"},
 		{"one of a client program", together(write, noRevision, useClientProgram), ""},
 		{"a write at the first revision", together(write, editing(func(o *op) { o.Revision = 1 })), ""},
@@ -76,11 +108,18 @@ func TestTimesAndFieldsOfAnOperation(t *testing.T) {
 		{"a negative version", editing(func(o *op) { o.Version = -1 }), "and version -1"},
 		{"a store behind the key", editing(func(o *op) { o.Store = 1 }), "too low"},
 		{"a failure with the store's revision", together(fail, editing(func(o *op) { o.Store = 1 })), "has an answer"},
-		{"a missing key with a revision", editing(func(o *op) { o.Value, o.Version, o.Created = "", 0, 0 }),
+		{"a missing key with a revision", editing(func(o *op) {
+			o.Value = ""
+			o.Version = 0
+			o.Created = 0
+		}),
 			"read none"},
 		{"an empty value", editing(func(o *op) { o.Value = "" }), ""},
 		{"a range with a revision", editing(func(o *op) {
-			o.Key, o.Value, o.Version, o.Created = "", "", 0, 0
+			o.Key = ""
+			o.Value = ""
+			o.Version = 0
+			o.Created = 0
 			o.Txn = &history.Txn{Then: []history.Action{{Do: history.Get}}}
 		}), "read none"},
 		{"no creation", editing(func(o *op) { o.Created = 0 }), "creation"},
@@ -159,7 +198,11 @@ func TestProcessesAreSequential(t *testing.T) {
 		return x
 	}
 	as := func(stage history.Stage, client string, process int) func(*testRun) {
-		return editing(func(o *history.Op) { o.Stage, o.Client, o.Process = stage, client, process })
+		return editing(func(o *history.Op) {
+			o.Stage = stage
+			o.Client = client
+			o.Process = process
+		})
 	}
 	expectEdits(t, (*validator).checkProcesses, valid, []editCase{
 		{"an overlap", editing(func(o *history.Op) { o.Return = 4 }), "two things at once"},
@@ -201,7 +244,10 @@ func TestNothingIsSeenBeforeItsWrite(t *testing.T) {
 	}
 	early := func(x *testRun) { x.Notices[0].At = sec(11) }
 	expectEdits(t, (*validator).checkClocks, valid, []editCase{
-		{"a read", func(x *testRun) { x.Ops[1].Call, x.Ops[1].Return = sec(9), sec(10) }, "had returned 2s before"},
+		{"a read", func(x *testRun) {
+			x.Ops[1].Call = sec(9)
+			x.Ops[1].Return = sec(10)
+		}, "had returned 2s before"},
 		{"a notice", early, "came 1s before"},
 		{"an informer that lists again", func(x *testRun) { useFronts(x); x.Notices[1].Compacted = 5 }, ""},
 		{"one that lists too early", func(x *testRun) { useFronts(x); x.Notices[1].Compacted = 6 }, "revision 5"},

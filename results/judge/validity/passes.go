@@ -39,7 +39,8 @@ func (p *passChecker) checkPasses() {
 	p.checkWorkerExits()
 	p.checkWriteErrors(faults)
 	p.checkPlantedDamage(faults)
-	byID, number := map[string]*history.Pass{}, int32(0)
+	byID := map[string]*history.Pass{}
+	number := int32(0)
 	var previous *history.Pass
 	for i := range p.history.Passes {
 		pass := &p.history.Passes[i]
@@ -85,11 +86,13 @@ func (p *passChecker) checkPassTimes(pass, previous *history.Pass) {
 	}
 	// Workers continue until the load's last operation has ended, which can take as long as its timeout. A pass that
 	// starts during the load first asks the store which workers are present, so it may be called a little later.
-	from, to := p.loadStart, max(p.loadEnd+time.Second, p.phaseStart["settle"])
+	from := p.loadStart
+	to := max(p.loadEnd+time.Second, p.phaseStart["settle"])
 	switch pass.Stage {
 	case history.Load.String():
 	case history.Final.String():
-		from, to = p.phaseStart["settle"], p.done
+		from = p.phaseStart["settle"]
+		to = p.done
 		if at, ok := p.phaseStart["final"]; ok {
 			to = at
 		}
@@ -182,7 +185,8 @@ func (p *passChecker) checkWorkerPart(pass *history.Pass, n *history.PassNode) {
 	if min(n.Files, n.Dirs, n.Bytes, n.Missing, n.Corrupted, n.Extra, n.More, n.Rechecked) < 0 {
 		p.harnessDefect(Passes, "worker %s counted less than nothing in pass %s", n.Node, pass.ID)
 	}
-	named, counted := int64(len(n.Damage))+n.More, n.Missing+n.Corrupted+n.Extra
+	named := int64(len(n.Damage)) + n.More
+	counted := n.Missing + n.Corrupted + n.Extra
 	// A missing directory is named once, and counted with its contents.
 	if named > counted || named < min(n.Missing, 1)+n.Corrupted+n.Extra {
 		p.harnessDefect(Passes, "worker %s counted %d damages in pass %s, and names %d",

@@ -28,7 +28,8 @@ func TestPassesFollowEachOther(t *testing.T) {
 		x := newRun()
 		x.use(treeWorkers{})
 		for i, command := range []string{"generate", "verify"} {
-			id, call := fmt.Sprint("p", i), float64(12+4*i)
+			id := fmt.Sprint("p", i)
+			call := float64(12 + 4*i)
 			x.Passes = append(x.Passes, pass{
 				ID: id, Command: command, Number: 1, Stage: "load", Call: sec(call), Return: sec(call + 2),
 				Outcome: history.OK, Starting: c1, Completed: c1, Successful: c1, Counts: &history.PassCounts{},
@@ -46,20 +47,37 @@ func TestPassesFollowEachOther(t *testing.T) {
 	during := func(stage string, call, returned float64) func(*testRun) {
 		return func(x *testRun) {
 			p := &x.Passes[1]
-			p.Stage, p.Call, p.Return, p.Nodes[0].Completed = stage, sec(call), sec(returned), sec(returned)
+			p.Stage = stage
+			p.Call = sec(call)
+			p.Return = sec(returned)
+			p.Nodes[0].Completed = sec(returned)
 			x.Events[len(x.Events)-2].At, x.Events[len(x.Events)-1].At = p.Call, p.Call
 		}
 	}
-	fail := ofPass(func(p *pass) { p.Outcome, p.Successful, p.Nodes[0].State = history.Failed, nil, "failed" })
+	fail := ofPass(func(p *pass) {
+		p.Outcome = history.Failed
+		p.Successful = nil
+		p.Nodes[0].State = "failed"
+	})
 	lateEnd := moving(history.Phase, "done", 200)
 	unreported := func(x *testRun) { x.Events = x.Events[:len(x.Events)-1] }
 	expectEdits(t, (*validator).checkPasses, valid, []editCase{
-		{"no workers", func(x *testRun) { x.Workloads, x.Events = nil, x.Events[:len(x.Events)-2] }, "without workers"},
-		{"no workers, and no passes", func(x *testRun) { x.Workloads, x.Passes = nil, nil; x.remove(history.Worked) },
+		{"no workers", func(x *testRun) {
+			x.Workloads = nil
+			x.Events = x.Events[:len(x.Events)-2]
+		}, "without workers"},
+		{"no workers, and no passes", func(x *testRun) {
+			x.Workloads = nil
+			x.Passes = nil
+			x.remove(history.Worked)
+		},
 			""},
 		{"a repeated id", together(fail, removing(history.Worked), ofPass(func(p *pass) { p.ID = "p0" })),
 			"two passes"},
-		{"the next generate", ofPass(func(p *pass) { p.Command, p.Number = "generate", 2 }), ""},
+		{"the next generate", ofPass(func(p *pass) {
+			p.Command = "generate"
+			p.Number = 2
+		}), ""},
 		{"another number", ofPass(func(p *pass) { p.Number = 2 }), "pass 1 was generated last"},
 		{"another command", ofPass(func(p *pass) { p.Command = "odd" }), "is odd 1"},
 		{"no time", during("load", 16, 16), ""},
@@ -93,18 +111,38 @@ func TestPassesFollowEachOther(t *testing.T) {
 		{"a negative end count", ofPass(func(p *pass) { p.Counts.Completed = -1 }), "-1 completed"},
 		{"not started", ofPass(func(p *pass) { p.Starting = nil }), "does not list as started"},
 		{"not completed", ofPass(func(p *pass) { p.Completed = nil }), "as completed: false"},
-		{"a slightly early start", ofPart(func(n *part) { n.Started, n.Completed = sec(15.98), sec(15.98) }), ""},
+		{"a slightly early start", ofPart(func(n *part) {
+			n.Started = sec(15.98)
+			n.Completed = sec(15.98)
+		}), ""},
 		{"an early start", ofPart(func(n *part) { n.Started = sec(15.97) }), "began pass"},
 		{"an end before its start", ofPart(func(n *part) { n.Started = sec(17.03) }), "began pass"},
-		{"a slightly late end", ofPart(func(n *part) { n.Completed, n.Worked = sec(18.02), sec(2.02) }), ""},
+		{"a slightly late end", ofPart(func(n *part) {
+			n.Completed = sec(18.02)
+			n.Worked = sec(2.02)
+		}), ""},
 		{"a late end", ofPart(func(n *part) { n.Completed = sec(18.03) }), "began pass"},
 		{"a late end of a failure", together(fail, ofPart(func(n *part) { n.Completed = sec(19) })), ""},
 		{"too much work", ofPart(func(n *part) { n.Worked = sec(2.03) }), "worked for"},
 		{"negative work", ofPart(func(n *part) { n.Worked = -1 }), "worked for"},
 		{"a negative count", ofPart(func(n *part) { n.Rechecked = -1 }), "less than nothing"},
-		{"a missing directory", ofPart(func(n *part) { n.Missing, n.Corrupted, n.Extra, n.More = 5, 1, 2, 4 }), ""},
-		{"too few paths", ofPart(func(n *part) { n.Missing, n.Corrupted, n.Extra, n.More = 5, 1, 2, 3 }), "counted 8"},
-		{"too many paths", ofPart(func(n *part) { n.Extra, n.More, n.Damage = 1, 1, make([]history.Damage, 1) }),
+		{"a missing directory", ofPart(func(n *part) {
+			n.Missing = 5
+			n.Corrupted = 1
+			n.Extra = 2
+			n.More = 4
+		}), ""},
+		{"too few paths", ofPart(func(n *part) {
+			n.Missing = 5
+			n.Corrupted = 1
+			n.Extra = 2
+			n.More = 3
+		}), "counted 8"},
+		{"too many paths", ofPart(func(n *part) {
+			n.Extra = 1
+			n.More = 1
+			n.Damage = make([]history.Damage, 1)
+		}),
 			"names 2"},
 		{"too few files", ofPart(func(n *part) { n.Files = 9 }), "has 9 files"},
 		{"too few bytes", ofPart(func(n *part) { n.Bytes = 9 }), "and 9 bytes"},

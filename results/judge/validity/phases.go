@@ -70,7 +70,8 @@ func (c *phaseChecker) checkPhases() {
 				e.Subject, ok)
 		}
 	}
-	settled, unsettled := len(c.eventsOf(history.Settled)), len(c.eventsOf(history.Unsettled))
+	settled := len(c.eventsOf(history.Settled))
+	unsettled := len(c.eventsOf(history.Unsettled))
 	if settled+unsettled != 1 {
 		c.harnessDefect(Phases, "the record says %d times that the cluster settled, and %d times that it did not",
 			settled, unsettled)

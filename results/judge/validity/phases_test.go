@@ -25,7 +25,10 @@ func TestPhasesFollowThePlan(t *testing.T) {
 		{"a late drain", func(x *testRun) { x.Options.Duration = sec(15) }, ""},
 		{"a later drain", func(x *testRun) { x.Options.Duration = sec(14.9) }, "the load ended"},
 		{"a longer election timeout",
-			func(x *testRun) { x.Options.Duration, x.Options.FailureTimeout = sec(14), sec(3) }, ""},
+			func(x *testRun) {
+				x.Options.Duration = sec(14)
+				x.Options.FailureTimeout = sec(3)
+			}, ""},
 		{"a late end", moving(history.Phase, "done", 54), ""},
 		{"a later end", moving(history.Phase, "done", 55), "ended 13s after"},
 		{"the year 1999", builtIn(1999), "year 1999"},
@@ -94,7 +97,11 @@ func TestCountsAreWholeNumbers(t *testing.T) {
 func TestEventsBelongToThePlan(t *testing.T) {
 	const unknown = "which the plan does not have"
 	seen := func(end history.End, subject string) history.Event { return history.NewVerified(0, end, subject, "") }
-	stray := func(e history.Event) history.Event { e.Kind, e.Subject = history.Up, "n1"; return e }
+	stray := func(e history.Event) history.Event {
+		e.Kind = history.Up
+		e.Subject = "n1"
+		return e
+	}
 	hasApp := func(x *testRun) { x.Setting.HasApp = true }
 	for _, tc := range []struct {
 		at    float64
@@ -169,7 +176,8 @@ func TestOnlyCompleteRecordsAreChecked(t *testing.T) {
 		{"an invariant of a real run", adding(20, history.NewViolated("", 1, "")), 1},
 	} {
 		x := newRun(eventAt(20, history.NewCollected("n1", -1, 0)))
-		x.Plan.Observed, x.Injections = true, make([]plan.Injection, 1)
+		x.Plan.Observed = true
+		x.Injections = make([]plan.Injection, 1)
 		tc.edit(x)
 		if got := ViolatedWithoutOps(x.Plan, &x.History); len(got) != tc.want {
 			t.Errorf("%s: got %v, want %d defects", tc.name, got, tc.want)

@@ -120,7 +120,10 @@ func TestRecordedNumbersAreThoseOfThePlan(t *testing.T) {
 		want    bool
 	}{
 		{"as planned", slow, func(*history.Layer) {}, false},
-		{"without numbers", slow, func(l *history.Layer) { l.Delay, l.Jitter = 0, 0 }, false},
+		{"without numbers", slow, func(l *history.Layer) {
+			l.Delay = 0
+			l.Jitter = 0
+		}, false},
 		{"a rounded rate", lossy, func(l *history.Layer) { l.Rate = 1_235_000 }, false},
 		{"another delay", slow, func(l *history.Layer) { l.Delay++ }, true},
 		{"no jitter", slow, func(l *history.Layer) { l.Jitter = 0 }, true},
@@ -149,8 +152,10 @@ func TestTextOfAnOverlay(t *testing.T) {
 // which the last second is uncertain.
 func TestResponsesAreNoFasterThanTheLinks(t *testing.T) {
 	delay := func(p link.Path, s link.Shape) link.Matrix { return link.Matrix{p: s} }
-	toN1, fromN1 := link.Path{From: "c1", To: "n1"}, link.Path{From: "n1", To: "c1"}
-	slow, jittery := link.Shape{Delay: sec(0.1)}, link.Shape{Jitter: sec(0.1)}
+	toN1 := link.Path{From: "c1", To: "n1"}
+	fromN1 := link.Path{From: "n1", To: "c1"}
+	slow := link.Shape{Delay: sec(0.1)}
+	jittery := link.Shape{Jitter: sec(0.1)}
 	for _, tc := range []struct {
 		name       string
 		overlay    link.Matrix
@@ -181,7 +186,8 @@ func TestResponsesAreNoFasterThanTheLinks(t *testing.T) {
 			eventAt(20, history.NewRestored(0, tc.overlay.Layers(), "")), eventAt(15, history.NewRestored(0, nil, "")))
 		x.Links = link.Matrix{}
 		for p, s := range map[link.Path]float64{toN1: 0.01, n1ToN2: 0.02, {From: "n1", To: "n3"}: 0.03} {
-			x.Links[p], x.Links[p.Back()] = link.Shape{Delay: sec(s)}, link.Shape{Delay: sec(s)}
+			x.Links[p] = link.Shape{Delay: sec(s)}
+			x.Links[p.Back()] = link.Shape{Delay: sec(s)}
 		}
 		x.Links[link.Path{From: "n3", To: "n2"}] = slow
 		x.Ops = []history.Op{{
@@ -282,7 +288,8 @@ func TestReplayFindsTheViewOfAnInjection(t *testing.T) {
 		{"the observed target", "n1", true, []string{"n1"}, ""},
 		{"the likeliest target", "n3", true, []string{"n2"}, ""},
 	} {
-		x, act := newRun(), kill
+		x := newRun()
+		act := kill
 		x.addKill(tc.node, 12, 14)
 		x.add(5, history.NewLeads("n1", 2))
 		x.add(11.75, history.NewLeads("n2", 3))

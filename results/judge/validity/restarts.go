@@ -24,7 +24,8 @@ func (ic *injectionChecker) checkRestarts() {
 		if held.State != history.Dead {
 			continue
 		}
-		before, since := eventsUntil(samples[held.Subject], held.At-1), eventsFrom(samples[held.Subject], held.At)
+		before := eventsUntil(samples[held.Subject], held.At-1)
+		since := eventsFrom(samples[held.Subject], held.At)
 		if len(before) < 2 || len(since) < 2 {
 			continue
 		}

@@ -37,7 +37,8 @@ type runRecord struct {
 
 func newRunRecord(p *plan.Plan, h *history.History) *runRecord {
 	r := &runRecord{plan: p, history: h, phaseStart: map[history.PhaseName]time.Duration{}}
-	r.index, r.timeline = newEventIndex(h.Events), replay.New(h.Events, nil, p.Setting.Leaderless)
+	r.index = newEventIndex(h.Events)
+	r.timeline = replay.New(h.Events, nil, p.Setting.Leaderless)
 	r.complete = true
 	r.timeouts = p.Timeouts()
 	for _, e := range h.Events {
@@ -54,7 +55,8 @@ func newRunRecord(p *plan.Plan, h *history.History) *runRecord {
 				r.complete = false
 			}
 		case history.Settled:
-			r.settled, r.waived = true, e.Waived()
+			r.settled = true
+			r.waived = e.Waived()
 		case history.Unsettled, history.Lifted:
 			_, r.partial = h.PhaseStart("final")
 			r.waived = e.Waived()
@@ -69,7 +71,8 @@ func newRunRecord(p *plan.Plan, h *history.History) *runRecord {
 	if _, ended := r.phaseStart["done"]; !ended {
 		r.complete = false
 	}
-	r.loadStart, r.done = r.phaseStart["load"], r.phaseStart["done"]
+	r.loadStart = r.phaseStart["load"]
+	r.done = r.phaseStart["done"]
 	r.loadEnd = r.loadStart + p.Options.Duration
 	if r.endedEarly {
 		r.loadEnd = min(r.loadEnd, r.phaseStart["drain"])

@@ -121,7 +121,8 @@ func (c byteCount) of(queue replay.LimitedLink) (sent, allowed float64) {
 // still, or already, count packets from a time without one.
 func (c byteCount) ofSamples(queue replay.LimitedLink, first, end int) (sent, allowed float64) {
 	const bytesPerKB = 1000
-	from, to := c.samples.From[first], c.samples.To[end-1]
+	from := c.samples.From[first]
+	to := c.samples.To[end-1]
 	if first > 0 {
 		from += edgeTime.Seconds() + c.delay
 	}

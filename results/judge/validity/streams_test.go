@@ -34,13 +34,17 @@ func TestStreamFollowsTheProtocol(t *testing.T) {
 			{Kind: history.WatchClosed},
 		}
 		for i := range x.Notices {
-			x.Notices[i].Stream, x.Notices[i].At = "c1/1", sec(11)
+			x.Notices[i].Stream = "c1/1"
+			x.Notices[i].At = sec(11)
 		}
 		return x
 	}
 	change := func(i int, edit func(*notice)) func(*testRun) { return func(x *testRun) { edit(&x.Notices[i]) } }
 	unclosed := func(x *testRun) { x.Notices = x.Notices[:8] }
-	compacted := change(4, func(n *notice) { n.Kind, n.Compacted = history.WatchCanceled, 6 })
+	compacted := change(4, func(n *notice) {
+		n.Kind = history.WatchCanceled
+		n.Compacted = 6
+	})
 	expectEdits(t, (*validator).checkWatches, valid, []editCase{
 		{"never opened", func(x *testRun) { x.Notices = nil }, "never opened"},
 		{"an unplanned stream", func(x *testRun) { x.Notices = append(x.Notices, notice{}) },
@@ -64,7 +68,11 @@ func TestStreamFollowsTheProtocol(t *testing.T) {
 		{"an unplanned start", change(0, func(n *notice) { n.From = 5 }), "does not begin"},
 		{"another start", change(7, func(n *notice) { n.From = 7 }), "at revision 8"},
 		{"opened with an answer", change(0, func(n *notice) { n.Store = 1 }), "is a question"},
-		{"opened twice", change(6, func(n *notice) { n.Kind, n.Store, n.Error = history.WatchProgress, 9, "" }),
+		{"opened twice", change(6, func(n *notice) {
+			n.Kind = history.WatchProgress
+			n.Store = 9
+			n.Error = ""
+		}),
 			"not lost"},
 		{"unconfirmed", change(4, func(n *notice) { n.Kind = history.WatchProgress }), "before the store confirmed"},
 		{"a compaction", compacted, "nobody compacts"},

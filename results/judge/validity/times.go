@@ -33,7 +33,8 @@ func (c *timeChecker) allowedClockSkew() time.Duration {
 // checkTimes checks that each operation is called no earlier than it is due, returns within its timeout and stays
 // within its phase. It also checks that the operation's fields are consistent. It reports one defect per operation.
 func (c *timeChecker) checkTimes() {
-	stages, hasStoreRevisions := c.stageSpans(), c.hasStoreRevisions()
+	stages := c.stageSpans()
+	hasStoreRevisions := c.hasStoreRevisions()
 	for _, o := range c.history.Each() {
 		if why := extendedFieldError(o); why != "" {
 			c.recordDefect(Times, "%s %s", o, why)
@@ -315,7 +316,8 @@ func hasStrayActionField(a history.Action) bool {
 // and that the process ends at its first unknown outcome.
 func (c *timeChecker) checkProcesses() {
 	// The first pass finds the suspect processes, so that only their operations need to be copied and sorted.
-	turns, suspects := history.Turns{}, map[history.Process][]history.Op{}
+	turns := history.Turns{}
+	suspects := map[history.Process][]history.Op{}
 	for _, o := range c.history.Each() {
 		if free := turns.Take(o); !free || o.Return < o.Call {
 			suspects[o.By()] = nil

@@ -19,7 +19,8 @@ func TestReadsWithoutAValue(t *testing.T) {
 		{"a failed read", "client.py", history.Op{Kind: history.Read, Outcome: history.Failed, Error: "timeout"}, false},
 	} {
 		r := asked(nil)
-		r.plan.Options.ClientCmd, tc.op.Unobserved = tc.program, true
+		r.plan.Options.ClientCmd = tc.program
+		tc.op.Unobserved = true
 		if got := r.checkOpOutcome(&tc.op); got != tc.want {
 			t.Errorf("%s: got accepted = %t, want %t", tc.name, got, tc.want)
 		}

@@ -14,12 +14,15 @@ var n1ToN2 = link.Path{From: "n1", To: "n2"}
 // probedRun has two hosts. The path from n1 to n2 has a delay of 10 ms.
 func probedRun() *testRun {
 	x := newRun()
-	x.Plan.Hosts, x.Links, x.Bounds.Late = x.Plan.Hosts[:2], link.Matrix{n1ToN2: {Delay: sec(0.01)}}, sec(0.001)
+	x.Plan.Hosts = x.Plan.Hosts[:2]
+	x.Links = link.Matrix{n1ToN2: {Delay: sec(0.01)}}
+	x.Bounds.Late = sec(0.001)
 	total := 0
 	for _, p := range []link.Path{n1ToN2, n1ToN2.Back()} {
 		sent := link.Probes(x.Links[p], 2)
 		want := link.Expect(x.Links[p], sent, x.Bounds.Late)
-		floor, ceiling := want.Floor.Seconds()*1e3, want.Ceiling.Seconds()*1e3
+		floor := want.Floor.Seconds() * 1e3
+		ceiling := want.Ceiling.Seconds() * 1e3
 		x.add(2, history.NewProbe(history.Measurement{
 			Path: p.String(), Shape: x.Links[p].String(), Sent: sent, Fewest: new(0), Most: new(0),
 			Delay:  &history.Delay{P50: x.Links[p].Delay.Seconds() * 1e3, P99: 11},
@@ -139,7 +142,8 @@ func TestCountersNeedAnImpairment(t *testing.T) {
 		{lossy, shape{Cut: true}, counters{Lost: 950}, ""},
 	} {
 		r := newRun().validator()
-		r.plan.Links, tc.counters.Packets = link.Matrix{n1ToN2: tc.planned}, 1000
+		r.plan.Links = link.Matrix{n1ToN2: tc.planned}
+		tc.counters.Packets = 1000
 		r.checkPathCounters(n1ToN2, tc.counters, tc.fault, tc.fault != shape{})
 		expectDefects(t, fmt.Sprintf("%+v", tc), r, tc.want)
 	}

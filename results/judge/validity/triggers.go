@@ -12,7 +12,8 @@ import (
 // checkTrigger returns the earliest time at which the fault could be injected: its due time, or the time when its
 // trigger fired. It checks that the trigger fired in time and that the record agrees with the condition.
 func (ic *injectionChecker) checkTrigger(s plan.Injection, due time.Duration) time.Duration {
-	events, want := ic.faults[s.Index].triggered, 1
+	events := ic.faults[s.Index].triggered
+	want := 1
 	if s.Once.None() {
 		want = 0
 	}

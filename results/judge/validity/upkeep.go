@@ -24,7 +24,8 @@ func (c *maintenanceChecker) checkMaintenance() {
 	c.checkIntervals(c.hashedDuringLoad(), c.plan.Options.HashEvery)
 	c.checkDefragmentations()
 	c.checkRefusedCompactions()
-	last, newest := float64(reckon.FirstRevision), 0.
+	last := float64(reckon.FirstRevision)
+	newest := 0.
 	for _, e := range c.eventsOf(history.Collected) {
 		newest = e.Data["revision"]
 	}
@@ -44,7 +45,8 @@ func (c *maintenanceChecker) checkMaintenance() {
 func (c *maintenanceChecker) checkRefusedCompactions() {
 	all := c.eventsOf(history.Compacted)
 	for i := 1; i < len(all); i++ {
-		first, second := all[i-1], all[i]
+		first := all[i-1]
+		second := all[i]
 		if first.Refusal() != "" && second.Refusal() != "" && !c.faultActiveBetween(first.At, second.At) {
 			c.storeDefect(Maintenance, fmt.Sprintf("%s kept refusing to compact: %q", second.Subject, second.Refusal()),
 				"at %s, with no fault active", c.loadTime(second.At))

@@ -177,7 +177,8 @@ func noticeAnswerError(n *history.Notice) string {
 
 // noticeFieldError returns what is wrong with how the client recorded a message from the store, or "".
 func noticeFieldError(n *history.Notice) string {
-	lost, canceled := n.Kind == history.WatchLost, n.Kind == history.WatchCanceled
+	lost := n.Kind == history.WatchLost
+	canceled := n.Kind == history.WatchCanceled
 	switch {
 	case hasRequestFields(n):
 		return "has what belongs to the opening of a stream"

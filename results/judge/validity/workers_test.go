@@ -48,7 +48,8 @@ var (
 
 // addPass adds the next pass, with the parts of c1 and c2.
 func (r workerRun) addPass(parts ...history.PassNode) {
-	i, call := len(r.Passes), r.nextCall()
+	i := len(r.Passes)
+	call := r.nextCall()
 	p := history.Pass{
 		ID: fmt.Sprint(i), Command: []string{"generate", "verify"}[i%2], Number: int32(i/2 + 1), Stage: "load",
 		Call: sec(call), Return: sec(call + 1), Outcome: history.OK,
@@ -61,13 +62,15 @@ func (r workerRun) addPass(parts ...history.PassNode) {
 		p.Starting = append(p.Starting, n.Node)
 		r.add(call, history.NewWorked(n.Node, history.Started, p.ID))
 		if n.State == "success" || n.State == "failed" {
-			n.Completed, p.Completed = sec(call+0.5), append(p.Completed, n.Node)
+			n.Completed = sec(call + 0.5)
+			p.Completed = append(p.Completed, n.Node)
 			r.add(call+0.5, history.NewWorked(n.Node, history.Finished, p.ID))
 		}
 		if n.State == "success" {
 			p.Successful = append(p.Successful, n.Node)
 		} else {
-			p.Outcome, p.Failing = history.Failed, append(p.Failing, n.Node)
+			p.Outcome = history.Failed
+			p.Failing = append(p.Failing, n.Node)
 		}
 		p.Nodes = append(p.Nodes, n)
 	}
@@ -136,7 +139,8 @@ func TestWorkerThatEndsByItselfIsNamed(t *testing.T) {
 // randomWorkerRun returns a run with up to four faults during the load, and with passes that they explain. odd, if it
 // has a state, is the part of c2 in the first pass, which precedes every fault.
 func randomWorkerRun(seed uint64, odd history.PassNode) workerRun {
-	rng, x := rand.New(rand.NewPCG(seed, 0)), newWorkerRun()
+	rng := rand.New(rand.NewPCG(seed, 0))
+	x := newWorkerRun()
 	effects := map[string][]history.PassNode{
 		"isolate": {lostLease}, "pause": {lostLease, noResult}, "kill-worker": {lostLease, noResult},
 		"full-disk": {writeError}, "slow-disk": {noResult},
@@ -144,8 +148,10 @@ func randomWorkerRun(seed uint64, odd history.PassNode) workerRun {
 	parts := map[[2]int]history.PassNode{} // by pass and worker
 	for range rng.IntN(5) {
 		fault := []string{"isolate", "pause", "kill-worker", "full-disk", "slow-disk"}[rng.IntN(5)]
-		worker, from := rng.IntN(2), 11.5+15*rng.Float64()
-		to, subject := min(from+8*rng.Float64(), 29), x.Setting.Clients[worker]
+		worker := rng.IntN(2)
+		from := 11.5 + 15*rng.Float64()
+		to := min(from+8*rng.Float64(), 29)
+		subject := x.Setting.Clients[worker]
 		if fault == "isolate" {
 			subject = "links"
 		}

@@ -102,7 +102,8 @@ func ofLoad(defects []defect) []defect {
 func excuseStoreFailure(checks []check.Result) (why string, failed bool) {
 	for _, c := range checks {
 		if c.Verdict == check.Invalid && check.KindOf(c) == check.KindRecovers {
-			why, failed = c.Detail, true
+			why = c.Detail
+			failed = true
 		}
 	}
 	for i, c := range checks {

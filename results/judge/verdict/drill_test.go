@@ -61,8 +61,11 @@ func TestDrillJudgesOnlyTheApplication(t *testing.T) {
 	} {
 		s, h := soundScenario()
 		apply := map[string]func(){
-			"lag":             func() { s.Load.Lag = &results.Lateness{P99: 200e3} },
-			"load-undecided":  func() { s.Checks[2].Verdict, s.Checks[3].Verdict = check.Unknown, check.Unknown },
+			"lag": func() { s.Load.Lag = &results.Lateness{P99: 200e3} },
+			"load-undecided": func() {
+				s.Checks[2].Verdict = check.Unknown
+				s.Checks[3].Verdict = check.Unknown
+			},
 			"idle":            func() { s.Ops.Offered = 0 },
 			"single-run":      func() { h.Events = h.Events[1:] },
 			"abandoned":       func() { s.Injections = []results.Injection{{Fault: "compact", Stopped: true}} },

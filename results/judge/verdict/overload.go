@@ -74,6 +74,7 @@ func ExhaustedQuota(s *results.Summary) string {
 
 // generatorLagged reports whether the generator's lag is a large part of the latencies.
 func generatorLagged(s *results.Summary) bool {
-	lag, usual := s.Load.Lag, s.Latency.Before
+	lag := s.Load.Lag
+	usual := s.Latency.Before
 	return lag != nil && usual != nil && lag.P99/1e3 > maxLagShare*usual.P50
 }

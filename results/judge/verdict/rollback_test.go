@@ -21,7 +21,10 @@ func TestOnlyALowerLinearizableAnswerIsARollback(t *testing.T) {
 		"a keep-alive":         {func(o *history.Op, _ *numbers.Info) { o.Verb = history.KeepAlive }, false},
 		"--reads serializable": {func(_ *history.Op, in *numbers.Info) { in.LocalReads = true }, false},
 		"and a write": {
-			func(o *history.Op, in *numbers.Info) { o.Kind, in.LocalReads = history.Write, true }, true,
+			func(o *history.Op, in *numbers.Info) {
+				o.Kind = history.Write
+				in.LocalReads = true
+			}, true,
 		},
 		"reckon's own cluster": {func(_ *history.Op, in *numbers.Info) { in.Elsewhere = false }, false},
 	} {

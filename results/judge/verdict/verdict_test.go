@@ -94,7 +94,8 @@ func TestAnInconclusiveRunSaysWhyItWasCutShort(t *testing.T) {
 }
 
 func TestPrecedenceOfEvidence(t *testing.T) {
-	one, name := []defect{{}}, []string{"linearizable"}
+	one := []defect{{}}
+	name := []string{"linearizable"}
 	for _, tc := range []struct {
 		name       string
 		evidence   evidence

@@ -147,7 +147,8 @@ const (
 )
 
 func lostWrites(m *check.Missing, acknowledged int) string {
-	count, keys := human.Count(m.Writes)+" acknowledged writes", "keys "
+	count := human.Count(m.Writes) + " acknowledged writes"
+	keys := "keys "
 	if m.Writes == 1 {
 		count = "1 acknowledged write"
 	}

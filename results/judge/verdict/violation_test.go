@@ -31,7 +31,9 @@ func TestMostDirectViolation(t *testing.T) {
 	failed := func(name string) check.Result {
 		return check.Result{Name: name, Verdict: check.Invalid, Evidence: []history.Op{{Key: "k"}}}
 	}
-	lost, wiped, control := failed("uniform durable"), failed("wiped durable"), failed("replicas")
+	lost := failed("uniform durable")
+	wiped := failed("wiped durable")
+	control := failed("replicas")
 	lost.Missing = &check.Missing{Writes: 1}
 	wiped.Evidence = nil
 	control.NotGuaranteed = true

@@ -70,7 +70,8 @@ func (r reading) dropoutDefects(s *results.Summary) []defect {
 	if slices.ContainsFunc(r.H.Events, isWorkerExit) || StarvesItself(s) {
 		return nil
 	}
-	causes, all := check.PassCausesOf(r.H), r.AllDisturbances()
+	causes := check.PassCausesOf(r.H)
+	all := r.AllDisturbances()
 	var first []defect // of the first dropout; disturbances cover every dropout so far
 	if why := r.starvedPassReason(s); why != "" {
 		first = []defect{{why: why, tooBusy: true}}

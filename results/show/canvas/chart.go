@@ -79,13 +79,16 @@ func TextStyle(c color.Color) text.Style { return Text(SmallSize, c) }
 
 // LogAxis makes the axis logarithmic, from about lo to hi.
 func LogAxis(a *plot.Axis, lo, hi float64) {
-	a.Scale, a.Tick.Marker = &LogScale{}, logTicks{}
+	a.Scale = &LogScale{}
+	a.Tick.Marker = logTicks{}
 	a.Min, a.Max = logRange(lo, hi)
 }
 
 // LinearAxis marks about n round numbers.
 func LinearAxis(a *plot.Axis, lo, hi float64, n int) {
-	a.Min, a.Max, a.Tick.Marker = lo, hi, LinearTicks{n}
+	a.Min = lo
+	a.Max = hi
+	a.Tick.Marker = LinearTicks{n}
 }
 
 // Draw returns the chart as "svg", "pdf" or "png" (at 300 dots an inch).

@@ -78,7 +78,8 @@ func TestCloseTicksOnYLoseTheirLabels(t *testing.T) {
 	for across := range 2 {
 		p := NewPlot()
 		p.X.Tick.Marker = plot.ConstantTicks{}
-		p.Y.Min, p.Y.Max = 0, 100
+		p.Y.Min = 0
+		p.Y.Max = 100
 		p.Y.Tick.Marker = plot.ConstantTicks{{Value: 1, Label: "1"}, {Value: 2, Label: "2"}, {Value: 50, Label: "50"}}
 		svg := Chart{Across: across, Panels: []ChartPanel{{Plot: p, Height: 100}}}.Inline()
 		for label, want := range map[string]bool{"1": true, "2": false, "50": true} {

@@ -74,9 +74,11 @@ func Circle(at vg.Point, radius vg.Length) (p vg.Path) {
 
 // Never makes room at the end of an axis for what has no value because it did not end, and returns where that is.
 func Never(a *plot.Axis) float64 {
-	at, end := a.Max+0.12*(a.Max-a.Min), a.Max+0.2*(a.Max-a.Min)
+	at := a.Max + 0.12*(a.Max-a.Min)
+	end := a.Max + 0.2*(a.Max-a.Min)
 	if _, log := a.Scale.(*LogScale); log {
-		at, end = a.Max*math.Pow(a.Max/a.Min, 0.2), a.Max*math.Pow(a.Max/a.Min, 0.26)
+		at = a.Max * math.Pow(a.Max/a.Min, 0.2)
+		end = a.Max * math.Pow(a.Max/a.Min, 0.26)
 	}
 	tick := plot.Tick{Value: at, Label: human.Unbounded}
 	a.Tick.Marker = plot.ConstantTicks(append(a.Tick.Marker.Ticks(a.Min, a.Max), tick))

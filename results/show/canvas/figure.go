@@ -135,7 +135,8 @@ func (f *Figure) draw(c draw.Canvas, in format) {
 // draw draws the panel between bottom and top, and returns where its data are.
 func (p Panel) draw(c draw.Canvas, bottom, top vg.Length, in format) draw.Canvas {
 	area := c
-	area.Min.Y, area.Max.Y = bottom, top-2
+	area.Min.Y = bottom
+	area.Max.Y = top - 2
 	area = alignedCanvas(p.Plot, area, in)
 	data := p.Plot.DataCanvas(area)
 	if l := liveIn(c); l != nil {
@@ -143,7 +144,9 @@ func (p Panel) draw(c draw.Canvas, bottom, top vg.Length, in format) draw.Canvas
 	}
 	p.Plot.Draw(area)
 	sty := Text(TextSize, Black)
-	sty.Rotation, sty.XAlign, sty.YAlign = math.Pi/2, draw.XCenter, draw.YTop
+	sty.Rotation = math.Pi / 2
+	sty.XAlign = draw.XCenter
+	sty.YAlign = draw.YTop
 	c.FillText(sty, vg.Point{X: c.Min.X + 1, Y: (data.Min.Y + data.Max.Y) / 2}, p.Y)
 	return data
 }
@@ -169,7 +172,8 @@ const (
 func (f *Figure) fittedFormat(in format) format {
 	if f.Across > 0 {
 		in.width = min(in.width, cmp.Or(f.DiagramWidth, diagram)*vg.Length(f.Across)+2*around)
-		in.left, in.right = around, around
+		in.left = around
+		in.right = around
 	}
 	if f.DiagramWidth > 0 {
 		in.stretch = 1
@@ -180,7 +184,8 @@ func (f *Figure) fittedFormat(in format) format {
 // SVG returns the figure as a document of its own, with its title and caption for screen readers.
 func (f *Figure) SVG(in format) []byte {
 	in = f.fittedFormat(smaller(in))
-	w, h := in.width, f.height(in)
+	w := in.width
+	h := f.height(in)
 	canvas := vgsvg.NewWith(vgsvg.UseWH(w, h))
 	c := draw.NewCanvas(canvas, w, h)
 	f.draw(c, in)
@@ -222,7 +227,9 @@ var (
 // PDF returns the figure as a document of one page.
 func (f *Figure) PDF(in format) ([]byte, error) {
 	in = f.fittedFormat(smaller(in))
-	w, h, by := in.width, f.height(in), setting.enlarged
+	w := in.width
+	h := f.height(in)
+	by := setting.enlarged
 	b, err := drawPDF(w*by, h*by, func(c draw.Canvas) {
 		c.Scale(float64(by), float64(by))
 		f.draw(draw.NewCanvas(c.Canvas, w, h), in)

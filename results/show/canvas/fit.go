@@ -22,7 +22,9 @@ func hideLabels(a *plot.Axis) {
 			ticks[i].Label = " "
 		}
 	}
-	a.Label.Text, a.Tick.Marker, a.Tick.Label.Font.Size = "", plot.ConstantTicks(ticks), 1
+	a.Label.Text = ""
+	a.Tick.Marker = plot.ConstantTicks(ticks)
+	a.Tick.Label.Font.Size = 1
 }
 
 // visibleTicks returns the ticks within the range of the axis.
@@ -44,7 +46,9 @@ func fitY(a *plot.Axis, length vg.Length) (dropped []string) {
 func fitX(a *plot.Axis, length, margin vg.Length) (dropped []string) {
 	ticks := visibleTicks(a)
 	at := func(t plot.Tick) vg.Length { return length * vg.Length(a.Norm(t.Value)) }
-	wrapped, canWrap, canSlant := slices.Clone(ticks), true, true
+	wrapped := slices.Clone(ticks)
+	canWrap := true
+	canSlant := true
 	for i, t := range ticks {
 		if !isName(t) {
 			continue
@@ -56,7 +60,8 @@ func fitX(a *plot.Axis, length, margin vg.Length) (dropped []string) {
 			}
 		}
 		lines, whole := wrapToWidth(t.Label, TextSize, room-2.5)
-		wrapped[i].Label, canWrap = strings.Join(lines, "\n"), canWrap && whole && len(lines) <= 3
+		wrapped[i].Label = strings.Join(lines, "\n")
+		canWrap = canWrap && whole && len(lines) <= 3
 		canSlant = canSlant && room >= slantedSpacing && a.Tick.Label.Width(t.Label)/math.Sqrt2 < at(t)+margin-3
 	}
 	label := &a.Tick.Label
@@ -64,10 +69,14 @@ func fitX(a *plot.Axis, length, margin vg.Length) (dropped []string) {
 	case canWrap:
 		return thin(a, wrapped, length, func(text string) vg.Length { return label.Width(text) + 2 })
 	case canSlant:
-		label.Rotation, label.XAlign, label.YAlign = math.Pi/4, draw.XRight, draw.YTop
+		label.Rotation = math.Pi / 4
+		label.XAlign = draw.XRight
+		label.YAlign = draw.YTop
 		return thin(a, ticks, length, func(string) vg.Length { return slantedSpacing })
 	}
-	label.Rotation, label.XAlign, label.YAlign = math.Pi/2, draw.XRight, draw.YCenter
+	label.Rotation = math.Pi / 2
+	label.XAlign = draw.XRight
+	label.YAlign = draw.YCenter
 	return thin(a, ticks, length, func(string) vg.Length { return TextSize })
 }
 
@@ -103,8 +112,10 @@ func thin(a *plot.Axis, ticks []plot.Tick, length vg.Length, extent func(label s
 // overhang returns how far the labels of an x axis reach beyond its ends.
 func overhang(a *plot.Axis, length vg.Length) (left, right vg.Length) {
 	for _, t := range visibleTicks(a) {
-		at, box := length*vg.Length(a.Norm(t.Value)), a.Tick.Label.Rectangle(t.Label)
-		left, right = max(left, -at-box.Min.X), max(right, at+box.Max.X-length)
+		at := length * vg.Length(a.Norm(t.Value))
+		box := a.Tick.Label.Rectangle(t.Label)
+		left = max(left, -at-box.Min.X)
+		right = max(right, at+box.Max.X-length)
 	}
 	return left, right
 }

@@ -31,12 +31,15 @@ type Span struct{ From, To float64 }
 
 func (b Bands) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
-	thin, wide := color.Color(Grey), color.Color(shade)
+	thin := color.Color(Grey)
+	wide := color.Color(shade)
 	if b.Color != nil {
-		thin, wide = b.Color, b.Color
+		thin = b.Color
+		wide = b.Color
 	}
 	for _, s := range b.Spans {
-		x0, x1 := x(max(s.From, p.X.Min)), x(min(s.To, p.X.Max))
+		x0 := x(max(s.From, p.X.Min))
+		x1 := x(min(s.To, p.X.Max))
 		if s.From >= p.X.Min && s.From <= p.X.Max && x1-x0 < leastBand { // a shorter one would not be seen
 			FillRect(c, thin, x0-leastBand/2, c.Min.Y, x0+leastBand/2, c.Max.Y)
 		} else if x1 > x0 {
@@ -132,9 +135,11 @@ func (d *Density) Plot(c draw.Canvas, p *plot.Plot) {
 		if level < 0 {
 			continue
 		}
-		x0, y0 := c.Min.X+vg.Length(run%w)*densityCell, c.Min.Y+vg.Length(run/w)*densityCell
+		x0 := c.Min.X + vg.Length(run%w)*densityCell
+		y0 := c.Min.Y + vg.Length(run/w)*densityCell
 		// cells overlap a little, so that no seams show between them
-		x1, y1 := x0+vg.Length(i-run)*densityCell+0.1, y0+densityCell+0.1
+		x1 := x0 + vg.Length(i-run)*densityCell + 0.1
+		y1 := y0 + densityCell + 0.1
 		q := &paths[level]
 		q.Move(vg.Point{X: x0, Y: y0})
 		q.Line(vg.Point{X: x1, Y: y0})
@@ -162,7 +167,8 @@ func (d *Density) count(c draw.Canvas, p *plot.Plot) (counts []int, width, most 
 	height := int((c.Max.Y - c.Min.Y) / densityCell)
 	counts = make([]int, width*height)
 	for _, pt := range d.Pts {
-		i, j := int((c.X(pt.X)-c.Min.X)/densityCell), int((c.Y(pt.Y)-c.Min.Y)/densityCell)
+		i := int((c.X(pt.X) - c.Min.X) / densityCell)
+		j := int((c.Y(pt.Y) - c.Min.Y) / densityCell)
 		if i < 0 || i >= width || j < 0 || j >= height {
 			continue
 		}
@@ -232,7 +238,8 @@ func (s Series) edges(i int, p *plot.Plot) (from, to float64) {
 	if s.Edges != nil {
 		return s.Edges[i], s.Edges[i+1]
 	}
-	from, to = s.From+float64(i)*s.Width, min(s.From+float64(i+1)*s.Width, p.X.Max)
+	from = s.From + float64(i)*s.Width
+	to = min(s.From+float64(i+1)*s.Width, p.X.Max)
 	if i == 0 {
 		from = p.X.Min
 	}
@@ -252,7 +259,8 @@ func (s Steps) Plot(c draw.Canvas, p *plot.Plot) {
 	drawing := false
 	for i, v := range s.Values {
 		from, to := s.edges(i, p)
-		x0, x1 := x(from), x(to)
+		x0 := x(from)
+		x1 := x(to)
 		if math.IsNaN(v) || x1 <= x0 {
 			drawing = false
 			continue
@@ -282,9 +290,11 @@ func (a Area) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	var path vg.Path
 	for i := range a.High.Values {
-		lo, hi := y(a.Low.Values[i]), y(a.High.Values[i])
+		lo := y(a.Low.Values[i])
+		hi := y(a.High.Values[i])
 		from, to := a.High.edges(i, p)
-		x0, x1 := x(from), x(to)
+		x0 := x(from)
+		x1 := x(to)
 		if hi <= lo || x1 <= x0 {
 			continue
 		}
@@ -310,6 +320,7 @@ func (h Horizontal) Plot(c draw.Canvas, p *plot.Plot) {
 	at := y(h.At)
 	c.StrokeLine2(h.Style, c.Min.X, at, c.Max.X, at)
 	sty := Text(SmallSize, Dark)
-	sty.XAlign, sty.YAlign = draw.XRight, draw.YBottom
+	sty.XAlign = draw.XRight
+	sty.YAlign = draw.YBottom
 	within(c, 'f', "text", func() { c.FillText(sty, vg.Point{X: c.Max.X - 2, Y: at + 1}, h.Text) })
 }

@@ -55,7 +55,8 @@ func newGrid(c Chart, in format) *grid {
 	}
 	// Margins depend on the size of the data, and the other way round. They only grow, so this settles.
 	for range 12 {
-		cell, gap := g.cell, g.gap
+		cell := g.cell
+		gap := g.gap
 		g.fitPanels()
 		if c.Height > 0 {
 			data := vg.Length(0)
@@ -106,7 +107,8 @@ func (g *grid) columnWidth(n int) vg.Length {
 
 // fitPanels fits the panels to the present margins, and then widens the margins that are too narrow for them.
 func (g *grid) fitPanels() {
-	g.fitted, g.dropped = nil, nil
+	g.fitted = nil
+	g.dropped = nil
 	for i := range g.Panels {
 		g.fitted = append(g.fitted, g.fitPanel(i))
 	}
@@ -114,7 +116,8 @@ func (g *grid) fitPanels() {
 		first := p.plots[0]
 		g.cell.left = max(g.cell.left, yLabelPadding+lineHeight*vg.Length(len(p.y))+axisSizes(first).X)
 		left, right := overhang(&first.X, g.columnWidth(len(p.plots)))
-		g.cell.left, g.cell.right = max(g.cell.left, left+2), max(g.cell.right, right+2)
+		g.cell.left = max(g.cell.left, left+2)
+		g.cell.right = max(g.cell.right, right+2)
 		if first.X.Tick.Label.Rotation != 0 {
 			g.gap = max(g.gap, slantedSpacing)
 		} else {
@@ -218,7 +221,8 @@ func (g *grid) bands() (all []band) {
 }
 
 func (g *grid) legendBands(keys []Key) (all []band) {
-	in, legend := format{width: g.width, left: g.cell.left}, entries(keys)
+	in := format{width: g.width, left: g.cell.left}
+	legend := entries(keys)
 	for i, e := range legend {
 		lines, _ := wrapToWidth(e.Text, SmallSize, g.width-4-Entry{}.width())
 		legend[i].Text = strings.Join(lines, "\n")
@@ -274,7 +278,8 @@ func areaAround(p *plot.Plot, c draw.Canvas, data vg.Rectangle) draw.Canvas {
 	c.Rectangle = vg.Rectangle{Min: data.Min.Sub(axisSizes(p)), Max: data.Max.Add(vg.Point{X: 100, Y: 100})}
 	for range 4 { // gonum pads for tick labels, by an amount that depends on the size
 		got := p.DataCanvas(c)
-		c.Min, c.Max = c.Min.Add(data.Min.Sub(got.Min)), c.Max.Add(data.Max.Sub(got.Max))
+		c.Min = c.Min.Add(data.Min.Sub(got.Min))
+		c.Max = c.Max.Add(data.Max.Sub(got.Max))
 	}
 	return c
 }

@@ -25,7 +25,8 @@ func Hatch(c draw.Canvas, col color.Color, degrees float64, polygon []vg.Point) 
 	crossings := map[float64][]float64{} // where each line crosses an edge
 	for i, from := range polygon {
 		to := polygon[(i+1)%len(polygon)]
-		a, b := across(from), across(to)
+		a := across(from)
+		b := across(to)
 		for line := math.Ceil(min(a, b)); line < max(a, b); line++ {
 			crossings[line] = append(crossings[line], along(Between(from, to, (line-a)/(b-a))))
 		}

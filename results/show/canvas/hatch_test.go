@@ -21,7 +21,8 @@ func TestHatchingCoversOnlyThePolygon(t *testing.T) {
 		path := drawn.Actions[len(drawn.Actions)-1].(*recorder.Stroke).Path
 		length := 0.0
 		for i := 0; i < len(path); i += 2 {
-			from, to := path[i].Pos, path[i+1].Pos
+			from := path[i].Pos
+			to := path[i+1].Pos
 			length += math.Hypot(float64(to.X-from.X), float64(to.Y-from.Y))
 			if at := Between(from, to, 0.5); at.X > 101 && at.X < 199 && at.Y > 101 {
 				t.Errorf("%v degrees: the line from %v to %v crosses the gap", degrees, from, to)

@@ -44,7 +44,9 @@ func pack(labels []Label, lo, hi float64, width vg.Length, in format, most int) 
 		p := l.place(lo, hi, width, in)
 		k := roomFor(p, rows)
 		if k == len(rows) && k == most && p.mark {
-			p.text, p.x, p.w = "", p.at-halfWedge, 2*halfWedge
+			p.text = ""
+			p.x = p.at - halfWedge
+			p.w = 2 * halfWedge
 			k = roomFor(p, rows)
 		}
 		switch {

@@ -52,7 +52,8 @@ func drawLegend(c draw.Canvas, y vg.Length, row []Entry, in format) {
 }
 
 func (e Entry) swatch(c draw.Canvas, x, y vg.Length) {
-	mid, end := x+swatchWidth/2, x+swatchWidth
+	mid := x + swatchWidth/2
+	end := x + swatchWidth
 	if e.own != nil {
 		e.own.DrawSwatch(c, vg.Point{X: mid, Y: y})
 		return

@@ -91,7 +91,8 @@ func (s Series) Readout(name, unit string) Readout {
 func Samples(pts plotter.XYs, name, unit string) Readout {
 	r := Readout{Name: name, Unit: unit}
 	for _, pt := range pts {
-		r.At, r.Values = append(r.At, stats.Round(pt.X, 3)), append(r.Values, value(pt.Y))
+		r.At = append(r.At, stats.Round(pt.X, 3))
+		r.Values = append(r.Values, value(pt.Y))
 	}
 	return r
 }
@@ -284,7 +285,8 @@ func (c Chart) Inline() string {
 
 // element returns the figure as an element of a page with the attributes.
 func (f *Figure) element(in format, attributes func([]livePanel) string) string {
-	w, h := in.width, f.height(in)
+	w := in.width
+	h := f.height(in)
 	l := &live{Canvas: vgsvg.NewWith(vgsvg.UseWH(w, h))}
 	f.draw(draw.NewCanvas(l, w, h), in)
 	svg := string(plainFonts([]byte(history.Printable(groups(drawnBytes(l.Canvas))))))

@@ -178,7 +178,8 @@ func (c *canvas) DrawImage(r vg.Rectangle, img image.Image) {
 		c.doc.SetError(err)
 	}
 	c.images++
-	name, options := fmt.Sprint(c.images), fpdf.ImageOptions{ImageType: "png", AllowNegativePosition: true}
+	name := fmt.Sprint(c.images)
+	options := fpdf.ImageOptions{ImageType: "png", AllowNegativePosition: true}
 	c.doc.RegisterImageOptionsReader(name, options, &file)
 	x, y := c.xy(vg.Point{X: r.Min.X, Y: r.Max.Y})
 	c.doc.ImageOptions(name, x, y, r.Size().X.Points(), r.Size().Y.Points(), false, options, 0, "")

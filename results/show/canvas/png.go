@@ -23,7 +23,8 @@ func (e *pngEncoder) encode(img *image.RGBA) ([]byte, error) {
 		e.compressor = zlib.NewWriter(&e.data)
 	}
 	e.compressor.Reset(&e.data)
-	filtered, above := make([]byte, 1+3*img.Rect.Dx()), make([]byte, img.Stride)
+	filtered := make([]byte, 1+3*img.Rect.Dx())
+	above := make([]byte, img.Stride)
 	filtered[0] = filterUp
 	for y := range img.Rect.Dy() {
 		row := img.Pix[y*img.Stride:][:img.Stride]

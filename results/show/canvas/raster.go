@@ -29,7 +29,8 @@ const minPixelBytes = 8 << 20
 func drawPNG(w, h vg.Length, dpi int, drawing func(draw.Canvas)) ([]byte, error) {
 	raster.Lock()
 	defer raster.Unlock()
-	columns, rows := int(w/vg.Inch*vg.Length(dpi)+0.5), int(h/vg.Inch*vg.Length(dpi)+0.5)
+	columns := int(w/vg.Inch*vg.Length(dpi) + 0.5)
+	rows := int(h/vg.Inch*vg.Length(dpi) + 0.5)
 	size := 4 * columns * rows
 	if len(raster.pixels) < size {
 		raster.pixels = make([]byte, max(size, minPixelBytes))
@@ -72,7 +73,8 @@ func (l rightToLeft) Stroke(path vg.Path) {
 	end := len(path)
 	for i, step := range slices.Backward(path) {
 		if step.Type == vg.MoveComp {
-			lines, end = append(lines, path[i:end]), i
+			lines = append(lines, path[i:end])
+			end = i
 		}
 	}
 	if len(lines) > 1 && end == 0 {

@@ -24,7 +24,9 @@ func TestPNGsEqualThoseOfGonum(t *testing.T) {
 		p := NewPlot()
 		LinearAxis(&p.X, 0, 1, 2)
 		LinearAxis(&p.Y, 0, 1, 2)
-		p.Y.Label.Text, p.X.Label.Text, p.X.Label.TextStyle.Color = "upright", "Wavy (ms)", Vermilion
+		p.Y.Label.Text = "upright"
+		p.X.Label.Text = "Wavy (ms)"
+		p.X.Label.TextStyle.Color = Vermilion
 		p.Add(Grid(), Cloud{Pts: points, Color: shade}, Verticals{At: []float64{0.3}})
 
 		plain := vgimg.NewWith(vgimg.UseWH(size, size), vgimg.UseDPI(pngDPI))
@@ -37,7 +39,8 @@ func TestPNGsEqualThoseOfGonum(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, want := decoded.(*image.RGBA), plain.Image().(*image.RGBA)
+		got := decoded.(*image.RGBA)
+		want := plain.Image().(*image.RGBA)
 		if got.Rect != want.Rect || !bytes.Equal(got.Pix, want.Pix) {
 			t.Errorf("%v points: the pixels differ", size)
 		}

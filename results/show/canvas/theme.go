@@ -102,7 +102,9 @@ type logTicks struct{}
 
 func (logTicks) Ticks(lo, hi float64) []plot.Tick {
 	var ticks []plot.Tick
-	few, hardly, room := hi/lo < 150, hi/lo < 6, hi/lo < 2.5
+	few := hi/lo < 150
+	hardly := hi/lo < 6
+	room := hi/lo < 2.5
 	for e := math.Floor(math.Log10(lo)); e <= math.Ceil(math.Log10(hi)); e++ {
 		for m := 1; m < 10; m++ {
 			t := plot.Tick{Value: float64(m) * math.Pow(10, e)}
@@ -149,7 +151,8 @@ func NiceBelow(x float64) float64 { return 1 / Nice(1/x) }
 
 // logRange returns a range for a log axis that holds lo and hi and has labels near both ends.
 func logRange(lo, hi float64) (from, to float64) {
-	from, to = NiceBelow(lo), Nice(hi)
+	from = NiceBelow(lo)
+	to = Nice(hi)
 	if from == to {
 		to = Nice(2 * to)
 	}

@@ -15,7 +15,8 @@ func TestContrastOfGraphics(t *testing.T) {
 		}
 		return color.RGBA{mix(paper.R, ink.R), mix(paper.G, ink.G), mix(paper.B, ink.B), 255}
 	}
-	light, dark := White, parsed(t, darkPage)
+	light := White
+	dark := parsed(t, darkPage)
 	for _, c := range tints {
 		switch c.name {
 		case "paper", "faint", "pale-vermilion", "pale-blue", "pale-green", "pale-grey":

@@ -50,17 +50,22 @@ func SetType(t Type) error {
 	if !(t.Size >= leastSize && t.Size <= mostSize) {
 		return fmt.Errorf("--font-size %v: want %d to %d points", t.Size, leastSize, mostSize)
 	}
-	face, families := font.Font{Typeface: "Liberation"}, ""
+	face := font.Font{Typeface: "Liberation"}
+	families := ""
 	if own, ok := builtIn[t.Font]; ok {
-		face.Variant, families = own.variant, own.families
+		face.Variant = own.variant
+		families = own.families
 	} else {
 		name, err := load(t.Font)
 		if err != nil {
 			return fmt.Errorf("--font %s: %w; want sans, serif, mono, or a .ttf or .otf file", t.Font, err)
 		}
-		face.Typeface, families = font.Typeface(name), "'"+name+"',sans-serif"
+		face.Typeface = font.Typeface(name)
+		families = "'" + name + "',sans-serif"
 	}
-	setting.face, setting.families, setting.enlarged = face, families, vg.Length(t.Size/TextSize)
+	setting.face = face
+	setting.families = families
+	setting.enlarged = vg.Length(t.Size / TextSize)
 	return nil
 }
 

@@ -15,7 +15,8 @@ func TestSetType(t *testing.T) {
 	}()
 	size := regexp.MustCompile(`width="([0-9.]+)(?:pt)?" height="[^"]*" viewBox="0 0 ([0-9.]+) `)
 	p := NewPlot()
-	p.X.Max, p.Y.Max = 1, 1
+	p.X.Max = 1
+	p.Y.Max = 1
 	drawn := func(set Type) (width, inner, svg string) {
 		t.Helper()
 		if err := SetType(set); err != nil {

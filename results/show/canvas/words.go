@@ -65,18 +65,21 @@ const maxWrappedLines = 20
 
 // wrapToWidth breaks the text into lines that are no wider than width. whole is false if it had to break a word.
 func wrapToWidth(s string, size float64, width vg.Length) (lines []string, whole bool) {
-	style, whole := Text(size, color.Black), true
+	style := Text(size, color.Black)
+	whole = true
 	fits := func(line string) bool { return style.Width(strings.TrimRight(line, " ")) <= width }
 	for paragraph := range strings.Lines(s) {
 		line := ""
 		for _, word := range wordPattern.FindAllString(strings.TrimSuffix(paragraph, "\n"), -1) {
 			parts := []string{word}
 			if !fits(word) {
-				parts, whole = strings.Split(word, ""), false
+				parts = strings.Split(word, "")
+				whole = false
 			}
 			for _, part := range parts {
 				if line != "" && !fits(line+part) {
-					lines, line = append(lines, strings.TrimRight(line, " ")), ""
+					lines = append(lines, strings.TrimRight(line, " "))
+					line = ""
 				}
 				if len(lines) >= maxWrappedLines {
 					return append(lines, "…"), false

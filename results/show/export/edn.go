@@ -83,7 +83,8 @@ func moments(ops []*history.Op) []moment {
 		all = append(all, moment{ops[i].Call, int32(i), false}, moment{ops[i].Return, int32(i), true})
 	}
 	slices.SortFunc(all, func(a, b moment) int {
-		p, q := ops[a.op], ops[b.op]
+		p := ops[a.op]
+		q := ops[b.op]
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(p.Process, q.Process), cmp.Compare(p.Call, q.Call),
 			cmp.Compare(a.op, b.op), cmp.Compare(b2i(a.done), b2i(b.done)))
 	})

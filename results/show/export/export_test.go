@@ -61,7 +61,11 @@ func TestExportsDoNotAccuse(t *testing.T) {
 			t.Fatal(err)
 		}
 		plain := o
-		plain.Delete, plain.Txn, plain.Verb, plain.Lease, plain.Serializable = false, nil, 0, 0, false
+		plain.Delete = false
+		plain.Txn = nil
+		plain.Verb = 0
+		plain.Lease = 0
+		plain.Serializable = false
 		if same := write(t, "csv", runOf([]history.Op{plain})); strings.Contains(string(same), strings.Join(row[1], ",")) {
 			t.Errorf("csv (%s) has %v as it has %v", columns, &o, &plain)
 		}
@@ -191,7 +195,8 @@ func TestHistoryIsWellFormed(t *testing.T) {
 			value, _, _ := strings.Cut(rest, ",")
 			return strings.TrimSuffix(value, "}")
 		}
-		process, key := field(":process"), field(":value")[:4]
+		process := field(":process")
+		key := field(":value")[:4]
 		if field(":index") != fmt.Sprint(i) {
 			t.Errorf("line %d: %s", i, l)
 		}
@@ -236,7 +241,8 @@ func BenchmarkMillion(b *testing.B) {
 				for i := range 1_000_000 {
 					o := small[1]
 					o.Store = o.Revision // etcd-robustness needs it
-					o.Key, o.Value = fmt.Sprint(i%100), fmt.Sprintf("%010d", i)
+					o.Key = fmt.Sprint(i % 100)
+					o.Value = fmt.Sprintf("%010d", i)
 					if err := do(&o); err != nil {
 						return err
 					}

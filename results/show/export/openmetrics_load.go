@@ -35,10 +35,12 @@ func countBySecond(r Run) (loadCounts, error) {
 	load := loadCounts{series: map[loadSeries]map[time.Duration]secondCounts{}}
 	seconds := map[time.Duration]bool{0: true} // counters begin at zero
 	for _, e := range r.Events {
-		seconds[endOfSecond(e.At)], seconds[endOfSecond(e.At)+time.Second] = true, true
+		seconds[endOfSecond(e.At)] = true
+		seconds[endOfSecond(e.At)+time.Second] = true
 	}
 	err := r.each(func(o *history.Op) error {
-		key, at := loadSeries{o.Client, o.Kind.String()}, endOfSecond(o.Return)
+		key := loadSeries{o.Client, o.Kind.String()}
+		at := endOfSecond(o.Return)
 		if load.series[key] == nil {
 			load.series[key] = map[time.Duration]secondCounts{}
 		}
@@ -50,7 +52,8 @@ func countBySecond(r Run) (loadCounts, error) {
 				counts.within[i]++
 			}
 		}
-		load.series[key][at], seconds[at] = counts, true
+		load.series[key][at] = counts
+		seconds[at] = true
 		return nil
 	})
 	load.seconds = slices.Sorted(maps.Keys(seconds))

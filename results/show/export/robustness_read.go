@@ -35,16 +35,22 @@ func (o *operation) add(h *history.History) error {
 	op := history.Op{Client: "client", Process: o.ClientID, Call: time.Duration(o.Call), Return: time.Duration(o.Return), Outcome: history.OK, Store: o.Output.Revision}
 	op.Due = op.Call
 	if o.Output.Error != "" || o.Output.Persisted {
-		op.Outcome, op.Error, op.Store = history.Unknown, o.Output.Error, 0
+		op.Outcome = history.Unknown
+		op.Error = o.Output.Error
+		op.Store = 0
 	}
 	var err error
 	switch in := o.Input; {
 	case in.Type == compactType, in.Type == defragmentType, o.Output.ClientError != "":
 		return nil
 	case in.Type == grantType && in.LeaseGrant != nil:
-		op.Kind, op.Verb, op.Lease = history.Write, history.Grant, in.LeaseGrant.LeaseID
+		op.Kind = history.Write
+		op.Verb = history.Grant
+		op.Lease = in.LeaseGrant.LeaseID
 	case in.Type == revokeType && in.LeaseRevoke != nil:
-		op.Kind, op.Verb, op.Lease = history.Write, history.Revoke, in.LeaseRevoke.LeaseID
+		op.Kind = history.Write
+		op.Verb = history.Revoke
+		op.Lease = in.LeaseRevoke.LeaseID
 	case in.Type == rangeType && in.Range != nil:
 		if in.Range.KeysOnly || op.Outcome != history.OK {
 			return nil // it says nothing of values, or nothing
@@ -145,7 +151,8 @@ func (r *rangeRequest) get() (history.Action, error) {
 	if r.End[last] == 0 || !strings.HasPrefix(r.Start, prefix) {
 		return a, fmt.Errorf("the range from %q to %q: only those of a prefix can be judged", r.Start, r.End)
 	}
-	a.Key, a.Prefix = prefix, true
+	a.Key = prefix
+	a.Prefix = true
 	if r.Start != prefix {
 		a.Start = r.Start
 	}

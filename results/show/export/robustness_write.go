@@ -126,11 +126,14 @@ func actionsOf(actions []history.Action) (all []action, err error) {
 		x := action{}
 		switch {
 		case a.Do == history.Get && a.At == 0:
-			x.Type, x.Range = getAction, rangeOf(a)
+			x.Type = getAction
+			x.Range = rangeOf(a)
 		case a.Do == history.Put && a.Lease == 0:
-			x.Type, x.Put = putAction, put{Key: a.Key, Value: value{Value: a.Value}}
+			x.Type = putAction
+			x.Put = put{Key: a.Key, Value: value{Value: a.Value}}
 		case a.Do == history.Delete && !a.Prefix:
-			x.Type, x.Delete.Key = deleteAction, a.Key
+			x.Type = deleteAction
+			x.Delete.Key = a.Key
 		default:
 			return nil, fmt.Errorf("etcd's model does not have %v", a)
 		}
@@ -166,7 +169,8 @@ func answerOf(do history.Do, a history.Answer) (out answer) {
 		out.Deleted = a.Count
 		return out
 	}
-	out.KVs, out.Count = []keyValue{}, a.Count
+	out.KVs = []keyValue{}
+	out.Count = a.Count
 	for _, kv := range a.Keys {
 		out.KVs = append(out.KVs, keyValue{Key: kv.Key, Value: value{Value: kv.Value}, ModRevision: kv.Modified, Version: &kv.Version})
 	}

@@ -42,7 +42,8 @@ func (v *view) cdf() *canvas.Figure {
 		}
 		samples = stats.Ordered(samples)
 		e := styles[i]
-		name, count := numbers.PhaseNames[i], fmt.Sprintf("n = %d", n)
+		name := numbers.PhaseNames[i]
+		count := fmt.Sprintf("n = %d", n)
 		if v.FaultFrom < 0 {
 			name = "all"
 		}
@@ -53,7 +54,8 @@ func (v *view) cdf() *canvas.Figure {
 		legend = append(legend, e)
 		data = append(data, canvas.Part{Name: e.Text, Plotter: quantileCurve{samples, unanswered, canvas.LineStyle(e)}})
 		if len(samples) > 0 {
-			lo, hi = min(lo, ms(samples[0])), max(hi, ms(samples[len(samples)-1]))
+			lo = min(lo, ms(samples[0]))
+			hi = max(hi, ms(samples[len(samples)-1]))
 		}
 		maxSamples = max(maxSamples, n)
 	}
@@ -65,7 +67,8 @@ func (v *view) cdf() *canvas.Figure {
 	p.Add(data...)
 	canvas.LogAxis(&p.X, lo, hi)
 	p.X.Label.Text = "latency (ms)"
-	p.Y.Min, p.Y.Max = 0, max(1, math.Log10(2*float64(maxSamples))+0.05)
+	p.Y.Min = 0
+	p.Y.Max = max(1, math.Log10(2*float64(maxSamples))+0.05)
 	p.Y.Tick.Marker = canvas.Nines{}
 	return &canvas.Figure{
 		Name: "cdf", Title: "Latency distribution",
@@ -85,7 +88,8 @@ type quantileCurve struct {
 
 func (q quantileCurve) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
-	n, first := len(q.sorted), p.X.Min
+	n := len(q.sorted)
+	first := p.X.Min
 	if n > 0 {
 		first = ms(q.sorted[0])
 	}

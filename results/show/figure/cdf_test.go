@@ -15,7 +15,10 @@ import (
 
 func TestCurveEndsBelowTheUnansweredShare(t *testing.T) {
 	p := canvas.NewPlot()
-	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, 200, 0, 3
+	p.X.Min = 0
+	p.X.Max = 200
+	p.Y.Min = 0
+	p.Y.Max = 3
 	for _, c := range []struct {
 		answered, unanswered int
 		share                float64

@@ -43,13 +43,15 @@ func (v *view) evidenceWith(number int, c check.Result, instants int) *canvas.Fi
 	chart := v.newIntervals(ops)
 	p := canvas.NewPlot()
 	p.Add(chart)
-	p.X.Min, p.X.Max = -0.5, float64(len(chart.instants))-0.5
+	p.X.Min = -0.5
+	p.X.Max = float64(len(chart.instants)) - 0.5
 	p.X.Tick.Marker = chart.ticks(instants)
 	p.X.Label.Text = "time since the load started (s); order is kept, distances are not"
 	if instants < 9 {
 		p.X.Label.Text = "time (s); order is kept, distances are not"
 	}
-	p.Y.Min, p.Y.Max = -0.5, float64(len(ops))-0.5
+	p.Y.Min = -0.5
+	p.Y.Max = float64(len(ops)) - 0.5
 	p.Y.Tick.Length = 0
 	p.Y.Tick.Marker = processTicks(ops)
 	f := &canvas.Figure{
@@ -151,7 +153,8 @@ func (iv intervals) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	for i, o := range iv.ops {
 		at := y(float64(len(iv.ops) - 1 - i))
-		x0, x1 := x(iv.place(o.Call)), c.Max.X
+		x0 := x(iv.place(o.Call))
+		x1 := c.Max.X
 		col := opColor(o)
 		c.StrokeLine2(draw.LineStyle{Color: canvas.Faint, Width: 0.4}, c.Min.X, at, c.Max.X, at)
 		if o.Outcome == history.Unknown {

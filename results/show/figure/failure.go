@@ -33,7 +33,8 @@ func Failure(h *history.History, s results.Summary, info summary.Info, c check.R
 	if f == nil {
 		return nil
 	}
-	f.Name, f.Title = "failure", "Violation of "+verdict.CheckTitle(c.Name)
+	f.Name = "failure"
+	f.Title = "Violation of " + verdict.CheckTitle(c.Name)
 	ops := slices.SortedStableFunc(slices.Values(c.Evidence), func(a, b history.Op) int {
 		return cmp.Compare(a.Call, b.Call)
 	})
@@ -47,7 +48,8 @@ func Failure(h *history.History, s results.Summary, info summary.Info, c check.R
 	}
 	f.Panels[0].Plot.X.Label.Text = ""
 	p := v.timePlot(proof{v, ops})
-	p.Y.Min, p.Y.Max = -0.5, float64(len(ops))-0.5
+	p.Y.Min = -0.5
+	p.Y.Max = float64(len(ops)) - 0.5
 	p.Y.Tick.Length = 0
 	p.Y.Tick.Marker = processTicks(ops)
 	f.Panels = append(f.Panels, canvas.Panel{Plot: p, Height: 34 + 11*vg.Length(len(ops)), Legend: evidenceLegend()})
@@ -66,7 +68,8 @@ func (pr proof) Plot(c draw.Canvas, p *plot.Plot) {
 	for i, o := range pr.ops {
 		at := y(float64(len(pr.ops) - 1 - i))
 		place := func(t float64) vg.Length { return x(min(max(t, p.X.Min), p.X.Max)) }
-		x0, x1 := place(pr.v.Since(o.Call)), place(pr.v.Since(o.Return))
+		x0 := place(pr.v.Since(o.Call))
+		x1 := place(pr.v.Since(o.Return))
 		if x0 > c.Max.X-2 {
 			x0 = c.Max.X - 2
 		}

@@ -21,7 +21,8 @@ func TestFailure(t *testing.T) {
 	h := &history.History{Ops: []history.Op{lost, read}, Events: []history.Event{
 		history.NewLeads("n1", 2).When(load - 1e9), history.NewPhase("load").When(load), history.NewLeads("n2", 3).When(at(4)), history.NewPhase("drain").When(at(10)),
 	}}
-	from, to := 3.5, 6.0
+	from := 3.5
+	to := 6.0
 	s := results.Summary{LoadEnd: 10, Injections: []results.Injection{{Fault: "leader", InEffect: &from, Acted: &from, Healed: &to}}}
 	info := summary.Info{Duration: 10 * time.Second, ElectionTimeout: time.Second, Nodes: []string{"n1", "n2"}}
 	c := check.Result{Name: "durable durable", Verdict: check.Invalid} // of a workload with the same name

@@ -217,11 +217,13 @@ func countOverlapping(bars []interval) (row []interval) {
 	n := 0
 	for _, b := range bars {
 		if len(row) == 0 || row[len(row)-1].to <= b.from {
-			row, n = append(row, b), 0
+			row = append(row, b)
+			n = 0
 		}
 		n++
 		group := &row[len(row)-1]
-		group.to, group.labels = max(group.to, b.to), []string{human.Count(n) + " more"}
+		group.to = max(group.to, b.to)
+		group.labels = []string{human.Count(n) + " more"}
 	}
 	return row
 }
@@ -283,13 +285,17 @@ func (rows intervalRows) Plot(c draw.Canvas, p *plot.Plot) {
 				c.StrokeLine2(draw.LineStyle{Color: canvas.White, Width: 0.6}, x0, at-half, x0, at+half)
 			}
 			label, inside := b.fitLabel(min(x1, next)-x0-2*labelPadding, next-x1-2*labelPadding)
-			ink, left := row.ink, x0
+			ink := row.ink
+			left := x0
 			if !inside {
-				ink, left = canvas.Black, x1
+				ink = canvas.Black
+				left = x1
 			}
 			width := canvas.TextStyle(canvas.Black).Width(b.labels[0]) + 2*labelPadding
 			if len(row.bars) == 1 && !slices.Contains(b.labels, label) && width <= x0-c.Min.X { // at the end of the axis
-				label, ink, left = b.labels[0], canvas.Black, x0-width
+				label = b.labels[0]
+				ink = canvas.Black
+				left = x0 - width
 			}
 			if label != "" {
 				c.FillText(canvas.TextStyle(ink), vg.Point{X: left + labelPadding, Y: at + 0.6}, label)

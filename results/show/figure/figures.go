@@ -176,7 +176,8 @@ func (v *view) timePlot(data ...plot.Plotter) *plot.Plot {
 		canvas.Bands{Spans: v.windows},
 	}
 	p.Add(canvas.Timeline(slices.Concat(behind, data, []plot.Plotter{canvas.Verticals{At: v.changes}})))
-	p.X.Min, p.X.Max = 0, v.end
+	p.X.Min = 0
+	p.X.Max = v.end
 	p.X.Tick.Marker = canvas.LinearTicks{N: 6}
 	p.X.Label.Text = "time since the load started (s)"
 	return p

@@ -28,16 +28,19 @@ func (v *view) flushes() *canvas.Figure {
 		return nil // it would show only the simulator's own model of a healthy disk
 	}
 	took := v.flushTimes()
-	lo, hi := math.Inf(1), 0.0
+	lo := math.Inf(1)
+	hi := 0.0
 	var data []plot.Plotter
 	var legend []canvas.Entry
 	for i, member := range slices.SortedFunc(maps.Keys(took), link.CompareHosts) {
 		for _, p := range took[member] {
 			if !math.IsNaN(p.Y) {
-				lo, hi = min(lo, p.Y), max(hi, p.Y)
+				lo = min(lo, p.Y)
+				hi = max(hi, p.Y)
 			}
 		}
-		round, turn := i/len(memberColors), i%len(memberColors)
+		round := i / len(memberColors)
+		turn := i % len(memberColors)
 		e := canvas.Entry{Text: member, Mark: memberLines[round%len(memberLines)], Color: memberColors[turn]}
 		legend = append(legend, e)
 		data = append(data, canvas.Part{
@@ -65,7 +68,9 @@ func (v *view) flushTimes() map[string]plotter.XYs {
 	took := map[string]plotter.XYs{}
 	for member, intervals := range v.bottlenecks().FsyncIntervals() {
 		for _, in := range intervals {
-			from, to, pts := max(0, in.From), min(v.end, in.To), took[member]
+			from := max(0, in.From)
+			to := min(v.end, in.To)
+			pts := took[member]
 			if from >= to {
 				continue
 			}

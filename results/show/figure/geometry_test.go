@@ -117,7 +117,8 @@ func TestPassesStandAtTheirTimes(t *testing.T) {
 func TestPassesAreCountedAsInTheSummary(t *testing.T) {
 	for state, final := range map[string]string{"success": "verified", "lost": "failed"} {
 		v := withFinalVerify("success", state)
-		o, svg := v.s.Kibishii.Outcomes, string(v.passes().SVG(canvas.Column))
+		o := v.s.Kibishii.Outcomes
+		svg := string(v.passes().SVG(canvas.Column))
 		for _, want := range []string{
 			"generated (2)", fmt.Sprintf("verified (%d)", o.Passed-2), fmt.Sprintf("failed (%d)", o.Failed),
 			fmt.Sprintf("incomplete (%d)", o.Incomplete), "damaged (2)", "result (right): damaged",
@@ -137,7 +138,9 @@ func TestPassesAreCountedAsInTheSummary(t *testing.T) {
 func TestOverviewPanelsAlign(t *testing.T) {
 	v := withFinalVerify("success", "success")
 	f := v.overview()
-	svg, outage, fault := string(f.SVG(canvas.Page)), v.s.Unavailability.Outages[0].At, v.s.Injections[0]
+	svg := string(f.SVG(canvas.Page))
+	outage := v.s.Unavailability.Outages[0].At
+	fault := v.s.Injections[0]
 	shades := slices.DeleteFunc(boxesOf(t, svg, canvas.Pale(canvas.Vermilion)), func(b drawnBox) bool {
 		return !b.covers(outage[0], outage[1])
 	})

@@ -84,7 +84,8 @@ func (v *view) holdingPanel(lanes []apprecord.Lane) *canvas.Panel {
 		for _, s := range l.Spans {
 			r.Spans = append(r.Spans, canvas.TimedText{From: v.Since(s.From), To: v.Since(s.To), Text: string(s.State)})
 		}
-		hosts, read = append(hosts, host), append(read, r)
+		hosts = append(hosts, host)
+		read = append(read, r)
 	}
 	var legend []canvas.Entry
 	for _, s := range holdingStates {

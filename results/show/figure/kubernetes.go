@@ -23,7 +23,8 @@ func (v *view) kubernetes() *canvas.Figure {
 		names[i] = l.name
 	}
 	p := v.timePlot(spanLanes(lanes))
-	p.Y.Min, p.Y.Max = -0.5, float64(len(lanes))-0.5
+	p.Y.Min = -0.5
+	p.Y.Max = float64(len(lanes)) - 0.5
 	p.Y.Tick.Length = 0
 	p.Y.Tick.Marker = canvas.LaneTicks(names)
 	return &canvas.Figure{
@@ -62,7 +63,8 @@ func (v *view) componentLanes() (lanes []spanLane) {
 		if e.Kind != history.KubernetesKind || instance.Host == "" || strings.HasPrefix(instance.Program, "kwok") {
 			continue
 		}
-		l, now := lane(e.Subject), v.Since(e.At)
+		l := lane(e.Subject)
+		now := v.Since(e.At)
 		switch e.Step {
 		case history.Started:
 			l.spans = append(l.spans, labelledSpan{from: now, to: v.end})

@@ -44,7 +44,8 @@ func (v *view) lanes() *canvas.Figure {
 // lanePlot returns a plot over time with a lane for each node.
 func (v *view) lanePlot(nodes []string, chart plot.Plotter) *plot.Plot {
 	p := v.timePlot(chart)
-	p.Y.Min, p.Y.Max = -0.5, float64(len(nodes))-0.5
+	p.Y.Min = -0.5
+	p.Y.Max = float64(len(nodes)) - 0.5
 	p.Y.Tick.Length = 0
 	p.Y.Tick.Marker = canvas.LaneTicks(nodes)
 	return p
@@ -179,7 +180,8 @@ func barsByNode(bars []bar, wanted ...condition) map[string]sortedBars {
 	slices.SortFunc(bars, func(a, b bar) int { return cmp.Compare(a.from, b.from) })
 	byNode := map[string]sortedBars{}
 	for _, b := range bars {
-		s, end := byNode[b.node], b.to
+		s := byNode[b.node]
+		end := b.to
 		if n := len(s.bars); n > 0 {
 			end = max(end, s.latestEnd[n-1])
 		}
@@ -275,14 +277,18 @@ func (l laneChart) Plot(c draw.Canvas, p *plot.Plot) {
 				if b.condition != k || !ok {
 					continue
 				}
-				x0, x1 := x(max(b.from, p.X.Min)), x(min(b.to, p.X.Max))
-				low, high := at-0.36*lane, at+0.36*lane
+				x0 := x(max(b.from, p.X.Min))
+				x1 := x(min(b.to, p.X.Max))
+				low := at - 0.36*lane
+				high := at + 0.36*lane
 				if k == cut || k == degraded {
-					low, high = at-0.48*lane, at-0.30*lane
+					low = at - 0.48*lane
+					high = at - 0.30*lane
 				}
 				canvas.FillRect(c, conditions[k].color, x0, low, max(x1, x0+0.5), high)
 				if k == silent { // label only the part that no dead or paused bar covers
-					b.from, b.to = max(p.X.Min, stopped[b.node].coveredUntil(b)), min(b.to, p.X.Max)
+					b.from = max(p.X.Min, stopped[b.node].coveredUntil(b))
+					b.to = min(b.to, p.X.Max)
 					x0 = x(b.from)
 				}
 				b.label(c, x0, x1, at)

@@ -23,8 +23,10 @@ const maxScatterPoints = 20_000
 func (v *view) latencySamples() (
 	windows [][]time.Duration, missing []int, acked plotter.XYs, unanswered unansweredOps,
 ) {
-	windows, missing = make([][]time.Duration, v.quantiles.Count()), make([]int, v.quantiles.Count())
-	acked, unanswered = make(plotter.XYs, 0, v.s.Ops.OK), unansweredOps{}
+	windows = make([][]time.Duration, v.quantiles.Count())
+	missing = make([]int, v.quantiles.Count())
+	acked = make(plotter.XYs, 0, v.s.Ops.OK)
+	unanswered = unansweredOps{}
 	for i, o := range v.H.Rows() {
 		if o.Stage != history.Load {
 			continue
@@ -71,7 +73,8 @@ func (v *view) latency() *canvas.Figure {
 	windows, missing, acked, unanswered := v.latencySamples()
 	_, _, lo, hi := plotter.XYRange(acked)
 	if len(acked) == 0 {
-		lo, hi = 1, 100
+		lo = 1
+		hi = 100
 	}
 	p50, p99 := v.latencyLines(windows, missing)
 	rugs, rugLegend := unanswered.rugs()

@@ -16,7 +16,8 @@ func TestNodesOfEachSideAreDrawn(t *testing.T) {
 			nodes = append(nodes, fmt.Sprint("n", i+1))
 		}
 		for split := 1; split < size; split++ {
-			victims, others := nodes[:split], nodes[split:]
+			victims := nodes[:split]
+			others := nodes[split:]
 			leader := nodes[size-1]
 			cut := map[link.Path]history.Layer{}
 			for path := range link.Cut(victims, others) {

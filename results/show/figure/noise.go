@@ -87,7 +87,8 @@ func (v *view) machinePanel() (canvas.Panel, bool) {
 		}
 	}
 	p := v.timePlot(data...)
-	p.Y.Min, p.Y.Max = 0, min(max(5, 1.05*highest), 100)
+	p.Y.Min = 0
+	p.Y.Max = min(max(5, 1.05*highest), 100)
 	p.Y.Tick.Marker = canvas.LinearTicks{N: 6}
 	return canvas.Panel{Plot: p, Y: "% of time", Height: 60, Legend: legend}, len(data) > 0
 }
@@ -101,12 +102,14 @@ func (v *view) lagPanel() (canvas.Panel, bool) {
 			windows[b] = append(windows[b], o.Call-o.Due)
 		}
 	}
-	lo, hi := math.Inf(1), 0.0
+	lo := math.Inf(1)
+	hi := 0.0
 	p50, p99 := v.quantileLines(windows)
 	for _, s := range []canvas.Steps{p50, p99} {
 		for _, x := range s.Values {
 			if !math.IsNaN(x) {
-				lo, hi = min(lo, x), max(hi, x)
+				lo = min(lo, x)
+				hi = max(hi, x)
 			}
 		}
 	}
@@ -121,7 +124,8 @@ func (v *view) lagPanel() (canvas.Panel, bool) {
 		level := canvas.Horizontal{At: max(late.P99/1e3, 0.001), Style: style}
 		data = append(data, canvas.Part{Name: "links, p99", Plotter: level})
 		legend = append(legend, canvas.Entry{Text: "links, p99", Mark: canvas.MarkDashes, Color: canvas.Purple})
-		lo, hi = min(lo, level.At), max(hi, level.At)
+		lo = min(lo, level.At)
+		hi = max(hi, level.At)
 	}
 	if math.IsInf(lo, 0) {
 		return canvas.Panel{}, false

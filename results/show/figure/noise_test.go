@@ -16,7 +16,8 @@ func TestPastTheBoundForAWhile(t *testing.T) {
 	h, info := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1, Outage: time.Second}.Run()
 	for i := range 20 {
 		o := &h.Ops[500+i]
-		o.Call, o.Return = o.Due+2*info.LagBound, o.Due+3*info.LagBound
+		o.Call = o.Due + 2*info.LagBound
+		o.Return = o.Due + 3*info.LagBound
 	}
 	s := summary.Of(h, info, resultstest.Checks)
 	if s.Verdict != results.StatusValid || s.Load.Lag.Max <= s.Load.Bound {

@@ -142,7 +142,8 @@ func (v *view) workerLanes(maxLanes int) *canvas.Panel {
 	if slices.ContainsFunc(parts, hasLongWait) {
 		legend = slices.Insert(legend, 0, canvas.Entry{Text: waitName, Mark: canvas.MarkDashes, Color: waitLine.Color})
 	}
-	lanes, stall := workers, v.longestStall()
+	lanes := workers
+	stall := v.longestStall()
 	if stall != nil {
 		lanes = append([]string{stallLane}, workers...)
 	}

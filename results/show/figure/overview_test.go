@@ -122,7 +122,8 @@ func TestPackRows(t *testing.T) {
 			from := 30 * rng.Float64()
 			bars[i] = interval{from, from + 5*rng.Float64(), []string{names[rng.IntN(len(names))]}}
 		}
-		rows, shown := packRows(bars, 30, 2), 0
+		rows := packRows(bars, 30, 2)
+		shown := 0
 		for _, b := range slices.Concat(rows...) {
 			var n int
 			if _, err := fmt.Sscanf(b.labels[0], "%d more", &n); err != nil {

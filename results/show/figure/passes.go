@@ -36,7 +36,8 @@ func (v *view) passes() *canvas.Figure {
 	if p == nil {
 		return nil
 	}
-	p.Y, p.Height = "", 1.5*p.Height+axisHeight
+	p.Y = ""
+	p.Height = 1.5*p.Height + axisHeight
 	return &canvas.Figure{
 		Name: "passes", Title: "Passes over time", Caption: "The outcomes of the workers' passes." + passCaption +
 			v.shadingCaption(),

@@ -28,7 +28,8 @@ func TestWorstBarOfAPassIsWhatTheLegendCounts(t *testing.T) {
 		if onlyC1Failed && bars[1] != check.Passed {
 			t.Errorf("%+v: got the bars %v, want that of c2 passed", pass.Record, bars)
 		}
-		pass.NeededHeal, pass.Outcome = true, max(pass.Outcome, check.Incomplete)
+		pass.NeededHeal = true
+		pass.Outcome = max(pass.Outcome, check.Incomplete)
 		if bars := partOutcomes(pass, []string{"c1", "c2"}); slices.Contains(bars, check.Passed) {
 			t.Errorf("%+v needed the heal: got the bars %v, want none passed", pass.Record, bars)
 		}

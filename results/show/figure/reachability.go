@@ -67,7 +67,9 @@ func reachabilities(r *numbers.Reading) (all []reachability) {
 // addReachability completes now from the state and appends it to all, or counts a repeat if it is already there. It
 // does nothing if no fault is in effect.
 func addReachability(all []reachability, now reachability, s *replay.State) []reachability {
-	now.dead, now.paused, now.links = s.Held(history.Dead), s.Held(history.Paused), map[link.Path]history.Layer{}
+	now.dead = s.Held(history.Dead)
+	now.paused = s.Held(history.Paused)
+	now.links = map[link.Path]history.Layer{}
 	for _, o := range s.Overlays {
 		for _, l := range o.Layers {
 			if p := (link.Path{From: l.From, To: l.To}); !now.links[p].Cut {

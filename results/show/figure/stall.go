@@ -25,7 +25,8 @@ func (v *view) longestStall() *stallMark {
 	if k == nil || k.StallFrom == nil || k.Standstill.All == nil {
 		return nil
 	}
-	from, ms := *k.StallFrom, *k.Standstill.All
+	from := *k.StallFrom
+	ms := *k.Standstill.All
 	m := &stallMark{Span: canvas.Span{From: from, To: from + ms/1e3}, label: "longest stall " + human.Length(ms)}
 	m.open = m.To > v.end
 	if m.open {
@@ -37,7 +38,9 @@ func (v *view) longestStall() *stallMark {
 func (m *stallMark) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	place := func(t float64) vg.Length { return x(min(max(t, p.X.Min), p.X.Max)) }
-	x0, x1, at := place(m.From), place(m.To), y(p.Y.Max-0.5)
+	x0 := place(m.From)
+	x1 := place(m.To)
+	at := y(p.Y.Max - 0.5)
 	half := 0.35 * (y(1) - y(0))
 	line := draw.LineStyle{Color: canvas.Black, Width: 0.8}
 	font := canvas.TextStyle(canvas.Black)

@@ -39,7 +39,8 @@ func (v *view) streams() *canvas.Figure {
 		names[i] = l.name
 	}
 	p := v.timePlot(spanLanes(lanes))
-	p.Y.Min, p.Y.Max = -0.5, float64(len(lanes))-0.5
+	p.Y.Min = -0.5
+	p.Y.Max = float64(len(lanes)) - 0.5
 	p.Y.Tick.Length = 0
 	p.Y.Tick.Marker = canvas.LaneTicks(names)
 	return &canvas.Figure{
@@ -175,7 +176,8 @@ func (s spanLanes) Plot(c draw.Canvas, p *plot.Plot) {
 			if i >= len(l.spans) {
 				color = canvas.Blue
 			}
-			x0, x1 := x(max(span.from, p.X.Min)), x(min(span.to, p.X.Max))
+			x0 := x(max(span.from, p.X.Min))
+			x1 := x(min(span.to, p.X.Max))
 			if x1 <= x0 {
 				continue
 			}

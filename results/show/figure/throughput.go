@@ -26,7 +26,8 @@ func (v *view) throughput() *canvas.Figure {
 	failedTop := v.rates.series(func(i int) float64 { return ok.Values[i] + failed.Values[i] })
 	unknownTop := v.rates.series(func(i int) float64 { return failedTop.Values[i] + unknown.Values[i] })
 	top := v.rates.series(func(i int) float64 { return unknownTop.Values[i] + heldUp.Values[i] })
-	highest, highestSent := slices.Max(top.Values), slices.Max(offered.Values)
+	highest := slices.Max(top.Values)
+	highestSent := slices.Max(offered.Values)
 	clipNote := ""
 	clipMarks := canvas.Rug{Row: 0.965, Color: canvas.Green, Mark: canvas.MarkWedge}
 	clipKey := "clipped, up to " + human.Number(highest) + "/s"
@@ -49,7 +50,8 @@ func (v *view) throughput() *canvas.Figure {
 		canvas.Part{Name: heldUpName, Plotter: canvas.Area{Low: unknownTop, High: top, Color: canvas.Dark}},
 		canvas.Part{Name: "offered", Plotter: canvas.Steps{Series: offered, Style: sentStyle}},
 		canvas.Part{Name: clipKey, Plotter: clipMarks})
-	p.Y.Min, p.Y.Max = 0, 1.08*highest
+	p.Y.Min = 0
+	p.Y.Max = 1.08 * highest
 	p.Y.Tick.Marker = canvas.LinearTicks{N: 4}
 	legend := []canvas.Entry{
 		{Text: "sent", Mark: canvas.MarkLine, Color: canvas.Black},
@@ -97,7 +99,11 @@ const rateAxisFactor = 1.5
 func (v *view) outcomeRates() (ok, failed, unknown, heldUp, offered canvas.Series) {
 	w := v.rates
 	zero := func(int) float64 { return 0 }
-	ok, failed, unknown, heldUp, offered = w.series(zero), w.series(zero), w.series(zero), w.series(zero), w.series(zero)
+	ok = w.series(zero)
+	failed = w.series(zero)
+	unknown = w.series(zero)
+	heldUp = w.series(zero)
+	offered = w.series(zero)
 	byOutcome := map[history.Outcome]canvas.Series{history.OK: heldUp, history.Failed: failed, history.Unknown: unknown}
 	for i, o := range v.H.Rows() {
 		if o.Stage != history.Load {

@@ -72,13 +72,15 @@ func limitLines(links []replay.LimitedLink) (all []sampleLine, top float64) {
 		if len(drawn) == len(memberColors) || slices.ContainsFunc(drawn, isSame) {
 			continue
 		}
-		limits, color := slices.Clone(l.Limits), memberColors[len(drawn)]
+		limits := slices.Clone(l.Limits)
+		color := memberColors[len(drawn)]
 		for i, limit := range limits {
 			limits[i] = cmp.Or(limit, math.NaN())
 		}
 		all = append(all, sampleLine{canvas.Entry{Text: l.Name, Mark: canvas.MarkLine, Color: color}, l.Rates},
 			sampleLine{canvas.Entry{Text: "limit of " + l.Name, Mark: canvas.MarkDashes, Color: color}, limits})
-		drawn, top = append(drawn, l.Limits), max(top, slices.Max(l.Limits))
+		drawn = append(drawn, l.Limits)
+		top = max(top, slices.Max(l.Limits))
 	}
 	return all, 1.1 * top
 }

@@ -18,14 +18,16 @@ func (v *view) watchers() *canvas.Figure {
 	}
 	var events plotter.XYs
 	windows := make([][]time.Duration, v.quantiles.Count())
-	lo, hi := math.Inf(1), 0.0
+	lo := math.Inf(1)
+	hi := 0.0
 	for _, d := range delays {
 		if d.Acked > v.LoadEnd {
 			continue
 		}
 		ms := max(human.Millis(d.Late), 0.01) // a log axis has no 0
 		events = append(events, plotter.XY{X: v.Since(d.Acked), Y: ms})
-		lo, hi = min(lo, ms), max(hi, ms)
+		lo = min(lo, ms)
+		hi = max(hi, ms)
 		if b, ok := v.quantiles.indexAt(d.Acked); ok {
 			windows[b] = append(windows[b], d.Late)
 		}

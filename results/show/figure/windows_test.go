@@ -27,7 +27,8 @@ func p99At(t *testing.T, v *view, second float64) float64 {
 
 func TestThePercentileRisesWithASecondFault(t *testing.T) {
 	for _, at := range []time.Duration{23000, 23300, 23550, 23900} {
-		from, to := resultstest.LoadAt+at*time.Millisecond, resultstest.LoadAt+26*time.Second
+		from := resultstest.LoadAt + at*time.Millisecond
+		to := resultstest.LoadAt + 26*time.Second
 		h, info := killedLeader.Run()
 		info.Planned = append(info.Planned, summary.Planned{Fault: "pause"})
 		h.Events = append(h.Events, history.NewInjected(history.Injection{Number: 1, Fault: "pause"}).When(from),
@@ -39,7 +40,8 @@ func TestThePercentileRisesWithASecondFault(t *testing.T) {
 			}
 		}
 		v := viewOf(h, info)
-		before, after := p99At(t, v, v.Since(from)-0.01), p99At(t, v, v.Since(from)+0.01)
+		before := p99At(t, v, v.Since(from)-0.01)
+		after := p99At(t, v, v.Since(from)+0.01)
 		if before > 500 || after < 2000 {
 			t.Errorf("fault at %d ms: got a p99 of %v ms before and %v ms after, want a rise to 2 s", at, before, after)
 		}

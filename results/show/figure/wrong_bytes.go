@@ -63,10 +63,12 @@ func WrongBytes(files []DamagedFile) *canvas.Figure {
 	files = files[:len(files)-omitted]
 	p := canvas.NewPlot()
 	p.Add(damageMap(files))
-	p.X.Min, p.X.Max = 0, 100
+	p.X.Min = 0
+	p.X.Max = 100
 	p.X.Tick.Marker = canvas.LinearTicks{N: 5}
 	p.X.Label.Text = "place in the file (% of its size)"
-	p.Y.Min, p.Y.Max = -0.5, float64(len(files))-0.5
+	p.Y.Min = -0.5
+	p.Y.Max = float64(len(files)) - 0.5
 	p.Y.Tick.Length = 0
 	p.Y.Tick.Marker = plot.ConstantTicks{}
 	f := &canvas.Figure{

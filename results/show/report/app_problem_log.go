@@ -37,7 +37,8 @@ func quoteLine(label string, l results.LogLine) AppProblemLine {
 
 // noteProblemTime notes the time from the first fault or evidence to the last evidence.
 func (r *run) noteProblemTime(problems []apprecord.Problem, faults []AppProblemLine) {
-	r.problemBegan, r.waitEnded = results.LogEnd, results.LogBeginning
+	r.problemBegan = results.LogEnd
+	r.waitEnded = results.LogBeginning
 	if len(faults) > 0 {
 		r.problemBegan = faults[0].At
 	}
@@ -87,7 +88,8 @@ func (r *run) logLines(p apprecord.Problem, own []AppProblemLine) (lines []AppPr
 	quoted := map[string]bool{}
 	for _, e := range r.events {
 		if e.Kind == apprecord.Kind && e.Step == apprecord.Started && concerns(p, e.Subject) && !quoted[e.Subject] {
-			lines, quoted[e.Subject] = append(lines, r.unusualLines(e.Subject)...), true
+			lines = append(lines, r.unusualLines(e.Subject)...)
+			quoted[e.Subject] = true
 		}
 	}
 	distance := func(l AppProblemLine) time.Duration {
@@ -108,7 +110,8 @@ func (r *run) unusualLines(instance string) []AppProblemLine {
 	if known {
 		return lines
 	}
-	host, seen := apprecord.Host(instance), map[string]bool{}
+	host := apprecord.Host(instance)
+	seen := map[string]bool{}
 	for l := range r.logs(apprecord.LogSource(instance)) {
 		if l.At > r.waitEnded || len(seen) == maxShapes {
 			break

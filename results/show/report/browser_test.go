@@ -46,7 +46,8 @@ func TestPagesInABrowser(t *testing.T) {
 		h, info := s.run()
 		d := render(t, filepath.Join(t.TempDir(), "run"), h, info, s.checks)
 		for window, w := range pagetest.Windows() {
-			two, one := name != "leader" || testing.Short(), name != "leader" && testing.Short() // looks suffice
+			two := name != "leader" || testing.Short()
+			one := name != "leader" && testing.Short() // looks suffice
 			if two && w.Dark != (w.Width < 600) || one && w.Dark {
 				continue
 			}
@@ -222,7 +223,8 @@ func near(t *testing.T, what, text, unit string, want float64) {
 	number, u, _ := strings.Cut(strings.ReplaceAll(text, ",", ""), " ")
 	got, err := strconv.ParseFloat(number, 64)
 	if u == "s" && unit == "ms" {
-		got, u = 1000*got, unit
+		got = 1000 * got
+		u = unit
 	}
 	if err != nil || u != unit || math.Abs(got-want) > 0.005*want { // three digits
 		t.Errorf("%s is %q, counted again %.4g %s", what, text, want, unit)

@@ -40,7 +40,8 @@ func linkSummary(l results.Links) string {
 	if l.Probed == nil || l.Probed.Probed == 0 { // simulated links are as planned
 		return "The links were not measured."
 	}
-	n, wrong := 0, 0
+	n := 0
+	wrong := 0
 	var low, high float64
 	for _, p := range l.Paths {
 		if p.Wrong() != "" {
@@ -51,9 +52,11 @@ func linkSummary(l results.Links) string {
 		}
 		n++
 		if n == 1 {
-			low, high = p.Off(), p.Off()
+			low = p.Off()
+			high = p.Off()
 		}
-		low, high = min(low, p.Off()), max(high, p.Off())
+		low = min(low, p.Off())
+		high = max(high, p.Off())
 	}
 	s := fmt.Sprintf("Before the load, %d of %d paths were measured with %s probes in %s s.",
 		l.Probed.Probed, l.Probed.Paths, human.Number(float64(l.Probed.Packets)), human.Number(l.Probed.Took))
@@ -105,11 +108,14 @@ func signedMillis(ms float64) string {
 
 // linkMatrix returns the table of all paths, or nil if there are too many hosts or nothing was measured.
 func linkMatrix(l results.Links) *linkTable {
-	hosts, byPath := map[string]bool{}, map[string]results.LinkPath{}
+	hosts := map[string]bool{}
+	byPath := map[string]results.LinkPath{}
 	for _, p := range l.Paths {
 		if p.ProbesSent > 0 {
 			from, to := p.Ends()
-			hosts[from], hosts[to], byPath[p.Path] = true, true, p
+			hosts[from] = true
+			hosts[to] = true
+			byPath[p.Path] = p
 		}
 	}
 	if len(hosts) == 0 || len(hosts) > maxMatrixHosts {

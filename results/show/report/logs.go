@@ -44,7 +44,8 @@ func newLogExcerpt(logs *results.Logs, h *history.History, s results.Summary, al
 	if final, ok := h.PhaseStart("final"); ok {
 		end = final - loadStart
 	}
-	e, anchors := new(logExcerpt), logAnchors(h.Events, loadStart, s)
+	e := new(logExcerpt)
+	anchors := logAnchors(h.Events, loadStart, s)
 	quoted, from := quotedLines(all)
 	for line := range results.FoldLogs(logs.Lines(from, end)) {
 		row := logRow{
@@ -52,9 +53,11 @@ func newLogExcerpt(logs *results.Logs, h *history.History, s results.Summary, al
 			Level: line.Level, Text: line.Text(maxLogWidth), distance: distanceToNearest(anchors, line.At),
 		}
 		if line.Level == results.LogFault || line.BecameLeader() {
-			row.Landmark, row.distance = true, -1
+			row.Landmark = true
+			row.distance = -1
 		} else if len(quoted) > 0 && quoted[appProblemAnchor(line)] {
-			row.Anchor, row.distance = appProblemAnchor(line), -1
+			row.Anchor = appProblemAnchor(line)
+			row.distance = -1
 			delete(quoted, row.Anchor)
 		}
 		if e.Rows = append(e.Rows, row); len(e.Rows) == 2*maxLogLines {
@@ -78,7 +81,8 @@ func quotedLines(all []AppProblem) (anchors map[string]bool, from time.Duration)
 	for _, p := range all {
 		for _, l := range p.Lines {
 			if l.Anchor != "" {
-				anchors[l.Anchor], from = true, min(from, l.At)
+				anchors[l.Anchor] = true
+				from = min(from, l.At)
 			}
 		}
 	}

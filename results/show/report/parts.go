@@ -12,9 +12,11 @@ type partRow struct{ Name, Gap, From, To, Usual, Reads, Writes, Missed, P50, P99
 
 // partRows lists the outage of all operations, of reads and writes, and of every part.
 func partRows(s results.Summary) []partRow {
-	total, o := s.Unavailability.Total(), s.Outages
+	total := s.Unavailability.Total()
+	o := s.Outages
 	all := rowOf("all", &total)
-	all.Reads, all.Writes = gapCell(o.Reads), gapCell(o.Writes)
+	all.Reads = gapCell(o.Reads)
+	all.Writes = gapCell(o.Writes)
 	if s.Degradation != nil {
 		all.Missed = missedCell(s.Degradation.WithinSLO.During)
 	}
@@ -40,7 +42,9 @@ func partRows(s results.Summary) []partRow {
 			if p.Region != "" {
 				r.Name += ", " + p.Region
 			}
-			r.Reads, r.Writes, r.Missed = gapCell(p.Reads), gapCell(p.Writes), missedCell(p.WithinSLO.During)
+			r.Reads = gapCell(p.Reads)
+			r.Writes = gapCell(p.Writes)
+			r.Missed = missedCell(p.WithinSLO.During)
 			slice := byName[[2]string{string(group.label), p.Name}]
 			r.setLoad(slice.Latency.All, slice.Answers.All)
 			rows = append(rows, r)
@@ -51,9 +55,12 @@ func partRows(s results.Summary) []partRow {
 
 // setLoad sets the latency and the errors of the whole load. Either argument may be nil.
 func (r *partRow) setLoad(latency *results.Quantiles, answers *results.AnswerStats) {
-	r.P50, r.P99, r.Errors = "-", "-", "-"
+	r.P50 = "-"
+	r.P99 = "-"
+	r.Errors = "-"
 	if latency != nil {
-		r.P50, r.P99 = human.Length(latency.P50), human.Length(latency.P99)
+		r.P50 = human.Length(latency.P50)
+		r.P99 = human.Length(latency.P99)
 	}
 	if answers != nil {
 		r.Errors = human.ShareCell(answers.UnansweredShare())
@@ -65,7 +72,10 @@ func rowOf(name string, g *results.Gap) partRow {
 	if g.Usual == nil { // nothing was asked
 		return r
 	}
-	r.Gap, r.From, r.To, r.Usual = gapCell(g), seconds(g.At[0]), seconds(g.At[1]), human.Length(*g.Usual)
+	r.Gap = gapCell(g)
+	r.From = seconds(g.At[0])
+	r.To = seconds(g.At[1])
+	r.Usual = human.Length(*g.Usual)
 	if g.Lasted {
 		r.To += " (end)"
 	}
@@ -89,7 +99,8 @@ func missedCell(s *results.Share) string {
 // otherStagesNote returns a sentence about the preload and final reads, which the checks count and the load's numbers
 // do not.
 func otherStagesNote(s results.Summary) string {
-	p, f := s.Stages.Preload, s.Stages.Final
+	p := s.Stages.Preload
+	f := s.Stages.Final
 	if p.Offered+f.Offered == 0 {
 		return ""
 	}

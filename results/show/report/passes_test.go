@@ -67,7 +67,8 @@ func TestWorkerThatIsBehindHasNoDamage(t *testing.T) {
 	h, info := resultstest.Scene{Ops: 600, Duration: 30 * time.Second, Seed: 1}.Run()
 	h.Passes = resultstest.Worked()[:6]
 	missed := &h.Passes[4]
-	missed.Nodes, missed.Outcome = h.Passes[2].Nodes[1:], history.OK
+	missed.Nodes = h.Passes[2].Nodes[1:]
+	missed.Outcome = history.OK
 	k := summary.Of(h, info, resultstest.Checks).Kibishii
 	if k.Outcomes != (results.PassOutcomes{Passed: 4, Incomplete: 2}) || len(k.Damaged) > 0 || k.Corrupted > 0 {
 		t.Errorf("%+v", k)
@@ -80,7 +81,9 @@ func TestPassesAlone(t *testing.T) {
 	small := resultstest.Scene{Ops: 6000, Duration: 30 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}
 	alone := func(passesOf []history.Pass) (results.Summary, *history.History, summary.Info) {
 		h, info := small.Run()
-		h.Ops, h.Passes, info.Clients = nil, passesOf, nil
+		h.Ops = nil
+		h.Passes = passesOf
+		info.Clients = nil
 		for i := range h.Events {
 			if h.Events[i].Kind == history.Driver {
 				h.Events[i].Data["offered"] = 0

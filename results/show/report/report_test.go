@@ -109,7 +109,8 @@ func wellFormed(t *testing.T, page string) {
 	page, _, _ = strings.Cut(page, "<script>") // which comes last
 	page += "</body></html>"
 	d := xml.NewDecoder(strings.NewReader(page))
-	d.Strict, d.Entity = false, xml.HTMLEntity
+	d.Strict = false
+	d.Entity = xml.HTMLEntity
 	for {
 		token, err := d.RawToken()
 		if err == io.EOF {
@@ -137,7 +138,8 @@ func TestTheSameInputGivesTheSameBytes(t *testing.T) {
 	s := resultstest.Scene{Ops: 3000, Duration: 30 * time.Second, Seed: 1, Outage: time.Second}
 	h, info := s.Flaps()
 	checks := []check.Result{resultstest.StaleRead()}
-	a, b := filepath.Join(t.TempDir(), "a"), filepath.Join(t.TempDir(), "b")
+	a := filepath.Join(t.TempDir(), "a")
+	b := filepath.Join(t.TempDir(), "b")
 	render(t, a, h, info, checks)
 	render(t, b, h, info, checks)
 	files := 0

@@ -78,7 +78,8 @@ func appLeaderRows(service string, l *results.AppLeadership) []Row {
 	}
 	two := Row{Label: labelOf("app two leaders"), Value: "not seen", Detail: service}
 	if len(l.Overlaps) > 0 {
-		two.Value, two.Level = human.Length(l.Several), Warning
+		two.Value = human.Length(l.Several)
+		two.Level = Warning
 		two.Detail = joinDetails(service, "from "+instant(l.Overlaps[0][0]))
 	}
 	return []Row{none, two}

@@ -90,6 +90,7 @@ func unansweredRaiseP99(r run) bool {
 	raises := func(all *results.AnswerStats, acknowledged *results.Quantiles) bool {
 		return all != nil && all.P99 != nil && (acknowledged == nil || *all.P99 >= minP99Ratio*acknowledged.P99)
 	}
-	a, l := r.Answers, r.Latency
+	a := r.Answers
+	l := r.Latency
 	return raises(a.Before, l.Before) || raises(a.During, l.During) || raises(a.After, l.After)
 }

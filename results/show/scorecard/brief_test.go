@@ -43,9 +43,11 @@ func TestBriefCardShowsWhatIsNews(t *testing.T) {
 	} {
 		s := resultstest.MainJob()
 		s.Checks = []check.Result{{Name: "linearizable", Verdict: check.Valid}, {Name: "kibishii", Verdict: check.Valid}}
-		s.Findings.Stale, s.Findings.Changes = &results.StaleReads{Of: 100}, new(0)
+		s.Findings.Stale = &results.StaleReads{Of: 100}
+		s.Findings.Changes = new(0)
 		s.Unavailability.LongestGap = 1200
-		s.Answers.Before, s.Latency.Before = s.Answers.All, s.Latency.All
+		s.Answers.Before = s.Answers.All
+		s.Latency.Before = s.Latency.All
 		tc.change(&s)
 		var got []string
 		card := Brief(s)

@@ -12,7 +12,8 @@ func TestWarnsOfADiskFaultOnADeadNode(t *testing.T) {
 	slow := kill
 	kill.Action = &results.Action{Kind: results.Killed, Hosts: []string{"n1"}}
 	for node, want := range map[string]int{"n1": 1, "n2": 0} {
-		slow.Fault, slow.Impaired = "slow-disk", []string{node}
+		slow.Fault = "slow-disk"
+		slow.Impaired = []string{node}
 		if got := preview.OverlapWarnings(injections([]results.Injection{kill, slow}), 0); len(got) != want {
 			t.Errorf("%s: got %q, want %d warnings", node, got, want)
 		}

@@ -16,7 +16,8 @@ import (
 
 // lostWriteRows shows how many acknowledged writes were lost, and how many no check could follow.
 func lostWriteRows(r run) []Row {
-	l, acknowledged := r.Findings.Lost, r.Stages.Writes()
+	l := r.Findings.Lost
+	acknowledged := r.Stages.Writes()
 	switch {
 	case l == nil && acknowledged > 0:
 		why := "no check could follow the writes"

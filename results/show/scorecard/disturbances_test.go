@@ -22,7 +22,8 @@ func TestRowsThatOverlapADisturbanceAreMarked(t *testing.T) {
 		s.Findings.Outages = []results.Downtime{
 			{Scope: results.OfAll, From: 10, Length: 1200}, {Scope: results.OfAll, From: 14, Length: 1000},
 		}
-		s.Unavailability.LongestGap, s.Kibishii.StallFrom = 1200, new(13.0)
+		s.Unavailability.LongestGap = 1200
+		s.Kibishii.StallFrom = new(13.0)
 		s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: at}}
 		s.Findings.WarningKinds = []results.WarningKind{results.WarnDisturbed, results.WarnBusy}
 		var got []string

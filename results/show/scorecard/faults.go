@@ -56,17 +56,23 @@ func verboseFaultRow(r run, i int) Row {
 	row := Row{Label: numberedLabel(r, "fault", i)}
 	switch {
 	case k.Skipped:
-		row.Value, row.Detail = "skipped", joinDetails(headline.FaultKind(k), "the load ended before this last cut")
+		row.Value = "skipped"
+		row.Detail = joinDetails(headline.FaultKind(k), "the load ended before this last cut")
 	case k.InEffect == nil:
-		row.Value, row.Detail = "not injected", joinDetails(headline.FaultKind(k), k.Missed)
+		row.Value = "not injected"
+		row.Detail = joinDetails(headline.FaultKind(k), k.Missed)
 	case k.Nothing:
-		row.Value, row.Detail = "skipped", joinDetails(headline.FaultKind(k), k.Detail)
+		row.Value = "skipped"
+		row.Detail = joinDetails(headline.FaultKind(k), k.Detail)
 	case k.Marked:
-		row.Value, row.Detail = faultSpan(k), headline.FaultDetail(r.Summary, k)
+		row.Value = faultSpan(k)
+		row.Detail = headline.FaultDetail(r.Summary, k)
 	case k.Verified:
-		row.Value, row.Detail = faultSpan(k), joinDetails(headline.FaultKind(k)+": "+k.Detail, "verified")
+		row.Value = faultSpan(k)
+		row.Detail = joinDetails(headline.FaultKind(k)+": "+k.Detail, "verified")
 	default:
-		row.Value, row.Detail = faultSpan(k), joinDetails(headline.FaultKind(k)+": "+k.Detail, "not verified")
+		row.Value = faultSpan(k)
+		row.Detail = joinDetails(headline.FaultKind(k)+": "+k.Detail, "not verified")
 	}
 	return row
 }

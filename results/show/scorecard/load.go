@@ -150,7 +150,8 @@ func degradationRows(r run) []Row {
 func LagText(s results.Summary) string { return textOf(lagRows(run{Summary: &s})) }
 
 func lagRows(r run) []Row {
-	baseline, lag := r.Latency.Before, r.Load.InP99
+	baseline := r.Latency.Before
+	lag := r.Load.InP99
 	if baseline == nil || lag == nil || baseline.P99 == 0 || r.Links.Backend == results.Simulated {
 		return nil
 	}

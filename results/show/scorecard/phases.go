@@ -95,7 +95,8 @@ func addLatencyRows(t *Table, r run) {
 		if q.onlyVerbose && !r.verbose {
 			continue
 		}
-		acknowledged, all := Table{Columns: t.Columns}, Table{Columns: t.Columns}
+		acknowledged := Table{Columns: t.Columns}
+		all := Table{Columns: t.Columns}
 		addRow(&acknowledged, labelOf(q.name), "", r.Latency.ByPhase(),
 			func(x results.Quantiles) string { return human.Length(q.of(x)) })
 		label := labelOf(q.name + " all")

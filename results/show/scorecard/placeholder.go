@@ -47,7 +47,8 @@ func PlaceholderSuffices(dir *results.Dir, file results.PlanFile, s results.Summ
 
 // WritePlaceholder writes the placeholder of the run.
 func WritePlaceholder(dir *results.Dir, s results.Summary) error {
-	title, card := "reckon "+strings.Join(s.Args, " "), Of(s)
+	title := "reckon " + strings.Join(s.Args, " ")
+	card := Of(s)
 	text := fmt.Appendf(nil, placeholderPage, html.EscapeString(title), card.Status, s.Seed, html.EscapeString(card.Headline))
 	return dir.WriteFile(results.ReportFile, text)
 }

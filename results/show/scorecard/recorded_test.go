@@ -210,7 +210,8 @@ func (r *recordedRun) checkThroughput(t *testing.T) {
 	if r.Throughput.During == nil || r.Ops.Offered == 0 {
 		return
 	}
-	from, to := *r.FaultFrom, min(*r.FaultTo, r.LoadEnd)
+	from := *r.FaultFrom
+	to := min(*r.FaultTo, r.LoadEnd)
 	answers := 0.0
 	for _, o := range r.history.Ops {
 		if at := r.seconds(o.Return); o.Stage == history.Load && o.Outcome == history.OK && from < at && at <= to {
@@ -276,7 +277,8 @@ func TestNodeThatHangsAroundACutOfItsClientIsBlamed(t *testing.T) {
 		for i := range r.history.Ops {
 			o := &r.history.Ops[i]
 			if at := r.seconds(o.Due); o.Via == "n2" && hang[0] < at && at < hang[1] {
-				o.Outcome, o.Return = history.Unknown, o.Due+5*time.Second
+				o.Outcome = history.Unknown
+				o.Return = o.Due + 5*time.Second
 			}
 		}
 		slices.SortStableFunc(r.history.Ops, func(a, b history.Op) int { return cmp.Compare(a.Return, b.Return) })
@@ -294,7 +296,8 @@ func TestNodeThatHangsAroundACutOfItsClientIsBlamed(t *testing.T) {
 // Only c2 asks n2. It is cut off from 2 to 10 s, and n2 is paused from 4 to 7 s.
 func TestRejoinLeavesOutTheCutOfANodesOnlyClient(t *testing.T) {
 	r := openRecordedRun(t, "client-cut-and-pause")
-	cut, pause := r.Injections[0], r.Injections[1]
+	cut := r.Injections[0]
+	pause := r.Injections[1]
 	want := 1e3 * (pause.Served[0].At - *cut.Healed)
 	if got := r.Rejoin; got == nil || got.Node != "n2" || math.Abs(got.Took-want) > 10 {
 		t.Errorf("got %+v, want the %.0f ms from the client's heal to n2's first answer", got, want)

@@ -32,7 +32,8 @@ func groupRow(r run, g headline.FaultGroup) Row {
 		leader := r.Leaders.Leading(*cmp.Or(k.Acted, k.InEffect))
 		repeatsWithoutRoles := i != g[0] && leader == "" && k.Detail == whole.Detail
 		if !seen[detail] && !repeatsWithoutRoles {
-			seen[detail], details = true, append(details, detail)
+			seen[detail] = true
+			details = append(details, detail)
 		}
 		if whole.Healed != nil && (k.Healed == nil || *k.Healed > *whole.Healed) {
 			whole.Healed = k.Healed

@@ -20,7 +20,8 @@ func thresholdRows(r run) (rows []Row) {
 	for _, t := range r.ReplacedThresholds {
 		if t.Verdict == check.Invalid {
 			row := thresholdRow(t)
-			row.Label, row.Level = "replaced limit", Warning
+			row.Label = "replaced limit"
+			row.Level = Warning
 			rows = append(rows, row)
 		}
 	}

@@ -113,7 +113,8 @@ func TestOlderSummariesAreComputedAgain(t *testing.T) {
 			t.Fatalf("%d runs, left out: %v", len(x.Runs), x.Left)
 		}
 		for _, r := range x.Runs {
-			got, shown := r.Value(measure.Unavailability), r.Shown().Outage
+			got := r.Value(measure.Unavailability)
+			shown := r.Shown().Outage
 			if r.Path == "whole" && (got < 1000 || r.Outdated != "" || strings.Contains(shown, "*")) {
 				t.Errorf("%s: the longest outage is %v (%s), %s", r.Path, got, shown, r.Outdated)
 			}
@@ -164,11 +165,13 @@ func TestEntryAgreesWithScorecard(t *testing.T) {
 			s.Thresholds = []check.Result{{Name: "p99 < 1ms", Verdict: check.Invalid}}
 		},
 		"invalid|dir0/file7 on c1 damaged|1.20 s|all clients": func(s *Summary) {
-			s.Verdict, s.Kibishii = results.StatusInvalid, damaged
+			s.Verdict = results.StatusInvalid
+			s.Kibishii = damaged
 		},
 	} {
 		var r Record
-		r.Summary.Verdict, r.Summary.Findings.Outages = results.StatusValid, []results.Downtime{ofAll}
+		r.Summary.Verdict = results.StatusValid
+		r.Summary.Findings.Outages = []results.Downtime{ofAll}
 		edit(&r.Summary)
 		r.Summary.Downtimes = r.Summary.Findings.Outages
 		run := runOf(r)
@@ -236,7 +239,8 @@ func TestSeries(t *testing.T) {
 		values[at] = 1000 + float64(i%5)
 		version := "etcd 3.5.21"
 		if i >= 12 {
-			values[at], version = 1500+float64(i%7), "etcd 3.5.22"
+			values[at] = 1500 + float64(i%7)
+			version = "etcd 3.5.22"
 		}
 		r := &Run{Path: fmt.Sprint(i), Started: day0.AddDate(0, 0, i), Args: []string{"etcd@v3.5." + version[9:], "simple", "uniform", "leader"}, Version: version, Verdict: results.StatusValid, Values: values}
 		all = append([]*Run{r}, all...)

@@ -59,7 +59,8 @@ func (s *scan) directory(path, matrix string, level int) (found bool, err error)
 		}
 		at := filepath.ToSlash(filepath.Join(path, e.Name()))
 		if s.runs[at] != nil {
-			s.known, found = append(s.known, job{at, matrix}), true
+			s.known = append(s.known, job{at, matrix})
+			found = true
 			continue
 		}
 		below := false

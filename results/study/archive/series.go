@@ -108,7 +108,8 @@ func (s *Series) finish(m measure.Measure) {
 	}
 	found := changes(values, seed.Stream(1, "changes of "+s.Configuration.String()))
 	for i, at := range found {
-		from, to := 0, len(values)
+		from := 0
+		to := len(values)
 		if i > 0 {
 			from = found[i-1]
 		}

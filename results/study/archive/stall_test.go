@@ -32,7 +32,8 @@ func workersRun(t *testing.T, pass, stall time.Duration, edit func(*results.Summ
 	h, info, err := summary.Read(dir)
 	must(t, err)
 	first := &h.Passes[slices.IndexFunc(h.Passes, func(p history.Pass) bool { return p.Stage == "load" })]
-	first.Return, first.Stood = first.Call+pass, stall
+	first.Return = first.Call + pass
+	first.Stood = stall
 	var lines bytes.Buffer
 	for _, p := range h.Passes {
 		must(t, json.NewEncoder(&lines).Encode(p))
@@ -67,7 +68,8 @@ func TestAnOldStallIsLeftOutOnlyIfItMayBeShort(t *testing.T) {
 
 func TestRecomputingKeepsARunStarved(t *testing.T) {
 	dir := workersRun(t, time.Second, time.Second, func(s *results.Summary) {
-		s.Definitions, s.Findings.WarningKinds = 14, []results.WarningKind{results.WarnStarved}
+		s.Definitions = 14
+		s.Findings.WarningKinds = []results.WarningKind{results.WarnStarved}
 	})
 	if r, err := Read(dir.Path()); err != nil || r.Outdated != nil || !r.Summary.Findings.Starved() {
 		t.Errorf("got the warnings %q, %v and %v, want starved", r.Summary.Findings.WarningKinds, r.Outdated, err)
@@ -96,7 +98,9 @@ func TestEveryReaderGetsTheSameSummary(t *testing.T) {
 		h, info, err := summary.Read(dir)
 		must(t, err)
 		old := summary.Of(h, info, []check.Result{{Name: "kibishii", Verdict: check.Valid}})
-		old.Definitions, old.Verdict, old.Findings.WarningKinds = 14, tc.wantVerdict, tc.warnings
+		old.Definitions = 14
+		old.Verdict = tc.wantVerdict
+		old.Findings.WarningKinds = tc.warnings
 		old.Thresholds = []check.Result{{Name: threshold, Verdict: tc.stored}}
 		must(t, dir.WriteSummary(old))
 

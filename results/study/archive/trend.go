@@ -50,7 +50,8 @@ func change(x []float64, rng *rand.Rand) (at int, ok bool) {
 	if at == 0 {
 		return 0, false
 	}
-	shuffled, as := slices.Clone(x), 0
+	shuffled := slices.Clone(x)
+	as := 0
 	for range shuffles {
 		rng.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
 		if _, d := split(shuffled); d >= distance {
@@ -68,7 +69,8 @@ func change(x []float64, rng *rand.Rand) (at int, ok bool) {
 // where there are too few values.
 func split(x []float64) (at int, distance float64) {
 	n := len(x)
-	left, right := 0.0, 0.0 // sums of the distances within each part
+	left := 0.0
+	right := 0.0 // sums of the distances within each part
 	for i := range x {
 		for _, y := range x[:i] {
 			right += math.Abs(x[i] - y)
@@ -85,11 +87,13 @@ func split(x []float64) (at int, distance float64) {
 		if m < least {
 			continue
 		}
-		a, b := float64(m), float64(n-m)
+		a := float64(m)
+		b := float64(n - m)
 		between := total - left - right
 		d := a * b / (a + b) * (2*between/(a*b) - 2*left/(a*(a-1)) - 2*right/(b*(b-1)))
 		if at == 0 || d > distance {
-			at, distance = m, d
+			at = m
+			distance = d
 		}
 	}
 	return at, distance

@@ -49,7 +49,8 @@ func TestChangesAreFoundWhereTheyAre(t *testing.T) {
 			}
 			x = append(x, level*(1+0.03*rng.NormFloat64()))
 		}
-		x[7], x[30] = math.Inf(1), 9000 // outliers are no change
+		x[7] = math.Inf(1)
+		x[30] = 9000 // outliers are no change
 		found := changes(x, rng)
 		near := func(want int) bool {
 			return slices.ContainsFunc(found, func(at int) bool { return at >= want-2 && at <= want+2 })

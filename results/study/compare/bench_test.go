@@ -12,7 +12,8 @@ import (
 // BenchmarkTwoThousandRuns compares 2 x 1,000 recorded runs, from their directories to the last
 // figure.
 func BenchmarkTwoThousandRuns(b *testing.B) {
-	root, rng := b.TempDir(), rand.New(rand.NewPCG(1, 1))
+	root := b.TempDir()
+	rng := rand.New(rand.NewPCG(1, 1))
 	x := resultstest.ComparedSide(b, root, "a", 1000, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })
 	y := resultstest.ComparedSide(b, root, "b", 1000, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd-no-pre-vote", 10) })
 	out := b.TempDir()

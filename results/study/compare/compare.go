@@ -174,14 +174,17 @@ func account(s Side) RunCounts {
 
 // labelSides names each side after the value in which they differ, or A and B if there is no single such value.
 func (c *Comparison) labelSides() {
-	c.A.Label, c.B.Label = "A", "B"
+	c.A.Label = "A"
+	c.B.Label = "B"
 	if len(c.Differ) == 0 || len(c.Differ[0].A) != 1 || len(c.Differ[0].B) != 1 {
 		return
 	}
 	x := c.Differ[0]
-	c.A.Label, c.B.Label = x.A[0], x.B[0]
+	c.A.Label = x.A[0]
+	c.B.Label = x.B[0]
 	if name, isFlag := strings.CutPrefix(c.aliases.asTyped(x.Name), "--"); isFlag {
-		c.A.Label, c.B.Label = name+" "+x.A[0], name+" "+x.B[0]
+		c.A.Label = name + " " + x.A[0]
+		c.B.Label = name + " " + x.B[0]
 	}
 }
 
@@ -194,7 +197,8 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 		for side, runs := range cell.Runs {
 			cell.Runs[side] = WithSlices(runs, chosen...)
 		}
-		slo, note := 0.0, ""
+		slo := 0.0
+		note := ""
 		if slices.ContainsFunc(chosen, func(m measure.Measure) bool { return m.ByLimit }) {
 			slo, note = cell.applyCommonLimit()
 		}
@@ -208,7 +212,8 @@ func (c *Comparison) computeResults(primary []measure.Measure) {
 				Measure: m.Name, Unit: m.Unit, Better: betterDirection(m), Family: familyOf(m, primary), of: m,
 				P: none, Corrected: none, TestP: none, TestCorrected: none, Detectable: none, Shift: none,
 			}
-			r.slo, r.gate = slo, cell.Gate
+			r.slo = slo
+			r.gate = cell.Gate
 			r.named = isNamed(m, primary)
 			if r.gate != nil {
 				r.Family = r.gate.Family

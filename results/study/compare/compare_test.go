@@ -53,7 +53,8 @@ func wantText(t *testing.T, in string, want ...string) {
 }
 
 func TestADifferenceIsFound(t *testing.T) {
-	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 1))
+	root := t.TempDir()
+	rng := rand.New(rand.NewPCG(1, 1))
 	a := resultstest.ComparedSide(t, root, "a", 20, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })
 	b := resultstest.ComparedSide(t, root, "b", 20, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd-no-pre-vote", 1500) })
 	c := compared(t, load(t, a), load(t, b))
@@ -78,14 +79,16 @@ func TestADifferenceIsFound(t *testing.T) {
 }
 
 func TestWhatIsLeftOut(t *testing.T) {
-	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 2))
+	root := t.TempDir()
+	rng := rand.New(rand.NewPCG(1, 2))
 	a := resultstest.ComparedSide(t, root, "a", 6, func(i int) resultstest.ComparedRun {
 		m := resultstest.ComparedLikeEtcd(rng, "etcd", 0)
 		switch i {
 		case 1:
 			m.Verdict = results.StatusInconclusive
 		case 2:
-			m.Interrupted, m.Verdict = true, results.StatusUnknown
+			m.Interrupted = true
+			m.Verdict = results.StatusUnknown
 		case 3:
 			m.Verdict = results.StatusInvalid
 		}
@@ -117,7 +120,8 @@ func TestWhatIsLeftOut(t *testing.T) {
 }
 
 func TestOtherPlansAreRefused(t *testing.T) {
-	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 3))
+	root := t.TempDir()
+	rng := rand.New(rand.NewPCG(1, 3))
 	rated := func(system, rate string) func(int) resultstest.ComparedRun {
 		return func(int) resultstest.ComparedRun {
 			m := resultstest.ComparedLikeEtcd(rng, system, 0)
@@ -162,7 +166,8 @@ func TestOtherPlansAreRefused(t *testing.T) {
 
 // What never recovered ranks behind all that did, and is counted.
 func TestCensoredRecoveries(t *testing.T) {
-	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 4))
+	root := t.TempDir()
+	rng := rand.New(rand.NewPCG(1, 4))
 	a := resultstest.ComparedSide(t, root, "a", 10, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })
 	b := resultstest.ComparedSide(t, root, "b", 10, func(i int) resultstest.ComparedRun {
 		m := resultstest.ComparedLikeEtcd(rng, "etcd-no-pre-vote", 0)
@@ -234,7 +239,8 @@ func TestMatricesAreComparedCellByCell(t *testing.T) {
 // What is no number is none: silence where nobody asked, and shares of operations that were too
 // few.
 func TestWhatARunMeasures(t *testing.T) {
-	inf, nan := math.Inf(1), math.NaN()
+	inf := math.Inf(1)
+	nan := math.NaN()
 	of := func(name string, edit func(*results.Summary), ttr ...float64) (float64, int) {
 		t.Helper()
 		m := resultstest.ComparedRun{TTR: ttr, Gap: 700, P50: 40, Rate: 900, Edit: edit}
@@ -251,18 +257,24 @@ func TestWhatARunMeasures(t *testing.T) {
 		return v, r.Few[name]
 	}
 	unasked := func(s *results.Summary) {
-		s.Ops, s.Latency, s.Throughput = results.Ops{}, results.Latency{}, results.Throughput{}
+		s.Ops = results.Ops{}
+		s.Latency = results.Latency{}
+		s.Throughput = results.Throughput{}
 		s.Unavailability.LongestGap = 0
 	}
 	silent := func(s *results.Summary) { s.Latency.During = nil }
 	short := func(s *results.Summary) { s.Latency.Before = nil; *s.FaultFrom = 0.001 }
 	some := func(due, acknowledged int) func(*results.Summary) {
 		return func(s *results.Summary) {
-			s.Throughput.Offered, s.Latency.After.N = float64(due)/(s.LoadEnd-*s.FaultTo), acknowledged
+			s.Throughput.Offered = float64(due) / (s.LoadEnd - *s.FaultTo)
+			s.Latency.After.N = acknowledged
 		}
 	}
 	toTheEnd := func(usual float64) func(*results.Summary) {
-		return func(s *results.Summary) { s.Unavailability.Lasted, s.Unavailability.Usual = true, &usual }
+		return func(s *results.Summary) {
+			s.Unavailability.Lasted = true
+			s.Unavailability.Usual = &usual
+		}
 	}
 	for _, c := range []struct {
 		name, measure string
@@ -303,7 +315,8 @@ func TestWhatARunMeasures(t *testing.T) {
 func TestInvalidRunsOfABrokenHarnessAreLeftOut(t *testing.T) {
 	dir := t.TempDir()
 	resultstest.ComparedRun{Verdict: results.StatusInvalid, Edit: func(s *results.Summary) {
-		s.Reason, s.Inconclusive = "The system broke a promise: linearizable.", []string{"the generator lagged"}
+		s.Reason = "The system broke a promise: linearizable."
+		s.Inconclusive = []string{"the generator lagged"}
 	}}.Write(t, dir)
 	if _, why := read(dir); !strings.Contains(why, "linearizable") || !strings.Contains(why, "the generator lagged") {
 		t.Errorf("left out because %q", why)
@@ -322,9 +335,11 @@ func TestMediansAndRanksMayDisagree(t *testing.T) {
 	for i := range 21 {
 		x := float64(i) / 100
 		if i < 10 {
-			a, b = append(a, 900+x), append(b, 1+x)
+			a = append(a, 900+x)
+			b = append(b, 1+x)
 		} else {
-			a, b = append(a, 100+x), append(b, 101+x)
+			a = append(a, 100+x)
+			b = append(b, 101+x)
 		}
 	}
 	r := compared(t, values("a", a...), values("b", b...)).Cells[0].Results[0]
@@ -368,7 +383,8 @@ func TestRepeatsFor(t *testing.T) {
 
 // Copies of one run are no repeats of it, wherever they lie.
 func TestCopiesAreRefused(t *testing.T) {
-	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 1))
+	root := t.TempDir()
+	rng := rand.New(rand.NewPCG(1, 1))
 	side := resultstest.ComparedSide(t, root, "a", 2, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })
 	runs, err := archive.Find(side)
 	if err != nil {
@@ -403,7 +419,8 @@ func TestCopiesAreRefused(t *testing.T) {
 
 // A comparison shows the findings and warnings of its runs.
 func TestFindingsGoUp(t *testing.T) {
-	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 1))
+	root := t.TempDir()
+	rng := rand.New(rand.NewPCG(1, 1))
 	side := func(name string, f results.Findings) Side {
 		return load(t, resultstest.ComparedSide(t, root, name, 3, func(i int) resultstest.ComparedRun {
 			r := resultstest.ComparedLikeEtcd(rng, name, 0)

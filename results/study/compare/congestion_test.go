@@ -29,7 +29,8 @@ func (s tcpSetting) run(t *testing.T, rate string, lossy bool) Run {
 	if s.given {
 		record.Plan.Given = append(record.Plan.Given, link.CongestionFlag)
 	}
-	record.Summary.Verdict, record.Summary.Setup = results.StatusValid, &results.Setup{LossOrRateLimit: lossy}
+	record.Summary.Verdict = results.StatusValid
+	record.Summary.Setup = &results.Setup{LossOrRateLimit: lossy}
 	r, err := FromRecord(rate, record)
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +39,8 @@ func (s tcpSetting) run(t *testing.T, rate string, lossy bool) Run {
 }
 
 func TestDefaultCongestionControlsWarnAndNeverRefuse(t *testing.T) {
-	old, byDefault := tcpSetting{"", "bbr", false}, tcpSetting{"cubic", "bbr", false}
+	old := tcpSetting{"", "bbr", false}
+	byDefault := tcpSetting{"cubic", "bbr", false}
 	host := tcpSetting{"host", "bbr", true}
 	for _, tc := range []struct {
 		name           string
@@ -57,7 +59,8 @@ func TestDefaultCongestionControlsWarnAndNeverRefuse(t *testing.T) {
 		{"a choice", byDefault, tcpSetting{"bbr", "bbr", true}, true, false, true},
 		{"an old run and the same by choice", old, tcpSetting{"bbr", "bbr", true}, true, false, false},
 	} {
-		a, b := tc.a.run(t, "10", tc.lossy), tc.b.run(t, "20", tc.lossy)
+		a := tc.a.run(t, "10", tc.lossy)
+		b := tc.b.run(t, "20", tc.lossy)
 		c, err := Compare(Side{Runs: []Run{a}}, Side{Runs: []Run{b}}, false)
 		if refused := err != nil; refused != tc.refuses {
 			t.Errorf("%s: got the error %v, want one: %v", tc.name, err, tc.refuses)

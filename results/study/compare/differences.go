@@ -19,13 +19,16 @@ func Differences(a, b Run) (all []string) {
 	show := func(value string) string {
 		return human.Line(cmp.Or(conditions.WithTypedTimelines(value), "none"), maxValue)
 	}
-	x, y := a.setup(), b.setup()
+	x := a.setup()
+	y := b.setup()
 	aliases := aliasesOf(b, a)
 	for _, name := range slices.Sorted(maps.Keys(y)) {
 		before, known := x[name]
 		flag := strings.TrimPrefix(name, "--")
-		fileA, fileB := a.plan.Origin.Files[flag], b.plan.Origin.Files[flag]
-		hashA, hashB := a.fileHash(flag), b.fileHash(flag)
+		fileA := a.plan.Origin.Files[flag]
+		fileB := b.plan.Origin.Files[flag]
+		hashA := a.fileHash(flag)
+		hashB := b.fileHash(flag)
 		editedFile := fileA.Name == fileB.Name && hashA != "" && hashB != "" && hashA != hashB
 		if a.hasConfig(flag) && b.hasConfig(flag) && (hashA == "" || hashB == "") {
 			editedFile = a.config().Differs(b.config())

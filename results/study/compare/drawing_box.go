@@ -34,7 +34,8 @@ func boxOf(values []float64) (b box, ok bool) {
 	f := finite(s)
 	q := func(p float64) float64 { return stats.QuantileSorted(s, p) }
 	b = box{q1: q(0.25), median: q(0.5), q3: q(0.75), values: f, never: len(s) - len(f)}
-	b.low, b.high = b.q1, b.q3
+	b.low = b.q1
+	b.high = b.q3
 	reach := 0.0
 	if b.q1 != b.q3 { // both may be infinite
 		reach = 1.5 * (b.q3 - b.q1)
@@ -65,7 +66,8 @@ const boxesAPage = 16
 // figures as needed, all with the same scale.
 func boxes(c *Comparison, measure string) (all []drawing) {
 	var cells []*Cell
-	lo, hi := math.Inf(1), math.Inf(-1)
+	lo := math.Inf(1)
+	hi := math.Inf(-1)
 	for _, cell := range c.Cells {
 		r := cell.Result(measure)
 		if r == nil {
@@ -74,7 +76,8 @@ func boxes(c *Comparison, measure string) (all []drawing) {
 		cells = append(cells, cell)
 		for _, v := range slices.Concat(r.Values[0], r.Values[1]) {
 			if !math.IsInf(v, 0) {
-				lo, hi = min(lo, v), max(hi, v)
+				lo = min(lo, v)
+				hi = max(hi, v)
 			}
 		}
 	}
@@ -83,7 +86,8 @@ func boxes(c *Comparison, measure string) (all []drawing) {
 	}
 	figures := (len(cells) + boxesAPage - 1) / boxesAPage
 	for i := range figures {
-		from, to := i*len(cells)/figures, (i+1)*len(cells)/figures
+		from := i * len(cells) / figures
+		to := (i + 1) * len(cells) / figures
 		d := boxFigure(c, measure, cells[from:to], lo, hi)
 		d.chart.Notes = notes(cells[from:to], measure)
 		if figures > 1 {
@@ -117,7 +121,8 @@ func boxFigure(c *Comparison, measure string, cells []*Cell, lo, hi float64) dra
 	p.Add(canvas.Grid(), b)
 	timeAxis(&p.X, lo, hi)
 	p.X.Label.Text = title(measure) + " (ms)"
-	p.Y.Min, p.Y.Max = 0, b.height()
+	p.Y.Min = 0
+	p.Y.Max = b.height()
 	p.HideY()
 	called := legends(c)
 	legend := []canvas.Key{
@@ -203,7 +208,8 @@ func (b boxPlot) Plot(c draw.Canvas, p *plot.Plot) {
 
 // label writes the pair's name at the left edge, and how many values it has at the right edge.
 func label(c draw.Canvas, name, n vg.Length, pair boxPair) {
-	left, right := canvas.TextStyle(canvas.Dark), canvas.TextStyle(canvas.Grey)
+	left := canvas.TextStyle(canvas.Dark)
+	right := canvas.TextStyle(canvas.Grey)
 	right.XAlign = draw.XRight
 	c.FillText(left, vg.Point{X: c.Min.X + 2, Y: name}, pair.name)
 	c.FillText(right, vg.Point{X: c.Max.X - 2, Y: n}, pair.n)
@@ -257,7 +263,8 @@ func (b *box) frame(c draw.Canvas, x func(float64) vg.Length, y vg.Length, line 
 	if math.IsInf(b.q1, 1) {
 		return
 	}
-	l, r := x(b.q1), max(x(b.q3), x(b.q1)+0.6)
+	l := x(b.q1)
+	r := max(x(b.q3), x(b.q1)+0.6)
 	outline := []vg.Point{{X: r, Y: y - boxHalf}, {X: l, Y: y - boxHalf}, {X: l, Y: y + boxHalf}, {X: r, Y: y + boxHalf}}
 	c.FillPolygon(canvas.Pale(line.Color), outline)
 	if !math.IsInf(b.q3, 1) {

@@ -35,7 +35,8 @@ func ecdf(c *Comparison, cell *Cell, i int) (d drawing, ok bool) {
 	}
 	p := canvas.NewPlot()
 	p.Add(canvas.Grid())
-	lo, hi := slices.Min(both), slices.Max(both)
+	lo := slices.Min(both)
+	hi := slices.Max(both)
 	timeAxis(&p.X, lo, hi)
 	p.X.Label.Text = "time to recover (ms)"
 	canvas.LinearAxis(&p.Y, 0, 1, 5)

@@ -22,7 +22,8 @@ func drawHeatMap(c *Comparison, measure string) (d drawing, ok bool) {
 	if len(c.Axes) != 2 {
 		return d, false
 	}
-	across, down := 0, 1
+	across := 0
+	down := 1
 	if len(c.ValuesOn(across)) > len(c.ValuesOn(down)) {
 		across, down = down, across
 	}
@@ -48,16 +49,23 @@ func drawHeatMap(c *Comparison, measure string) (d drawing, ok bool) {
 	}
 	p := canvas.NewPlot()
 	p.Add(h)
-	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, float64(len(h.cols)), 0, float64(len(h.rows))
-	rows, cols := axisLabels(h.rows), axisLabels(h.cols)
+	p.X.Min = 0
+	p.X.Max = float64(len(h.cols))
+	p.Y.Min = 0
+	p.Y.Max = float64(len(h.rows))
+	rows := axisLabels(h.rows)
+	cols := axisLabels(h.cols)
 	left := 16.0 // of the axis' own label
 	for _, name := range rows {
 		left = max(left, 20+wide(name))
 	}
 	height := 22 + 17*float64(len(h.rows))
-	p.X.Tick.Marker, p.Y.Tick.Marker = cols, names(reversed(rows))
+	p.X.Tick.Marker = cols
+	p.Y.Tick.Marker = names(reversed(rows))
 	if wouldOverlap(cols, canvas.PaperWidth-canvas.PaperMargin-left) {
-		p.X.Tick.Label.Rotation, p.X.Tick.Label.XAlign, p.X.Tick.Label.YAlign = math.Pi/6, draw.XRight, draw.YTop
+		p.X.Tick.Label.Rotation = math.Pi / 6
+		p.X.Tick.Label.XAlign = draw.XRight
+		p.X.Tick.Label.YAlign = draw.YTop
 		most := 0.0
 		for _, name := range cols {
 			most = max(most, wide(name))
@@ -74,13 +82,15 @@ func drawHeatMap(c *Comparison, measure string) (d drawing, ok bool) {
 	}
 	p.X.Label.Text = strings.Join(key, "\n")
 	height += 9 * float64(len(key))
-	p.X.Tick.Length, p.Y.Tick.Length = 0, 0
+	p.X.Tick.Length = 0
+	p.Y.Tick.Length = 0
 	legend := []canvas.Key{
 		{Text: "B longer", Color: canvas.ColorB, Block: true}, {Text: "B shorter", Color: canvas.ColorA, Block: true},
 	}
 	if c.A.Label != "A" {
 		b := fit(legends(c)[1], 150, legends(c)...)
-		legend[0].Text, legend[1].Text = b+" longer", b+" shorter"
+		legend[0].Text = b + " longer"
+		legend[1].Text = b + " shorter"
 	}
 	d.chart = canvas.Chart{Name: "heat-" + fileName(strings.ReplaceAll(measure, " ", "-")), Title: title(measure), Left: left, Panels: []canvas.ChartPanel{{
 		Plot: p, Y: c.axisLabel(down), Height: height, Legend: legend,
@@ -158,8 +168,10 @@ func (h heatMap) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	for _, t := range h.tiles {
 		top := float64(len(h.rows) - t.row)
-		l, r := x(float64(t.col))+1, x(float64(t.col+1))-1
-		low, high := y(top-1)+1, y(top)-1
+		l := x(float64(t.col)) + 1
+		r := x(float64(t.col+1)) - 1
+		low := y(top-1) + 1
+		high := y(top) - 1
 		corners := []vg.Point{{X: l, Y: low}, {X: r, Y: low}, {X: r, Y: high}, {X: l, Y: high}}
 		side := canvas.ColorA
 		if t.value > 0 {
@@ -174,7 +186,8 @@ func (h heatMap) Plot(c draw.Canvas, p *plot.Plot) {
 		}
 		c.StrokeLines(frame, append(corners, corners[0]))
 		sty := canvas.TextStyle(canvas.Black)
-		sty.XAlign, sty.YAlign = draw.XCenter, draw.YCenter
+		sty.XAlign = draw.XCenter
+		sty.YAlign = draw.YCenter
 		text := human.Difference("", t.value)
 		if sty.Width(text) <= r-l { // else only the table has it
 			c.FillText(sty, vg.Point{X: (l + r) / 2, Y: (low + high) / 2}, text)

@@ -62,14 +62,16 @@ func TestFiguresAreWritten(t *testing.T) {
 
 // Many long names beneath a heat map do not overlap, and all formats can be drawn.
 func TestWideHeatMap(t *testing.T) {
-	root, rng := t.TempDir(), rand.New(rand.NewPCG(8, 8))
+	root := t.TempDir()
+	rng := rand.New(rand.NewPCG(8, 8))
 	of := func(name, system string) Side {
 		var dirs []string
 		for i, fault := range []string{"leader", "partial-partition", "intermittent-full", "slow-link", "kill-n", "intermittent-partial"} {
 			for _, rate := range []string{"100", "1000"} {
 				dirs = append(dirs, resultstest.ComparedSide(t, root, fmt.Sprintf("%s/%d-%s", name, i, rate), 5, func(int) resultstest.ComparedRun {
 					m := resultstest.ComparedLikeEtcd(rng, system, 0)
-					m.Fault, m.Flags = fault, map[string]string{"rate": rate}
+					m.Fault = fault
+					m.Flags = map[string]string{"rate": rate}
 					return m
 				}))
 			}
@@ -97,7 +99,8 @@ func TestWideHeatMap(t *testing.T) {
 // A box shows the numbers of the table: its median is the table's, and what never ended is ranked
 // last.
 func TestBoxesShowTheTable(t *testing.T) {
-	rng, inf := rand.New(rand.NewPCG(3, 3)), math.Inf(1)
+	rng := rand.New(rand.NewPCG(3, 3))
+	inf := math.Inf(1)
 	for n := 1; n < 40; n++ {
 		var values []float64
 		for range n {
@@ -155,9 +158,11 @@ func TestBoxesHaveRoom(t *testing.T) {
 		r := &Result{Measure: measure.TimeToRecover, Values: [2][]float64{{1, 2, float64(i)}, {4, math.Inf(1)}}}
 		c.Cells = append(c.Cells, &Cell{Name: fmt.Sprint(i), Results: []*Result{r}})
 	}
-	rows, names := 0, map[string]bool{}
+	rows := 0
+	names := map[string]bool{}
 	for _, d := range boxes(c, measure.TimeToRecover) {
-		rows, names[d.chart.Name] = rows+len(d.rows), true
+		rows = rows + len(d.rows)
+		names[d.chart.Name] = true
 		if h := d.chart.Panels[0].Height; h > 9*72 {
 			t.Errorf("%s is %v points high", d.chart.Name, h)
 		}
@@ -169,9 +174,11 @@ func TestBoxesHaveRoom(t *testing.T) {
 
 func TestMissingCharactersAreNamedOnce(t *testing.T) {
 	root := t.TempDir()
-	a, b := resultstest.ComparedMatrix(t, root, "a", "etcd", 0), resultstest.ComparedMatrix(t, root, "b", "etcd-no-pre-vote", 3000)
+	a := resultstest.ComparedMatrix(t, root, "a", "etcd", 0)
+	b := resultstest.ComparedMatrix(t, root, "b", "etcd-no-pre-vote", 3000)
 	c := comparisonOf(t, loadSide(t, a...), loadSide(t, b...))
-	c.A.Label, c.B.Label = "Δ", "遅"
+	c.A.Label = "Δ"
+	c.B.Label = "遅"
 	before := len(c.Notes)
 	if err := WriteFigures(c, t.TempDir()); err != nil {
 		t.Fatal(err)

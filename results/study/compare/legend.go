@@ -15,7 +15,9 @@ var pathPattern = regexp.MustCompile(`(^|[@= ])(\.{0,2}/[^ ]+)`)
 // tell the values apart, and shows timelines as they are typed.
 func Legends(values []string) []string {
 	for keep := 1; ; keep++ {
-		short, seen, cut := make([]string, len(values)), map[string]string{}, false
+		short := make([]string, len(values))
+		seen := map[string]string{}
+		cut := false
 		apart := true
 		for i, v := range values {
 			short[i] = pathPattern.ReplaceAllStringFunc(conditions.WithTypedTimelines(v), func(found string) string {

@@ -127,10 +127,12 @@ func (r Run) fileHash(flag string) string {
 // contentNames returns a name for each known content of the flag's files. Versions of one file get a short hash, or a
 // number if their hashes are private.
 func contentNames(runs []Run, flag string, contents []string) map[string]string {
-	names, suffixes := map[string]string{}, map[string]string{}
+	names := map[string]string{}
+	suffixes := map[string]string{}
 	versions := map[string]int{}
 	for i, r := range runs {
-		name, content := r.plan.Origin.Files[flag].Name, contents[i]
+		name := r.plan.Origin.Files[flag].Name
+		content := contents[i]
 		if name == "" || content == "" || names[content] != "" {
 			continue
 		}

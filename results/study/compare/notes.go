@@ -61,7 +61,8 @@ func (c *Comparison) noteVersions(a, b []Run) {
 		return
 	}
 	note := func(of string, a, b []Run) {
-		x, y := versions(a), versions(b)
+		x := versions(a)
+		y := versions(b)
 		switch {
 		case x == "" || y == "" || (x == y && !strings.Contains(x, ", ")):
 		case x == y:
@@ -70,7 +71,8 @@ func (c *Comparison) noteVersions(a, b []Run) {
 			c.Notes = append(c.Notes, fmt.Sprintf("the version of %s is %s in A and %s in B", of, x, y))
 		}
 	}
-	x, y := valuesOf(a, "system"), valuesOf(b, "system")
+	x := valuesOf(a, "system")
+	y := valuesOf(b, "system")
 	if !slices.Equal(x, y) {
 		note("the system", a, b)
 		return

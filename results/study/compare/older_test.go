@@ -80,7 +80,8 @@ func TestBothSidesHaveOneLimit(t *testing.T) {
 	if _, note := c.applyCommonLimit(); note != "" {
 		t.Error(note)
 	}
-	a, b := c.Runs[0][0].Values[measure.WithinSLODuring], c.Runs[1][0].Values[measure.WithinSLODuring]
+	a := c.Runs[0][0].Values[measure.WithinSLODuring]
+	b := c.Runs[1][0].Values[measure.WithinSLODuring]
 	if a != 100 || b >= 100 || b <= 0 {
 		t.Errorf("good within 200 ms: %v %% as its summary says, and %v %% by its record", a, b)
 	}

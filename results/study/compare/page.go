@@ -60,14 +60,19 @@ func PageRender(c *Comparison, sides [2]PageSide, home string) ([]byte, error) {
 		sides[i].Name = conditions.WithTypedTimelines(side.Name)
 	}
 	p := pageData{Comparison: c, Sides: sides, Home: home, Differences: differences(c)}
-	worse, better, tooFew, testable := 0, 0, 0, false
+	worse := 0
+	better := 0
+	tooFew := 0
+	testable := false
 	for _, r := range c.Ranked() {
 		w := row{CellResult: r, Conclusion: c.Conclusion(r.Result)}
 		switch {
 		case r.Regression:
-			w.Class, worse = "invalid", worse+1
+			w.Class = "invalid"
+			worse = worse + 1
 		case r.Differs:
-			w.Class, better = "valid", better+1
+			w.Class = "valid"
+			better = better + 1
 		}
 		if r.RunsNeeded > 0 {
 			tooFew++

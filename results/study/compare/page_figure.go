@@ -38,7 +38,9 @@ func drawRuns(r *Result) template.HTML {
 		median := min(stats.Median(values)*scale, end)
 		medians.Add(median, y-0.35, median, y+0.35)
 	}
-	plot.Y.Min, plot.Y.Max, plot.Y.Tick.Marker = -0.6, 1.6, canvas.LaneTicks([]string{"A", "B"})
+	plot.Y.Min = -0.6
+	plot.Y.Max = 1.6
+	plot.Y.Tick.Marker = canvas.LaneTicks([]string{"A", "B"})
 	plot.Add(canvas.Grid(), dots, medians)
 	chart := canvas.Chart{Title: r.Title(), Left: 18, Panels: []canvas.ChartPanel{{Plot: plot, Height: 64}}}
 	return template.HTML(chart.Inline()) // the chart escapes its text

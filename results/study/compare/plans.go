@@ -36,9 +36,11 @@ func (p *pairing) foldFileAxes(a, b []Run) {
 	if withFile < 0 || len(p.compared)-len(others) < 2 {
 		return
 	}
-	x, y := a[0].fileName(), b[0].fileName()
+	x := a[0].fileName()
+	y := b[0].fileName()
 	if x == y { // it was edited between the runs
-		x, y = x+" of A", y+" of B"
+		x = x + " of A"
+		y = y + " of B"
 	}
 	p.compared = append(others, Axis{"--" + all[withFile].file.Flag, []string{x}, []string{y}})
 }

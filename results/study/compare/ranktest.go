@@ -126,7 +126,8 @@ func (t rankTest) run(values [2][]float64) testOutcome {
 		p, side := t.blocks(values).AlignedRanks()
 		return testOutcome{p: p, side: side}
 	}
-	a, b := values[0], values[1]
+	a := values[0]
+	b := values[1]
 	found := stats.MannWhitney(a, b)
 	return testOutcome{p: found.P, side: cmp.Compare(found.U, float64(len(a)*len(b))/2)}
 }

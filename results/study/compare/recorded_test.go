@@ -23,7 +23,8 @@ func TestTheSameConfigurationIsNotCalledDifferent(t *testing.T) {
 		t.Fatalf("%d runs", len(recorded.Runs))
 	}
 	rng := rand.New(rand.NewPCG(100, 1))
-	different, comparisons := 0, 100
+	different := 0
+	comparisons := 100
 	if testing.Short() {
 		comparisons = 20
 	}

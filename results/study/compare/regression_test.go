@@ -128,7 +128,8 @@ func TestNeverBackAfterTheHealIsARegression(t *testing.T) {
 			return resultstest.ComparedRun{TTR: []float64{2000}, Gap: 2000, Edit: func(s *results.Summary) {
 				s.Unavailability.Recoveries = []results.Recovery{{Kind: results.RecoveredAfterHeal, AfterHeal: new(1000 + float64(i%10))}}
 				if i >= back {
-					s.Unavailability.TTR, s.Unavailability.Censored = []*float64{nil}, []bool{true}
+					s.Unavailability.TTR = []*float64{nil}
+					s.Unavailability.Censored = []bool{true}
 					s.Unavailability.Recoveries = []results.Recovery{{Kind: results.NotRecovered}}
 				}
 			}}
@@ -196,7 +197,9 @@ func TestNothingButViolations(t *testing.T) {
 			}}
 		}))
 	}
-	valid, invalid, lost := side(results.StatusValid, false), side(results.StatusInvalid, false), side(results.StatusInvalid, true)
+	valid := side(results.StatusValid, false)
+	invalid := side(results.StatusInvalid, false)
+	lost := side(results.StatusInvalid, true)
 	for _, c := range []struct {
 		a, b Side
 		want bool

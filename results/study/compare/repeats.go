@@ -86,7 +86,8 @@ func (c *Comparison) repeatsNeededText() string {
 
 // runsNeededNotes returns what a figure of the measure's tests must say if cells have too few runs.
 func (c *Comparison) runsNeededNotes(measure string) []string {
-	count, needed := 0, 0
+	count := 0
+	needed := 0
 	for _, cell := range c.Cells {
 		if r := cell.Result(measure); r != nil && r.RunsNeeded > 0 {
 			count++

@@ -66,7 +66,8 @@ func TestManyRunsOfOneSideMakeUpForTheOther(t *testing.T) {
 
 func TestAGateStatesNoRunsNeeded(t *testing.T) {
 	cells := apartCells(t, 1, 2, 2, false).Cells
-	cells[0].Results, cells[0].Gate = nil, &Gate{Family: Primary}
+	cells[0].Results = nil
+	cells[0].Gate = &Gate{Family: Primary}
 	if got := CompareCells(cells).Conclusion(cells[0].Results[0]); got != "looks worse; too few runs" {
 		t.Errorf("got %q, want no number, as a gate's baseline has more runs than its night", got)
 	}

@@ -14,7 +14,8 @@ func TestLabRunsAreComparedBySeed(t *testing.T) {
 		return load(t, resultstest.ComparedSide(t, t.TempDir(), name, len(ttr), func(i int) resultstest.ComparedRun {
 			m := resultstest.ComparedRun{TTR: []float64{ttr[i]}, Gap: 1000, P50: 40, Rate: 90}
 			if name == "b" {
-				m.System, i = "etcd-no-pre-vote", len(ttr)-1-i
+				m.System = "etcd-no-pre-vote"
+				i = len(ttr) - 1 - i
 			}
 			if lab {
 				m.Lab = uint64(i + 1)

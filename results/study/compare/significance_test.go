@@ -48,7 +48,8 @@ func TestTheDesignChoosesTheTest(t *testing.T) {
 		for range tc.tests {
 			cells = append(cells, pairedCell(t, rand.New(rand.NewPCG(1, 1)), tc.pairs, 1.3))
 		}
-		a, b := cells[0].Runs[0], cells[0].Runs[1]
+		a := cells[0].Runs[0]
+		b := cells[0].Runs[1]
 		for i := range tc.otherSeeds {
 			b[i].Seed += 100
 			if tc.inBlocks {

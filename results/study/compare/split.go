@@ -137,7 +137,8 @@ func listOfValues(values []string) string {
 // matrix gives a flag only to the cells that take it, so that is no second difference between the sides.
 func (s Side) ignoreFlagsUnknownTo(other Side) {
 	given := map[string]bool{}
-	own, others := s.allRuns(), other.allRuns()
+	own := s.allRuns()
+	others := other.allRuns()
 	for _, r := range own {
 		maps.Copy(given, r.given)
 	}

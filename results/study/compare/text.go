@@ -14,7 +14,8 @@ import (
 
 // sentence returns the result in words, for people.
 func (c *Comparison) sentence(r *Result) string {
-	a, b := c.A.Label, c.B.Label
+	a := c.A.Label
+	b := c.B.Label
 	switch {
 	case r.A.N+r.B.N == 0:
 		return fmt.Sprintf("%s: not compared: it needs at least %d operations in a run; of fewer it would be the slowest.", r.Title(), r.least)
@@ -45,7 +46,8 @@ func (c *Comparison) sentence(r *Result) string {
 func (r *Result) claim(a, b string) string {
 	d := float64(r.Difference)
 	more, less := r.of.Comparatives()
-	word, byRank := more, more
+	word := more
+	byRank := more
 	if d < 0 {
 		word = less
 	}
@@ -112,7 +114,8 @@ func (c *Comparison) ExplainTooFewRuns(named ...measure.Measure) string {
 	}
 	tests := c.Families[Primary]
 	for _, cell := range c.Cells {
-		sees, most := false, [2]int{}
+		sees := false
+		most := [2]int{}
 		for _, r := range cell.Results {
 			if r.Family != Primary {
 				continue

@@ -51,7 +51,8 @@ func (r *Result) levelServed(side int, values []float64) {
 	if !slices.Contains(r.servedAll[side], true) {
 		return
 	}
-	lowestServed, highestOther := slices.Max(r.Values[side]), 0.0
+	lowestServed := slices.Max(r.Values[side])
+	highestOther := 0.0
 	for s := range r.Values {
 		for i, v := range r.Values[s] {
 			if r.servedAll[s][i] {

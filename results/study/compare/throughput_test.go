@@ -14,7 +14,8 @@ func TestServingAllIsNeverWorseInThroughput(t *testing.T) {
 	side := func(p phase, arrivals string) Side {
 		return load(t, resultstest.ComparedSide(t, t.TempDir(), "x", 6, func(int) resultstest.ComparedRun {
 			edit := func(s *results.Summary) {
-				s.Throughput.Offered, s.Throughput.After = float64(p.sent), new(float64(p.acknowledged))
+				s.Throughput.Offered = float64(p.sent)
+				s.Throughput.After = new(float64(p.acknowledged))
 				s.Answers.After = &results.AnswerStats{Sent: p.sent, Unanswered: p.unanswered}
 			}
 			return resultstest.ComparedRun{Flags: map[string]string{"arrival-process": arrivals}, Edit: edit}
@@ -24,7 +25,8 @@ func TestServingAllIsNeverWorseInThroughput(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	healthy, backlog := phase{1000, 998, 0}, phase{1000, 1300, 5}
+	healthy := phase{1000, 998, 0}
+	backlog := phase{1000, 1300, 5}
 	for _, c := range []struct {
 		name           string
 		a, b           phase

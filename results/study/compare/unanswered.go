@@ -32,7 +32,8 @@ func (r *Result) flatteredLatency() (reason string, p float64) {
 	} else if r.gate != nil && r.gate.TestsUnanswered {
 		return "", 1
 	}
-	own, other := r.unanswered[favoured], r.unanswered[1-favoured]
+	own := r.unanswered[favoured]
+	other := r.unanswered[1-favoured]
 	if !r.of.OmitsUnanswered || stats.Median(own)-stats.Median(other) <= measure.NotableShare {
 		return "", 1
 	}

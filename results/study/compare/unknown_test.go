@@ -76,7 +76,8 @@ func TestUsualUnclearGapsStopOnlyAComparisonThatNamesThem(t *testing.T) {
 		"new gaps in a gate": {&Gate{Family: Primary}, 6, true},
 	} {
 		cell := outageCell(make([]float64, 6), make([]float64, 6))
-		cell.Only, cell.Gate = []measure.Measure{m}, tc.gate
+		cell.Only = []measure.Measure{m}
+		cell.Gate = tc.gate
 		for i := range tc.certainInA {
 			cell.Runs[0][i].Marked = nil
 		}
@@ -118,7 +119,8 @@ func TestTwelveEqualCellsAreSeldomUnknown(t *testing.T) {
 	}
 	rng := rand.New(rand.NewPCG(1, 1))
 	oneBlock := []rankTest{newRankTest([2][]string{make([]string, repeats), make([]string, repeats)})}
-	unknown, uncorrected := map[int]bool{}, map[int]bool{}
+	unknown := map[int]bool{}
+	uncorrected := map[int]bool{}
 	for i := range trials * cells {
 		r := Result{of: m, A: Sample{N: repeats}, B: Sample{N: repeats}, tests: oneBlock}
 		for run := range 2 * repeats {

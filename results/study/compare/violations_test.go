@@ -50,11 +50,14 @@ func TestGateOnUndecidedRunsAndChecks(t *testing.T) {
 	inconclusive := func(s *results.Summary) { s.Verdict = results.StatusInconclusive }
 	fails := func(check string, defects ...string) func(*results.Summary) {
 		return func(s *results.Summary) {
-			s.Verdict, s.Findings.Violated, s.Inconclusive = results.StatusInvalid, []string{check}, defects
+			s.Verdict = results.StatusInvalid
+			s.Findings.Violated = []string{check}
+			s.Inconclusive = defects
 		}
 	}
 	unnamed := func(s *results.Summary) { s.Verdict = results.StatusInvalid }
-	good, two := plannedSide{}, []string{"kill-n", "leader"}
+	good := plannedSide{}
+	two := []string{"kill-n", "leader"}
 	for _, tc := range []struct {
 		name string
 		a, b plannedSide

@@ -15,7 +15,8 @@ func TestWorkersAloneAreComparedByTheirStall(t *testing.T) {
 		dir := resultstest.ComparedSide(t, t.TempDir(), "runs", 6, func(i int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{Edit: func(s *results.Summary) {
 				*s = results.Summary{Definitions: s.Definitions, Verdict: s.Verdict, Kibishii: new(results.Kibishii)}
-				s.Ops.Offered, s.Kibishii.Standstill.All = operations, new(stall+float64(i))
+				s.Ops.Offered = operations
+				s.Kibishii.Standstill.All = new(stall + float64(i))
 			}}
 		})
 		s, err := compare.Load([]string{dir})

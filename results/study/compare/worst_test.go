@@ -56,7 +56,8 @@ func TestARegressionIsDisturbedOnlyIfItsOtherRunsAreUsual(t *testing.T) {
 		{1600, 5, 2, false}, {1600, 5, 0.1, false},
 	} {
 		cell := outageCell(slices.Repeat([]float64{1500}, 20), append(slices.Repeat([]float64{4000}, 5), tc.other))
-		cell.Only, cell.Gate = []measure.Measure{m}, &Gate{Family: Primary, MinChange: 0.1}
+		cell.Only = []measure.Measure{m}
+		cell.Gate = &Gate{Family: Primary, MinChange: 0.1}
 		for i := range tc.disturbed {
 			cell.Runs[1][i].disturbances = []results.Disturbance{{Span: [2]float64{0, tc.seconds}, Excuses: true}}
 		}

@@ -39,11 +39,20 @@ func missThreshold(s *settings) {
 
 // storeByTitle stores a night as the release before stable names did.
 func storeByTitle(s *settings) {
-	s.stored = func(c *index.Change) { c.MeasureName, c.Suspect, c.BetterFor = "", false, 0 }
+	s.stored = func(c *index.Change) {
+		c.MeasureName = ""
+		c.Suspect = false
+		c.BetterFor = 0
+	}
 }
 
 // withoutState stores a night as the releases before --accept did.
-func withoutState(s *settings) { s.stored = func(c *index.Change) { c.State, c.MeasureName = "", "" } }
+func withoutState(s *settings) {
+	s.stored = func(c *index.Change) {
+		c.State = ""
+		c.MeasureName = ""
+	}
+}
 
 // missRegression stores a night as that release did once flagged nights had blinded it.
 func missRegression(s *settings) {
@@ -61,12 +70,18 @@ func on(do func(*settings), nights ...int) (all []adjustment) {
 }
 
 func slowDisk(s *settings) {
-	s.change = func(v *numbers) { v.p99, v.errorPercent = 22*v.p99, v.errorPercent+5.4 }
+	s.change = func(v *numbers) {
+		v.p99 = 22 * v.p99
+		v.errorPercent = v.errorPercent + 5.4
+	}
 }
 
 func luckyFirstRun(s *settings) {
 	factor := 0.2
-	s.change = func(v *numbers) { v.outage, factor = factor*v.outage, 1 }
+	s.change = func(v *numbers) {
+		v.outage = factor * v.outage
+		factor = 1
+	}
 }
 
 func gating(name string) func(*settings) {
@@ -124,7 +139,10 @@ var histories = []history{
 	},
 	{
 		"nor does it end a smaller one",
-		[]adjustment{{11, 20, func(s *settings) { s.timeout, s.noise = 1.45, 0.01 }}, {14, 14, luckyFirstRun}},
+		[]adjustment{{11, 20, func(s *settings) {
+			s.timeout = 1.45
+			s.noise = 0.01
+		}}, {14, 14, luckyFirstRun}},
 		[][2]int{{11, 20}},
 		map[int][]string{14: {"since c11", "tested with 3 earlier nights"}, 15: {outageRuns(10)}},
 	},
@@ -159,7 +177,10 @@ var histories = []history{
 	{
 		"a tiny change, and then one above the minimum",
 		[]adjustment{
-			{1, 60, func(s *settings) { s.noise, s.request.MinChange = 1e-5, 0.01 }},
+			{1, 60, func(s *settings) {
+				s.noise = 1e-5
+				s.request.MinChange = 0.01
+			}},
 			{11, 60, func(s *settings) { s.speed = 20.05 / 20 }},
 			{50, 60, func(s *settings) { s.speed = 1.02 }},
 		},
@@ -167,7 +188,10 @@ var histories = []history{
 	},
 	{
 		"simulations with one seed",
-		[]adjustment{{1, 60, func(s *settings) { s.simulated, s.seed = true, 1 }}, {11, 60, tripleTimeout}},
+		[]adjustment{{1, 60, func(s *settings) {
+			s.simulated = true
+			s.seed = 1
+		}}, {11, 60, tripleTimeout}},
 		nil, map[int][]string{11: {"Undecided: outage", outageRuns(1), "its own --seed"}},
 	},
 	{
@@ -219,7 +243,12 @@ var histories = []history{
 	},
 	{
 		"nor is one that failed a check",
-		on(func(s *settings) { s.outcome = func(o *index.Outcome) { o.Run, o.Verdict = "invalid", "invalid" } }, 10),
+		on(func(s *settings) {
+			s.outcome = func(o *index.Outcome) {
+				o.Run = "invalid"
+				o.Verdict = "invalid"
+			}
+		}, 10),
 		nil, map[int][]string{11: {outageRuns(9)}},
 	},
 	{
@@ -236,7 +265,10 @@ var histories = []history{
 	{"a gain of four nights", []adjustment{{11, 14, halveTimeout}}, nil, map[int][]string{15: {outageRuns(10)}}},
 	{
 		"a gain on another kind of machine is lost",
-		[]adjustment{{11, 17, func(s *settings) { s.timeout, s.processor = 0.5, "faster" }}}, nil, nil,
+		[]adjustment{{11, 17, func(s *settings) {
+			s.timeout = 0.5
+			s.processor = "faster"
+		}}}, nil, nil,
 	},
 	{
 		"a gain with more errors is lost",
@@ -314,14 +346,30 @@ func TestStarvedRunsAndTheGate(t *testing.T) {
 		want   results.Status
 	}{
 		{"no worse", starve, results.StatusValid},
-		{"worse", func(s *settings) { s.starvedRuns, s.timeout = 5, 3 }, results.StatusInconclusive},
-		{"worse in one other run", func(s *settings) { s.starvedRuns, s.timeout = 4, 3 }, results.StatusInconclusive},
-		{"worse in four other runs", func(s *settings) { s.starvedRuns, s.timeout = 1, 3 }, results.StatusInvalid},
-		{"worse, with a burst in every run", func(s *settings) { s.disturbed, s.timeout = true, 3 }, results.StatusInvalid},
+		{"worse", func(s *settings) {
+			s.starvedRuns = 5
+			s.timeout = 3
+		}, results.StatusInconclusive},
+		{"worse in one other run", func(s *settings) {
+			s.starvedRuns = 4
+			s.timeout = 3
+		}, results.StatusInconclusive},
+		{"worse in four other runs", func(s *settings) {
+			s.starvedRuns = 1
+			s.timeout = 3
+		}, results.StatusInvalid},
+		{"worse, with a burst in every run", func(s *settings) {
+			s.disturbed = true
+			s.timeout = 3
+		}, results.StatusInvalid},
 		{"worse and accepted", func(s *settings) { starve(s); tripleTimeout(s); accept(s) },
 			results.StatusInconclusive},
 		{
-			"worse without a gate", func(s *settings) { s.starvedRuns, s.timeout, s.request.Gate = 5, 3, false },
+			"worse without a gate", func(s *settings) {
+				s.starvedRuns = 5
+				s.timeout = 3
+				s.request.Gate = false
+			},
 			results.StatusValid,
 		},
 	}) {
@@ -391,12 +439,16 @@ func TestADamagedHistoryIsUndecided(t *testing.T) {
 func TestShardsBesideTheirMergedMatrixDoNotCount(t *testing.T) {
 	w := &nightly{TB: t, root: t.TempDir()}
 	h := history{
-		adjust: []adjustment{{1, 3, func(s *settings) { s.repeats, s.rates = 9, "100, 200" }}, {2, 3, tripleTimeout}},
-		fails:  [][2]int{{2, 3}}, says: map[int][]string{3: {outageRuns(3), "since c2"}},
+		adjust: []adjustment{{1, 3, func(s *settings) {
+			s.repeats = 9
+			s.rates = "100, 200"
+		}}, {2, 3, tripleTimeout}},
+		fails: [][2]int{{2, 3}}, says: map[int][]string{3: {outageRuns(3), "since c2"}},
 	}
 	h.check(w, 2)
 	for _, n := range w.kept {
-		dir, shard := filepath.Join(w.root, "a shard of "+n.Tag), *n.Index
+		dir := filepath.Join(w.root, "a shard of "+n.Tag)
+		shard := *n.Index
 		w.must(os.CopyFS(dir, os.DirFS(n.dir)))
 		shard.Baseline = nil
 		w.write(dir, index.IndexFile, shard)

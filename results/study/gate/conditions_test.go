@@ -46,7 +46,12 @@ func TestOtherConditionsStartANewBaseline(t *testing.T) {
 		{"a simulation moves", withTCP("cubic", "bbr"), withTCP("cubic", "reno"), true, true, ""},
 	}) {
 		t.Run(tc.name, func(t *testing.T) {
-			always := func(s *settings) { s.lossy, s.simulated, s.repeats, s.rates = tc.lossy, tc.simulated, 5, "100, 200" }
+			always := func(s *settings) {
+				s.lossy = tc.lossy
+				s.simulated = tc.simulated
+				s.repeats = 5
+				s.rates = "100, 200"
+			}
 			h := history{
 				adjust: []adjustment{
 					{1, 11, always}, {1, 5, tc.before}, {6, 11, tc.after},

@@ -33,7 +33,8 @@ func (st story) check(w *nightly) {
 	var got, said string
 	for _, letter := range st.nights {
 		x := w.next(func(_ int, s *settings) {
-			s.targetOnly, s.repeats = true, 5
+			s.targetOnly = true
+			s.repeats = 5
 			for _, change := range []func(*settings){st.always, st.letters[letter]} {
 				if change != nil {
 					change(s)
@@ -144,7 +145,8 @@ func TestAddedThresholdsNeverWeakenTheGate(t *testing.T) {
 		var x *index.Index
 		for range 4 {
 			x = w.next(func(n int, s *settings) {
-				s.rates, s.limits = "200", strings.Join(list, ", ")
+				s.rates = "200"
+				s.limits = strings.Join(list, ", ")
 				if n == 4 {
 					tripleTimeout(s)
 				}
@@ -174,7 +176,8 @@ func ungated(s *settings) {
 		isOutage := func(c index.Change) bool { return c.MeasureName == measure.Outage }
 		b.Changes = slices.DeleteFunc(b.Changes, isOutage)
 		for i := range b.Changes {
-			b.Changes[i].Advisory, b.Changes[i].Regression = true, false
+			b.Changes[i].Advisory = true
+			b.Changes[i].Regression = false
 		}
 		b.Regressions = 0
 	}
@@ -238,7 +241,8 @@ func TestANightWithARegressionBeginsNoBaseline(t *testing.T) {
 	onlyReportsErrors := func(s *settings) {
 		s.stored = func(c *index.Change) {
 			if c.MeasureName == measure.Errors {
-				c.Advisory, c.Regression = true, false
+				c.Advisory = true
+				c.Regression = false
 			}
 		}
 	}
@@ -354,7 +358,9 @@ func TestAnEditThatBeganAHistoryFailsNoLaterNight(t *testing.T) {
 	asFirstNight := func(newBaselines int) func(*settings) {
 		return func(s *settings) {
 			s.storedBaseline = func(b *index.Baseline) {
-				b.Changes, b.Regressions, b.WithoutHistory = nil, 0, newBaselines
+				b.Changes = nil
+				b.Regressions = 0
+				b.WithoutHistory = newBaselines
 			}
 		}
 	}
@@ -412,7 +418,8 @@ func TestUnknownChangesComeBeforeAdvisoryOnes(t *testing.T) {
 	always := together(gating("watch p99"), leaveStoreDown(0))
 	story{name: "good nights", always: always, nights: "ggg", want: "000"}.check(w)
 	x := w.next(func(_ int, s *settings) {
-		s.targetOnly, s.repeats = true, 5
+		s.targetOnly = true
+		s.repeats = 5
 		together(always, leaveStoreDown(5), errorsAt(2.9))(s)
 	})
 	if changes := x.Baseline.Changes; !changes[0].Unknown || !slices.ContainsFunc(changes, index.Change.IsWorse) {

@@ -26,7 +26,9 @@ func newDriftHistory(t *testing.T, adjust ...adjustment) *driftHistory {
 func (h *driftHistory) runUntil(last int) {
 	for h.count < last {
 		h.last = h.next(func(n int, s *settings) {
-			s.targetOnly, s.noise, s.timeout = true, 0.01, 1+0.003*float64(n)
+			s.targetOnly = true
+			s.noise = 0.01
+			s.timeout = 1 + 0.003*float64(n)
 			s.request.Measures = []string{"outage"}
 			for _, a := range h.adjust {
 				if a.from <= n && n <= a.to {
@@ -154,7 +156,10 @@ func TestALastingGainBeginsANewReference(t *testing.T) {
 func TestAFasterRunnerIsNoDrift(t *testing.T) {
 	t.Parallel()
 	steady := adjustment{1, 70, func(s *settings) { s.timeout = 1 }}
-	faster := func(s *settings) { s.timeout, s.processor = 0.7, "faster" }
+	faster := func(s *settings) {
+		s.timeout = 0.7
+		s.processor = "faster"
+	}
 	newDriftHistory(t, steady, adjustment{21, 70, faster}).expect(1, 70, 0)
 	h := newDriftHistory(t, steady, adjustment{21, 27, faster})
 	h.expect(1, 70, 0)
@@ -164,7 +169,11 @@ func TestAFasterRunnerIsNoDrift(t *testing.T) {
 func TestAMissingRowKeepsItsReference(t *testing.T) {
 	t.Parallel()
 	for name, missing := range map[string]func(*settings){
-		"removed":      func(s *settings) { s.targetOnly, s.loop, s.rates = false, "poisson", "100, 400" },
+		"removed": func(s *settings) {
+			s.targetOnly = false
+			s.loop = "poisson"
+			s.rates = "100, 400"
+		},
 		"inconclusive": func(s *settings) { s.targetInconclusive = true },
 		"not gated":    gating("p99"),
 	} {
@@ -179,7 +188,10 @@ func TestAMissingRowKeepsItsReference(t *testing.T) {
 func TestTheReferenceOfARemovedRowIsDroppedInTheEnd(t *testing.T) {
 	t.Parallel()
 	h := newDriftHistory(t, adjustment{12, 70, func(s *settings) {
-		s.targetOnly, s.loop, s.rates, s.repeats = false, "poisson", "100, 400", 1
+		s.targetOnly = false
+		s.loop = "poisson"
+		s.rates = "100, 400"
+		s.repeats = 1
 	}})
 	for _, last := range []int{41, 42} {
 		h.runUntil(last)

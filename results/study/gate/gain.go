@@ -13,7 +13,8 @@ func (s *series) addGain(r *result, nth int) {
 		s.gains = nil
 	}
 	if s.gains = append(s.gains, r); nth >= index.LastingGain {
-		s.good, s.gains = s.gains, nil
+		s.good = s.gains
+		s.gains = nil
 		s.levelSince = s.good[0].night.Started
 	}
 }

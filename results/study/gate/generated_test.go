@@ -33,7 +33,8 @@ func generate(rng *rand.Rand, nights int) []plannedNight {
 	g := &generator{normal: 1}
 	g.run(1, false)
 	for len(g.nights) < nights {
-		level, length := g.normal, 1+rng.IntN(6)
+		level := g.normal
+		length := 1 + rng.IntN(6)
 		if rng.IntN(2) == 0 {
 			length = 1
 		}
@@ -72,9 +73,13 @@ func (g *generator) run(level float64, accept bool) {
 	case level == g.normal:
 		g.atNormal++
 	case accept:
-		g.normal, g.atNormal, g.better = level, 1, 0
+		g.normal = level
+		g.atNormal = 1
+		g.better = 0
 	case g.better == 5:
-		g.normal, g.atNormal, g.better = level, 5, 0
+		g.normal = level
+		g.atNormal = 5
+		g.better = 0
 	}
 }
 
@@ -100,11 +105,15 @@ func errorRates(t testing.TB, seeds int, adjust func(*rand.Rand, *settings)) (go
 		return c.Regression && c.MeasureName == name && strings.HasSuffix(c.Configuration, " "+last.targetFault())
 	}
 	for seed := range uint64(seeds) {
-		w, rng := &nightly{TB: t, seed: seed}, rand.New(rand.NewPCG(seed, 0))
+		w := &nightly{TB: t, seed: seed}
+		rng := rand.New(rand.NewPCG(seed, 0))
 		for _, n := range generate(rng, nights) {
 			x := w.next(func(_ int, s *settings) {
-				s.rates, s.repeats = "200", 5
-				s.timeout, s.missing, s.request.Accept = n.timeout, n.missing, n.accept
+				s.rates = "200"
+				s.repeats = 5
+				s.timeout = n.timeout
+				s.missing = n.missing
+				s.request.Accept = n.accept
 				noisyMedian(w, s)
 				adjust(rng, s)
 				last = *s

@@ -23,7 +23,8 @@ func outagesOf(seconds ...float64) func(*settings) {
 
 func TestALargeChangeIsUndecided(t *testing.T) {
 	t.Parallel()
-	one, three := outagesOf(1), outagesOf(0.9, 1, 1.1)
+	one := outagesOf(1)
+	three := outagesOf(0.9, 1, 1.1)
 	five := outagesOf(0.9, 0.95, 1, 3, 3.1) // no rank test can tell the nights below from it
 	burst := inRuns(func(r *archive.Record) { addBurst(r, 0) })
 	minChange := func(s *settings) { s.request.MinChange = 0.6 }
@@ -174,7 +175,8 @@ func TestTheHeadlineCountsNoRedNight(t *testing.T) {
 func TestOnlyASignificantOrLastingGainIsBetter(t *testing.T) {
 	t.Parallel()
 	for repeats, want := range map[int]string{5: "BBBBB", 2: "----B"} {
-		w, got := &nightly{TB: t, seed: 1}, ""
+		w := &nightly{TB: t, seed: 1}
+		got := ""
 		for night := range goodNights + index.LastingGain {
 			x := w.next(func(_ int, s *settings) {
 				s.repeats = repeats
@@ -200,7 +202,10 @@ func TestOneNoteSaysWhatTheGateCanFind(t *testing.T) {
 	t.Parallel()
 	for repeats, want := range map[int]string{1: "4 times as bad", 3: "1.5 times as bad", 9: ""} {
 		w := &nightly{TB: t, seed: 1}
-		night := func(_ int, s *settings) { s.rates, s.repeats = "200", repeats }
+		night := func(_ int, s *settings) {
+			s.rates = "200"
+			s.repeats = repeats
+		}
 		w.next(night)
 		notes := w.next(night).Baseline.Notes
 		if len(notes) != min(1, len(want)) || !strings.Contains(strings.Join(notes, ""), want) {
@@ -222,7 +227,10 @@ func (r *nightRates) addHistory(w *nightly, configurations, repeats int) {
 	}
 	next := func(w *nightly, timeout float64) *index.Index {
 		return w.next(func(_ int, s *settings) {
-			s.rates, s.repeats, s.draw, s.timeout = strings.Join(rates, ", "), repeats, drawElection, timeout
+			s.rates = strings.Join(rates, ", ")
+			s.repeats = repeats
+			s.draw = drawElection
+			s.timeout = timeout
 			noisyMedian(w, s)
 		})
 	}
@@ -230,7 +238,8 @@ func (r *nightRates) addHistory(w *nightly, configurations, repeats int) {
 		w.kept = slices.Clone(w.kept)
 		for _, c := range next(&w, timeout).Baseline.WorseOrUndecided() {
 			if strings.HasSuffix(c.Configuration, " leader rate=200") || strings.HasSuffix(c.Configuration, " leader") {
-				isWorse, stops = isWorse || c.Regression, true
+				isWorse = isWorse || c.Regression
+				stops = true
 			}
 		}
 		return isWorse, stops

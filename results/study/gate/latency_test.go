@@ -9,7 +9,10 @@ import (
 
 // medianOf gives the runs nearly that p50, in milliseconds.
 func medianOf(ms float64) func(*settings) {
-	return func(s *settings) { s.median, s.noise = ms, 0.01 }
+	return func(s *settings) {
+		s.median = ms
+		s.noise = 0.01
+	}
 }
 
 // noisyMedian gives the runs a p50 of 30 ms, to which the night's other work adds up to 6 ms.

@@ -35,8 +35,10 @@ func (l *lineage) step(n *night, older []*night) *result {
 	if !n.hasSameFile(l.later) { // files that share a directory run side by side
 		return nil
 	}
-	then, now := n.versionsOf(l.head), l.later.versionsOf(l.head)
-	vanished, added := without(then, now), without(now, then)
+	then := n.versionsOf(l.head)
+	now := l.later.versionsOf(l.head)
+	vanished := without(then, now)
+	added := without(now, then)
 	i := slices.Index(added, l.system)
 	switch {
 	case i < 0 || len(then) == 0: // another shard has it, or the night lacks the configuration

@@ -90,7 +90,8 @@ func TestShardsPairTheVersionsOfTheirWholeFile(t *testing.T) {
 			var x *index.Index
 			for _, names := range []string{tc.before, tc.before, tc.before, tc.now} {
 				x = w.next(func(n int, s *settings) {
-					s.targetOnly, s.repeats = true, 1
+					s.targetOnly = true
+					s.repeats = 1
 					versions(names)(s)
 					if n == 4 {
 						s.shard = matrix.Shard{Index: i + 1, Of: 2}
@@ -116,7 +117,8 @@ func TestVersionsThatTakeTurnsStayApart(t *testing.T) {
 	var x *index.Index
 	for _, name := range []string{"a", "b", "a", "b", "a"} {
 		x = w.next(func(_ int, s *settings) {
-			s.targetOnly, s.repeats = true, 1
+			s.targetOnly = true
+			s.repeats = 1
 			versions(name)(s)
 		})
 	}

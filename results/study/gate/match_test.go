@@ -59,7 +59,8 @@ func TestWhichEditsKeepTheHistory(t *testing.T) {
 		{"a renamed file", "old.yaml", plain, axis, []int{1, 0}},
 		{"another file", "old.yaml", "flags: {rate: 9}", axis, []int{0, 0}},
 	} {
-		earlier, now := nightOf(t, tc.earlierFile, tc.earlier), nightOf(t, "m.yaml", tc.now)
+		earlier := nightOf(t, tc.earlierFile, tc.earlier)
+		now := nightOf(t, "m.yaml", tc.now)
 		var got []int
 		for _, g := range now.Groups() {
 			number := 0

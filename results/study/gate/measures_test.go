@@ -31,7 +31,11 @@ func TestDefaultGate(t *testing.T) {
 	} {
 		w := &nightly{TB: t, seed: 1}
 		usual := func(n int, s *settings) {
-			s.loop, s.rates, s.repeats, s.noise, s.request.MinChange = tc.loop, "200", 5, 0.001, 0.01
+			s.loop = tc.loop
+			s.rates = "200"
+			s.repeats = 5
+			s.noise = 0.001
+			s.request.MinChange = 0.01
 			s.seed = 2 * uint64(n) // an odd seed doubles the gaps
 			tc.always(s)
 		}

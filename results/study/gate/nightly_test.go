@@ -184,13 +184,15 @@ func (ny *nightly) newNight(s settings, cells []*matrix.Cell) *night {
 		if (s.targetInconclusive && isTarget) || cell.Repeat <= s.unfinishedRuns {
 			continue
 		}
-		cell.State, cell.Outcome = index.Finished, &index.Outcome{
+		cell.State = index.Finished
+		cell.Outcome = &index.Outcome{
 			Verdict: results.StatusValid, Run: results.StatusValid, Metrics: new(index.Metrics), Started: x.Started,
 		}
 		if isTarget && cell.Repeat == 1 && s.outcome != nil {
 			s.outcome(cell.Outcome)
 		}
-		dir, record := filepath.Join(n.dir, index.CellsDir, cell.Name), ny.record(s, cell, isTarget)
+		dir := filepath.Join(n.dir, index.CellsDir, cell.Name)
+		record := ny.record(s, cell, isTarget)
 		ny.must(r.add(dir, record))
 		if s.median == 0 {
 			delete(r.runs[len(r.runs)-1].Values, "p50")
@@ -215,7 +217,8 @@ func (s settings) calmNumbers(rng *rand.Rand, rate float64, isTarget bool) numbe
 		s.timeout = 1
 	}
 	v := s.numbers(rng, rate, false)
-	v.outage, v.throughput = 25*(1+float64(s.seed%2))*(1+rng.Float64()/5), rate
+	v.outage = 25 * (1 + float64(s.seed%2)) * (1 + rng.Float64()/5)
+	v.throughput = rate
 	if s.loop == "closed" {
 		v.throughput *= (1 + s.noise/2*rng.NormFloat64()) / s.speed / s.timeout
 	} else if s.timeout > 1 {
@@ -230,7 +233,8 @@ func (s settings) calmNumbers(rng *rand.Rand, rate float64, isTarget bool) numbe
 // numbers grow with the rate, so that a comparison with another rate shows.
 func (s settings) numbers(rng *rand.Rand, rate float64, isTarget bool) numbers {
 	if !isTarget {
-		s.timeout, s.change = 1, nil
+		s.timeout = 1
+		s.change = nil
 	}
 	if s.draw != nil {
 		return s.draw(rng, s.timeout)
@@ -268,19 +272,26 @@ func (ny *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archiv
 	v := draw(rng, rate, isTarget)
 	const sent = 100_000_000 // so many that shares of errors do not tie
 	o := &r.Summary
-	o.Definitions, o.Verdict, o.Ops.Offered = s.definitions, results.StatusValid, sent
-	o.FaultFrom, o.FaultTo, o.LoadEnd = new(10.0), new(20.0), 30
-	o.Unavailability.LongestGap, o.Setup = v.outage, &results.Setup{LossOrRateLimit: s.lossy && isTarget}
+	o.Definitions = s.definitions
+	o.Verdict = results.StatusValid
+	o.Ops.Offered = sent
+	o.FaultFrom = new(10.0)
+	o.FaultTo = new(20.0)
+	o.LoadEnd = 30
+	o.Unavailability.LongestGap = v.outage
+	o.Setup = &results.Setup{LossOrRateLimit: s.lossy && isTarget}
 	if v.outage >= 500 {
 		o.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: v.outage}}
 	}
 	if s.loop != "" {
-		r.Plan.Flags["arrival-process"], o.Throughput.OK = []string{s.loop}, v.throughput
+		r.Plan.Flags["arrival-process"] = []string{s.loop}
+		o.Throughput.OK = v.throughput
 	}
 	o.Latency.All = &results.Quantiles{N: sent, P50: s.median * (1 + s.noise*rng.NormFloat64()), P99: v.p99}
 	o.Answers.All = &results.AnswerStats{Sent: sent, Unanswered: int(v.errorPercent / 100 * sent)}
 	o.Answers.After = &results.AnswerStats{Sent: int(10 * rate)}
-	o.Throughput.Offered, o.Throughput.After = rate, new(rate+v.backlog)
+	o.Throughput.Offered = rate
+	o.Throughput.After = new(rate + v.backlog)
 	if cell.Args.Fault == "partial-partition" {
 		o.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Length: 1e4, Outages: [][2]float64{{10, 20}}}}}
 	}

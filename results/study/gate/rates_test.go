@@ -20,7 +20,8 @@ func benchHistories() int { return testenv.Sized(50, 1) }
 
 // recoveryTimes returns the times to recover from 500 simulated leader kills, in milliseconds.
 func recoveryTimes(b *testing.B) []float64 {
-	must, all := (&nightly{TB: b}).must, make([]float64, testenv.Sized(500, 5))
+	must := (&nightly{TB: b}).must
+	all := make([]float64, testenv.Sized(500, 5))
 	ttr, err := measure.Find("ttr")
 	must(err)
 	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}

@@ -50,7 +50,8 @@ func conclusiveResults(matches []*result) (all []*result) {
 				continue
 			}
 			if id := (identity{cell.Seed, cell.Outcome.Started.UnixNano()}); !seen[id] {
-				fresh, seen[id] = append(fresh, cell), true
+				fresh = append(fresh, cell)
+				seen[id] = true
 			}
 		}
 		if len(fresh) == 0 {
@@ -68,7 +69,8 @@ func conclusiveResults(matches []*result) (all []*result) {
 // kinds of edits, which nobody could therefore accept. Later releases count their new baselines in WithoutHistory.
 // Up to b2770565, they also began one for each new version of a system.
 func (r *result) beganHistoryAfter(previous *result) bool {
-	a, b := previous.Cells[0], r.Cells[0]
+	a := previous.Cells[0]
+	b := r.Cells[0]
 	if r.night.Baseline == nil || len(r.changes) > 0 {
 		return false
 	}
@@ -116,7 +118,8 @@ func (c *comparer) load(r *result) {
 func (r *result) add(dir string, record archive.Record) error {
 	run, err := compare.FromRecord(dir, record)
 	if err == nil {
-		r.runs, r.outdated = append(r.runs, run), r.outdated || record.Outdated != nil
+		r.runs = append(r.runs, run)
+		r.outdated = r.outdated || record.Outdated != nil
 	}
 	return err
 }

@@ -128,7 +128,8 @@ func TestASmallRegressionDoesNotCreepIn(t *testing.T) {
 func TestTheNeededNightsAreEnough(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(testenv.Sized(20, 1)) {
-		all, few := &nightly{TB: t, seed: seed}, &nightly{TB: t, seed: seed}
+		all := &nightly{TB: t, seed: seed}
+		few := &nightly{TB: t, seed: seed}
 		for i, n := range generate(rand.New(rand.NewPCG(seed, 0)), testenv.Sized(nights, 25)) {
 			adjust := func(_ int, s *settings) {
 				s.targetOnly = true
@@ -141,7 +142,8 @@ func TestTheNeededNightsAreEnough(t *testing.T) {
 			if n.missing {
 				continue
 			}
-			want, got := all.next(adjust), few.next(adjust)
+			want := all.next(adjust)
+			got := few.next(adjust)
 			if got.Worst() != want.Worst() {
 				t.Fatalf("seed %d, night %d: got %s, want %s", seed, i+1, got.Reason, want.Reason)
 			}

@@ -33,6 +33,7 @@ func (s *series) needsSLO(comparison *compare.Comparison) bool {
 	if r == nil || s.stretch != nil || s.measure.Name == measure.SLO || s.now.setsSLO() {
 		return false
 	}
-	a, b := len(valuesOf(s.sides[0], s.measure)), len(valuesOf(s.sides[1], s.measure))
+	a := len(valuesOf(s.sides[0], s.measure))
+	b := len(valuesOf(s.sides[1], s.measure))
 	return a > 0 && b > 0 && r.A.N+r.B.N < a+b && !comparison.CanDiffer(r)
 }

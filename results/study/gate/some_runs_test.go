@@ -11,7 +11,11 @@ import (
 )
 
 // elections makes a night of four configurations whose outages are those of random elections.
-func elections(s *settings) { s.rates, s.repeats, s.draw = "200", 5, drawElection }
+func elections(s *settings) {
+	s.rates = "200"
+	s.repeats = 5
+	s.draw = drawElection
+}
 
 // thirdOfFailoversTripled makes each failover of the target three times as long, with a probability of a third.
 func thirdOfFailoversTripled(s *settings) {
@@ -107,7 +111,8 @@ func TestANightWithSomeFarWorseRunsStaysOut(t *testing.T) {
 		w := &nightly{TB: t, seed: 1}
 		next := func(adjust func(*settings)) *index.Index {
 			return w.next(func(_ int, s *settings) {
-				s.targetOnly, s.repeats = true, 5
+				s.targetOnly = true
+				s.repeats = 5
 				if tc.measure != "" {
 					gating(tc.measure)(s)
 				}
@@ -169,7 +174,11 @@ func TestADisturbedNightCanBeAccepted(t *testing.T) {
 		w := &nightly{TB: t, seed: 1}
 		bad := inFirstRuns(badRuns, func(r *archive.Record) { setOutage(r, 4000); addBurst(r, 0) })
 		next := func(adjust func(*settings)) int {
-			return w.next(func(_ int, s *settings) { s.targetOnly, s.repeats = true, 5; adjust(s) }).Worst().Exit()
+			return w.next(func(_ int, s *settings) {
+				s.targetOnly = true
+				s.repeats = 5
+				adjust(s)
+			}).Worst().Exit()
 		}
 		for range 8 {
 			next(together())
@@ -200,7 +209,8 @@ func BenchmarkNightlyGateWithSomeBadRuns(b *testing.B) {
 func BenchmarkNightlyGateWithBursts(b *testing.B) {
 	var blamed, inconclusive, doubled rate
 	for seed := range uint64(benchHistories()) {
-		w, rng := &nightly{TB: b, seed: seed}, rand.New(rand.NewPCG(seed, 1))
+		w := &nightly{TB: b, seed: seed}
+		rng := rand.New(rand.NewPCG(seed, 1))
 		for night := range 30 {
 			if x := w.next(func(_ int, s *settings) { bursts(rng, s); noisyMedian(w, s) }); night >= goodNights {
 				blamed.count(blamesTheStore(x))

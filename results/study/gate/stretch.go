@@ -38,7 +38,8 @@ func (s *series) findWorseStretch(tests int) *stretch {
 	all := slices.Concat(first, later)
 	var best *stretch
 	for begin := 1; begin < len(all); begin++ {
-		before, earlier := first[:min(begin, len(first))], all[begin:]
+		before := first[:min(begin, len(first))]
+		earlier := all[begin:]
 		if !s.isWorseBy(1, s.median(before...), s.medianWith(earlier)) { // it is far cheaper than the test
 			continue
 		}

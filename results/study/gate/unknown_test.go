@@ -49,7 +49,9 @@ func missesSLO(percent float64) func(*settings) {
 func recovery(r results.Recovery) func(*settings) {
 	return inTarget(func(o *archive.Summary) {
 		u := &o.Unavailability
-		u.TTR, u.Censored, u.Recoveries = []*float64{&u.LongestGap}, []bool{false}, []results.Recovery{r}
+		u.TTR = []*float64{&u.LongestGap}
+		u.Censored = []bool{false}
+		u.Recoveries = []results.Recovery{r}
 	})
 }
 
@@ -72,7 +74,8 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 	})
 	twoCellsByDefault := func(s *settings) { s.loop = "poisson" }
 	missedSLO := together(gating("missed SLO during"), missesSLO(0))
-	p99, unchanged := gating("p99"), together()
+	p99 := gating("p99")
+	unchanged := together()
 	for _, tc := range []struct {
 		name          string
 		always, worse func(*settings)
@@ -111,7 +114,9 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 		var got, said string
 		for _, night := range tc.nights {
 			x := w.next(func(_ int, s *settings) {
-				s.rates, s.repeats, s.request.Accept = "200", 5, night == 'a'
+				s.rates = "200"
+				s.repeats = 5
+				s.request.Accept = night == 'a'
 				tc.always(s)
 				if night != 'g' {
 					tc.worse(s)

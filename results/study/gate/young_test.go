@@ -46,7 +46,9 @@ func TestAFarWorseNightNeverJoinsAYoungBaseline(t *testing.T) {
 		var x *index.Index
 		for _, letter := range tc.nights {
 			x = w.next(func(night int, s *settings) {
-				s.rates, s.repeats, s.simulated = "200", 5, tc.isOneSeed
+				s.rates = "200"
+				s.repeats = 5
+				s.simulated = tc.isOneSeed
 				if tc.isOneSeed {
 					s.seed = 1
 				}
@@ -66,7 +68,10 @@ func firstWeekRates(t testing.TB, seeds, good, repeats int) (healthy, doubled ra
 	for seed := range uint64(seeds) {
 		next := func(w *nightly, timeout float64) *index.Index {
 			return w.next(func(_ int, s *settings) {
-				s.rates, s.repeats, s.draw, s.timeout = "200", repeats, drawElection, timeout
+				s.rates = "200"
+				s.repeats = repeats
+				s.draw = drawElection
+				s.timeout = timeout
 				noisyMedian(w, s)
 			})
 		}
@@ -110,7 +115,11 @@ func TestARemovedConfigurationIsNamed(t *testing.T) {
 		{"100, 400", 1, "No longer in the matrix, after a regression in the last night: " + shortTarget + "."},
 		{"100, 400", 1, ""},
 	} {
-		x := w.next(func(_ int, s *settings) { s.rates, s.timeout, s.repeats = tc.rates, tc.timeout, 5 })
+		x := w.next(func(_ int, s *settings) {
+			s.rates = tc.rates
+			s.timeout = tc.timeout
+			s.repeats = 5
+		})
 		says := strings.Join(x.Baseline.Notes, "\n")
 		if strings.Contains(says, "No longer") != (tc.want != "") || !strings.Contains(says, tc.want) {
 			t.Errorf("night %d: got the notes\n%s\nwant %q", w.count, says, tc.want)

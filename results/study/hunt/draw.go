@@ -72,7 +72,8 @@ func (t Try) asCase() simplify.Case {
 		entries = append(entries, f.String())
 	}
 	if len(entries) > 0 {
-		c.Args.Fault, c.Flags["faults"] = "timeline", []string{strings.Join(entries, "; ")}
+		c.Args.Fault = "timeline"
+		c.Flags["faults"] = []string{strings.Join(entries, "; ")}
 	}
 	return c
 }
@@ -208,9 +209,12 @@ var errNoVariation = errors.New("no variation fits")
 // vary returns the try with one change: a fault at another time, another fault in its place or beside it, or another
 // value of a flag.
 func (d drawing) vary(t Try, number uint64) (Try, error) {
-	t.Area, t.Simulated, t.Number = d.Name, d.Simulated, number
+	t.Area = d.Name
+	t.Simulated = d.Simulated
+	t.Number = number
 	for range attempts {
-		v, err := t, error(nil)
+		v := t
+		err := error(nil)
 		v.Flags = plan.Flags{}
 		maps.Copy(v.Flags, t.Flags)
 		switch own, way := len(t.Faults)-len(d.Always), d.rng.IntN(4); {
@@ -256,7 +260,8 @@ func Samples(a matrix.Area) (all []*plan.Plan, err error) {
 			return
 		}
 		d := drawing{a, rng, func(string) Tally { return Tally{} }}
-		d.Flags, d.Most = maps.Clone(a.Flags), 1
+		d.Flags = maps.Clone(a.Flags)
+		d.Most = 1
 		narrow(&d.Area)
 		t, unfit := d.fresh(1)
 		if unfit != nil {

@@ -21,7 +21,8 @@ func (t NovelTry) Varied() bool { return t.For > 0 }
 func (t NovelTry) Flags() plan.Flags {
 	f := plan.Flags{"seed": {strconv.FormatUint(t.Seed, 10)}}
 	if t.Varied() {
-		f["fault-at"], f["fault-for"] = []string{t.At.String()}, []string{t.For.String()}
+		f["fault-at"] = []string{t.At.String()}
+		f["fault-for"] = []string{t.For.String()}
 	}
 	return f
 }

@@ -114,7 +114,8 @@ func (s *State) addElapsed(began time.Time, took time.Duration) {
 		began = s.until
 	}
 	if end.After(began) {
-		s.Clock, s.until = s.Clock+end.Sub(began).Round(time.Second/10), end
+		s.Clock = s.Clock + end.Sub(began).Round(time.Second/10)
+		s.until = end
 	}
 }
 
@@ -158,7 +159,8 @@ func nearMisses(t Try, s results.Summary) (all []string) {
 
 // addFailure adds the run to the failure that it is like, or to a new one.
 func (s *State) addFailure(t Try, o Outcome, known []matrix.Known) *Failure {
-	f, is := &Failure{Area: t.Area, Evidence: o.Summary.Reason, Command: o.Command}, ""
+	f := &Failure{Area: t.Area, Evidence: o.Summary.Reason, Command: o.Command}
+	is := ""
 	for _, r := range o.Summary.Checks { // up to the first that is not explained
 		if r.Verdict == check.Invalid && !r.NotGuaranteed {
 			f.Evidence = summary.Promise(r) + ": " + r.Detail
@@ -174,7 +176,8 @@ func (s *State) addFailure(t Try, o Outcome, known []matrix.Known) *Failure {
 		return is != "" || faultName(g.Evidence) == faultName(f.Evidence) && simplify.IsSameFailure(g.Evidence, f.Evidence)
 	})
 	if i < 0 {
-		i, s.Failures = len(s.Failures), append(s.Failures, f)
+		i = len(s.Failures)
+		s.Failures = append(s.Failures, f)
 	}
 	f = s.Failures[i]
 	if f.Times++; len(f.Runs) < KeptRuns {

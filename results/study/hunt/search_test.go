@@ -81,7 +81,8 @@ func newIn(fault string) func(Try) Outcome {
 }
 
 func TestRunsFitTheirArea(t *testing.T) {
-	in, with := space(t), map[string]int{}
+	in := space(t)
+	with := map[string]int{}
 	for _, try := range play(t, parsed(t, nil), 300, newIn("pause")) {
 		area := in.Areas[slices.IndexFunc(in.Areas, func(a matrix.Area) bool { return a.Name == try.Area })]
 		own := len(try.Faults) - len(area.Always)
@@ -120,8 +121,10 @@ func TestContinues(t *testing.T) {
 		}
 		return lines
 	}
-	whole, s := parsed(t, nil), parsed(t, nil)
-	want, got := play(t, whole, 60, newIn("pause")), []Try(nil)
+	whole := parsed(t, nil)
+	s := parsed(t, nil)
+	want := play(t, whole, 60, newIn("pause"))
+	got := []Try(nil)
 	for range 60 {
 		got = append(got, play(t, s, 1, newIn("pause"))...)
 		s = parsed(t, s.Text())
@@ -151,9 +154,13 @@ func TestPrefersWhatShowedSomethingNew(t *testing.T) {
 }
 
 func TestWhatIsNew(t *testing.T) {
-	s, try := parsed(t, nil), Try{Area: "a", Faults: []Fault{{Entry: "pause"}}}
-	slow, lagging := valid("log: x", "order: pause struck, leader healed", "order: pause struck, nobody leads"), valid("log: y")
-	slow.Summary.Settle, slow.Summary.Findings.Undecided, lagging.Summary.Verdict = new(20.0), []string{"watch"}, results.StatusInconclusive
+	s := parsed(t, nil)
+	try := Try{Area: "a", Faults: []Fault{{Entry: "pause"}}}
+	slow := valid("log: x", "order: pause struck, leader healed", "order: pause struck, nobody leads")
+	lagging := valid("log: y")
+	slow.Summary.Settle = new(20.0)
+	slow.Summary.Findings.Undecided = []string{"watch"}
+	lagging.Summary.Verdict = results.StatusInconclusive
 	for i, c := range []struct {
 		Outcome
 		want []string
@@ -171,7 +178,8 @@ func TestWhatIsNew(t *testing.T) {
 
 // The tables count what the runs were, and an explanation covers no other failure.
 func TestTables(t *testing.T) {
-	s, in := parsed(t, nil), space(t)
+	s := parsed(t, nil)
+	in := space(t)
 	add := func(times int, verdict results.Status, fault, name, detail string) {
 		for range times {
 			o := Outcome{Command: "reckon " + fault, Summary: results.Summary{Verdict: verdict}}
@@ -225,7 +233,8 @@ func TestOpen(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for _, runs := range []int{1, 10, 300} {
 		const searches = 10_000
-		escaped, p := 0, open(runs)
+		escaped := 0
+		p := open(runs)
 		for range searches {
 			n := 0
 			for n < runs && rng.Float64() >= p {
@@ -243,11 +252,14 @@ func TestOpen(t *testing.T) {
 
 // The clock counts the seconds in which a real run was under way, once however many were, and never more.
 func TestClock(t *testing.T) {
-	rng, s, busy := rand.New(rand.NewPCG(3, 4)), parsed(t, nil), map[int]bool{}
+	rng := rand.New(rand.NewPCG(3, 4))
+	s := parsed(t, nil)
+	busy := map[int]bool{}
 	end := 100
 	for i := range 500 {
 		end += rng.IntN(30)
-		o, simulated := valid(), i%10 == 0
+		o := valid()
+		simulated := i%10 == 0
 		o.Began = time.Unix(int64(end-20), 0)
 		s.Add(Try{Area: fmt.Sprint(simulated), Simulated: simulated}, o, nil)
 		for second := end - 20; second < end && !simulated; second++ {

@@ -29,12 +29,15 @@ func (t Tally) open() string {
 
 // Hours returns a sentence on how much was tried.
 func (s *State) Hours() string {
-	runs, simulated, hours := 0, 0, 0.0
+	runs := 0
+	simulated := 0
+	hours := 0.0
 	for _, a := range s.Areas {
 		if a.Simulated {
 			simulated += a.Runs
 		} else {
-			runs, hours = runs+a.Runs, hours+a.Time.Hours()
+			runs = runs + a.Runs
+			hours = hours + a.Time.Hours()
 		}
 	}
 	text := fmt.Sprintf("Real runs: %s, in %.2f hours by the clock; their lengths add up to %.2f hours.",
@@ -60,7 +63,8 @@ func (s *State) ByArea(areas []matrix.Area) [][]string {
 // ByFault returns a table with a row for each fault and a column for each area. A cell has what is left open, and the valid
 // runs; it is empty where the area lacks the fault.
 func (s *State) ByFault(areas []matrix.Area) [][]string {
-	head, cells := []string{"fault"}, map[string][]string{}
+	head := []string{"fault"}
+	cells := map[string][]string{}
 	for i, area := range areas {
 		head = append(head, area.Name)
 		for _, entry := range slices.Concat(area.Faults, area.Always) {
@@ -82,7 +86,8 @@ func (s *State) ByFault(areas []matrix.Area) [][]string {
 // ByCause returns a table of the failures, with a row for each explanation. One that has none has a row of its own.
 func (s *State) ByCause(known []matrix.Known) [][]string {
 	var causes []string
-	times, areas := map[string]int{}, map[string][]string{}
+	times := map[string]int{}
+	areas := map[string][]string{}
 	for _, f := range s.Failures {
 		cause := f.Explained(known)
 		if cause == "" {

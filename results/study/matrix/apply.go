@@ -33,7 +33,8 @@ func (f *flagFilter) strip(c *Cell) plan.Flags {
 	if f.declared[c.Args] == nil {
 		f.declared[c.Args] = declaredFlags(c.Args)
 	}
-	removed, takesTarget := plan.Flags{}, c.takesTarget()
+	removed := plan.Flags{}
+	takesTarget := c.takesTarget()
 	for name, values := range c.Flags {
 		if f.declared[c.Args][name] && (name != targetFlag || takesTarget) {
 			f.taken[name] = true

@@ -90,8 +90,14 @@ func TestEditedIndexIsRefused(t *testing.T) {
 		"seed":      func(c *Cell) { c.Seed++ },
 		"flag":      func(c *Cell) { c.Flags["rate"] = []string{"7"} },
 		"directory": func(c *Cell) { c.Name += "/../../x" },
-		"number":    func(c *Cell) { c.Number, c.Name = 3, "3-x" },
-		"twice":     func(c *Cell) { c.Number, c.Name = 2, "2-x" },
+		"number": func(c *Cell) {
+			c.Number = 3
+			c.Name = "3-x"
+		},
+		"twice": func(c *Cell) {
+			c.Number = 2
+			c.Name = "2-x"
+		},
 	} {
 		stored, b := begin(t, text)
 		edit(stored[0])

@@ -23,7 +23,8 @@ func checkCommas(file string, n *yaml.Node) error {
 		}
 		values = append(values, item.Value)
 		if i+1 < len(n.Content) && item.Style == 0 && item.Anchor == "" { // the text of such an item is its value
-			next, comma := n.Content[i+1], item.Column+utf8.RuneCountInString(item.Value)
+			next := n.Content[i+1]
+			comma := item.Column + utf8.RuneCountInString(item.Value)
 			isTight = append(isTight, next.Line == item.Line && next.Column == comma+1)
 		}
 	}

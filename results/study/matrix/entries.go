@@ -15,7 +15,8 @@ import (
 func (f *File) matchExcludes(c *Cell, removed plan.Flags, used []bool) (hit bool) {
 	for i, w := range f.exclude {
 		if w.matches(c) {
-			used[i], hit = true, true
+			used[i] = true
+			hit = true
 		} else if !used[i] {
 			used[i] = f.excludesDuplicate(w, c, removed)
 		}
@@ -47,7 +48,8 @@ func (f *File) checkEntries(entries []entryRuns) error {
 		if e.added > 0 || e.duplicate.cell == nil {
 			continue
 		}
-		b, flags := f.products[i], strings.Join(sortedKeys(e.duplicate.removed), " or ")
+		b := f.products[i]
+		flags := strings.Join(sortedKeys(e.duplicate.removed), " or ")
 		return fmt.Errorf("%s:%d: include: %s adds no run, because %s does not take %s and is in the matrix already; "+
 			"remove the entry, or name arguments that take %[5]s",
 			f.Name, b.line, cmp.Or(b.label, "the entry"), e.duplicate.cell.Args, flags)

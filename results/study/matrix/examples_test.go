@@ -22,7 +22,8 @@ func TestMainStudyHasTheConfigurationsOfItsExample(t *testing.T) {
 		}
 		return all
 	}
-	got, want := configurations("scripts/studies/readme/faults.yaml"), configurations("examples/faults.yaml")
+	got := configurations("scripts/studies/readme/faults.yaml")
+	want := configurations("examples/faults.yaml")
 	if !maps.Equal(got, want) {
 		t.Errorf("got the configurations %v, want %v", got, want)
 	}

@@ -47,7 +47,8 @@ func (p *parser) figures(f *File, n *yaml.Node) {
 
 // figure reads one figure, whose keys are the flags of reckon plot.
 func (p *parser) figure(f *File, n *yaml.Node) (s plotspec.Spec) {
-	fs, keys := pflag.NewFlagSet("", pflag.ContinueOnError), []string{"label", "measure"}
+	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+	keys := []string{"label", "measure"}
 	var cdfMeasure *yaml.Node
 	s.Bind(fs)
 	fs.VisitAll(func(f *pflag.Flag) { keys = append(keys, f.Name) })
@@ -67,7 +68,8 @@ func (p *parser) figure(f *File, n *yaml.Node) (s plotspec.Spec) {
 			cdfMeasure = e.value
 		case "where":
 			w := p.where(e.value, "figures")
-			f.selections, s.Where = append(f.selections, w), plotspec.Where{}
+			f.selections = append(f.selections, w)
+			s.Where = plotspec.Where{}
 			for _, t := range w.terms {
 				s.Where[t.name] = plotspec.Selection{Any: t.any}
 			}

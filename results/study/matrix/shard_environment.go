@@ -42,7 +42,8 @@ func ShardFromEnvironment(getenv func(string) string) (s Shard, from string, ok 
 
 func shardFrom(all []counter, getenv func(string) string) (s Shard, from string, ok bool, err error) {
 	for _, c := range all {
-		index, of := getenv(c.index), getenv(c.of)
+		index := getenv(c.index)
+		of := getenv(c.of)
 		if index == "" {
 			continue // GitLab sets the total alone where a job is not parallel
 		}
@@ -69,7 +70,9 @@ func shardFrom(all []counter, getenv func(string) string) (s Shard, from string,
 // slurmFirst returns the index of the first task of an array, whose tasks must be numbered without a
 // gap: a task of --array=1,5 cannot know which part is its own.
 func slurmFirst(getenv func(string) string) (int, error) {
-	least, count, most := getenv("SLURM_ARRAY_TASK_MIN"), getenv("SLURM_ARRAY_TASK_COUNT"), getenv("SLURM_ARRAY_TASK_MAX")
+	least := getenv("SLURM_ARRAY_TASK_MIN")
+	count := getenv("SLURM_ARRAY_TASK_COUNT")
+	most := getenv("SLURM_ARRAY_TASK_MAX")
 	first, err := strconv.Atoi(least)
 	n, nerr := strconv.Atoi(count)
 	last, lerr := strconv.Atoi(most)

@@ -9,7 +9,8 @@ import (
 
 // SliceNames returns the names of the regions, clients and nodes that any of the planned cells has.
 func SliceNames(cells []*Cell) measure.SliceNames {
-	names, seen := measure.SliceNames{}, map[*plan.Plan]bool{}
+	names := measure.SliceNames{}
+	seen := map[*plan.Plan]bool{}
 	for _, c := range cells {
 		if c.plan != nil && !seen[c.plan] { // repeats share their plan
 			seen[c.plan] = true

@@ -67,7 +67,8 @@ func parseSpace(name string, content []byte) (*Space, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, s := newParser(name), &Space{}
+	p := newParser(name)
+	s := &Space{}
 	entries := p.mapping(n, "search", spaceKeys)
 	top := p.product(entries, product{})
 	for _, e := range entries {

@@ -98,7 +98,8 @@ func checkControl(t *testing.T, zero, sized *plan.Plan) {
 	if zero.Disk() != sized.Disk() {
 		t.Errorf("%v: the control has the disk %s, want %s", zero.Given, zero.Disk(), sized.Disk())
 	}
-	got, want := zero.Injections[0], sized.Injections[0]
+	got := zero.Injections[0]
+	want := sized.Injections[0]
 	if len(sized.Injections) == 1 && (got.From != want.From || got.To != want.To) {
 		t.Errorf("%v: the control lasts from %v to %v, want %v to %v", zero.Given, got.From, got.To, want.From, want.To)
 	}

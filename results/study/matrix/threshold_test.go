@@ -32,7 +32,8 @@ func limitsOfLeaderKill(f *matrix.File) string {
 
 func TestWhichLimitsApply(t *testing.T) {
 	on := func(where, limit string) string { return fmt.Sprintf("{where: {%s}, limits: %s}", where, limit) }
-	leader, star := on("fault: leader", "p50 < 1s"), on("topology: star", "p50 < 2s")
+	leader := on("fault: leader", "p50 < 1s")
+	star := on("topology: star", "p50 < 2s")
 	for _, tc := range []struct{ thresholds, want, stored string }{
 		{"ttr < 2s, ttr < 3 elections", "ttr < 2s; ttr < 3 elections", "ttr < 3 elections (value only)"},
 		{"outage < 2s, outage < 2s", "outage < 2s", "outage of all clients < 2s"},

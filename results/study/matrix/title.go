@@ -32,7 +32,8 @@ func Dimensions(all []*Cell) (dims []Dimension) {
 		}
 	}
 	for _, name := range slices.Concat(kinds, sortedKeys(set)) {
-		d, have := Dimension{Name: name}, map[string]int{}
+		d := Dimension{Name: name}
+		have := map[string]int{}
 		for _, c := range all {
 			v, _ := c.Value(name)
 			if have[v]++; have[v] == 1 {

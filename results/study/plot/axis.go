@@ -39,7 +39,8 @@ func (l *layout) xScale(runs []compare.Run) xScale {
 	working := present(slices.DeleteFunc(slices.Clone(runs), isInvalid), l.X, values)
 	if len(working) < len(values) && !x.numeric && !allNumbers(values) {
 		invalid := slices.DeleteFunc(values, func(v string) bool { return slices.Contains(working, v) })
-		x.values, x.firstInvalid = append(working, invalid...), len(working)
+		x.values = append(working, invalid...)
+		x.firstInvalid = len(working)
 	}
 	return x
 }
@@ -89,9 +90,11 @@ func runsByValue(runs []compare.Run, axis string) map[string][]compare.Run {
 
 // setX sets a plot's x axis, with a tick for each value.
 func (l *layout) setX(a *plot.Axis, x xScale) {
-	a.Min, a.Max = -0.6, float64(len(x.values))-0.4
+	a.Min = -0.6
+	a.Max = float64(len(x.values)) - 0.4
 	if x.numeric {
-		a.Min, a.Max = math.Inf(1), math.Inf(-1)
+		a.Min = math.Inf(1)
+		a.Max = math.Inf(-1)
 		for _, v := range x.values {
 			a.Min, a.Max = min(a.Min, x.place(v)), max(a.Max, x.place(v))
 		}
@@ -103,7 +106,8 @@ func (l *layout) setX(a *plot.Axis, x xScale) {
 			a.Min, a.Max = a.Min-margin, a.Max+margin
 		}
 		if l.XLimits.Given() {
-			a.Min, a.Max = l.XLimits.Low, l.XLimits.High
+			a.Min = l.XLimits.Low
+			a.Max = l.XLimits.High
 		}
 	}
 	var ticks plot.ConstantTicks
@@ -133,13 +137,15 @@ func (l *layout) xQuantity() quantity {
 // setY sets the y axis of the next panel, whose values are those of the figures.
 func (s *sheet) setY(a *plot.Axis, all []*figure) {
 	least := math.Inf(1)
-	low, high := math.Inf(1), 0.0
+	low := math.Inf(1)
+	high := 0.0
 	for _, f := range all {
 		for p := range f.points() {
 			for _, v := range p.values {
 				least = min(least, v)
 				if v > 0 && !math.IsInf(v, 0) {
-					low, high = min(low, v), max(high, v)
+					low = min(low, v)
+					high = max(high, v)
 				}
 			}
 		}
@@ -154,7 +160,8 @@ const belowAxisNote = "Values below the y axis are drawn at its lower end."
 // least is the lowest of all values.
 func (s *sheet) scaleY(a *plot.Axis, least, low, high float64) {
 	if high == 0 {
-		low, high = 1, 1
+		low = 1
+		high = 1
 	}
 	if s.y.Log {
 		canvas.LogAxis(a, low/1.05, high*1.05)
@@ -162,7 +169,8 @@ func (s *sheet) scaleY(a *plot.Axis, least, low, high float64) {
 		canvas.LinearAxis(a, 0, high*1.12, 5)
 	}
 	if s.y.Limits.Given() {
-		a.Min, a.Max = s.y.Limits.Low, s.y.Limits.High
+		a.Min = s.y.Limits.Low
+		a.Max = s.y.Limits.High
 	}
 	if least < a.Min {
 		s.explain(belowAxisNote)
@@ -179,7 +187,8 @@ func (l *layout) setContinuousX(a *plot.Axis, low, high float64, label string) {
 		canvas.LogAxis(a, min(low, a.Max), a.Max)
 	}
 	if l.XLimits.Given() {
-		a.Min, a.Max = l.XLimits.Low, l.XLimits.High
+		a.Min = l.XLimits.Low
+		a.Max = l.XLimits.High
 	}
 	label, perUnit := shownLabel(label, l.XLabel, a.Max)
 	a.Label.Text = label

@@ -33,14 +33,17 @@ func (b band) Plot(c draw.Canvas, p *plot.Plot) {
 	fill := func() { // one polygon, because neighbouring rectangles would show seams
 		slices.Reverse(lower)
 		b.style.fillBand(c, append(upper, lower...))
-		upper, lower = nil, nil
+		upper = nil
+		lower = nil
 	}
 	for _, step := range b.steps {
-		from, to := max(step.From, p.X.Min), min(step.To, p.X.Max)
+		from := max(step.From, p.X.Min)
+		to := min(step.To, p.X.Max)
 		if step.runs == 0 {
 			fill()
 		} else if from < to {
-			top, bottom := y(clampY(p, step.highest)), y(clampY(p, step.lowest))
+			top := y(clampY(p, step.highest))
+			bottom := y(clampY(p, step.lowest))
 			upper = append(upper, vg.Point{X: x(from), Y: top}, vg.Point{X: x(to), Y: top})
 			lower = append(lower, vg.Point{X: x(from), Y: bottom}, vg.Point{X: x(to), Y: bottom})
 		}

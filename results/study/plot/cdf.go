@@ -200,7 +200,8 @@ func (s *sheet) explainCurveEnd(rest string) {
 
 // tailOf returns a curve and its band with the percentage that is above x, in place of that which is at most x.
 func tailOf(points plotter.XYs, steps []rangeStep) (plotter.XYs, []rangeStep) {
-	points, steps = slices.Clone(points), slices.Clone(steps)
+	points = slices.Clone(points)
+	steps = slices.Clone(steps)
 	for i, step := range steps {
 		points[i].Y = 100 - points[i].Y
 		steps[i].lowest, steps[i].highest = 100-step.highest, 100-step.lowest
@@ -237,7 +238,9 @@ func (s *sheet) cdfKeys() (keys []canvas.Key) {
 
 // setCDFAxes makes the axes cover the finite points.
 func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, d distribution) {
-	least, leastPositive, high := math.Inf(1), math.Inf(1), 0.0
+	least := math.Inf(1)
+	leastPositive := math.Inf(1)
+	high := 0.0
 	rarest := 10.0 // the smallest percentage of a tail, but at least one decade is shown
 	for _, p := range points {
 		least = min(least, p.X)
@@ -245,7 +248,8 @@ func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, d distributio
 			rarest = min(rarest, 100-p.Y)
 		}
 		if p.X > 0 && !math.IsInf(p.X, 1) {
-			leastPositive, high = min(leastPositive, p.X), max(high, p.X)
+			leastPositive = min(leastPositive, p.X)
+			high = max(high, p.X)
 		}
 	}
 	if !s.XLimits.Overlap(least, high) {
@@ -258,7 +262,8 @@ func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, d distributio
 			p.Y.Max *= 1.1 // keeps the curves' start off the frame
 		}
 		if s.y.Limits.Given() {
-			p.Y.Min, p.Y.Max = s.y.Limits.Low, s.y.Limits.High
+			p.Y.Min = s.y.Limits.Low
+			p.Y.Max = s.y.Limits.High
 		}
 		s.setContinuousX(&p.X, leastPositive, 1.03*s.upToTimeout(d.of, high), d.label)
 	}
@@ -296,16 +301,19 @@ func (s *sheet) addCDFRows(
 	colourAxis, dashAxis := s.curveAxes()
 	var head, first []string
 	if colourAxis != "" {
-		head, first = []string{colourAxis}, []string{colour}
+		head = []string{colourAxis}
+		first = []string{colour}
 	}
 	if dashAxis != "" {
-		head, first = append(head, dashAxis), append(first, dash)
+		head = append(head, dashAxis)
+		first = append(first, dash)
 	}
 	if s.OnlyCDF() && s.isColorGiven { // x comes first, whatever the colours stand for
 		slices.Reverse(head)
 		slices.Reverse(first)
 	}
-	share, format := "percent", decimal
+	share := "percent"
+	format := decimal
 	if s.y.Log {
 		share = "percent_above"
 		format = func(percent float64) string { return compare.Decimal(stats.Round(percent, 7)) }

@@ -99,7 +99,9 @@ func TestTailHasTheShareOfSlowerOperations(t *testing.T) {
 			operations.values = append(operations.values, float64(i+1))
 		}
 		s := sheetOf(t, sweepRuns("a", "b"), "p99")
-		s.Panels, s.tables, s.y.Log = plotspec.Panels{{Kind: plotspec.CDF}}, map[string][][]string{}, true
+		s.Panels = plotspec.Panels{{Kind: plotspec.CDF}}
+		s.tables = map[string][][]string{}
+		s.y.Log = true
 		s.setRuns(s.group.runs[:1])
 		s.chart.Panels = nil
 		err := s.addCDF(distribution{column: "ms", samples: func(runs []compare.Run) ([]sample, error) {
@@ -108,8 +110,10 @@ func TestTailHasTheShareOfSlowerOperations(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		table, total := s.tables[""], float64(answered+unanswered)
-		latencies, shares := cells(table, "ms"), cells(table, "percent_above")
+		table := s.tables[""]
+		total := float64(answered + unanswered)
+		latencies := cells(table, "ms")
+		shares := cells(table, "percent_above")
 		for i := range latencies {
 			ms, _ := strconv.ParseFloat(latencies[i], 64)
 			got, _ := strconv.ParseFloat(shares[i], 64)

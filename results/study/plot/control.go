@@ -20,7 +20,8 @@ func (s *sheet) fillControls() {
 		for _, m := range s.runMeasures() {
 			whole, isControl := plotspec.WholeRun(m, r.Axes["fault"])
 			if _, has := r.Values[m.Name]; isControl && !has {
-				r.Values, r.Few = withCopy(r.Values, whole.Name, m.Name), withCopy(r.Few, whole.Name, m.Name)
+				r.Values = withCopy(r.Values, whole.Name, m.Name)
+				r.Few = withCopy(r.Few, whole.Name, m.Name)
 				r.Marked = withCopy(r.Marked, whole.Name, m.Name)
 				r.Unanswered = withCopy(r.Unanswered, whole.Name, m.Name)
 			}

@@ -20,7 +20,8 @@ import (
 // 10 n during that.
 func sweepRuns(lines ...string) (all []compare.Run) {
 	for i, line := range lines {
-		fields, n := strings.Fields(line), float64(i+1)
+		fields := strings.Fields(line)
+		n := float64(i + 1)
 		r := compare.Run{
 			Dir: fmt.Sprint(n), Values: map[string]float64{"p99": n},
 			Axes: map[string]string{"system": "etcd", "fault": fields[0], "--fault-target": ""},
@@ -30,7 +31,8 @@ func sweepRuns(lines ...string) (all []compare.Run) {
 			r.Axes[name] = value
 		}
 		if fields[0] != "none" {
-			r.Values["p99 during"], r.Values["time to recover"] = 10*n, 100*n
+			r.Values["p99 during"] = 10 * n
+			r.Values["time to recover"] = 100 * n
 		}
 		all = append(all, r)
 	}
@@ -186,7 +188,8 @@ func TestRangesOnANumericAxisStandApart(t *testing.T) {
 func TestGapsHaveTheirNumbers(t *testing.T) {
 	runs := sweepRuns("a", "b")
 	for i := range runs {
-		runs[i].Values["outage"], runs[i].Findings.Gap = 173, &results.LongestGap{}
+		runs[i].Values["outage"] = 173
+		runs[i].Findings.Gap = &results.LongestGap{}
 	}
 	table := sheetOf(t, runs, "outage").tables[""]
 	got := table[1][slices.Index(table[0], "values")] + " " + table[1][slices.Index(table[0], "numbers")]

@@ -146,7 +146,8 @@ func (d dots) Plot(c draw.Canvas, p *plot.Plot) {
 	var marks []func()
 	free := c.Min.X // where the last label ended
 	for _, pt := range slices.SortedStableFunc(slices.Values(d.points), d.drawingOrder) {
-		x, isLevel := c.Min.X, d.x.lacksPlace(pt.x) // the marks of a horizontal line stand on the y axis
+		x := c.Min.X
+		isLevel := d.x.lacksPlace(pt.x) // the marks of a horizontal line stand on the y axis
 		if place := d.x.place(pt.x) + d.shift; !isLevel {
 			if place < p.X.Min || place > p.X.Max {
 				continue
@@ -210,7 +211,9 @@ func (d dots) drawingOrder(a, b point) int {
 // text ends. It leaves out a text that would begin before free.
 func (d dots) drawUnanswered(c draw.Canvas, font draw.TextStyle, x, free vg.Length, shares []float64) vg.Length {
 	text := human.In("%", 100*slices.Max(shares))
-	font.Color, font.XAlign, font.YAlign = d.color, draw.XLeft, draw.YTop
+	font.Color = d.color
+	font.XAlign = draw.XLeft
+	font.YAlign = draw.YTop
 	width := font.Width(text)
 	left := max(c.Min.X, min(x-width/2, c.Max.X-width))
 	if left < free {

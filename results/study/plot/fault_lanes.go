@@ -53,7 +53,8 @@ func (s *sheet) addFaultLanes() {
 	for c, column := range s.columns {
 		plots[c].Add(faultLanes{names, rows, s.faultBars(column, names)})
 		y := &plots[c].Y
-		y.Min, y.Max = 0, 1
+		y.Min = 0
+		y.Max = 1
 		y.Tick.Marker = plot.ConstantTicks{}
 	}
 	s.addPanel(plots, "faults", nil)
@@ -104,7 +105,8 @@ func (l faultLanes) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 	first := slices.Repeat([]float64{math.Inf(1)}, len(l.names))
 	for _, b := range l.bars {
-		from, to := max(b.From, p.X.Min), min(b.To, p.X.Max)
+		from := max(b.From, p.X.Min)
+		to := min(b.To, p.X.Max)
 		if from > to {
 			continue
 		}

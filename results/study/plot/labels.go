@@ -94,9 +94,11 @@ func (l *layout) resolveLabels() (warnings []string) {
 // given to the name until the rest is a value.
 func (l *layout) splitLabel(values map[string][]string, given, name string) (labelKey, string, bool) {
 	for {
-		axes, value := []string{l.Color, measureAxis, l.Columns, l.X}, given
+		axes := []string{l.Color, measureAxis, l.Columns, l.X}
+		value := given
 		if axis, rest, ok := strings.Cut(strings.TrimPrefix(given, "--"), "="); ok && slices.Contains(axes, axis) {
-			axes, value = []string{axis}, rest
+			axes = []string{axis}
+			value = rest
 		}
 		key, ok := findValue(values, axes, value)
 		if !ok {
@@ -106,7 +108,8 @@ func (l *layout) splitLabel(values map[string][]string, given, name string) (lab
 		if ok || !found {
 			return key, name, ok
 		}
-		given, name = before, after+"="+name
+		given = before
+		name = after + "=" + name
 	}
 }
 

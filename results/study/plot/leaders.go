@@ -34,7 +34,8 @@ func leaderSpans(list []results.Leadership, end float64) (spans []leaderSpan) {
 			span.To = min(list[i+1].At, end)
 		}
 		span.elected = l.At > 0 && last.Node != "" && (l.Node != last.Node || l.Term != last.Term || l.Rebuilt)
-		spans, last = append(spans, span), l
+		spans = append(spans, span)
+		last = l
 	}
 	return spans
 }
@@ -49,7 +50,8 @@ func (s *sheet) addLeaders() {
 	elected := false
 	for _, r := range s.group.runs {
 		for _, span := range s.traces[r.Dir].leaders {
-			nodes, elected = append(nodes, span.node), elected || span.elected
+			nodes = append(nodes, span.node)
+			elected = elected || span.elected
 		}
 	}
 	repeated := len(groups(s.group.runs, []string{s.Color, s.Columns})) < len(s.group.runs)
@@ -58,7 +60,8 @@ func (s *sheet) addLeaders() {
 	}
 	slices.SortFunc(nodes, compare.Natural)
 	nodes = slices.Compact(nodes)
-	plots, series := s.newTimePlots(), s.valuesOr(s.leaderColor())
+	plots := s.newTimePlots()
+	series := s.valuesOr(s.leaderColor())
 	for c, column := range s.columns {
 		for _, r := range compare.WholeRuns(column.runs) {
 			row := max(0, slices.Index(series, valueOf(r, s.Color)))
@@ -70,7 +73,9 @@ func (s *sheet) addLeaders() {
 			s.describeLeaders(column, series[row], lanes.spans)
 		}
 		y := &plots[c].Y
-		y.Min, y.Max, y.Tick.Marker = -0.5, float64(len(nodes))-0.5, canvas.LaneTicks(nodes)
+		y.Min = -0.5
+		y.Max = float64(len(nodes)) - 0.5
+		y.Tick.Marker = canvas.LaneTicks(nodes)
 	}
 	if !elected {
 		return
@@ -93,7 +98,8 @@ func (s *sheet) describeLeaders(column *group, series string, spans []leaderSpan
 		head := []string{"from_s", "to_s", "node", "term"}
 		row := []string{decimal(span.From), decimal(span.To), span.node, strconv.FormatUint(span.term, 10)}
 		if s.leaderColor() != "" {
-			head, row = append(head, s.Color), append(row, series)
+			head = append(head, s.Color)
+			row = append(row, series)
 		}
 		s.addRows("-leaders", column, len(head), append(head, "elected"), append(row, strconv.FormatBool(span.elected)))
 		if span.elected {
@@ -118,7 +124,8 @@ type leaderLanes struct {
 func (l leaderLanes) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	for _, span := range l.spans {
-		from, to := max(span.From, p.X.Min), min(span.To, p.X.Max)
+		from := max(span.From, p.X.Min)
+		to := min(span.To, p.X.Max)
 		if from > to {
 			continue
 		}

@@ -20,7 +20,8 @@ func absentCells(cells []plotspec.Cell, runs []compare.Run) (absent []plotspec.C
 	}
 	for _, c := range cells {
 		if !seen[c.Dir] {
-			seen[c.Dir], absent = true, append(absent, c)
+			seen[c.Dir] = true
+			absent = append(absent, c)
 		}
 	}
 	return absent
@@ -44,7 +45,8 @@ func (s *sheet) noteOmissions() {
 		seen := map[string]bool{}
 		for _, name := range o.names {
 			if !seen[name] {
-				seen[name], names = true, append(names, name)
+				seen[name] = true
+				names = append(names, name)
 			}
 		}
 		note := func(list string) string {
@@ -85,7 +87,8 @@ func (s *sheet) omissions() (all []omission) {
 			all[i].reasons = append(all[i].reasons, why)
 		}
 	}
-	byReason, belongs := map[string][]string{}, map[string]bool{}
+	byReason := map[string][]string{}
+	belongs := map[string]bool{}
 	for _, c := range s.absent {
 		if _, known := belongs[c.Name]; !known { // it parses flags, which is too slow for each of many repeats
 			belongs[c.Name] = s.wouldShow(c)
@@ -139,7 +142,8 @@ func (s *sheet) wouldShow(c plotspec.Cell) bool {
 	for axis, wanted := range s.Where {
 		value, isSet := c.Values[axis]
 		if axis == plotspec.NameAxis {
-			value, isSet = c.Name, true
+			value = c.Name
+			isSet = true
 		}
 		matches := func(v string) bool { return like.RecordedValue(axis, v) == like.RecordedValue(axis, value) }
 		if isSet && !wanted.Admits(matches) {

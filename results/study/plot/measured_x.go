@@ -29,7 +29,8 @@ func (s *sheet) measuredRange() (low, high float64) {
 		for _, series := range s.valuesOr(s.Color) {
 			for _, at := range s.measuredScale(runsWith(column.runs, s.Color, series)).measured {
 				if at > 0 && !math.IsInf(at, 0) {
-					low, high = min(low, at), max(high, at)
+					low = min(low, at)
+					high = max(high, at)
 				}
 			}
 		}
@@ -49,7 +50,8 @@ func (s *sheet) placeSeries(f *figure, column *group, head []string, rows [][]st
 		for _, p := range one.points {
 			at := one.x.place(p.x)
 			if math.IsInf(at, 0) {
-				at, s.missing = math.NaN(), append(s.missing, "a finite "+s.xMeasure.Called())
+				at = math.NaN()
+				s.missing = append(s.missing, "a finite "+s.xMeasure.Called())
 			}
 			rows[0] = append(rows[0], decimal(at))
 			rows = rows[1:]

@@ -131,7 +131,8 @@ func (l *layout) styleIndex(m measure.Measure) int {
 // shapes where there are no lines. A measure that is alone in its panel has solid lines, and shapes repeat its colours
 // for print in black and white. Over time, dashes do that if they mean nothing else, and the lines need no shapes.
 func (l *layout) style(colour int, m measure.Measure, panel []measure.Measure) style {
-	k, alone := l.styleIndex(m), len(panel) == 1
+	k := l.styleIndex(m)
+	alone := len(panel) == 1
 	s := style{color: colours[colour], shape: colour, pattern: colour}
 	switch {
 	case l.Color == "" && alone:
@@ -165,7 +166,8 @@ func (s *sheet) measureKeys(measures []measure.Measure) (keys []canvas.Key) {
 		return nil
 	}
 	for _, m := range measures {
-		st, text := s.style(0, m, measures), s.measureKey(m)
+		st := s.style(0, m, measures)
+		text := s.measureKey(m)
 		switch {
 		case s.Color == "":
 			keys = append(keys, st.key(text))
@@ -219,9 +221,11 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
 			}
 			s.fewRuns = s.fewRuns || !p.hasInterval()
 			if n > 1 {
-				text, sentence := "median and range", rangeSentence
+				text := "median and range"
+				sentence := rangeSentence
 				if p.hasInterval() {
-					text, sentence = "median and 95% interval", intervalSentence
+					text = "median and 95% interval"
+					sentence = intervalSentence
 				}
 				s.explain("A symbol is the median of its runs.")
 				s.explain(sentence)

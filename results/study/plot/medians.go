@@ -49,7 +49,8 @@ func (s *sheet) poolWindows(runs []compare.Run, m measure.Measure) (all []pooled
 		if values = slices.DeleteFunc(values, math.IsNaN); len(values) > 0 {
 			w.runs = len(values)
 			w.median = stats.Median(values)
-			w.lowest, w.highest = slices.Min(values), slices.Max(values)
+			w.lowest = slices.Min(values)
+			w.highest = slices.Max(values)
 		}
 		all = append(all, w)
 	}

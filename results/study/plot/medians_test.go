@@ -109,7 +109,8 @@ func TestNoRunsOutageIsInvisible(t *testing.T) {
 		runs := sweepRuns(lines...)
 		windows := make([][]numbers.Window, len(runs))
 		for i := range runs {
-			from, length := 1+rng.Float64()*25, 0.2+rng.Float64()*3
+			from := 1 + rng.Float64()*25
+			length := 0.2 + rng.Float64()*3
 			runs[i].Findings.Outages = []results.Downtime{{Scope: results.OfAll, From: from, Length: 1e3 * length}}
 			for at := range 30 {
 				down := max(0, min(from+length, float64(at+1))-max(from, float64(at)))
@@ -144,7 +145,9 @@ func TestNoRunsOutageIsInvisible(t *testing.T) {
 }
 
 func TestFewFastAnswersAreNoRecovery(t *testing.T) {
-	usual, fast, slow := windowOf(100, 2*time.Second), windowOf(10, time.Second), windowOf(10, 3*time.Second)
+	usual := windowOf(100, 2*time.Second)
+	fast := windowOf(10, time.Second)
+	slow := windowOf(10, 3*time.Second)
 	varied := numbers.Window{
 		Due: 5, Unanswered: 2, Latencies: []time.Duration{2e9, 1e9}, Refusals: []time.Duration{3e9},
 	}
@@ -225,7 +228,8 @@ func TestWindowHoldsWhatItsQuantileNeeds(t *testing.T) {
 }
 
 func TestNoteSaysThatAQuantileIsTheMaximum(t *testing.T) {
-	full, sparse := windowOf(100, time.Second), numbers.Window{Due: 99}
+	full := windowOf(100, time.Second)
+	sparse := numbers.Window{Due: 99}
 	for _, tc := range []struct {
 		panel   string
 		windows []numbers.Window

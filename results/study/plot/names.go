@@ -17,7 +17,8 @@ func usesNames(s plotspec.Spec) bool {
 // prefersNames reports whether names belong on x: the user chose neither axes nor a name for the files, and at least
 // half of the configurations have a name.
 func prefersNames(s plotspec.Spec) bool {
-	named, all := map[string]bool{}, map[string]bool{}
+	named := map[string]bool{}
+	all := map[string]bool{}
 	for _, c := range s.Cells {
 		if all[c.Name] = true; c.Named {
 			named[c.Name] = true
@@ -29,9 +30,11 @@ func prefersNames(s plotspec.Spec) bool {
 
 // withNames returns the runs with the names of their cells as an axis, and those names in the order of the cells.
 func withNames(runs []compare.Run, cells []plotspec.Cell) (_ []compare.Run, order map[string]int) {
-	byDir, order := map[string]string{}, map[string]int{}
+	byDir := map[string]string{}
+	order = map[string]int{}
 	for i, c := range slices.Backward(cells) {
-		byDir[c.Dir], order[c.Name] = c.Name, i
+		byDir[c.Dir] = c.Name
+		order[c.Name] = i
 	}
 	runs = slices.Clone(runs)
 	for i, r := range runs {

@@ -104,7 +104,9 @@ func (m nodeMetric) read(events []history.Event, seconds func(time.Duration) flo
 // samples returns the samples of each node in order.
 func (m nodeMetric) samples(events []history.Event, seconds func(time.Duration) float64) map[string][]nodeSample {
 	const startKey = "process_start_time_seconds"
-	all, starts, released := map[string][]nodeSample{}, map[string]float64{}, map[string]float64{}
+	all := map[string][]nodeSample{}
+	starts := map[string]float64{}
+	released := map[string]float64{}
 	for _, e := range events {
 		node := e.Subject
 		if e.Kind == history.Released {
@@ -129,10 +131,13 @@ func (m nodeMetric) samples(events []history.Event, seconds func(time.Duration) 
 // A process that was restarted counts from zero: since its release or, if that is not recorded, for one interval.
 func rateLine(samples []nodeSample, interval float64) (line nodeLine) {
 	for i := 1; i < len(samples); i++ {
-		previous, now := samples[i-1], samples[i]
-		from, increase := previous.at, now.value-previous.value
+		previous := samples[i-1]
+		now := samples[i]
+		from := previous.at
+		increase := now.value - previous.value
 		if now.restarted || increase < 0 {
-			from, increase = max(from, now.at-interval), now.value
+			from = max(from, now.at-interval)
+			increase = now.value
 			if now.released > previous.at {
 				from = now.released
 			}
@@ -166,7 +171,9 @@ func gaugeLine(samples []nodeSample, interval float64) (line nodeLine) {
 // inWindow returns the mean of a rate. Of a gauge it combines the window's samples, or else keeps the previous one,
 // because means would show a revision that rises during a cut. It returns NaN if the line has nothing in the window.
 func (m nodeMetric) inWindow(line nodeLine, from, to float64) float64 {
-	value, previous, area := math.NaN(), math.NaN(), 0.0
+	value := math.NaN()
+	previous := math.NaN()
+	area := 0.0
 	first := sort.Search(len(line), func(i int) bool { return line[i].To > from || line[i].From >= from })
 	for _, step := range line[first:] {
 		if step.From >= to {
@@ -179,7 +186,8 @@ func (m nodeMetric) inWindow(line nodeLine, from, to float64) float64 {
 		case step.From < from:
 			previous = step.value
 		default:
-			value, previous = m.combineKnown(value, step.value), math.NaN()
+			value = m.combineKnown(value, step.value)
+			previous = math.NaN()
 		}
 	}
 	return m.combineKnown(value, previous)

@@ -86,7 +86,8 @@ func (s *sheet) addNodeWindows(kind plotspec.Kind) {
 
 // addNodeSamples adds a panel with the samples of each node. Each column must have one run.
 func (s *sheet) addNodeSamples(kind plotspec.Kind) {
-	metric, plots := nodeMetrics[kind], s.newTimePlots()
+	metric := nodeMetrics[kind]
+	plots := s.newTimePlots()
 	var nodes []string
 	for _, r := range s.group.runs {
 		nodes = append(nodes, s.shownNodes(r, kind)...)
@@ -101,7 +102,8 @@ func (s *sheet) addNodeSamples(kind plotspec.Kind) {
 				if s.Color != "" {
 					st = s.seriesStyle(slices.Index(s.varying[s.Color], valueOf(r, s.Color)))
 				}
-				line, load := s.linesOf(r, kind)[node], s.traces[r.Dir].measured
+				line := s.linesOf(r, kind)[node]
+				load := s.traces[r.Dir].measured
 				plots[c].Add(metric.plotter(line, load, st))
 				all = append(all, s.describeSamples(column, kind, node, line, load)...)
 			}
@@ -143,7 +145,8 @@ func (s *sheet) describeSamples(
 		if step.To < load.From || step.From > load.To {
 			continue
 		}
-		from, to := max(step.From, load.From), min(step.To, load.To)
+		from := max(step.From, load.From)
+		to := min(step.To, load.To)
 		points = append(points, plotter.XY{X: (from + to) / 2, Y: step.value})
 		s.addRows("-nodes", column, len(head), head,
 			[]string{decimal(to), node, string(kind), metric.unit, decimal(step.value), decimal(from)})
@@ -176,7 +179,8 @@ type sampleLine struct {
 
 func (l sampleLine) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
-	from, to := max(l.load.From, p.X.Min), min(l.load.To, p.X.Max)
+	from := max(l.load.From, p.X.Min)
+	to := min(l.load.To, p.X.Max)
 	if from >= to {
 		return
 	}
@@ -211,10 +215,12 @@ func (s *sheet) fitRevisions(kind plotspec.Kind, points plotter.XYs) {
 	if kind != plotspec.Revision || s.y.Limits.Given() || s.y.Log {
 		return
 	}
-	low, high := math.Inf(1), math.Inf(-1)
+	low := math.Inf(1)
+	high := math.Inf(-1)
 	for _, pt := range points {
 		if !math.IsNaN(pt.Y) && s.XLimits.Overlap(pt.X, pt.X) {
-			low, high = min(low, pt.Y), max(high, pt.Y)
+			low = min(low, pt.Y)
+			high = max(high, pt.Y)
 		}
 	}
 	if low <= high {

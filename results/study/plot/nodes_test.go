@@ -94,8 +94,10 @@ func TestARevisionThatStoodStillJumps(t *testing.T) {
 	steps := lineOf(t, nodeMetrics[plotspec.Revision], "0:1 1:2 2:2 3:6 5:7 6:8")
 	line := sampleLine{steps, canvas.Span{To: 8}, nthStyle(0)}
 	p := plot.New()
-	p.X.Min, p.X.Max = 0, 8
-	p.Y.Min, p.Y.Max = 0, 8
+	p.X.Min = 0
+	p.X.Max = 8
+	p.Y.Min = 0
+	p.Y.Max = 8
 	var drawn recorder.Canvas
 	line.Plot(draw.NewCanvas(&drawn, 8, 8), p)
 	var got []string
@@ -168,7 +170,8 @@ func cells(table [][]string, name string) (all []string) {
 // area returns the sum of a table's values, each multiplied by its time from from_s to end.
 func area(t *testing.T, table [][]string, value, end string) (sum float64) {
 	t.Helper()
-	from, to := cells(table, "from_s"), cells(table, end)
+	from := cells(table, "from_s")
+	to := cells(table, end)
 	for i, v := range cells(table, value) {
 		if v != "" {
 			sum += number(t, v) * (number(t, to[i]) - number(t, from[i]))
@@ -277,7 +280,9 @@ func TestLabelsTakeValuesAsTheyWereTyped(t *testing.T) {
 		}}
 	}
 	l := &layout{runs: []compare.Run{run("etcd", "1m0s"), run("etcd@"+program, "2s")}}
-	l.varying, l.Color, l.X = varying(l.runs), "system", "duration"
+	l.varying = varying(l.runs)
+	l.Color = "system"
+	l.X = "duration"
 	l.Labels = map[string]string{"etcd@./etcd": "mine", "etcd": "theirs", "duration=60": "long", "etcd@./other": "x"}
 	warnings := l.resolveLabels()
 	got := fmt.Sprint(l.seriesLabel("system", "etcd@"+program), " ", l.seriesLabel("system", "etcd"), " ",

@@ -220,7 +220,8 @@ func (o *overview) drawHeadings(c draw.Canvas, _ *plot.Plot) {
 // addPlot adds a column whose rows paint draws, each at its height y.
 func (o *overview) addPlot(heading string, paint func(c draw.Canvas, p *plot.Plot, row int, y vg.Length)) *plot.Plot {
 	p := canvas.NewPlot()
-	p.Y.Min, p.Y.Max = -0.5, float64(len(o.lanes))-0.5
+	p.Y.Min = -0.5
+	p.Y.Max = float64(len(o.lanes)) - 0.5
 	p.Y.Tick.Marker = plot.ConstantTicks{}
 	p.Y.Width = 0
 	p.Y.Tick.Width = 0

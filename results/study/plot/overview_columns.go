@@ -33,7 +33,8 @@ func valueRange(columns ...report.Column) (low, high float64) {
 		for _, e := range column.Entries {
 			for _, v := range ranks(e.Readings) {
 				if v > 0 && !math.IsInf(v, 1) {
-					low, high = min(low, v), max(high, v)
+					low = min(low, v)
+					high = max(high, v)
 				}
 			}
 		}
@@ -126,8 +127,10 @@ func drawEntries(c draw.Canvas, entries []report.Entry, remark string, at placer
 	for _, e := range entries {
 		drawSingleRuns(c, ranks(e.Readings), at)
 	}
-	first, last := entries[0].Median.Rank(), entries[len(entries)-1].Median.Rank()
-	from, to := at(first), at(last)
+	first := entries[0].Median.Rank()
+	last := entries[len(entries)-1].Median.Rank()
+	from := at(first)
+	to := at(last)
 	dot := style{color: canvas.Blue}
 	c.StrokeLine2(dot.lineStyle(), from.X, from.Y, to.X, to.Y)
 	if math.IsInf(last, 1) {
@@ -272,7 +275,8 @@ func (o *overview) addOutcomes() {
 		}
 		c.FillText(font, vg.Point{X: c.Max.X - room + 3, Y: y}, t.String())
 	})
-	p.X.Min, p.X.Max = 0, 1
+	p.X.Min = 0
+	p.X.Max = 1
 	p.X.Tick.Marker = plot.ConstantTicks{}
 	p.X.Width = 0
 }

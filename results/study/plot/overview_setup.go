@@ -113,7 +113,8 @@ func faultTime(runs []compare.Run) string {
 		return ""
 	}
 	text := func(seconds float64) string { return strings.TrimSuffix(human.Fixed(seconds, 1), ".0") }
-	from, to := text(slices.Min(starts)), text(slices.Max(ends))
+	from := text(slices.Min(starts))
+	to := text(slices.Max(ends))
 	if from == text(slices.Max(starts)) && to == text(slices.Min(ends)) {
 		return "from " + from + " to " + to + " s"
 	}

@@ -78,7 +78,9 @@ func (s *sheet) addPanelsFor(i int) (err error) {
 // narrowTo gives the sheet the axes and the runs of one panel, until restore is called. A panel that reads the runs'
 // records leaves out those that have only passes.
 func (s *sheet) narrowTo(p plotspec.Panel) (restore func()) {
-	figure, all, columns := s.layout, s.group, s.columns
+	figure := s.layout
+	all := s.group
+	columns := s.columns
 	s.layout = figure.layoutOf(p)
 	if p.Kind == plotspec.CDF || figure.ShowsTime(p) {
 		s.group = &group{all.name, conclusiveRuns(all.runs)}

@@ -83,7 +83,8 @@ func DrawSafeFigures(runs []compare.Run, specs []plotspec.Spec, out string) (Dra
 func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCells bool) (d Drawn, err error) {
 	var later []string
 	for _, s := range slices.Backward(specs) { // of figures with one file name, the last keeps it
-		later, d.Paths = append(d.Paths, later...), nil
+		later = append(d.Paths, later...)
+		d.Paths = nil
 		for _, path := range later {
 			if s.Name != "" { // otherwise equal names mean equal panels
 				s.TakenNames = append(slices.Clip(s.TakenNames), strings.TrimSuffix(filepath.Base(path), ".svg"))
@@ -100,7 +101,8 @@ func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCell
 	slices.Sort(d.Excluded)
 	slices.Sort(d.Warnings)
 	slices.Sort(d.Missing)
-	d.Warnings, d.Missing = slices.Compact(d.Warnings), slices.Compact(d.Missing)
+	d.Warnings = slices.Compact(d.Warnings)
+	d.Missing = slices.Compact(d.Missing)
 	return d, err
 }
 
@@ -159,9 +161,12 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 // varying returns the axes on which the runs differ, with their values in order. The seed is none, and
 // neither is the version if each system argument has only one.
 func varying(runs []compare.Run) map[string][]string {
-	all, version, told := map[string]map[string]bool{}, map[string]string{}, true
+	all := map[string]map[string]bool{}
+	version := map[string]string{}
+	told := true
 	for _, r := range runs {
-		system, v := r.Axes["system"], r.Axes[compare.VersionAxis]
+		system := r.Axes["system"]
+		v := r.Axes[compare.VersionAxis]
 		if other, seen := version[system]; seen && other != v {
 			told = false
 		}

@@ -30,7 +30,8 @@ import (
 var pictures = flag.String("pictures", "", "keep the figures in this directory, to be looked at")
 
 func runs(t *testing.T) []compare.Run {
-	root, rng := t.TempDir(), rand.New(rand.NewPCG(1, 1))
+	root := t.TempDir()
+	rng := rand.New(rand.NewPCG(1, 1))
 	var dirs []string
 	for _, system := range []string{"etcd", "etcd-no-pre-vote"} {
 		for timeout, ms := range map[string]float64{"250ms": 250, "1s": 1000, "500ms": 500} {
@@ -52,7 +53,8 @@ func runs(t *testing.T) []compare.Run {
 
 // The figure's numbers are those of the runs, and its axes are found without being named.
 func TestFigures(t *testing.T) {
-	all, out := runs(t), t.TempDir()
+	all := runs(t)
+	out := t.TempDir()
 	if *pictures != "" {
 		out = *pictures
 	}
@@ -99,7 +101,8 @@ func TestFigures(t *testing.T) {
 
 // Runs with different versions of a system share no point, whatever is drawn, also where other systems are beside it.
 func TestVersionsAreNotMixed(t *testing.T) {
-	root, ms := t.TempDir(), 100.0
+	root := t.TempDir()
+	ms := 100.0
 	var dirs []string
 	add := func(system, version string) {
 		for _, timeout := range []string{"250ms", "1s"} {
@@ -183,7 +186,10 @@ func TestLinesEndWhereServiceDidNotRecover(t *testing.T) {
 		}
 		var drawn recorder.Canvas
 		p := plot.New()
-		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, 4, 0, 4
+		p.X.Min = 0
+		p.X.Max = 4
+		p.Y.Min = 0
+		p.Y.Max = 4
 		d.Plot(draw.NewCanvas(&drawn, 300, 300), p)
 		lines := 0
 		for _, a := range drawn.Actions {
@@ -226,7 +232,10 @@ func TestPointsWithWarningsAreHollow(t *testing.T) {
 // Strips must lie above the highest value, which the axis leaves a tenth of the panel for.
 func TestStripsOverTimeHideNothing(t *testing.T) {
 	p := plot.New()
-	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, 100, 0, 1
+	p.X.Min = 0
+	p.X.Max = 100
+	p.Y.Min = 0
+	p.Y.Max = 1
 	var drawn recorder.Canvas
 	for row := range mostColours {
 		line := timeLine{style: style{color: colours[row]}, omits: []canvas.Span{{From: 20, To: 30}}, row: row}

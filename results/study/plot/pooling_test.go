@@ -23,7 +23,9 @@ func TestIdenticalSimulationsCountOnce(t *testing.T) {
 		runs := sweepRuns("leader", "leader", "pause")
 		for _, r := range runs {
 			r.Axes[compare.VersionAxis] = tc.version
-			r.Values["p99"], r.Values["p99 during"], r.Values["time to recover"] = 1, 1, 1
+			r.Values["p99"] = 1
+			r.Values["p99 during"] = 1
+			r.Values["time to recover"] = 1
 		}
 		tc.edit(&runs[1])
 		s := sheetOf(t, runs, "p99")

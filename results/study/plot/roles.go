@@ -35,10 +35,13 @@ func (l *layout) byRole() bool {
 // median by its name would mix them. It then returns the runs with roles in place of names. leaderOf returns a run's
 // leader before its first fault, or "".
 func nameByRole(runs []compare.Run, leaderOf func(compare.Run) string) []compare.Run {
-	named, counts := slices.Clone(runs), map[string]int{}
-	seen, differ := map[string]string{}, false // the role by configuration and node
+	named := slices.Clone(runs)
+	counts := map[string]int{}
+	seen := map[string]string{}
+	differ := false // the role by configuration and node
 	for i, r := range runs {
-		role, key := roleOf(r, leaderOf(r)), fmt.Sprint(r.Axes)
+		role := roleOf(r, leaderOf(r))
+		key := fmt.Sprint(r.Axes)
 		differ = differ || cmp.Or(seen[key], role) != role
 		seen[key] = role
 		named[i].Axes = maps.Clone(r.Axes)
@@ -68,7 +71,8 @@ func leaderInSlices(r compare.Run) string {
 // roleOf returns the role of the node that the run was narrowed to.
 func roleOf(r compare.Run, leader string) string {
 	node := r.Axes[nodeAxis]
-	leads, isTarget := node == leader, slices.Contains(r.Targets(), node)
+	leads := node == leader
+	isTarget := slices.Contains(r.Targets(), node)
 	switch {
 	case node == results.UnknownNode:
 		return node

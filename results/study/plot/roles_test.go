@@ -20,7 +20,8 @@ type cast struct{ leader, target int }
 func (c cast) summarize(s *results.Summary) {
 	name := func(node int) string { return fmt.Sprint("n", node) }
 	for node := 1; node <= 5; node++ {
-		slice, p50 := results.Slice{Label: results.ByNode, Name: name(node)}, 4.0
+		slice := results.Slice{Label: results.ByNode, Name: name(node)}
+		p50 := 4.0
 		if node == c.leader {
 			p50 = 3
 			role := results.Slice{Label: results.ByRole, Name: results.LeaderRole, Nodes: []string{name(node)}}
@@ -29,7 +30,8 @@ func (c cast) summarize(s *results.Summary) {
 		if node == c.target {
 			p50, s.Injections = 250, []results.Injection{{Impaired: []string{name(node)}}}
 		}
-		slice.Latency.All, slice.Answers.All = &results.Quantiles{N: 100, P50: p50}, &results.AnswerStats{Sent: 100}
+		slice.Latency.All = &results.Quantiles{N: 100, P50: p50}
+		slice.Answers.All = &results.AnswerStats{Sent: 100}
 		s.Slices = append(s.Slices, slice)
 	}
 }

@@ -72,7 +72,8 @@ func TestWarningsReachTheFigure(t *testing.T) {
 	if notes := sheetOf(t, all, "ttr").notes; len(notes) > 0 {
 		t.Errorf("runs without warnings have the notes %q", notes)
 	}
-	all[0].Findings.WarningKinds, all[1].Verdict = []results.WarningKind{results.WarnBusy}, results.StatusInvalid
+	all[0].Findings.WarningKinds = []results.WarningKind{results.WarnBusy}
+	all[1].Verdict = results.StatusInvalid
 	want := []string{"Invalid: 1 of 48 runs.", "Warning, disturbed: 1 of 48 runs."}
 	if notes := sheetOf(t, all, "ttr").notes; !slices.Equal(notes, want) {
 		t.Errorf("notes %q, want %q", notes, want)
@@ -132,7 +133,8 @@ func TestGapsAreMarked(t *testing.T) {
 func TestOneLineStandsForTheNotes(t *testing.T) {
 	all := runs(t)
 	for i, r := range all {
-		r.Axes["--arrival-process"], r.Axes[compare.VersionAxis] = "closed", results.Simulated
+		r.Axes["--arrival-process"] = "closed"
+		r.Axes[compare.VersionAxis] = results.Simulated
 		all[i] = compare.Run{Dir: r.Dir, Axes: r.Axes, Values: r.Values} // its record has an open loop
 	}
 	all[0].Findings.WarningKinds = []results.WarningKind{results.WarnBusy}
@@ -243,11 +245,13 @@ func TestOneStyleHasOneMeaning(t *testing.T) {
 			for _, p := range panels {
 				args = append(args, "--panel="+p)
 			}
-			s, meanings := sheetWith(t, all, args...), map[style]string{}
+			s := sheetWith(t, all, args...)
+			meanings := map[style]string{}
 			for colour, value := range s.valuesOr(s.Color) {
 				for _, p := range s.Panels {
 					for _, m := range p.Measures {
-						look, meaning := s.style(colour, m, p.Measures), value+" "+m.Name
+						look := s.style(colour, m, p.Measures)
+						meaning := value + " " + m.Name
 						if len(p.Measures) == 1 {
 							if look.dash != 0 {
 								t.Errorf("%q: %s is dashed", args, meaning)

@@ -16,7 +16,8 @@ const drawnSuffix = "_drawn"
 // addShownPanels adds the panels as a reader needs them: in the order of the matrix file, and with hits on the leader
 // apart from those on followers.
 func (s *sheet) addShownPanels() error {
-	plain, pooled := s.layout, s.group
+	plain := s.layout
+	pooled := s.group
 	shown := *plain
 	shown.varying = maps.Clone(s.varying)
 	shown.followFile()

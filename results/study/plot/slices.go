@@ -42,7 +42,8 @@ func sliceRuns(runs []compare.Run, s plotspec.Spec) ([]compare.Run, error) {
 func selectorFor(r compare.Run, m measure.Measure) measure.Selector {
 	s := m.Selector()
 	if r.Slice.Label != "" {
-		s.Label, s.Name = r.Slice.Label, r.Slice.Name
+		s.Label = r.Slice.Label
+		s.Name = r.Slice.Name
 	}
 	return s
 }

@@ -26,7 +26,8 @@ func TestSheetWithoutOperationsKeepsItsSLO(t *testing.T) {
 		t.Fatal(err)
 	}
 	spec := plotspec.WithPanels("slo", "missed SLO")
-	spec.X, spec.Color = "rate", "system"
+	spec.X = "rate"
+	spec.Color = "system"
 	l, err := newLayout(side.Runs, spec)
 	if err != nil {
 		t.Fatal(err)

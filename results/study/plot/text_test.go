@@ -85,21 +85,26 @@ func readPDF(t *testing.T, document []byte) (size vg.Point, boxes []textBox) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stack, fontSize := []matrix{{1, 0, 0, 1, 0, 0}}, 0.0
+	stack := []matrix{{1, 0, 0, 1, 0, 0}}
+	fontSize := 0.0
 	for _, op := range pdfOperator.FindAllStringSubmatch(string(content), -1) {
-		m, words := &stack[len(stack)-1], strings.Fields(op[0])
+		m := &stack[len(stack)-1]
+		words := strings.Fields(op[0])
 		switch {
 		case op[1] != "":
 			var units []uint16
 			for pair := range slices.Chunk([]byte(pdfEscapes.Replace(op[1])), 2) {
 				units = append(units, uint16(pair[0])<<8|uint16(pair[1]))
 			}
-			text, width := string(utf16.Decode(units)), 0.0
+			text := string(utf16.Decode(units))
+			width := 0.0
 			for _, r := range text { // a PDF has no kerning
 				width += canvas.Text(fontSize, canvas.Black).Width(string(r)).Points()
 			}
-			low, high := -0.2*fontSize, 0.73*fontSize // from a descender to an ascender
-			left, right := -0.9, width+0.9            // texts that touch read as one
+			low := -0.2 * fontSize
+			high := 0.73 * fontSize // from a descender to an ascender
+			left := -0.9
+			right := width + 0.9 // texts that touch read as one
 			corners := [4]vg.Point{m.apply(left, low), m.apply(right, low), m.apply(right, high), m.apply(left, high)}
 			boxes = append(boxes, textBox{text, corners})
 		case op[0] == "q":
@@ -136,9 +141,11 @@ func randomLabel(rng *rand.Rand, maxWords int) string {
 func randomFigure(rng *rand.Rand) (args, labels []string) {
 	label := func(flag string, maxWords int) {
 		text := randomLabel(rng, maxWords)
-		args, labels = append(args, flag+text), append(labels, text)
+		args = append(args, flag+text)
+		labels = append(labels, text)
 	}
-	panels, columns := 1+rng.IntN(4), 1
+	panels := 1 + rng.IntN(4)
+	columns := 1
 	for i := range panels {
 		args = append(args, "--panel="+[]string{"ttr", "p50 before,p99 before", "p99 during", "outage"}[rng.IntN(4)])
 		label("--y-label=", 6)
@@ -152,7 +159,8 @@ func randomFigure(rng *rand.Rand) (args, labels []string) {
 		label("--label=etcd=", 14)
 		label("--label=1s=", 4)
 	case 1:
-		args, columns = append(args, "--x=failure-timeout", "--columns=system", "--log-x"), 2
+		args = append(args, "--x=failure-timeout", "--columns=system", "--log-x")
+		columns = 2
 		label("--label=etcd=", 6)
 	case 2:
 		args = append(args, "--x=system", "--color=failure-timeout")
@@ -171,7 +179,8 @@ func randomFigure(rng *rand.Rand) (args, labels []string) {
 }
 
 func TestLabelsAreWholeAndApart(t *testing.T) {
-	all, figures := runs(t), 150
+	all := runs(t)
+	figures := 150
 	if testing.Short() {
 		figures = 30
 	}

@@ -58,7 +58,8 @@ type windowValue struct {
 // ReadTraces reads the record of each run once, for all panels.
 func (s *sheet) ReadTraces() error {
 	defer s.narrowTo(s.Panels[slices.IndexFunc(s.Panels, s.ShowsTime)])()
-	s.window, s.traces = cmp.Or(s.Window, s.windowWidth()), map[string]trace{}
+	s.window = cmp.Or(s.Window, s.windowWidth())
+	s.traces = map[string]trace{}
 	divide := s.sharedWindows()
 	var reading *numbers.Reading
 	for _, r := range s.group.runs {
@@ -197,7 +198,8 @@ func (l timeLine) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	lines := [][]vg.Point{nil}
 	for i, pt := range l.points {
-		from, to := max(l.windows[i].From, p.X.Min), min(l.windows[i].To, p.X.Max)
+		from := max(l.windows[i].From, p.X.Min)
+		to := min(l.windows[i].To, p.X.Max)
 		if math.IsNaN(pt.Y) || from >= to {
 			lines = append(lines, nil)
 			continue
@@ -234,13 +236,16 @@ func drawStrip(c draw.Canvas, col color.Color, from, to, y vg.Length) {
 // addTimePanel adds the plots as a panel whose y axis covers the points within the limits of x, up to top.
 // Points at +Inf get the level "no answer".
 func (s *sheet) addTimePanel(plots []*plot.Plot, points plotter.XYs, top float64, label string, keys []canvas.Key) {
-	least, low, high := math.Inf(1), math.Inf(1), 0.0
+	least := math.Inf(1)
+	low := math.Inf(1)
+	high := 0.0
 	for _, pt := range points {
 		if math.IsNaN(pt.Y) || math.IsInf(pt.Y, 1) || !s.XLimits.Overlap(pt.X, pt.X) {
 			continue
 		}
 		if least = min(least, pt.Y); pt.Y > 0 {
-			low, high = min(low, pt.Y), max(high, pt.Y)
+			low = min(low, pt.Y)
+			high = max(high, pt.Y)
 		}
 	}
 	hasNoAnswer := slices.ContainsFunc(points, func(pt plotter.XY) bool { return math.IsInf(pt.Y, 1) })

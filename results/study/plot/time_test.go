@@ -17,8 +17,10 @@ func TestValuesOverTimeChangeOnlyBetweenWindows(t *testing.T) {
 		line.add(float64(2*i), float64(2*i+2), value)
 	}
 	p := plot.New()
-	p.X.Min, p.X.Max = 0, 8
-	p.Y.Min, p.Y.Max = 0, 8
+	p.X.Min = 0
+	p.X.Max = 8
+	p.Y.Min = 0
+	p.Y.Max = 8
 	var drawn recorder.Canvas
 	line.Plot(draw.NewCanvas(&drawn, 8, 8), p)
 	var got []vg.Point

@@ -36,7 +36,8 @@ func TestLatencyAxisMarksTheTimeout(t *testing.T) {
 			if !line.isLine || line.color != timeoutStyle.Color || len(line.corners) != 2 {
 				continue
 			}
-			from, to := line.corners[0], line.corners[1]
+			from := line.corners[0]
+			to := line.corners[1]
 			if from.X == 0 && to.X > 0 && math.Abs(from.Y.Points()-5000) < 1 {
 				got += "y"
 			}

@@ -76,7 +76,8 @@ func (s *sheet) addPairs(g link.TrafficGroup, firstStyle int) int {
 		for _, pair := range pairs {
 			k := slices.IndexFunc(keys, func(key canvas.Key) bool { return key.Text == pair.Name })
 			if k < 0 {
-				k, keys = len(keys), append(keys, nthStyle(firstStyle+len(keys)).lineKey(pair.Name))
+				k = len(keys)
+				keys = append(keys, nthStyle(firstStyle+len(keys)).lineKey(pair.Name))
 			}
 			line := timeLine{style: nthStyle(firstStyle + k)}
 			for i, rate := range pair.Rates {

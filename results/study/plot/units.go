@@ -49,7 +49,8 @@ func (l *layout) chooseUnit() {
 		amounts = append(amounts, amount)
 		units = ofKind
 	}
-	least, most := slices.Min(amounts), slices.Max(amounts)
+	least := slices.Min(amounts)
+	most := slices.Max(amounts)
 	l.xUnit = units[0]
 	for _, u := range units {
 		if !slices.ContainsFunc(amounts, func(a float64) bool { return 0 < a && a < u.Size }) {

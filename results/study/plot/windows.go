@@ -148,7 +148,8 @@ func (s *sheet) sharedWindows() divideFunc {
 		size.Shortest = min(max(size.Shortest, minWindowOps/opRate(r)), size.Width/2)
 	}
 	return func(r *numbers.Reading) numbers.WindowEdges {
-		from, to := r.Info.Warmup.Seconds(), r.Since(r.LoadEnd)
+		from := r.Info.Warmup.Seconds()
+		to := r.Since(r.LoadEnd)
 		if s.Window > 0 || len(starts) == 0 {
 			return numbers.EvenWindows(from, to, size.Width)
 		}

@@ -18,7 +18,8 @@ func Interruptible() (ctx context.Context, stop func()) {
 	proc.SurviveClosedOutput()
 	a := &abort{requested: make(chan struct{})}
 	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), abortKey{}, a))
-	signals, stopped := make(chan os.Signal, 4), make(chan struct{})
+	signals := make(chan os.Signal, 4)
+	stopped := make(chan struct{})
 	signal.Notify(signals, proc.Interrupts()...)
 	go func() {
 		if proc.AwaitSecondInterrupt(signals, stopped, cancel) {

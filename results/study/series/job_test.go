@@ -17,7 +17,8 @@ func TestSimultaneousRunsGetDifferentCPUs(t *testing.T) {
 	t.Setenv(resources.PlacementVariable, "4,5,6,7,8")
 	var started sync.WaitGroup
 	started.Add(2)
-	got, plans := make([]string, 2), map[int]Plan{}
+	got := make([]string, 2)
+	plans := map[int]Plan{}
 	for i, name := range []string{"a", "b"} {
 		plans[i] = Plan{Name: name, Start: func(ctx context.Context, _ string) Exit {
 			env := jobEnvironment(ctx)

@@ -55,7 +55,8 @@ func (p Process) Run(ctx context.Context) Exit {
 	if isRead { // removeUserData follows
 		args = append(slices.Clone(args), "--keep-data")
 	}
-	late, killed := false, false
+	late := false
+	killed := false
 	err := p.execute(ctx, args, out, func(process *os.Process, ended <-chan struct{}) (signalled bool) {
 		var overdue <-chan time.Time
 		if p.Limit > 0 {
@@ -68,7 +69,8 @@ func (p Process) Run(ctx context.Context) Exit {
 				stop = nil
 			case <-aborted:
 				_ = process.Kill() // it may have ended by now
-				aborted, killed = nil, true
+				aborted = nil
+				killed = true
 			case <-overdue:
 				late = true
 				_ = process.Kill() // it may have ended by now
@@ -188,11 +190,14 @@ func (t *tail) exit(err error, late bool) Exit {
 	var exit *exec.ExitError
 	switch {
 	case late:
-		e.Status, e.Why = -1, fmt.Sprintf("it had not ended after %v", t.Limit)
+		e.Status = -1
+		e.Why = fmt.Sprintf("it had not ended after %v", t.Limit)
 	case errors.As(err, &exit):
-		e.Status, e.Why = exit.ExitCode(), exit.String()
+		e.Status = exit.ExitCode()
+		e.Why = exit.String()
 	case err != nil:
-		e.Status, e.Why = -1, err.Error()
+		e.Status = -1
+		e.Why = err.Error()
 	default:
 		e.Why = "it ended without a message"
 	}

@@ -139,7 +139,8 @@ func TestOnlyWhatIsMissingIsMade(t *testing.T) {
 func TestSeriesEndsEarly(t *testing.T) {
 	for _, why := range []error{ErrEnough, errors.New("the disk is full")} {
 		f := &runs{tried: map[string]int{}}
-		s, handed := &Series{Location: t.TempDir()}, 0
+		s := &Series{Location: t.TempDir()}
+		handed := 0
 		err := All(t.Context(), s, func(yield func(uint64, Plan) bool) {
 			for n := uint64(1); yield(n, f.plan(fmt.Sprint(n), results.StatusInvalid)); n++ {
 				handed++
@@ -205,7 +206,8 @@ func TestReckonMakesTheRuns(t *testing.T) {
 
 func TestARunWithACompleteRecordIsNotRepeated(t *testing.T) {
 	for phases, want := range map[string]int{"load": 1 + Usual, "start done": 1 + Usual, "load done": 1} {
-		s, starts := &Series{Location: t.TempDir(), Repeats: Usual}, 0
+		s := &Series{Location: t.TempDir(), Repeats: Usual}
+		starts := 0
 		_, err := s.One(t.Context(), Plan{Name: "run", Start: func(_ context.Context, dir string) Exit {
 			starts++
 			var events []byte

@@ -10,7 +10,8 @@ import (
 // AttemptWarnings returns a warning for each attempt of the run in dir that was set aside as inconclusive, although it
 // found something wrong with the store.
 func AttemptWarnings(dir string) (warnings []string) {
-	parent, name := filepath.Dir(filepath.Clean(dir)), filepath.Base(dir)
+	parent := filepath.Dir(filepath.Clean(dir))
+	name := filepath.Base(dir)
 	above := filepath.Join(parent, "..", AsideDir)
 	// The run is directly below the location, or its name has two parts, or it is below Series.Runs.
 	places := []string{filepath.Join(parent, AsideDir), filepath.Join(above, filepath.Base(parent)), above}

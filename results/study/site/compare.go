@@ -45,13 +45,16 @@ func (s *sheet) compare(x *archive.Index, first, second string) error {
 func (s *sheet) loadSide(x *archive.Index, path string) (d side, err error) {
 	for _, m := range x.Matrices {
 		if m.Path == path {
-			d.Name, d.Link, d.started = m.Name+", "+m.Status(), s.Links.To(path, index.PageFile), m.Started
+			d.Name = m.Name + ", " + m.Status()
+			d.Link = s.Links.To(path, index.PageFile)
+			d.started = m.Started
 		}
 	}
 	for _, r := range x.Runs {
 		if r.Path == path {
 			d.Name = r.Configuration().String() + ", " + r.Status()
-			d.Link, d.started = s.Links.To(path, results.ReportFile), r.Started
+			d.Link = s.Links.To(path, results.ReportFile)
+			d.started = r.Started
 		}
 		if r.Matrix == path {
 			for _, t := range thresholdsOf(r) {

@@ -120,7 +120,8 @@ func (tests gateTests) at(pt archive.Point) (first gateTest, run *archive.Run) {
 	first.rank = math.MaxInt
 	for _, r := range pt.Runs {
 		if t, ok := tests[r.Path]; ok && t.rank < first.rank {
-			first, run = t, r
+			first = t
+			run = r
 		}
 	}
 	return first, run

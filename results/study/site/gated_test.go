@@ -124,7 +124,8 @@ func TestOnlyAnUnfilteredListIsServedWithTrends(t *testing.T) {
 
 func TestAPublishedRunWithoutFiguresSaysThatItRegressed(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	root, out := t.TempDir(), filepath.Join(t.TempDir(), "public")
+	root := t.TempDir()
+	out := filepath.Join(t.TempDir(), "public")
 	resultstest.ComparedRun{}.Write(t, filepath.Join(root, "1", index.CellsDir, "c"))
 	x := &index.Index{Version: index.Version, Cells: index.Cells([]*matrix.Cell{{Name: "c"}})}
 	worse := index.Change{Configuration: x.Cells[0].Configuration(nil), Cell: "c", Regression: true}

@@ -28,7 +28,8 @@ func historiesOf(x *archive.Index) histories {
 // failed the gate counts as failed, and one that the gate left undecided as unknown.
 func (h histories) follow(runs []*archive.Run) (followed []*archive.Run) {
 	for _, r := range runs {
-		run, place := *r, h.places[r.Path]
+		run := *r
+		place := h.places[r.Path]
 		if i := slices.IndexFunc(place.Latest, func(path string) bool { return h.runs[path] != nil }); i >= 0 {
 			latest := h.runs[place.Latest[i]]
 			run.Args = latest.Args
@@ -53,7 +54,8 @@ func (h histories) edits(one *archive.Series) (all []change) {
 		return slices.Concat(run.Args, run.NamedFlags())
 	}
 	for i := 1; i < len(one.Points); i++ {
-		before, after := onlyIn(flagsAt(i-1), flagsAt(i)), onlyIn(flagsAt(i), flagsAt(i-1))
+		before := onlyIn(flagsAt(i-1), flagsAt(i))
+		after := onlyIn(flagsAt(i), flagsAt(i-1))
 		if before != after {
 			text := cmp.Or(before, "the default") + ", then " + cmp.Or(after, "the default")
 			all = append(all, change{Day: local(one.Points[i].Started, "2 January 2006"), Text: text})

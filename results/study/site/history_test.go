@@ -10,7 +10,8 @@ import (
 )
 
 func TestATrendNamesAReplacedVersion(t *testing.T) {
-	h, one := histories{runs: map[string]*archive.Run{}}, new(archive.Series)
+	h := histories{runs: map[string]*archive.Run{}}
+	one := new(archive.Series)
 	for _, night := range [][2]string{{"1", "etcd@a"}, {"2", "etcd@a"}, {"3", "etcd@b"}} {
 		run := &archive.Run{Path: night[0]}
 		run.Args = []string{night[1], "simple", "uniform", "leader"}

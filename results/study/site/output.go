@@ -189,7 +189,8 @@ func (r outputRemover) editMarkup(text string) string {
 
 func (r outputRemover) editCSV(text string) (string, error) {
 	reader := csv.NewReader(strings.NewReader(text))
-	reader.LazyQuotes, reader.FieldsPerRecord = true, -1
+	reader.LazyQuotes = true
+	reader.FieldsPerRecord = -1
 	rows, err := reader.ReadAll()
 	changed := false
 	for _, row := range rows {

@@ -78,7 +78,8 @@ func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
 	must(t, err)
 	f, err := dir.ReadPlan()
 	must(t, err)
-	f.Args.Workload, f.Flags = "uniform,app", plan.Flags{"app": {"DB_PASSWORD=findings ./server"}}
+	f.Args.Workload = "uniform,app"
+	f.Flags = plan.Flags{"app": {"DB_PASSWORD=findings ./server"}}
 	must(t, dir.WritePlan(f))
 	must(t, dir.MakeDir(results.LogsDir))
 	published := map[string]bool{

@@ -62,7 +62,8 @@ func TestEveryPartOfASiteCanBeCleared(t *testing.T) {
 }
 
 func TestClearKeepsTheDirectoryAndFollowsNoLinkInIt(t *testing.T) {
-	out, other := exportedSite(t), exportedSite(t)
+	out := exportedSite(t)
+	other := exportedSite(t)
 	want := countEntries(t, other)
 	must(t, os.Symlink(other, filepath.Join(out, runsDir, "link")))
 	must(t, Clear(out))

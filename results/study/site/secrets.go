@@ -39,7 +39,8 @@ func redactText(text, extension string, filter *plan.SecretFilter) string {
 	case ".json", ".jsonl":
 		quoted = quotedInJSON
 	case ".html", ".svg":
-		quoted, text = quotedInMarkup, redactLogRows(text, filter)
+		quoted = quotedInMarkup
+		text = redactLogRows(text, filter)
 	}
 	return quoted.ReplaceAllStringFunc(filter.RedactResult(text), filter.Redact)
 }

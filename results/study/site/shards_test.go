@@ -32,7 +32,8 @@ func TestAShardStaysIfItsMergeSaysLess(t *testing.T) {
 		{archive.Matrix{Outcome: failed}, archive.Matrix{Outcome: failed}, 1},
 		{archive.Matrix{Outcome: passed}, archive.Matrix{Outcome: failed, Gated: "p99"}, 1},
 	} {
-		tc.shard.Path, tc.merge.Path = "shard", "all"
+		tc.shard.Path = "shard"
+		tc.merge.Path = "all"
 		x := &archive.Index{Matrices: []*archive.Matrix{&tc.shard, &tc.merge}}
 		for i, matrix := range []string{"shard", "all", "all"} {
 			x.Runs = append(x.Runs, &archive.Run{Matrix: matrix, Started: time.Unix(1, 0), Seed: uint64(i / 2)})

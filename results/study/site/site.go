@@ -53,7 +53,8 @@ func (s *Site) Index() (*archive.Index, error) {
 	}
 	x, err := s.index.Refresh()
 	if err == nil {
-		s.index, s.read = x, time.Now()
+		s.index = x
+		s.read = time.Now()
 	}
 	return s.index, err
 }
@@ -209,8 +210,11 @@ const perPage = 100
 // list fills in the runs that the query wants.
 func (s *sheet) list(x *archive.Index, q archive.Query, part int) {
 	all := q.Select(x.Runs)
-	s.Measures, s.Measure = offeredMeasures(x.Runs), defaultTrend(x)
-	s.All, s.Found, s.Left = len(archive.Query{}.Select(x.Runs)), len(all), x.Left
+	s.Measures = offeredMeasures(x.Runs)
+	s.Measure = defaultTrend(x)
+	s.All = len(archive.Query{}.Select(x.Runs))
+	s.Found = len(all)
+	s.Left = x.Left
 	for _, m := range latestMatrices(wholeMatrices(x)) {
 		s.Banners = append(s.Banners, bannerOf(m))
 	}
@@ -258,19 +262,22 @@ const trendsShown = 60
 
 // trends fills in at most limit trends of the measure.
 func (s *sheet) trends(x *archive.Index, h histories, q archive.Query, m measure.Measure, limit int) {
-	s.Measure, s.Measures = m, offeredMeasures(x.Runs)
+	s.Measure = m
+	s.Measures = offeredMeasures(x.Runs)
 	chosen := h.follow(q.Select(x.Runs))
 	slices.SortStableFunc(chosen, func(a, b *archive.Run) int { return b.Started.Compare(a.Started) })
 	series := archive.SeriesOf(chosen, m)
 	s.tests = testsOf(x, m)
 	s.tests.sort(series)
-	s.All, s.More = len(series), max(0, len(series)-limit)
+	s.All = len(series)
+	s.More = max(0, len(series)-limit)
 	series = series[:len(series)-s.More]
 	var titles []string
 	titles, s.Usual = titlesOf(series, shortNames(x, h))
 	for i, one := range series {
 		p := s.panel(one)
-		p.Title, p.Edits = titles[i], h.edits(one)
+		p.Title = titles[i]
+		p.Edits = h.edits(one)
 		s.Trends = append(s.Trends, p)
 	}
 }

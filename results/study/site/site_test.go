@@ -46,7 +46,9 @@ func nights(t *testing.T, n int) (root string) {
 			if i == 7 {
 				r.TTR = []float64{math.NaN()}
 			}
-			r.Fault, r.Started, r.Version = fault, time.Date(2026, 11, 1+i, 2, 17, 0, 0, time.Local), "etcd 3.7."+fmt.Sprint(2+i/20)
+			r.Fault = fault
+			r.Started = time.Date(2026, 11, 1+i, 2, 17, 0, 0, time.Local)
+			r.Version = "etcd 3.7." + fmt.Sprint(2+i/20)
 			r.Write(t, filepath.Join(root, fmt.Sprintf("%02d-%s", i, fault)))
 		}
 	}
@@ -195,7 +197,8 @@ func TestComparedByRank(t *testing.T) {
 			return r
 		})
 	}
-	good, bad := side("good", 0, 10), side("bad", 9, 20)
+	good := side("good", 0, 10)
+	bad := side("bad", 9, 20)
 	for want, dirs := range map[string][2]string{"worse": {good, bad}, "better": {bad, good}} {
 		x := &archive.Index{Root: root, Matrices: []*archive.Matrix{
 			{Path: filepath.Base(dirs[1]), Started: time.Unix(2, 0)},

@@ -25,7 +25,8 @@ func thresholdsOf(r *archive.Run) (all []measure.Threshold) {
 func limitsOf(r *archive.Run, m measure.Measure) (all []measure.Threshold) {
 	for _, t := range thresholdsOf(r) {
 		if t.Elections {
-			t.Limit, t.Elections = t.Limit*1e3*r.ElectionTimeout.Seconds(), false
+			t.Limit = t.Limit * 1e3 * r.ElectionTimeout.Seconds()
+			t.Elections = false
 		}
 		if t.Measure.Name == m.Name {
 			all = append(all, t)

@@ -41,7 +41,9 @@ type change struct {
 // changes, and a vertical one where something changed.
 func (s *sheet) panel(one *archive.Series) panel {
 	p := panel{Title: one.Configuration.String(), Configuration: one.Configuration.String()}
-	n, most, never := len(one.Points), 0.0, false
+	n := len(one.Points)
+	most := 0.0
+	never := false
 	p.Latest, _ = s.tests.at(one.Points[n-1])
 	for _, pt := range one.Points {
 		if math.IsInf(pt.Median.Rank(), 0) {
@@ -58,7 +60,9 @@ func (s *sheet) panel(one *archive.Series) panel {
 	unit, scale := s.Measure.Axis(most)
 	chart := canvas.NewPlot()
 	margin := max(0.5, 0.1*float64(n)) // for half of the last label
-	chart.X.Min, chart.X.Max, chart.X.Tick.Marker = -0.5, float64(n-1)+margin, dateTicks(one.Points)
+	chart.X.Min = -0.5
+	chart.X.Max = float64(n-1) + margin
+	chart.X.Tick.Marker = dateTicks(one.Points)
 	canvas.LinearAxis(&chart.Y, 0, most*scale*1.05, 4)
 	top := chart.Y.Max
 	if never {
@@ -70,7 +74,8 @@ func (s *sheet) panel(one *archive.Series) panel {
 	changes := canvas.Polyline{Style: draw.LineStyle{Color: canvas.Vermilion, Width: 1, Dashes: canvas.Dashes}}
 	levels := canvas.Polyline{Style: draw.LineStyle{Color: canvas.Black, Width: 1}}
 	for i, c := range one.Changes {
-		at, to := float64(c.At)-0.5, n
+		at := float64(c.At) - 0.5
+		to := n
 		if i+1 < len(one.Changes) {
 			to = one.Changes[i+1].At
 		}
@@ -151,7 +156,8 @@ func (s *sheet) valueText(pt archive.Point) string {
 
 // dateTicks marks each point, and labels up to three with their date and tag. The last one always has a label.
 func dateTicks(points []archive.Point) (ticks plot.ConstantTicks) {
-	last, form := len(points)-1, "2 Jan"
+	last := len(points) - 1
+	form := "2 Jan"
 	if local(points[0].Started, time.DateOnly) == local(points[last].Started, time.DateOnly) {
 		form = "2 Jan 15:04"
 	}
@@ -202,7 +208,8 @@ func (s *sheet) dot(pt archive.Point, x, y float64) canvas.Dot {
 // better, for which their ranks count, not the medians.
 func (s *sheet) change(one *archive.Series, c archive.Change) change {
 	unit := s.Measure.Unit
-	before, after := c.Before.Rank(), c.After.Rank()
+	before := c.Before.Rank()
+	after := c.After.Rank()
 	beside := func(r, other measure.Reading) string {
 		return r.Format(func(v float64) string { return human.FormatApartFrom(unit, v, other.Shown()) })
 	}

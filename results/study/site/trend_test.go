@@ -12,7 +12,8 @@ func TestTrendCallsAValueAGapIfMostRunsHadNoOutage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	served, down := &archive.Run{HadNoOutage: true}, &archive.Run{}
+	served := &archive.Run{HadNoOutage: true}
+	down := &archive.Run{}
 	for want, runs := range map[string][]*archive.Run{
 		"none (gap 210 ms)": {served, served, down},
 		"210 ms":            {served, down},

@@ -93,7 +93,8 @@ func (s sighting) parse() (measure.State, float64) {
 
 // shows reports whether the sighting is the reading, apart from rounding.
 func (s sighting) shows(r measure.Reading) bool {
-	wantState, want := r.State, r.Value
+	wantState := r.State
+	want := r.Value
 	switch r.State {
 	case measure.TooFew:
 		wantState = measure.Missing

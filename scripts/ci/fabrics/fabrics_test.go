@@ -120,7 +120,8 @@ func disagreement(netem, userspace results.Summary) error {
 		return fmt.Errorf("got %s under netem and %s under the switch, want both valid",
 			netem.Verdict, userspace.Verdict)
 	}
-	a, b := medianBefore(netem), medianBefore(userspace)
+	a := medianBefore(netem)
+	b := medianBefore(userspace)
 	if agree := math.Abs(a/b-1) <= 0.05; !agree {
 		return fmt.Errorf("median before the fault: got %v ms under netem and %v ms under the switch, want within 5 %%",
 			a, b)
@@ -177,7 +178,8 @@ func TestFabricsAgree(t *testing.T) {
 					// median then jumps between them by chance.
 					command += " --balance pinned"
 				}
-				netem, userspace := runInLab(t, "netem", command), runInLab(t, "userspace", command)
+				netem := runInLab(t, "netem", command)
+				userspace := runInLab(t, "userspace", command)
 				t.Logf("medians of netem and switch: %v and %v ms", medianBefore(netem), medianBefore(userspace))
 				if err := disagreement(netem, userspace); err != nil {
 					t.Error(err)

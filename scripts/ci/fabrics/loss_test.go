@@ -50,7 +50,8 @@ func exceededBounds(t *testing.T, bounds []bound, netem, userspace []results.Sum
 		if err != nil {
 			t.Fatal(err)
 		}
-		x, y := medianOf(m, netem), medianOf(m, userspace)
+		x := medianOf(m, netem)
+		y := medianOf(m, userspace)
 		text := fmt.Sprintf("%s: %s under netem and %s under the switch", b.measure, m.Format(x), m.Format(y))
 		t.Log(text)
 		if agree := math.Abs(x-y) <= b.apart; !agree {
@@ -72,7 +73,8 @@ func medianOf(m measure.Measure, runs []results.Summary) float64 {
 func TestFabricsAgreeUnderLoss(t *testing.T) {
 	for fault, bounds := range lossBounds {
 		t.Run(fault, func(t *testing.T) {
-			netem, userspace := lossyRuns(t, "netem", fault, "1"), lossyRuns(t, "userspace", fault, "1")
+			netem := lossyRuns(t, "netem", fault, "1")
+			userspace := lossyRuns(t, "userspace", fault, "1")
 			if err := exceededBounds(t, bounds, netem, userspace); err != nil {
 				t.Error(err)
 			}

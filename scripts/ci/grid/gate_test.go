@@ -89,7 +89,8 @@ func TestCompareStopsAWorseSide(t *testing.T) {
 			a := t.TempDir()
 			runMatrix(t, a, s.matrix(s.faults, 12), 1)
 			for _, c := range s.withPlacebo() {
-				b, seed := t.TempDir(), 1
+				b := t.TempDir()
+				seed := 1
 				if c.worse == "" { // the same seed would give the same runs
 					seed = 2
 				}

@@ -171,7 +171,8 @@ func TestThresholdsFollowTheFaults(t *testing.T) {
 			t.Parallel()
 			var previous map[string]check.Result
 			for _, s := range scenarios {
-				held, broken := s.run(t, l), s.broken(l)
+				held := s.run(t, l)
+				broken := s.broken(l)
 				for text, r := range previous {
 					if s.worsens && r.Verdict == check.Invalid {
 						broken = append(broken, text)

@@ -21,9 +21,11 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	names, dirs := map[string]bool{}, map[string]bool{}
+	names := map[string]bool{}
+	dirs := map[string]bool{}
 	for _, t := range longTests(all) {
-		names[t.name], dirs["./"+t.dir] = true, true
+		names[t.name] = true
+		dirs["./"+t.dir] = true
 	}
 	fmt.Printf("-run=^(%s)$\n", strings.Join(slices.Sorted(maps.Keys(names)), "|"))
 	fmt.Println(strings.Join(slices.Sorted(maps.Keys(dirs)), "\n"))

@@ -83,9 +83,13 @@ func TestNoQuickTestIsRepeated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	isLong, hasLong, dirOf := map[string]bool{}, map[string]bool{}, map[string]string{}
+	isLong := map[string]bool{}
+	hasLong := map[string]bool{}
+	dirOf := map[string]string{}
 	for _, d := range longTests(all) {
-		isLong[d.dir+"."+d.name], hasLong[d.dir], dirOf[d.name] = true, true, d.dir
+		isLong[d.dir+"."+d.name] = true
+		hasLong[d.dir] = true
+		dirOf[d.name] = d.dir
 	}
 	if !hasLong["cmd/reckon/e2e"] {
 		t.Errorf("packages with long tests: got %v, want cmd/reckon/e2e among them", hasLong)

@@ -47,7 +47,8 @@ func TestAWeekRunsEveryNightlyTarget(t *testing.T) {
 func TestNightlyGoesOnAfterAFailure(t *testing.T) {
 	t.Parallel()
 	out, status := runNightly(t, "ALL=1")
-	passed, want := strings.Count(out, " passed; it printed"), len(nightlyTargets(t, "ALL=1"))-1
+	passed := strings.Count(out, " passed; it printed")
+	want := len(nightlyTargets(t, "ALL=1")) - 1
 	if status != 1 || passed != want {
 		t.Errorf("got status %d and %d passed targets, want 1 and %d:\n%s", status, passed, want, out)
 	}

@@ -70,10 +70,11 @@ const sudoStub = `echo "$*" >>"$0.log"; exec env -i PATH=/usr/bin:/bin USER=root
 
 func TestRunPassesItsEnvironmentThroughSudo(t *testing.T) {
 	const secret = "it's \"$secret\"\n`id` \\"
-	tools, temporary := stubs(t, map[string]string{
+	tools := stubs(t, map[string]string{
 		"reckon": `[ "$1" != doctor ] && printf '%s|' "$ROOT" "$USER" "$TOKEN" "$PATH" "$TMPDIR" "$@"`,
 		"id":     "echo 1000", "sudo": sudoStub,
-	}), t.TempDir()
+	})
+	temporary := t.TempDir()
 	path := tools + ":" + os.Getenv("PATH")
 	cmd := script(t, "run", filepath.Join(tools, "reckon"), "two words", "")
 	cmd.Env = []string{"PATH=" + path, "USER=ann", "TOKEN=" + secret, "TMPDIR=" + temporary}

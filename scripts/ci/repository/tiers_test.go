@@ -168,7 +168,8 @@ func TestJobsOutlastTheirTiers(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, job := range strings.Split(string(text), "runs-on:")[1:] {
-			limit, timeout := cmp.Or(minutes(job, `LIMIT: (\d+)`), defaultLimit), minutes(job, `timeout-minutes: (\d+)`)
+			limit := cmp.Or(minutes(job, `LIMIT: (\d+)`), defaultLimit)
+			timeout := minutes(job, `timeout-minutes: (\d+)`)
 			if strings.Contains(job, ".ci/run ") && timeout < limit+5 {
 				t.Errorf("%s: a job ends after %d minutes, and its tiers after %d", name, timeout, limit)
 			}

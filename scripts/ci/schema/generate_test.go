@@ -120,7 +120,8 @@ func describeFields(t *testing.T, schema *jsonschema.Schema, of reflect.Type, va
 			property = orNull(property)
 			schema.Properties.Set(key, property)
 		}
-		property.Title, property.Description = field.Name, description
+		property.Title = field.Name
+		property.Description = description
 	}
 }
 

@@ -52,7 +52,8 @@ func TestSummariesMatchTheSchema(t *testing.T) {
 		"empty": func() (*history.History, summary.Info) { return &history.History{}, summary.Info{} },
 		"only workers": func() (*history.History, summary.Info) {
 			h, info := scene.Run()
-			h.Ops, h.Passes = nil, resultstest.Worked()
+			h.Ops = nil
+			h.Passes = resultstest.Worked()
 			return h, info
 		},
 	} {

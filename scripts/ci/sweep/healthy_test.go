@@ -111,9 +111,11 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 				name, *rate, from, to, within, touching)
 		}
 	}
-	injectedAt, healed := s.LoadEnd, s.LoadEnd
+	injectedAt := s.LoadEnd
+	healed := s.LoadEnd
 	if s.FaultFrom != nil {
-		injectedAt, healed = min(injectedAt, *s.FaultFrom), min(healed, *s.FaultTo)
+		injectedAt = min(injectedAt, *s.FaultFrom)
+		healed = min(healed, *s.FaultTo)
 	}
 	expectRate("throughput", &s.Throughput.OK, 0, s.LoadEnd)
 	expectRate("peak", s.Throughput.Peak, 0, injectedAt)

@@ -58,7 +58,8 @@ func pairwise(factors []factor) (rows []row) {
 		for range candidates {
 			r := randomRow(factors, rng)
 			if pairs := slices.DeleteFunc(r.pairs(), func(p pair) bool { return covered[p] }); len(pairs) > len(added) {
-				best, added = r, pairs
+				best = r
+				added = pairs
 			}
 		}
 		if best == nil {

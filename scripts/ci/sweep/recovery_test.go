@@ -107,13 +107,17 @@ func loseWrite(h *history.History) {
 // loseTail rolls the store back by a hundred changes before the final reads.
 func loseTail(h *history.History) {
 	h.Changes = h.Changes[:len(h.Changes)-100]
-	end, state := h.Changes[len(h.Changes)-1].Revision, map[string]history.Change{}
+	end := h.Changes[len(h.Changes)-1].Revision
+	state := map[string]history.Change{}
 	for _, c := range h.Changes {
 		state[c.Key] = c
 	}
 	for i, o := range h.Ops {
 		if c := state[o.Key]; o.Stage == history.Final {
-			o.Value, o.Revision, o.Version, o.Store = c.Value, c.Revision, c.Version, end
+			o.Value = c.Value
+			o.Revision = c.Revision
+			o.Version = c.Version
+			o.Store = end
 			h.Ops[i] = o
 		}
 	}
@@ -148,7 +152,8 @@ func TestUnfinishedCollectionAccusesNobody(t *testing.T) {
 			to, _ := whole.PhaseStart("done")
 			rng := rand.New(rand.NewPCG(1, uint64(i)))
 			for n := range cuts {
-				h, at := cloneRecord(whole), from+time.Duration(rng.Int64N(int64(to-from)))
+				h := cloneRecord(whole)
+				at := from + time.Duration(rng.Int64N(int64(to-from)))
 				if rng.IntN(2) == 0 {
 					at = to
 				}

@@ -42,7 +42,8 @@ func (c *call) onRequest(message any) []apprecord.Entry {
 
 // onServed returns the entries of onResponse, and adds what is known of the request.
 func (c *call) onServed(response any) []apprecord.Entry {
-	entries, r := c.onResponse(response), describeRequest(c.request)
+	entries := c.onResponse(response)
+	r := describeRequest(c.request)
 	if r.Kind == "" {
 		return entries
 	}
@@ -54,7 +55,8 @@ func (c *call) onServed(response any) []apprecord.Entry {
 		entries = append([]apprecord.Entry{{Kind: apprecord.Served, Range: keys}}, entries...)
 	}
 	_, isStream := response.(*pb.RangeStreamResponse)
-	entries[0].Request, entries[0].CannotTimeOut = r.Kind, c.cannotTimeOut || isStream
+	entries[0].Request = r.Kind
+	entries[0].CannotTimeOut = c.cannotTimeOut || isStream
 	entries[0].Ineffective = r.Kind.IsKeyWrite() && !hasChanged(response)
 	return slices.Concat(entries, lockEntries(c.request, response), releaseEntries(c.request, response))
 }
@@ -144,7 +146,9 @@ func (c *call) refusedEntry(refusal string) apprecord.Entry {
 		e.Range = keyRange(r.Key, r.RangeEnd)
 	default:
 		if key, lease := leasedWrite(r); lease != 0 {
-			e.OfLease, e.Range, e.Lease = true, apprecord.Range{Key: key}, lease
+			e.OfLease = true
+			e.Range = apprecord.Range{Key: key}
+			e.Lease = lease
 		}
 	}
 	return e

@@ -37,7 +37,8 @@ func TestReadCountsForWhatItCouldHaveReturned(t *testing.T) {
 			slices.Concat(onlyFound, informedEntries([]byte("a"), []byte("z"), 9)),
 		},
 	} {
-		c.request.Key, c.request.RangeEnd = []byte("a"), []byte("z")
+		c.request.Key = []byte("a")
+		c.request.RangeEnd = []byte("z")
 		header := &pb.ResponseHeader{Revision: 9}
 		response := &pb.RangeResponse{Header: header, More: c.more, Kvs: []*mvccpb.KeyValue{{Key: []byte("b")}}}
 		if got := (&call{request: c.request}).onResponse(response); !slices.Equal(got, c.want) {

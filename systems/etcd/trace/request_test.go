@@ -24,7 +24,8 @@ func TestKindsAndLocks(t *testing.T) {
 	absent := []*pb.Compare{{Key: key, Target: pb.Compare_CREATE}}
 	present := []*pb.Compare{{Key: key, Result: pb.Compare_GREATER}}
 	unchanged := []*pb.Compare{{Key: key, Target: pb.Compare_MOD, TargetUnion: &pb.Compare_ModRevision{ModRevision: 3}}}
-	succeeded, failed := &pb.TxnResponse{Succeeded: true}, &pb.TxnResponse{}
+	succeeded := &pb.TxnResponse{Succeeded: true}
+	failed := &pb.TxnResponse{}
 	for i, c := range []struct {
 		request, response any
 		kind              apprecord.RequestKind
@@ -40,7 +41,8 @@ func TestKindsAndLocks(t *testing.T) {
 		{&v3lockpb.LockRequest{Name: []byte("a b"), Lease: 1}, &v3lockpb.LockResponse{Key: key}, "lock a%20b/", 1},
 		{&pb.StatusRequest{}, &pb.StatusResponse{}, "", 0},
 	} {
-		kind, locks := describeRequest(c.request).Kind, lockEntries(c.request, c.response)
+		kind := describeRequest(c.request).Kind
+		locks := lockEntries(c.request, c.response)
 		if kind != c.kind || len(locks) != c.locks {
 			t.Errorf("row %d: %q with the locks %v", i, kind, locks)
 		}
@@ -74,7 +76,8 @@ func TestInterceptorDoesOnlyWhatEtcdCan(t *testing.T) {
 			}}
 			ctx, cancel := context.WithTimeout(context.WithValue(t.Context(), callKey{}, new(call)), c.deadline)
 			defer cancel()
-			start, applied := time.Now(), false
+			start := time.Now()
+			applied := false
 			_, err := i.unary(ctx, c.request, nil, func(context.Context, any) (any, error) {
 				applied = true
 				return c.response, nil

@@ -118,7 +118,8 @@ func (h *handler) write(from netip.AddrPort, entries []apprecord.Entry) {
 	}
 	lines := []byte{'\n'}
 	for _, e := range entries {
-		e.From, e.Time = from.Addr(), time.Now()
+		e.From = from.Addr()
+		e.Time = time.Now()
 		line, _ := json.Marshal(e) // no field can fail
 		lines = append(append(lines, line...), '\n')
 	}

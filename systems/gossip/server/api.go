@@ -131,7 +131,9 @@ func toGRPCError(err error) error {
 func keyValue(e *core.Entry, index uint8) *mvccpb.KeyValue {
 	kv := &mvccpb.KeyValue{Key: []byte(e.Key), ModRevision: APIRevision(e.Mod, index)}
 	if !e.Deleted {
-		kv.Value, kv.CreateRevision, kv.Version = []byte(e.Value), APIRevision(e.Create, index), e.Version
+		kv.Value = []byte(e.Value)
+		kv.CreateRevision = APIRevision(e.Create, index)
+		kv.Version = e.Version
 	}
 	return kv
 }

@@ -53,7 +53,8 @@ func (h *APIHub) Since(seq int64, limit int) (changes []core.Change, more <-chan
 	if seq < h.missed {
 		return nil, nil, false
 	}
-	low, high := 0, len(h.changes)
+	low := 0
+	high := len(h.changes)
 	for low < high {
 		if mid := (low + high) / 2; h.changes[mid].Entry.Mod <= seq {
 			low = mid + 1

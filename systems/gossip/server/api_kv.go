@@ -53,7 +53,8 @@ func (k *kv) Range(_ context.Context, q *pb.RangeRequest) (*pb.RangeResponse, er
 	}
 	sortKeyValues(q, a.Kvs)
 	if q.Limit > 0 && int64(len(a.Kvs)) > q.Limit {
-		a.Kvs, a.More = a.Kvs[:q.Limit], true
+		a.Kvs = a.Kvs[:q.Limit]
+		a.More = true
 	}
 	return a, nil
 }

@@ -122,7 +122,9 @@ func (s *watchStream) create(q *pb.WatchCreateRequest) error {
 	created := &pb.WatchResponse{Header: header(info), WatchId: id, Created: true}
 	if taken || full {
 		cancel()
-		created.WatchId, created.Canceled, created.CancelReason = -1, true, "gossip: too many watches, or one with this id"
+		created.WatchId = -1
+		created.Canceled = true
+		created.CancelReason = "gossip: too many watches, or one with this id"
 		return s.send(created)
 	}
 	if err := s.send(created); err != nil {
@@ -224,7 +226,8 @@ func eventsOf(q *pb.WatchCreateRequest, changes []core.Change, index uint8) (eve
 			if !existed {
 				continue // a deletion of what this member never had
 			}
-			e.Type, filter = mvccpb.Event_DELETE, pb.WatchCreateRequest_NODELETE
+			e.Type = mvccpb.Event_DELETE
+			filter = pb.WatchCreateRequest_NODELETE
 		}
 		if slices.Contains(q.Filters, filter) {
 			continue

@@ -74,7 +74,8 @@ func TestProgress(t *testing.T) {
 				got = a.Events[len(a.Events)-1].Kv.ModRevision
 				continue
 			}
-			reported, requests = a.Header.Revision, s.requests
+			reported = a.Header.Revision
+			requests = s.requests
 			if reported > max(got, APIRevision(1, 1)) && got < APIRevision(changes, 1) {
 				t.Fatalf("it is at %d, and the events up to %d came", reported, got)
 			}

@@ -69,7 +69,8 @@ func BenchmarkMillionKeys(b *testing.B) {
 		s = nil
 		runtime.GC()
 		debug.FreeOSMemory()
-		before, began := resident(b), time.Now()
+		before := resident(b)
+		began := time.Now()
 		if s, err = Start(o); err != nil {
 			b.Fatal(err)
 		}
@@ -102,7 +103,8 @@ func puts(b *testing.B, endpoints []string, d time.Duration) (rate, cost float64
 	var wait sync.WaitGroup
 	ctx, cancel := context.WithTimeout(context.Background(), d)
 	defer cancel()
-	counts, before := make([]int, clients), cpuTime(b)
+	counts := make([]int, clients)
+	before := cpuTime(b)
 	for i := range clients {
 		k, err := clientv3.New(clientv3.Config{Endpoints: endpoints[i%len(endpoints) : i%len(endpoints)+1], Logger: zap.NewNop()})
 		if err != nil {
@@ -219,7 +221,10 @@ func startEtcd(t testing.TB, n int) (endpoints []string) {
 		c.Name, c.Dir, c.LogLevel, c.InitialCluster = fmt.Sprintf("n%d", i+1), filepath.Join(t.TempDir(), "etcd"), "fatal", strings.Join(initial, ",")
 		peer := []url.URL{{Scheme: "http", Host: fmt.Sprintf("%s%d:2380", host, i+1)}}
 		client := []url.URL{{Scheme: "http", Host: fmt.Sprintf("%s%d:2379", host, i+1)}}
-		c.ListenPeerUrls, c.AdvertisePeerUrls, c.ListenClientUrls, c.AdvertiseClientUrls = peer, peer, client, client
+		c.ListenPeerUrls = peer
+		c.AdvertisePeerUrls = peer
+		c.ListenClientUrls = client
+		c.AdvertiseClientUrls = client
 		e, err := embed.StartEtcd(c)
 		if err != nil {
 			t.Fatal(err)

@@ -206,7 +206,8 @@ func (o *Options) warnUnreachable() {
 // initialMembers returns the first list of members.
 func (o *Options) initialMembers() (list []core.Member, err error) {
 	found := len(o.Initial) == 0
-	names, addrs := map[string]bool{}, map[string]bool{}
+	names := map[string]bool{}
+	addrs := map[string]bool{}
 	for _, s := range o.Initial {
 		name, addr, ok := strings.Cut(s, "=")
 		if !ok || name == "" || checkAddress(addr) != nil {
@@ -215,7 +216,8 @@ func (o *Options) initialMembers() (list []core.Member, err error) {
 		if names[name] || addrs[addr] {
 			return nil, fmt.Errorf("initial cluster: %q: name or address is there twice", s)
 		}
-		names[name], addrs[addr] = true, true
+		names[name] = true
+		addrs[addr] = true
 		if name == o.Name {
 			found = true
 			if addr != o.AdvertisePeer {

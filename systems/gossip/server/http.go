@@ -49,7 +49,8 @@ type MemberState struct {
 func (s *Server) Show() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	n, t := s.core, s.now()
+	n := s.core
+	t := s.now()
 	root := n.Data().Root()
 	st := Status{
 		Name: s.o.Name, ID: fmt.Sprintf("%016x", n.ID()), Cluster: s.o.Cluster, Ready: n.Ready() == nil,

@@ -237,7 +237,8 @@ func readPeerFrame(r io.Reader) ([]byte, error) {
 	}
 	b := make([]byte, 0, min(n, 64<<10))
 	for len(b) < n {
-		at, step := len(b), min(n-len(b), 1<<20)
+		at := len(b)
+		step := min(n-len(b), 1<<20)
 		b = append(b, make([]byte, step)...)
 		if _, err := io.ReadFull(r, b[at:]); err != nil {
 			return nil, io.ErrUnexpectedEOF

@@ -39,7 +39,8 @@ func (s *sender) pop() [][]byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	queue := s.queue
-	s.queue, s.bytes = nil, 0
+	s.queue = nil
+	s.bytes = 0
 	return queue
 }
 

@@ -102,7 +102,8 @@ func etcdctl(t *testing.T, endpoint, line, in string) string {
 	cmd.Args = args
 	cmd.Stdin = strings.NewReader(in)
 	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
+	cmd.Stdout = &out
+	cmd.Stderr = &out
 	err := cmd.Run()
 	text := out.String()
 	for _, n := range noise {

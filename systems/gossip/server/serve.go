@@ -63,9 +63,15 @@ func (t *Tuning) Args() []string {
 
 // apply copies the tuning into the options.
 func (t *Tuning) apply(o *Options) {
-	o.Ack, o.Reconcile, o.Durability = t.Ack, t.Reconcile, t.Durability
-	o.Interval, o.Contacts, o.Fanout = t.Interval, t.Contacts, t.Fanout
-	o.MaxOffset, o.AckTimeout, o.Defect = t.MaxOffset, t.AckTimeout, t.Defect
+	o.Ack = t.Ack
+	o.Reconcile = t.Reconcile
+	o.Durability = t.Durability
+	o.Interval = t.Interval
+	o.Contacts = t.Contacts
+	o.Fanout = t.Fanout
+	o.MaxOffset = t.MaxOffset
+	o.AckTimeout = t.AckTimeout
+	o.Defect = t.Defect
 }
 
 // Core returns the tuning as the configuration of a member's state machine.

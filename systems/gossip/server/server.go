@@ -180,7 +180,8 @@ func (s *Server) serve() {
 	if s.ended {
 		s.listener.Close()
 	}
-	grpcServer, httpServer := s.grpc, s.http
+	grpcServer := s.grpc
+	httpServer := s.http
 	s.mu.Unlock()
 	go func() { _ = httpServer.Serve(httpListener) }()
 	go func() { _ = grpcServer.Serve(grpcListener) }()
@@ -197,7 +198,8 @@ func (s *Server) Wait() error {
 func (s *Server) Close() error {
 	s.mu.Lock()
 	s.ended = true
-	grpcServer, httpServer := s.grpc, s.http
+	grpcServer := s.grpc
+	httpServer := s.http
 	s.mu.Unlock()
 	if grpcServer != nil {
 		stopped := make(chan struct{})

@@ -145,7 +145,9 @@ func must[T any](t *testing.T) func(v T, err error) T {
 // write, have it come back, converge.
 func TestDemonstration(t *testing.T) {
 	c := start(t, 3, nil)
-	put, get, del := must[*clientv3.PutResponse](t), must[*clientv3.GetResponse](t), must[*clientv3.DeleteResponse](t)
+	put := must[*clientv3.PutResponse](t)
+	get := must[*clientv3.GetResponse](t)
+	del := must[*clientv3.DeleteResponse](t)
 	// Keys and values of any bytes: the original broke on spaces and +, and handed them to a shell.
 	keys := []string{"plain", "with space", "a+b", "'; touch /tmp/pwned; '", "\x00\xff\n", "$(reboot)", "ключ"}
 	for i, k := range keys {
@@ -342,7 +344,8 @@ func collect(t *testing.T, w clientv3.WatchChan, n int) (got []string) {
 // before; it goes on from a revision; and one that began at another member is told to list again.
 func TestWatch(t *testing.T) {
 	c := start(t, 2, nil)
-	a, b := c.client(0), c.client(1)
+	a := c.client(0)
+	b := c.client(1)
 	put := must[*clientv3.PutResponse](t)
 	first := put(a.Put(ctx(t), "k1", "a"))
 	c.agree()

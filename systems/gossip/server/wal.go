@@ -252,7 +252,8 @@ func (w *wal) finish() error {
 
 // snapshot begins the next segment, and writes the state before it to a snapshot file in the background.
 func (w *wal) snapshot(ev walEvents) error {
-	old, number := w.file, w.number+1
+	old := w.file
+	number := w.number + 1
 	if err := syncData(old); err != nil { // first, because only the last segment may have a torn end
 		return fmt.Errorf("%w: sync: %w", errWALFatal, err)
 	}
@@ -291,7 +292,9 @@ func (w *wal) startSegment(number uint64) error {
 	if err := errors.Join(syncData(f), files.Sync(w.o.Dir)); err != nil {
 		return errors.Join(err, f.Close(), os.Remove(f.Name()))
 	}
-	w.file, w.number, w.size = f, number, int64(len(head))
+	w.file = f
+	w.number = number
+	w.size = int64(len(head))
 	return nil
 }
 

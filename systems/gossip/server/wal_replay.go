@@ -173,7 +173,9 @@ func (w *wal) loadSegment(number uint64, last bool, load func([]byte) error) err
 			return err
 		}
 		keep = true
-		w.file, w.number, w.size = f, number, headerBytes+validBytes
+		w.file = f
+		w.number = number
+		w.size = headerBytes + validBytes
 	}
 	return nil
 }

@@ -75,7 +75,8 @@ func (s *store) fail(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.log.Discard()
-	s.last, s.failed = s.next, s.failed+1
+	s.last = s.next
+	s.failed = s.failed + 1
 	s.cond.Broadcast()
 }
 
@@ -173,7 +174,8 @@ func TestTornTail(t *testing.T) {
 		r := fmt.Sprint("record ", i, strings.Repeat("y", i*3))
 		s.add(r)
 		s.wait()
-		want, ends = append(want, r), append(ends, s.log.size)
+		want = append(want, r)
+		ends = append(ends, s.log.size)
 	}
 	s.close()
 	name := filepath.Join(dir, logName(1))

@@ -61,7 +61,8 @@ func (c *Cluster) OK(op reckon.Op) reckon.Op {
 // Fill writes the key "k" n times, many at once, and returns the last revision.
 func (c *Cluster) Fill(n int) int64 {
 	c.T.Helper()
-	client, ctx := c.Dial(c.Members...), c.Ctx()
+	client := c.Dial(c.Members...)
+	ctx := c.Ctx()
 	var workers sync.WaitGroup
 	for w := range 64 {
 		workers.Go(func() {

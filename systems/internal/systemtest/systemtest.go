@@ -139,7 +139,9 @@ func (c *Cluster) Leads() (leader reckon.Member, err error) {
 	err = errors.New("nobody leads")
 	for _, m := range c.Members {
 		if s, serr := c.Status(m); serr == nil && s.Leader && s.Term >= term {
-			leader, term, err = m, s.Term, nil
+			leader = m
+			term = s.Term
+			err = nil
 		}
 	}
 	return leader, err

@@ -181,7 +181,8 @@ func TestEtcdIsFoundByItsImage(t *testing.T) {
 func resolve(t *testing.T, p *Project, replica int, name string) string {
 	t.Helper()
 	hosts := []string{"n1", "n2", "n3", "c1", "c2", "c3"}
-	addrs, byAddr := map[string]netip.Addr{}, map[string]string{"192.0.2.1": "extra"}
+	addrs := map[string]netip.Addr{}
+	byAddr := map[string]string{"192.0.2.1": "extra"}
 	for i, host := range hosts {
 		addrs[host] = netip.AddrFrom4([4]byte{10, 0, 0, byte(i)})
 		byAddr[addrs[host].String()] = host

@@ -36,7 +36,8 @@ func etcdServices(file *types.Project, named []string) ([]string, error) {
 // runSameProgram reports whether the services have the same image and command.
 func runSameProgram(file *types.Project, names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool {
-		first, s := file.Services[names[0]], file.Services[name]
+		first := file.Services[names[0]]
+		s := file.Services[name]
 		return s.Image != first.Image || commandText(s) != commandText(first)
 	})
 }

@@ -30,7 +30,8 @@ const MaxStartTime = 24 * time.Hour
 
 // healthcheck returns nil if the service has no check, or it is disabled. It leaves Text empty.
 func healthcheck(own *types.HealthCheckConfig, image *rootfs.Healthcheck) *Healthcheck {
-	own, image = cmp.Or(own, &types.HealthCheckConfig{}), cmp.Or(image, &rootfs.Healthcheck{})
+	own = cmp.Or(own, &types.HealthCheckConfig{})
+	image = cmp.Or(image, &rootfs.Healthcheck{})
 	test := image.Test
 	if len(own.Test) > 0 {
 		test = own.Test

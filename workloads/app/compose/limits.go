@@ -48,7 +48,8 @@ func (g *sizeGuard) install(options *interpolation.Options) {
 func (g *sizeGuard) checkReference(name string, isProject bool) {
 	dirs := g.dirs
 	if home, err := os.UserHomeDir(); err == nil && strings.HasPrefix(name, "~") {
-		dirs, name = []string{home}, name[1:]
+		dirs = []string{home}
+		name = name[1:]
 	} else if filepath.IsAbs(name) {
 		dirs = []string{""}
 	}

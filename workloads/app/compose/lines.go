@@ -12,14 +12,16 @@ import (
 // If several files have the setting, the last one counts, because it overrides the others.
 func withLine(message string, files []string, contents [][]byte) string {
 	dotted := strings.NewReplacer("[", ".", "]", "").Replace(message) // some messages have services[web]
-	where, longest := "", 0
+	where := ""
+	longest := 0
 	for i, content := range slices.Backward(contents) {
 		var document yaml.Node
 		if yaml.Unmarshal(content, &document) != nil || len(document.Content) == 0 {
 			continue // the message of a syntax error has its line
 		}
 		if path, line := namedKey(document.Content[0], "", dotted); strings.Contains(path, ".") && len(path) > longest {
-			where, longest = fmt.Sprintf(" (line %d of %s)", line, files[i]), len(path)
+			where = fmt.Sprintf(" (line %d of %s)", line, files[i])
+			longest = len(path)
 		}
 	}
 	return message + where
@@ -29,15 +31,18 @@ func withLine(message string, files []string, contents [][]byte) string {
 func namedKey(node *yaml.Node, prefix, message string) (path string, line int) {
 	for i := 0; node.Kind == yaml.MappingNode && i < len(node.Content); i += 2 {
 		key := node.Content[i]
-		found, at := prefix+key.Value, key.Line
+		found := prefix + key.Value
+		at := key.Line
 		if !strings.Contains(message, found) {
 			continue
 		}
 		if below, belowAt := namedKey(node.Content[i+1], found+".", message); below != "" {
-			found, at = below, belowAt
+			found = below
+			at = belowAt
 		}
 		if len(found) > len(path) {
-			path, line = found, at
+			path = found
+			line = at
 		}
 	}
 	return path, line

@@ -30,7 +30,8 @@ func (p *Project) Place(members, clients []string) (*Placement, error) {
 	}
 	placed := &Placement{project: p, members: members, Hosts: map[string][]string{}}
 	for _, s := range p.Services {
-		placed.Hosts[s.Name], clients = clients[:s.Replicas], clients[s.Replicas:]
+		placed.Hosts[s.Name] = clients[:s.Replicas]
+		clients = clients[s.Replicas:]
 	}
 	return placed, nil
 }

@@ -29,7 +29,8 @@ func (in *interpolations) substitute(text string, lookup template.Mapping) (stri
 	result, err := template.Substitute(text, func(name string) (string, bool) {
 		value, ok := lookup(name)
 		if value != "" {
-			in.variables[value], hasValue = "${"+name+"}", true
+			in.variables[value] = "${" + name + "}"
+			hasValue = true
 		}
 		return value, ok
 	})
@@ -61,7 +62,9 @@ func (in *interpolations) originals(separators string) map[string]string {
 			parts := strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune(separators, r) })
 			for _, part := range append(parts, value) {
 				if quoted := strconv.Quote(part); !strings.Contains(original, part) {
-					all[part], all[strings.ToLower(part)], all[quoted[1:len(quoted)-1]] = original, original, original
+					all[part] = original
+					all[strings.ToLower(part)] = original
+					all[quoted[1:len(quoted)-1]] = original
 				}
 			}
 		}

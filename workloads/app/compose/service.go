@@ -40,7 +40,9 @@ func translate(file *types.Project, config types.ServiceConfig, image rootfs.Ima
 // OfImage returns a project with one service, which runs the command with the image's user, directory and environment.
 func OfImage(name string, replicas int, image rootfs.ImageConfig, args, env []string) *Project {
 	s := translate(&types.Project{}, types.ServiceConfig{Name: name, Scale: &replicas}, image)
-	s.Args, s.Env, s.Init = args, env, true
+	s.Args = args
+	s.Env = env
+	s.Init = true
 	return &Project{Name: name, Services: []Service{s}}
 }
 

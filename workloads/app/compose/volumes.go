@@ -96,7 +96,8 @@ func fileVolume(
 	case object.Environment != "":
 		v.Source = file.Environment[object.Environment]
 	case object.File != "":
-		v.Kind, v.Source = Bind, object.File
+		v.Kind = Bind
+		v.Source = object.File
 		if _, err := os.Stat(object.File); err != nil {
 			return v, fmt.Errorf("the config or secret %s (%w)", ref.Source, err)
 		}

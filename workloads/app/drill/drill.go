@@ -180,7 +180,8 @@ func newApplication(survey *plan.Plan, seen Observation) application {
 		watcher: apprecord.Host(seen.Watcher), peer: apprecord.Host(seen.Peer),
 		nodes: survey.Setting.Nodes, auth: slices.Contains(survey.Flags["auth"], "true"),
 	}
-	a.requests, a.locks = newRequests(survey, seen), seen.TakesLocks
+	a.requests = newRequests(survey, seen)
+	a.locks = seen.TakesLocks
 	if ttl := seen.Kept.LeaseTTL; ttl <= apprecord.MaxTTL {
 		a.ttl = max(a.ttl, int(ttl.Seconds()))
 	}
@@ -197,7 +198,8 @@ func newApplication(survey *plan.Plan, seen Observation) application {
 		if len(registered) > 1 && a.candidates == nil {
 			a.candidates = registered
 		}
-		a.hosts, a.firstHosts = append(a.hosts, hosts...), append(a.firstHosts, hosts[:min(1, len(hosts))]...)
+		a.hosts = append(a.hosts, hosts...)
+		a.firstHosts = append(a.firstHosts, hosts[:min(1, len(hosts))]...)
 	}
 	return a
 }
@@ -215,7 +217,8 @@ func New(c Config, survey *plan.Plan, seen Observation) (*Drill, error) {
 		return nil, err
 	}
 	args, common := c.Survey()
-	common["app-drill"], common["duration"] = []string{d.Expected.String()}, seconds(baselineLoad)
+	common["app-drill"] = []string{d.Expected.String()}
+	common["duration"] = seconds(baselineLoad)
 	common["number-clients"] = []string{strconv.Itoa(len(survey.Setting.Clients) + 1)} // one more for the light load
 	file := matrixFile{
 		System: args.System, Topology: args.Topology, Workload: args.Workload,
@@ -231,7 +234,8 @@ func New(c Config, survey *plan.Plan, seen Observation) (*Drill, error) {
 		if !d.includes(c, s, a) {
 			continue
 		}
-		own, all := s.flags(a, common), maps.Clone(common)
+		own := s.flags(a, common)
+		all := maps.Clone(common)
 		maps.Copy(all, own)
 		if err := c.Allowed(args, all); err != nil {
 			d.Skipped[s.name] = err.Error()
@@ -251,7 +255,8 @@ func New(c Config, survey *plan.Plan, seen Observation) (*Drill, error) {
 		return nil, fmt.Errorf("--only %s: does not apply to the application: %s", c.Only[0], why)
 	}
 	if len(d.Expected.Holdings)+len(d.Expected.Routines) > 0 {
-		args.Fault, common["duration"] = "none", seconds(longest+settling)
+		args.Fault = "none"
+		common["duration"] = seconds(longest + settling)
 		d.Control = &Run{args, common, longest + settling}
 	}
 	var text bytes.Buffer

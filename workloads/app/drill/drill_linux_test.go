@@ -41,8 +41,10 @@ func holding(ttl float64, rules ...results.AppRule) *results.App {
 func pair(ttl float64) *results.App {
 	const name = "app on c2"
 	app := holding(ttl)
-	s, o := &app.Services[0], app.Observed
-	s.Instances, o.Connected = append(s.Instances, results.AppInstance{Name: name}), append(o.Connected, name)
+	s := &app.Services[0]
+	o := app.Observed
+	s.Instances = append(s.Instances, results.AppInstance{Name: name})
+	o.Connected = append(o.Connected, name)
 	o.Registrations = append(o.Registrations, results.AppHolding{Instance: name, TTL: ttl})
 	return app
 }
@@ -71,7 +73,8 @@ func planObserved(t *testing.T, c Config, seen Observation) (*Drill, map[string]
 			t.Fatal(err)
 		}
 	}
-	c.System, c.Flags["app"] = "etcd", []string{"sh -c 'x: [y] # {host}'"}
+	c.System = "etcd"
+	c.Flags["app"] = []string{"sh -c 'x: [y] # {host}'"}
 	if c.Allowed == nil {
 		c.Allowed = func(plan.Args, plan.Flags) error { return nil }
 	}
@@ -247,7 +250,8 @@ func TestWhatWaitsForTheHealIsAWarning(t *testing.T) {
 		lane := apprecord.Lane{Instance: "app on c2", Keys: "cfg/", Watch: c.isWatch}
 		lane.Spans = []apprecord.Span{{State: c.state, From: 6 * time.Second, To: c.until * time.Second}}
 		events := []history.Event{{Kind: history.Restored, At: 22 * time.Second}, apprecord.NewLane(lane)}
-		r, got := passedRow(new(Drill), "node-detached", holding(10), events...).Result, ""
+		r := passedRow(new(Drill), "node-detached", holding(10), events...).Result
+		got := ""
 		for _, p := range new(Drill).Report([]*Result{r}).Problems {
 			got += p.Title()
 		}
@@ -270,7 +274,8 @@ func TestSilentDropSaysWhenItWasNoticed(t *testing.T) {
 func TestFaultsOutlastTheLeases(t *testing.T) {
 	for _, ttl := range []float64{2, 10, float64(maxTTL)} {
 		flags := plan.Flags{"auth": {"true"}, "number-nodes": {"5"}, "etcd-flag": {"log-level=warn"}}
-		flags["app-view"], flags["app-change"] = []string{"cat out"}, []string{"etcdctl del k"}
+		flags["app-view"] = []string{"cat out"}
+		flags["app-change"] = []string{"etcdctl del k"}
 		app := pair(ttl)
 		app.Observed.Rules = []results.AppRule{{Name: "view", Outcome: "kept"}}
 		_, plans := planDrill(t, Config{Flags: flags}, app)
@@ -301,7 +306,8 @@ func TestRuleThatFailsWithoutAFaultIsRefused(t *testing.T) {
 
 func TestApplicationThatCannotFailIsRefused(t *testing.T) {
 	idle := holding(10, results.AppRule{Name: "watches", Outcome: "not checked"})
-	idle.Observed.Registrations, idle.Observed.Watches = nil, nil
+	idle.Observed.Registrations = nil
+	idle.Observed.Watches = nil
 	planDrill(t, Config{Flags: plan.Flags{}}, idle) // its probe can fail
 	idle.Services[0].Unprobed = true
 	_, err := New(Config{}, nil, Observation{App: idle})
@@ -383,7 +389,8 @@ func TestQuickChoosesFromTheSurvey(t *testing.T) {
 		"beside another by name": {also: "compacted", want: "compacted cut-off lease-revoked"},
 	} {
 		seen := surveyOf(pair(10))
-		seen.TakesLocks, seen.Kept.LeaseTTL = c.locks, time.Minute
+		seen.TakesLocks = c.locks
+		seen.Kept.LeaseTTL = time.Minute
 		seen.Requests.Kinds = map[apprecord.RequestFault][]apprecord.RequestKind{apprecord.DropReplies: {"put a"}}
 		if !c.registers {
 			seen.App.Observed.Registrations = nil

@@ -45,9 +45,11 @@ func TaskOf(c *index.Cell) Task { return Task{Scenario: c.Label, Flags: c.Flags}
 // ReportOf returns the result of the drill in dir. Its notes say what could not be read.
 func ReportOf(dir string, x *index.Index) *Report {
 	d, err := ReadPlan(dir)
-	notes, resume := slices.Clone(x.Notes), "reckon drill --resume"
+	notes := slices.Clone(x.Notes)
+	resume := "reckon drill --resume"
 	if err != nil {
-		d, resume = new(Drill), "reckon matrix --resume"
+		d = new(Drill)
+		resume = "reckon matrix --resume"
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		notes = append(notes, fmt.Sprintf("%s was not read: %v", PlanFile, err))
@@ -79,7 +81,8 @@ func ReportOf(dir string, x *index.Index) *Report {
 	}
 	notes = slices.DeleteFunc(notes, func(n string) bool { return slices.Contains(d.Notes(), n) })
 	report.Verdict = report.Verdict.Worst(x.Worst())
-	report.Notes, report.Resume = append(report.Notes, notes...), resume
+	report.Notes = append(report.Notes, notes...)
+	report.Resume = resume
 	return report
 }
 

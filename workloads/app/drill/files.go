@@ -34,7 +34,8 @@ type files struct {
 // filesOf returns the renderings of the drill in dir. Only the private page has the report's quotes of logs.
 func filesOf(dir string, r *Report) []report.File {
 	var all []report.File
-	public, private := files{Report: r.withoutOutput()}, files{Report: r, privateReports: r.privateReports(dir)}
+	public := files{Report: r.withoutOutput()}
+	private := files{Report: r, privateReports: r.privateReports(dir)}
 	quotes := func(p *Problem) bool { return len(runreport.WithoutOutput(p.Lines)) < len(p.Lines) }
 	if len(private.privateReports) > 0 || slices.ContainsFunc(r.Problems, quotes) {
 		public.privatePage = results.PrivateIndexFile
@@ -96,7 +97,8 @@ func (f files) junit(x *index.Index) ([]byte, error) {
 			s.Cases[i].Failure = &report.JUnitFailure{Type: "warning"}
 		}
 		if t := &s.Cases[i]; t.Failure != nil {
-			t.Failure.Message, t.Failure.Text = history.Printable(row.Text), text
+			t.Failure.Message = history.Printable(row.Text)
+			t.Failure.Text = text
 		} else {
 			t.Output = &report.JUnitOutput{Text: text}
 		}

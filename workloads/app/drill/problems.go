@@ -102,12 +102,14 @@ func addSighting(problems []*Problem, r *Result, s sighting) []*Problem {
 		return p.service == m.service && p.what == m.what && p.Keys[0] == s.Keys && (!p.Warning || p.Remedy == remedy)
 	})
 	if i < 0 {
-		i, problems = len(problems), append(problems, &Problem{
+		i = len(problems)
+		problems = append(problems, &Problem{
 			mistake: m, Keys: []string{s.Keys}, First: r, Lines: s.Lines, Repeat: r.repeatWith(s.Repeat), rule: s.Rule,
 		})
 	}
 	p := problems[i]
-	p.Instances, p.Scenarios = appendNew(p.Instances, s.Instance), appendNew(p.Scenarios, r.Name)
+	p.Instances = appendNew(p.Instances, s.Instance)
+	p.Scenarios = appendNew(p.Scenarios, r.Name)
 	if s.warning && !p.Warning {
 		p.tolerated = append(p.tolerated, r.Name)
 	}
@@ -125,7 +127,8 @@ func joinKeys(problems []*Problem) (joined []*Problem) {
 			continue
 		}
 		q := joined[i]
-		q.Keys, q.Instances = append(q.Keys, p.Keys...), appendNew(q.Instances, p.Instances...)
+		q.Keys = append(q.Keys, p.Keys...)
+		q.Instances = appendNew(q.Instances, p.Instances...)
 	}
 	return joined
 }

@@ -86,7 +86,8 @@ func (r *Report) FailOnWarning() {
 	for i, row := range r.Rows {
 		r.Rows[i].FailsByWarning = row.Mark == warningMark
 		if r.Rows[i].FailsByWarning && r.Verdict != results.StatusInvalid {
-			r.Verdict, r.Headline = results.StatusInvalid, "By --fail-on warning. "+r.Headline
+			r.Verdict = results.StatusInvalid
+			r.Headline = "By --fail-on warning. " + r.Headline
 		}
 	}
 }
@@ -109,7 +110,8 @@ func (d *Drill) Report(all []*Result) *Report {
 	r.Headline = r.describeCounts()
 	if r.Unsupported = d.Unsupported; len(r.Unsupported) > 0 {
 		if r.Verdict == results.StatusValid {
-			r.Verdict, r.Headline = results.StatusUnknown, "No failure in "+r.Headline
+			r.Verdict = results.StatusUnknown
+			r.Headline = "No failure in " + r.Headline
 		}
 		r.Headline += ". This machine cannot run " + listNames(r.Unsupported, maxTitleNames)
 	}
@@ -137,9 +139,11 @@ func (d *Drill) row(r *Result, problems []*Problem) Row {
 	case r.Verdict == results.StatusInvalid:
 		row.Mark = failedMark
 	case r.Verdict != results.StatusValid || o == nil:
-		row.Mark, parts = undecidedMark, []string{r.Reason}
+		row.Mark = undecidedMark
+		parts = []string{r.Reason}
 	case d.Format == 0 && countHeld(o) < d.Held: // with expectations, such a run is inconclusive
-		row.Mark, parts = warningMark, []string{"less was checked: before the fault it held " + scorecard.AppHoldings(o)}
+		row.Mark = warningMark
+		parts = []string{"less was checked: before the fault it held " + scorecard.AppHoldings(o)}
 	case len(problems) > 0:
 		row.Mark = warningMark
 	default:
@@ -200,10 +204,12 @@ func (r *Report) describeCounts() string {
 
 // describeHoldings returns text such as " Holds: svc/* (TTL 10 s). Watches: cfg/.". Older runs give only numbers.
 func (d *Drill) describeHoldings(all []*Result, covered []apprecord.Coverage) (text string) {
-	ttl, numbers := 0.0, d.Holdings
+	ttl := 0.0
+	numbers := d.Holdings
 	for _, r := range all {
 		if o := r.observed(); o != nil {
-			ttl, numbers = max(ttl, o.LongestTTL()), cmp.Or(numbers, scorecard.AppHoldings(o))
+			ttl = max(ttl, o.LongestTTL())
+			numbers = cmp.Or(numbers, scorecard.AppHoldings(o))
 		}
 	}
 	for _, c := range covered {
@@ -233,7 +239,8 @@ func joinCoverage(all []*Result) (joined []apprecord.Coverage) {
 		for _, c := range r.Covered() {
 			i := slices.IndexFunc(joined, func(j apprecord.Coverage) bool { return j.Label == c.Label })
 			if i < 0 {
-				i, joined = len(joined), append(joined, apprecord.Coverage{Label: c.Label})
+				i = len(joined)
+				joined = append(joined, apprecord.Coverage{Label: c.Label})
 			}
 			joined[i].Names = appendNew(joined[i].Names, c.Names...)
 		}
@@ -252,7 +259,8 @@ func ruleNotes(all []*Result) (lines []string) {
 			}
 			switch rule := r.observed().Rule(string(name)); {
 			case rule.IsKept():
-				checked, gaps = true, cmp.Or(gaps, rule.Detail)
+				checked = true
+				gaps = cmp.Or(gaps, rule.Detail)
 			case rule.IsBroken(), rule.Outcome == string(apprecord.RuleWarned):
 				checked = true
 			case rule.Detail != "" && slices.Contains(r.scenario().ignores, name): // the drill added that --app-ignore

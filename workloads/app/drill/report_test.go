@@ -36,15 +36,20 @@ func failed(name string, problems ...report.AppProblem) *Result {
 
 func lost(instance, keys string) report.AppProblem {
 	p := newProblem(instance, "lost", "retry", report.AppProblemLine{At: 2 * time.Second, Text: "it\nwent"})
-	p.Rule, p.Keys = apprecord.Watches, keys
+	p.Rule = apprecord.Watches
+	p.Keys = keys
 	return p
 }
 
 func TestEachBugIsOneProblem(t *testing.T) {
-	a, b := lost("app on c2", "a"), lost("app on c2", "b")
-	ofStore, slow, stormy := failed("x"), failed("x", a), ended("x", results.StatusValid)
+	a := lost("app on c2", "a")
+	b := lost("app on c2", "b")
+	ofStore := failed("x")
+	slow := failed("x", a)
+	stormy := ended("x", results.StatusValid)
 	ofStore.Failed = []check.Result{{Name: "durable"}}
-	slow.Failed, slow.MissedThresholds = nil, "app exits = 0"
+	slow.Failed = nil
+	slow.MissedThresholds = "app exits = 0"
 	stormy.App.Observed.Storm = true
 	warning := b
 	warning.Warning = true
@@ -89,7 +94,8 @@ func TestPrint(t *testing.T) {
 	covered := func(label string, names ...string) history.Event {
 		return apprecord.NewCoverage(apprecord.Coverage{Label: label, Names: names})
 	}
-	exit, narrowed := apprecord.NewExit(c1, "", ""), lost(c1, "e")
+	exit := apprecord.NewExit(c1, "", "")
+	narrowed := lost(c1, "e")
 	narrowed.Repeat = []string{"--request", "put e"}
 	all := []*Result{
 		ended("baseline", results.StatusValid), ended("cold-start", results.StatusValid),
@@ -219,7 +225,8 @@ func TestScenarioOutcomeAgreesWithTheDrill(t *testing.T) {
 
 func TestMissedChangeAfterARestoreIsTheOperators(t *testing.T) {
 	missed := lost("app on c1", "a")
-	missed.Rule, missed.Remedy = apprecord.Updates, ""
+	missed.Rule = apprecord.Updates
+	missed.Remedy = ""
 	for scenario, want := range map[string]bool{"restored": true, "cut-off": false} {
 		p := new(Drill).Report([]*Result{ended(scenario, results.StatusValid, missed)}).Problems[0]
 		if got := strings.Contains(p.Remedy, "operator"); got != want {

@@ -42,10 +42,12 @@ func requestScenario(name string, f apprecord.RequestFault, quick func(applicati
 		name: name, requestFault: f, quick: quick,
 		skip: func(a application) string { return withoutRequests(a, f) },
 		schedule: func(a application, t *timeline) {
-			begin, length := 0, 2 // the round's heal waits until the application has recovered
+			begin := 0
+			length := 2 // the round's heal waits until the application has recovered
 			if f == apprecord.DropRequests && t.canWrite {
 				// The first change shows whether the application reads after each event.
-				begin, length = writeAfter+1, writeAfter
+				begin = writeAfter + 1
+				length = writeAfter
 				t.write(0)
 			}
 			if t.add(begin, length, string(f)); begin > 0 {
@@ -87,7 +89,8 @@ func (a application) addRequestFlags(f apprecord.RequestFault, flags, common pla
 		return
 	}
 	x := a.requests.expected
-	x.Hosts, x.Requests = a.hosts, slices.Clone(a.requests.Kinds[f])
+	x.Hosts = a.hosts
+	x.Requests = slices.Clone(a.requests.Kinds[f])
 	flags["app-drill"] = []string{x.String()}
 	// A Compose file may allow many minutes, which an application that hangs would use up.
 	if ready := minReady + 3*int(a.requests.ReadyAt.Seconds()); common["app-ready-timeout"] == nil && ready <= maxReady {

@@ -21,7 +21,9 @@ func scenarioFaults(t *testing.T, expected string, ttl time.Duration, kind appre
 		}
 	}
 	seen := Observation{App: holding(0)}
-	seen.App.Services[0].Unprobed, seen.App.Observed.Registrations, seen.App.Observed.Watches = true, nil, nil
+	seen.App.Services[0].Unprobed = true
+	seen.App.Observed.Registrations = nil
+	seen.App.Observed.Watches = nil
 	must(seen.Kept.UnmarshalText([]byte(expected)))
 	seen.Requests = rules.RequestSurvey{LongestTTL: ttl, Kinds: map[apprecord.RequestFault][]apprecord.RequestKind{}}
 	for _, f := range []apprecord.RequestFault{apprecord.DropRequests, apprecord.DropReplies} {

@@ -93,7 +93,8 @@ var scenarios = []scenario{
 		// A key changes just before, while the instances are cut off. So they must catch up through the outage.
 		// A second change after it would hide a missed one.
 		const lost = writeAfter + 1
-		last, length := len(a.nodes)-1, max(a.ttl+10, 17)
+		last := len(a.nodes) - 1
+		length := max(a.ttl+10, 17)
 		t.outage = lost + length
 		t.add(0, lost+1, cutFrom+strings.Join(a.hosts, ","))
 		t.write(1)

@@ -205,7 +205,8 @@ func calibrateEntropy(bits float64) (stream.DrawRate, error) {
 
 // bisect returns the redundancy at which measure reaches the ratio. It measures only multiples of step.
 func bisect(ratio float64, measure func(stream.DrawRate) (float64, error)) (stream.DrawRate, error) {
-	low, high := stream.DrawRate(0), 2*stream.DrawOne
+	low := stream.DrawRate(0)
+	high := 2 * stream.DrawOne
 	for high-low > step {
 		middle := (low + high) / 2
 		r, err := measure(middle)

@@ -213,7 +213,8 @@ func forEachKey(n *yaml.Node, what string, known []string, do func(key string, v
 	}
 	seen := map[string]bool{}
 	for i := 0; i+1 < len(n.Content); i += 2 {
-		key, value := n.Content[i], n.Content[i+1]
+		key := n.Content[i]
+		value := n.Content[i+1]
 		if value.Kind == yaml.AliasNode {
 			value = value.Alias
 		}

@@ -148,5 +148,7 @@ func (r *Report) Add(d ...Damage) {
 func (r *Report) Count(files, directories, bytes int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.Files, r.Directories, r.Bytes = r.Files+files, r.Directories+directories, r.Bytes+bytes
+	r.Files = r.Files + files
+	r.Directories = r.Directories + directories
+	r.Bytes = r.Bytes + bytes
 }

@@ -81,12 +81,14 @@ func (f *File) Explain(t *Tracer, r io.ReaderAt, x Extent) (found []Damage, err 
 		d := Damage{Path: f.Path, Kind: Content, Off: run.Off, Len: run.Len}
 		switch run.Kind {
 		case Zeros:
-			d.Source, d.What = history.ZeroBytes, "zeros where data should be"
+			d.Source = history.ZeroBytes
+			d.What = "zeros where data should be"
 		case Unknown:
 			if x.Len != run.Len && run.Len <= maxFlipBytes {
 				return true // correct by accident, or too short to add anything to the adjacent findings
 			}
-			d.Source, d.What = history.NoSource, "bytes that no generation of this tree has"
+			d.Source = history.NoSource
+			d.What = "bytes that no generation of this tree has"
 		case Generated:
 			d.Origin = &run.Origin
 			d.Source, d.What = f.describeOrigin(run)
@@ -112,7 +114,8 @@ func (f *File) isIntact(r io.ReaderAt, off, n int64) bool {
 		if _, err := f.Want.ReadAt(want[:size], off); err != nil || got != want {
 			return false
 		}
-		off, n = off+size, n-size
+		off = off + size
+		n = n - size
 	}
 	return true
 }

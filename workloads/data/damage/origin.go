@@ -66,7 +66,10 @@ func NewTracer(trees ...*tree.Tree) *Tracer { return &Tracer{trees: trees} }
 // Expect hints at the tree, file and generation that the scanned bytes should come from. Among origins that
 // match equally many bytes, Scan prefers that file at the same offset, and then that generation.
 func (t *Tracer) Expect(treeIndex int, stream uint32, generation int) {
-	t.tree, t.stream, t.generation, t.hinted = treeIndex, stream, generation, true
+	t.tree = treeIndex
+	t.stream = stream
+	t.generation = generation
+	t.hinted = true
 }
 
 // Sizes in bytes.
@@ -120,7 +123,8 @@ func (s *scan) peek(at, n int64) ([]byte, error) {
 // emit reports [s.start, to) as f, unless that range is empty.
 func (s *scan) emit(f Found, to int64) {
 	if to > s.start && !s.stopped {
-		f.Off, f.Len = s.start, to-s.start
+		f.Off = s.start
+		f.Len = to - s.start
 		s.start = to
 		s.stopped = !s.yield(f)
 	}

@@ -80,7 +80,8 @@ func (t *Tracer) firstPath(treeIndex int, number uint32, generation int) string 
 
 // extendMatch counts how many bytes before and after s.at match the candidate, up to limit in each direction.
 func (s *scan) extendMatch(c *candidate, limit int64) error {
-	c.before, c.after = 0, 0
+	c.before = 0
+	c.after = 0
 	for {
 		n := min(compareBytes, s.end-s.at-c.after, c.view.Size()-c.Offset-c.after, limit-c.after)
 		if n <= 0 {
@@ -111,7 +112,8 @@ func (s *scan) extendMatch(c *candidate, limit int64) error {
 
 // readBoth reads n bytes of the input at offset at, and n bytes of the candidate at off.
 func (s *scan) readBoth(c *candidate, at, off, n int64) (got, want []byte, err error) {
-	got, want = s.gotBuf[:n], s.wantBuf[:n]
+	got = s.gotBuf[:n]
+	want = s.wantBuf[:n]
 	if at >= s.bufStart && at+n <= s.bufStart+int64(len(s.buf)) {
 		copy(got, s.buf[at-s.bufStart:])
 	} else if _, err := s.r.ReadAt(got, at); err != nil {

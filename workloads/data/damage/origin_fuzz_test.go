@@ -14,7 +14,11 @@ import (
 // holds the very bytes, at the offset and in the generations that are named.
 func FuzzScan(f *testing.F) {
 	s := spec(1)
-	s.Size, s.Files, s.Directories, s.Duplication, s.Holes = 1<<20, 12, 2, 2, stream.DrawRateOf(0.1)
+	s.Size = 1 << 20
+	s.Files = 12
+	s.Directories = 2
+	s.Duplication = 2
+	s.Holes = stream.DrawRateOf(0.1)
 	tr, err := tree.New(s, 3)
 	if err != nil {
 		f.Fatal(err)

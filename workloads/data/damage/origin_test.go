@@ -113,9 +113,11 @@ func TestPastedBlocksNameTheirOrigin(t *testing.T) {
 // that is said, and nearly all of them explained; in trees whose blocks are not repeated, by the very file.
 func checkPasted(t *testing.T, trees []*tree.Tree, b []byte, p pasted, found []Found) {
 	t.Helper()
-	explained, exact := int64(0), int64(0)
+	explained := int64(0)
+	exact := int64(0)
 	for _, f := range found {
-		lo, hi := max(f.Off, p.at), min(f.Off+f.Len, p.at+p.n)
+		lo := max(f.Off, p.at)
+		hi := min(f.Off+f.Len, p.at+p.n)
 		if lo >= hi {
 			continue
 		}

@@ -57,9 +57,11 @@ type aim struct {
 }
 
 func (a aim) cells() []string {
-	sign, met := "at least", a.got >= a.bound
+	sign := "at least"
+	met := a.got >= a.bound
 	if a.most {
-		sign, met = "at most", a.got <= a.bound
+		sign = "at most"
+		met = a.got <= a.bound
 	}
 	got := fmt.Sprintf("%.3g%s", a.got, a.unit)
 	switch {
@@ -76,7 +78,9 @@ func (a aim) cells() []string {
 func BenchmarkAims(b *testing.B) {
 	r := rates{}
 	dir := b.TempDir()
-	large, random, mounted := newLargeFile(b, filepath.Join(dir, "large")), newRandomReads(b), newMounted(b)
+	large := newLargeFile(b, filepath.Join(dir, "large"))
+	random := newRandomReads(b)
+	mounted := newMounted(b)
 	for range testenv.Sized(benchRounds, 1) {
 		large.round(b, r)
 		smallFiles(b, r, filepath.Join(dir, "small"))
@@ -94,9 +98,11 @@ func BenchmarkAims(b *testing.B) {
 // aims returns the measured speeds, each with its target.
 func aims(r rates) []aim {
 	const gb, k, us = 1e9, 1e3, 1e-6
-	generate, verify := 9.0, 0.7 // by the standard library's AES
+	generate := 9.0
+	verify := 0.7 // by the standard library's AES
 	if stream.Instructions() != "AES" {
-		generate, verify = 25, 1.5
+		generate = 25
+		verify = 1.5
 	}
 	ratio := func(name, to string) float64 {
 		if r.median(to) == 0 {

@@ -88,7 +88,8 @@ func smallFiles(b *testing.B, r rates, dir string) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	bare, ours := dir+".bare", dir+".ours"
+	bare := dir + ".bare"
+	ours := dir + ".ours"
 	for _, d := range []string{bare, ours} {
 		if err := os.RemoveAll(d); err != nil {
 			b.Fatal(err)

@@ -94,7 +94,8 @@ func (c *comparer) compare(v *stream.View, n int64) (done int64, err error) {
 	c.wrong = c.wrong[:0]
 	for done < n {
 		size := min(n-done, int64(len(c.want)))
-		got, want := c.got[:size], c.want[:size]
+		got := c.got[:size]
+		want := c.want[:size]
 		if _, err := c.file.ReadAt(got, done); err != nil {
 			return done, err
 		}

@@ -92,7 +92,8 @@ func (s *scene) bytes(e tree.Entry, g int, off, n int64) []byte {
 
 // differing is the smallest range of wrong bytes.
 func differing(got, want []byte, at int64) (off, n int64) {
-	lo, hi := -1, 0
+	lo := -1
+	hi := 0
 	for i := range got {
 		if got[i] != want[i] {
 			if lo < 0 {
@@ -200,7 +201,8 @@ func plantFlips(n, apart int64) func(*scene) []damage.Damage {
 		}
 		if n > damage.MaxExtents {
 			last := &want[damage.MaxExtents-1]
-			last.Len, last.What = (n-damage.MaxExtents)*apart+1, "some of these bytes are changed"
+			last.Len = (n-damage.MaxExtents)*apart + 1
+			last.What = "some of these bytes are changed"
 		}
 		return want
 	}
@@ -209,7 +211,8 @@ func plantFlips(n, apart int64) func(*scene) []damage.Damage {
 // plantFlipsAroundHole changes so many bytes before a hole that the last place has the hole, and a byte behind it.
 func plantFlipsAroundHole(s *scene) []damage.Damage {
 	const apart = 20
-	first, last := int64(-1), int64(-1)
+	first := int64(-1)
+	last := int64(-1)
 	e, path := s.pick(0, func(e tree.Entry) bool {
 		if !s.plain(e) {
 			return false
@@ -218,7 +221,8 @@ func plantFlipsAroundHole(s *scene) []damage.Damage {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		first, last = -1, -1
+		first = -1
+		last = -1
 		v.Segments(func(off, n int64, hole bool) bool {
 			switch {
 			case first >= 0 && !hole:
@@ -240,7 +244,8 @@ func plantFlipsAroundHole(s *scene) []damage.Damage {
 		flip(last)
 	})
 	rest := &want[len(want)-1]
-	rest.Len, rest.What = last+1-rest.Off, "some of these bytes are changed"
+	rest.Len = last + 1 - rest.Off
+	rest.What = "some of these bytes are changed"
 	return want
 }
 
@@ -312,9 +317,11 @@ func plantStale(s *scene) []damage.Damage {
 		if err != nil || f.File.History.Birth != 0 || !f.File.History.Changed(1) && !f.File.History.Changed(2) {
 			return false
 		}
-		was, is := s.bytes(e, 0, 0, f.File.At(0).Size()), s.bytes(e, 2, 0, f.Size())
+		was := s.bytes(e, 0, 0, f.File.At(0).Size())
+		is := s.bytes(e, 2, 0, f.Size())
 		for at = 1; at+4096 < int64(min(len(was), len(is))); at += 500 {
-			old, now := was[at:at+4096], is[at:at+4096]
+			old := was[at : at+4096]
+			now := is[at : at+4096]
 			_, n := differing(old, now, 0)
 			// No holes: neither at the ends, nor between.
 			if n > 3000 && bytes.Count(old, make([]byte, 8)) == 0 && bytes.Count(now, make([]byte, 8)) == 0 {
@@ -394,7 +401,8 @@ func plantSwap(s *scene) []damage.Damage {
 	for path, with := range all {
 		s.silently(path, func(f *os.File) { s.write(f, with, 0) })
 	}
-	wholeA, wholeB := s.v.Size(a) == n, s.v.Size(b) == n
+	wholeA := s.v.Size(a) == n
+	wholeB := s.v.Size(b) == n
 	word := func(whole bool, path string) string {
 		if whole {
 			return fmt.Sprintf("swapped: all of it is %q", path)
@@ -426,7 +434,8 @@ func plantRename(s *scene) (want []damage.Damage) {
 		}
 		want = append(want, content(x.path, off, size, what)...)
 		want = append(want, damage.Damage{Path: x.path, Kind: damage.Size, What: fmt.Sprintf("has %d bytes, want %d", s.v.Size(x.other), s.v.Size(x.is))})
-		has, should := s.v.Attributes(x.other), s.v.Attributes(x.is)
+		has := s.v.Attributes(x.other)
+		should := s.v.Attributes(x.is)
 		want = append(want, damage.Damage{Path: x.path, Kind: damage.Time, What: "is "})
 		if has.Mode != should.Mode {
 			want = append(want, damage.Damage{Path: x.path, Kind: damage.Mode, What: "is "})

@@ -23,7 +23,8 @@ func (s *scene) hole(e tree.Entry) (lo, n int64) {
 	}
 	f.Segments(func(off, size int64, hole bool) bool {
 		if start, end := (off+4095)/4096*4096, (off+size)/4096*4096; hole && end > start {
-			lo, n = start, end-start
+			lo = start
+			n = end - start
 		}
 		return n == 0
 	})
@@ -200,9 +201,11 @@ func plantMissingName(first bool) func(*scene) []damage.Damage {
 		at := s.data(e, 10)
 		b := s.bytes(e, 2, at, 1)
 		s.silently(names[0], func(f *os.File) { s.write(f, []byte{b[0] ^ 1}, at) })
-		gone, through := names[1], names[0]
+		gone := names[1]
+		through := names[0]
 		if first {
-			gone, through = names[0], names[1]
+			gone = names[0]
+			through = names[1]
 		}
 		if err := os.Remove(s.full(gone)); err != nil {
 			s.t.Fatal(err)
@@ -301,7 +304,8 @@ func plantDirectory(s *scene) []damage.Damage {
 	var gone, wrong tree.Entry
 	for e := range s.v.Entries(0) {
 		if e.Kind == tree.Directory {
-			gone, wrong = wrong, e
+			gone = wrong
+			wrong = e
 		}
 	}
 	if err := os.RemoveAll(s.full(gone.Name)); err != nil {

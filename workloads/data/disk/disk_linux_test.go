@@ -116,10 +116,16 @@ func right(t *testing.T, dir string, v *tree.View) {
 
 func TestGenerations(t *testing.T) {
 	for name, change := range map[string]func(*tree.Spec){
-		"all":     func(*tree.Spec) {},
-		"aligned": func(s *tree.Spec) { s.Spread.Extent, s.Spread.Align = 8192, 4096 },
+		"all": func(*tree.Spec) {},
+		"aligned": func(s *tree.Spec) {
+			s.Spread.Extent = 8192
+			s.Spread.Align = 4096
+		},
 		"text": func(s *tree.Spec) {
-			s.Redundancy, s.Duplication, s.Spread.Extent, s.Spread.Align = stream.DrawOne/2, 2, 500, 1
+			s.Redundancy = stream.DrawOne / 2
+			s.Duplication = 2
+			s.Spread.Extent = 500
+			s.Spread.Align = 1
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -162,8 +168,10 @@ func TestAdvanceTouchesOnlyWhatChanges(t *testing.T) {
 	if _, err := Advance(context.Background(), dir, options()); err != nil {
 		t.Fatal(err)
 	}
-	old, v := view(t, s, 0), view(t, s, 1)
-	kept, changed := 0, 0
+	old := view(t, s, 0)
+	v := view(t, s, 1)
+	kept := 0
+	changed := 0
 	for path, is := range written() {
 		e, ok := v.Resolve(path)
 		if !ok {
@@ -171,9 +179,11 @@ func TestAdvanceTouchesOnlyWhatChanges(t *testing.T) {
 			continue
 		}
 		moved := before[path] != is
-		was, now := old.Attributes(e), v.Attributes(e)
+		was := old.Attributes(e)
+		now := v.Attributes(e)
 		newOwner := was.UID != now.UID || was.GID != now.GID
-		was.UID, was.GID = now.UID, now.GID
+		was.UID = now.UID
+		was.GID = now.GID
 		should := v.Changed(e) || !sameAttributes(was, now) || old.Links(e) != v.Links(e)
 		if newOwner && !should && options().NoOwners {
 			continue // it need not be touched, but may be
@@ -310,7 +320,8 @@ func TestFullDiskGoesOn(t *testing.T) {
 		}
 	})
 	s := spec()
-	s.Size, s.Xattrs = 8<<20, 0
+	s.Size = 8 << 20
+	s.Xattrs = 0
 	v := view(t, s, 0)
 	into := filepath.Join(dir, "tree")
 	err := Generate(context.Background(), into, v, options())
@@ -332,16 +343,31 @@ func TestFullDiskGoesOn(t *testing.T) {
 // Trees that are too deep for a path, and too wide for a list.
 func TestExtremeTrees(t *testing.T) {
 	for name, change := range map[string]func(*tree.Spec){
-		"deep":  func(s *tree.Spec) { s.Directories, s.Fanout = 500, 1 },
-		"huge":  func(s *tree.Spec) { s.Directories, s.Files = 0, 2_000 },
-		"empty": func(s *tree.Spec) { s.Directories, s.Files, s.Size = 0, 0, 0 },
+		"deep": func(s *tree.Spec) {
+			s.Directories = 500
+			s.Fanout = 1
+		},
+		"huge": func(s *tree.Spec) {
+			s.Directories = 0
+			s.Files = 2_000
+		},
+		"empty": func(s *tree.Spec) {
+			s.Directories = 0
+			s.Files = 0
+			s.Size = 0
+		},
 		"links": func(s *tree.Spec) { s.HardLinks = stream.DrawOne },
-		"tiny":  func(s *tree.Spec) { s.Files, s.Size, s.Symlinks = 3, 3, 0 },
+		"tiny": func(s *tree.Spec) {
+			s.Files = 3
+			s.Size = 3
+			s.Symlinks = 0
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := spec()
-			s.Size, s.Files = 1<<20, 200
+			s.Size = 1 << 20
+			s.Files = 200
 			change(&s)
 			if name == "deep" {
 				needLongPaths(t)

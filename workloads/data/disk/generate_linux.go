@@ -99,7 +99,8 @@ func (w *writer) write(ctx context.Context) error {
 	if err := unix.Syncfs(w.root); err != nil {
 		return fmt.Errorf("sync the file system of %s: %w", w.dir, err)
 	}
-	w.label.Generation, w.label.Writing = w.new.Generation(), noGeneration
+	w.label.Generation = w.new.Generation()
+	w.label.Writing = noGeneration
 	return w.label.write(w.dir)
 }
 

@@ -79,9 +79,11 @@ func (h *holeChecker) verify(
 ) []damage.Damage {
 	var found []damage.Damage
 	block := max(int64(st.Blksize), 4096)
-	data, filledHoles := int64(0), int64(0)
+	data := int64(0)
+	filledHoles := int64(0)
 	v.Segments(func(off, n int64, hole bool) bool {
-		lo, hi := (off+block-1)/block*block, (off+n)/block*block
+		lo := (off + block - 1) / block * block
+		hi := (off + n) / block * block
 		if !hole || lo >= hi || hi > st.Size {
 			data += n + 2*block
 			return true

@@ -58,7 +58,8 @@ func (c *checker) list(in *sharedDir, do func(name string)) error {
 // checkExtraNames reports the listed names that do not belong in the directory, and adds the expected ones to
 // the balance.
 func (c *checker) checkExtraNames(in *sharedDir) error {
-	c.listing.balance, c.listing.failed = 0, false
+	c.listing.balance = 0
+	c.listing.failed = false
 	return c.list(in, func(name string) {
 		if _, ok := c.view.Lookup(in.number, name); ok {
 			c.listing.balance += hashName(name)

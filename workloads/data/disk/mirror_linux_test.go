@@ -57,7 +57,8 @@ func (m *mirrored) OpendirHandle(context.Context, uint32) (fusefs.FileHandle, ui
 		}
 	}
 	if m.m.fails != nil && m.m.fails(path) {
-		l.entries, l.end = l.entries[:len(l.entries)/2], unix.EIO
+		l.entries = l.entries[:len(l.entries)/2]
+		l.end = unix.EIO
 	}
 	return l, 0, 0
 }

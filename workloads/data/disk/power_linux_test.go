@@ -63,7 +63,8 @@ func loseBytes(t *testing.T, dir string, v *tree.View, old int, lost func(e tree
 func TestCallsGoOnAfterPowerFailures(t *testing.T) {
 	t.Parallel()
 	s := spec()
-	first, next := view(t, s, 0), view(t, s, 1)
+	first := view(t, s, 0)
+	next := view(t, s, 1)
 	dir := generate(t, first)
 	loseBytes(t, dir, first, noGeneration, func(e tree.Entry) []byte { return make([]byte, first.Size(e)) })
 	if err := Generate(context.Background(), dir, first, options()); err != nil {
@@ -119,7 +120,8 @@ func TestCompleteTreesOutlastPowerFailures(t *testing.T) {
 			testenv.Skip(t, "root, loop devices or ext4: ", err)
 		}
 	}
-	live, left := filepath.Join(dir, "mnt/tree"), filepath.Join(dir, "left")
+	live := filepath.Join(dir, "mnt/tree")
+	left := filepath.Join(dir, "left")
 	s := spec()
 	for g := range 2 {
 		var err error

@@ -21,7 +21,8 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 		t.Fatal(err)
 	}
 	base := t.TempDir()
-	dir, snapshot := filepath.Join(base, "tree"), filepath.Join(base, "snapshot")
+	dir := filepath.Join(base, "tree")
+	snapshot := filepath.Join(base, "snapshot")
 	o := Options{NoOwners: true}
 	first := at(t, tr, 0)
 	if err := Generate(t.Context(), dir, first, o); err != nil {
@@ -58,7 +59,8 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 		t.Fatalf("the tree itself: %+v, %v", r, err)
 	}
 	// A write that was acknowledged before the snapshot and is not in it: the first changed file is the old one.
-	before, after := at(t, tr, 0), at(t, tr, 1)
+	before := at(t, tr, 0)
+	after := at(t, tr, 1)
 	s := &snapshotCheck{before: before, after: after, cut: cut}
 	lost := findEntry(t, after, s.pickWritten(), func(e tree.Entry) bool {
 		return e.Kind == tree.File && before.Has(e) && after.Changed(e) && after.Size(e) > 100

@@ -59,7 +59,8 @@ func openDirectory(root int, path string) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		base, path = fd, path[i+1:]
+		base = fd
+		path = path[i+1:]
 	}
 	fd, err := unix.Openat(base, path, dirFlags, 0)
 	if base != root {

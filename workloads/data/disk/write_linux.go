@@ -144,7 +144,9 @@ func writeRange(fd int, buf []byte, v *stream.View, off, n int64) error {
 			if err != nil {
 				return err
 			}
-			b, off, n = b[k:], off+int64(k), n-int64(k)
+			b = b[k:]
+			off = off + int64(k)
+			n = n - int64(k)
 		}
 	}
 	return nil
@@ -219,7 +221,8 @@ func setTime(dir int, name string, t time.Time) error {
 
 // writeSymlink creates the symbolic link, or updates its target and attributes.
 func (w *writer) writeSymlink(in *sharedDir, e tree.Entry) error {
-	want, a := w.new.Target(e), w.new.Attributes(e)
+	want := w.new.Target(e)
+	a := w.new.Attributes(e)
 	got, err := readlink(in.fd, e.Name)
 	if err == nil && got != want {
 		if err := unix.Unlinkat(in.fd, e.Name, 0); err != nil {

@@ -89,7 +89,9 @@ func (r *restorer) directory(into *Node, number uint64) {
 func (r *restorer) attributes(n *Node, e tree.Entry) {
 	a := r.v.Attributes(e)
 	n.SetAttributes(func(got *Attributes) {
-		got.Mode, got.UID, got.GID = a.Mode, a.UID, a.GID
+		got.Mode = a.Mode
+		got.UID = a.UID
+		got.GID = a.GID
 		if e.Kind != tree.Directory {
 			got.Time = a.Time
 		}
@@ -125,7 +127,8 @@ func (r *restorer) file(into *Node, e tree.Entry) *Node {
 	}
 	r.r.Shuffle(len(starts), func(i, j int) { starts[i], starts[j] = starts[j], starts[i] })
 	for _, at := range starts {
-		lo, hi := max(0, at-r.r.IntN(100)), min(len(b), at+part+r.r.IntN(100))
+		lo := max(0, at-r.r.IntN(100))
+		hi := min(len(b), at+part+r.r.IntN(100))
 		if slices.Max(b[lo:hi]) > 0 || r.r.IntN(2) == 0 {
 			_, err := n.WriteAt(b[lo:hi], int64(lo))
 			r.must(err)
@@ -161,7 +164,8 @@ func TestRestoreOfEveryGeneration(t *testing.T) {
 		if _, err := r.Root().Create(damage.LabelName, 0o644); err != nil { // a backup of a generated directory has it
 			t.Fatal(err)
 		}
-		report, want := r.Report(), x.v.Totals()
+		report := r.Report()
+		want := x.v.Totals()
 		if !report.OK() || report.Files != want.Files || report.Directories != want.Directories || report.Bytes != want.Bytes {
 			t.Errorf("generation %d: %d files, %d directories, %d bytes of %+v; %v", g, report.Files, report.Directories, report.Bytes, want, report.Damage)
 		}
@@ -205,7 +209,8 @@ func TestWrongWritesAreNamed(t *testing.T) {
 	r, x := restored(t, 2, Options{})
 	n, e, path := pick(t, r, x.v, 0)
 	_, other, otherPath := pick(t, r, x.v, 2)
-	b, foreign := x.content(e), x.content(other)
+	b := x.content(e)
+	foreign := x.content(other)
 	at := int64(777)
 	before := n.Attributes()
 	if _, err := n.WriteAt(foreign[333:5333], at); !errors.Is(err, ErrWrong) || !strings.Contains(err.Error(), fmt.Sprintf("bytes of another file, %q", otherPath)) {
@@ -244,7 +249,8 @@ func TestWrongWritesAreNamed(t *testing.T) {
 func TestEveryWrongPlaceCounts(t *testing.T) {
 	r, x := restored(t, 2, Options{})
 	n, e, path := pick(t, r, x.v, 0)
-	b, before := x.content(e), n.Attributes()
+	b := x.content(e)
+	before := n.Attributes()
 	wrong := bytes.Clone(b[:damage.MaxDamage+100])
 	for i := range wrong {
 		wrong[i] ^= 1
@@ -314,7 +320,8 @@ func (r *restorer) solid(e tree.Entry, n int) int64 {
 	_, err = f.File.At(0).ReadAt(old, 0)
 	r.must(err)
 	for at := 0; at+n < min(len(b), len(old)); at += 500 {
-		same, zeros := 0, 0
+		same := 0
+		zeros := 0
 		for i := at; i < at+n; i++ {
 			if b[i] == old[i] {
 				same++

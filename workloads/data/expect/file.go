@@ -76,7 +76,8 @@ func (n *Node) compareSpooled() error {
 		return err
 	})
 	if err != nil { // nothing counts as correct
-		lo, hi := f.written[0].lo, f.written[len(f.written)-1].hi
+		lo := f.written[0].lo
+		hi := f.written[len(f.written)-1].hi
 		f.wrong = slices.Clone(f.written)
 		f.traced = []damage.Damage{{Kind: damage.Failed, Off: lo, Len: hi - lo, What: err.Error()}}
 		return err
@@ -133,7 +134,10 @@ func (n *Node) unbind() error {
 		return n.writeSpool(b, at)
 	})
 	if err == nil {
-		f.bound, f.want, f.wrong, f.traced = binding{}, nil, nil, nil
+		f.bound = binding{}
+		f.want = nil
+		f.wrong = nil
+		f.traced = nil
 	}
 	return err
 }
@@ -165,7 +169,8 @@ func (n *Node) WriteAt(b []byte, at int64) (int, error) {
 	if n.kind != tree.File || at < 0 {
 		return 0, ErrInvalid
 	}
-	f, end := &n.file, at+int64(len(b))
+	f := &n.file
+	end := at + int64(len(b))
 	var wrong damage.Extents
 	var err error
 	if f.bound.ok {
@@ -246,9 +251,11 @@ func (f *file) clearWrong(lo, hi int64) {
 			kept = append(kept, d)
 			continue
 		}
-		left, right := d, d
+		left := d
+		right := d
 		left.Len = max(0, lo-d.Off)
-		right.Off, right.Len = hi, max(0, end-hi)
+		right.Off = hi
+		right.Len = max(0, end-hi)
 		if right.Origin != nil {
 			o := *right.Origin
 			o.Offset += hi - d.Off

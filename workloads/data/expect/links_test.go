@@ -97,7 +97,8 @@ func TestReadsBackAsAFile(t *testing.T) {
 				x.must(r.Root().Rename(name, r.Root(), other, false))
 				name = other
 			case 2:
-				at, size := rnd.IntN(9000), rnd.IntN(2000)
+				at := rnd.IntN(9000)
+				size := rnd.IntN(2000)
 				x.must(file.Punch(int64(at), int64(size)))
 				if at < len(model) {
 					clear(model[at:min(len(model), at+size)])

@@ -211,7 +211,8 @@ func findUnwritten(f *file, want *stream.View, path string) (found []damage.Dama
 const maxZeroGap = 32
 
 func (a *audit) checkAttributes(c *Node, e tree.Entry, path string) (found []damage.Damage) {
-	got, want := c.Attributes(), a.restore.view.Attributes(e)
+	got := c.Attributes()
+	want := a.restore.view.Attributes(e)
 	if got.Mode != want.Mode && e.Kind != tree.Symlink {
 		found = append(found, damage.Damage{
 			Path: path, Kind: damage.Mode, What: fmt.Sprintf("is %04o, want %04o", got.Mode, want.Mode),

@@ -19,7 +19,8 @@ func (s *spans) add(lo, hi int64) {
 	i := sort.Search(len(*s), func(i int) bool { return (*s)[i].hi >= lo })
 	j := i
 	for ; j < len(*s) && (*s)[j].lo <= hi; j++ {
-		lo, hi = min(lo, (*s)[j].lo), max(hi, (*s)[j].hi)
+		lo = min(lo, (*s)[j].lo)
+		hi = max(hi, (*s)[j].hi)
 	}
 	*s = append((*s)[:i], append(spans{{lo, hi}}, (*s)[j:]...)...)
 }

@@ -29,7 +29,8 @@ func (f *fileTree) viewAfter(pass int32) (*tree.View, error) {
 	if pass < 1 {
 		return nil, fmt.Errorf("pass %d: must be at least 1", pass)
 	}
-	n, s := int(pass-1), f.Spec
+	n := int(pass - 1)
+	s := f.Spec
 	s.Seed += uint64(n / f.Generations)
 	t, err := tree.New(s, n%f.Generations)
 	if err != nil {
@@ -56,10 +57,13 @@ func (f *fileTree) RunCommand(
 	default:
 		if err = generateTree(ctx, root, v); err == nil {
 			t := v.Totals()
-			r.GeneratedFiles, r.GeneratedDirs, r.Bytes = t.Files, t.Directories, t.Bytes
+			r.GeneratedFiles = t.Files
+			r.GeneratedDirs = t.Directories
+			r.Bytes = t.Bytes
 		}
 	}
-	r.Completed, r.CompletedTime = true, time.Now().UTC().Format(time.UnixDate)
+	r.Completed = true
+	r.CompletedTime = time.Now().UTC().Format(time.UnixDate)
 	if err != nil {
 		r.Error = err.Error()
 	}
@@ -132,7 +136,9 @@ func verifyTree(ctx context.Context, root string, v *tree.View, orLater bool, r 
 	if err != nil {
 		return err
 	}
-	r.VerifiedFiles, r.VerifiedDirs, r.Bytes = report.Files, report.Directories, report.Bytes
+	r.VerifiedFiles = report.Files
+	r.VerifiedDirs = report.Directories
+	r.Bytes = report.Bytes
 	addDamage(r, report, v)
 	return nil
 }
@@ -148,7 +154,8 @@ func verifyAsLabelled(ctx context.Context, root string, label disk.Label, o disk
 		r, err := disk.VerifySnapshot(ctx, root, t, disk.Cut{Generation: label.Writing, Begun: math.MaxInt64}, o)
 		isExtra := func(d damage.Damage) bool { return d.Kind == damage.Extra }
 		if err == nil && slices.ContainsFunc(r.Damage, isExtra) { // it had not removed the old names yet
-			r.Damage, r.More = slices.DeleteFunc(r.Damage, isExtra), 0
+			r.Damage = slices.DeleteFunc(r.Damage, isExtra)
+			r.More = 0
 		}
 		return r, err
 	}
@@ -191,7 +198,8 @@ func addDamage(r *kibishii.Result, report *damage.Report, v *tree.View) {
 			Path: d.Path, What: d.Detail(), Size: size, Wrong: appendWrongRange(nil, d),
 		})
 	}
-	r.CorruptedFiles, r.MoreDamage = r.CorruptedFiles+report.More, r.MoreDamage+report.More
+	r.CorruptedFiles = r.CorruptedFiles + report.More
+	r.MoreDamage = r.MoreDamage + report.More
 }
 
 // maxWrongRanges limits the damaged byte ranges that a result lists for one file, because results are stored as values

@@ -38,7 +38,8 @@ func TestDamagedFileCountsOnce(t *testing.T) {
 func TestFileTreeAfterACrash(t *testing.T) {
 	spec, err := parseTree("size=1MiB,change_rate=0.3")
 	requireNoError(t, err)
-	f, root := &fileTree{Spec: spec, Generations: 10}, t.TempDir()
+	f := &fileTree{Spec: spec, Generations: 10}
+	root := t.TempDir()
 	run := func(ctx context.Context, cmd kibishii.Command, pass int32) (kibishii.Result, error) {
 		return f.RunCommand(ctx, cmd, root, kibishii.Spec{Pass: pass}, kibishii.Options{Snapshot: true})
 	}

@@ -141,16 +141,19 @@ func (f *folderDir) OnAdd(ctx context.Context) {
 				tree:  f.reg.trees[folder.View.Tree()],
 				reg:   f.reg,
 			}}}
-			child, ino = d, d.ino(tree.Root)
+			child = d
+			ino = d.ino(tree.Root)
 		case folder.Restore != nil:
 			d := newRestoredNode(folder.Restore.Root(), folder.Restore, f.reg.addRestore(folder.Restore), f.reg)
-			child, ino = d, d.ino(d.node)
+			child = d
+			ino = d.ino(d.node)
 			attr := fusefs.StableAttr{Mode: syscall.S_IFREG, Ino: f.reg.nextIno()}
 			reportInode := f.NewPersistentInode(ctx, &reportFile{r: folder.Restore}, attr)
 			f.reg.persistent[reportInode.StableAttr().Ino] = reportInode
 			f.AddChild(folder.Name+reportSuffix, reportInode, true)
 		default:
-			child, ino = &folderDir{folders: folder.Folders, reg: f.reg}, f.reg.nextIno()
+			child = &folderDir{folders: folder.Folders, reg: f.reg}
+			ino = f.reg.nextIno()
 		}
 		f.reg.persistent[ino] = child.EmbeddedInode()
 		f.AddChild(folder.Name, f.NewPersistentInode(ctx, child, fusefs.StableAttr{Mode: syscall.S_IFDIR, Ino: ino}), true)

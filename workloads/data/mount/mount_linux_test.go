@@ -98,7 +98,8 @@ func (s *scene) run(dir string, env []string, name string, args ...string) {
 // restoredAll wants the restore to be whole and right.
 func (s *scene) restoredAll(g int) {
 	s.t.Helper()
-	r, want := s.restores[g].Report(), s.views[g].Totals()
+	r := s.restores[g].Report()
+	want := s.views[g].Totals()
 	for _, d := range r.Damage {
 		s.t.Errorf("generation %d: %v", g, d)
 	}

@@ -30,7 +30,8 @@ type viewEntry struct {
 
 // ino returns the inode number of an entry of the same view; see registry.
 func (v *viewEntry) ino(e tree.Entry) uint64 {
-	kind, generation := kindCodes[e.Kind], uint64(v.view.Generation())
+	kind := kindCodes[e.Kind]
+	generation := uint64(v.view.Generation())
 	birth := uint64(0)
 	if e.Kind == tree.Symlink {
 		birth = uint64(e.Birth())
@@ -48,16 +49,21 @@ func statBlocks(bytes int64) uint64 { return uint64(bytes+511) / 512 }
 func (v *viewEntry) fillAttr(e tree.Entry, out *fuse.Attr) syscall.Errno {
 	a := v.view.Attributes(e)
 	out.Ino, out.Mode, out.Nlink = v.ino(e), typeBits[e.Kind]|a.Mode, uint32(v.view.Links(e))
-	out.Uid, out.Gid, out.Blksize = a.UID, a.GID, blockSize
+	out.Uid = a.UID
+	out.Gid = a.GID
+	out.Blksize = blockSize
 	if e.Kind == tree.Directory && e.Number == 0 {
-		out.Mode, out.Uid, out.Gid = syscall.S_IFDIR|0o755, 0, 0
+		out.Mode = syscall.S_IFDIR | 0o755
+		out.Uid = 0
+		out.Gid = 0
 	}
 	if t := a.Time; !t.IsZero() {
 		out.SetTimes(&t, &t, &t)
 	}
 	switch e.Kind {
 	case tree.Directory:
-		out.Nlink, out.Size = 2, blockSize
+		out.Nlink = 2
+		out.Size = blockSize
 	case tree.Symlink:
 		out.Size = uint64(len(v.view.Target(e)))
 	case tree.File:
@@ -76,7 +82,8 @@ func (v *viewEntry) fillAttr(e tree.Entry, out *fuse.Attr) syscall.Errno {
 				return true
 			})
 		}
-		out.Size, out.Blocks = uint64(size), statBlocks(data)
+		out.Size = uint64(size)
+		out.Blocks = statBlocks(data)
 	}
 	return 0
 }
@@ -188,10 +195,12 @@ func (f *file) Lseek(_ context.Context, h fusefs.FileHandle, off uint64, whence 
 	if off >= uint64(content.Size()) {
 		return 0, syscall.ENXIO
 	}
-	at, found := int64(off), false
+	at := int64(off)
+	found := false
 	content.Segments(func(start, n int64, hole bool) bool {
 		if start+n > at && hole == (whence == seekHole) {
-			at, found = max(at, start), true
+			at = max(at, start)
+			found = true
 		}
 		return !found
 	})

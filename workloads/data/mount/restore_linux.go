@@ -43,7 +43,9 @@ func (r *restoredNode) inode(ctx context.Context, creator *fusefs.Inode, n *expe
 func (r *restoredNode) fillAttr(n *expect.Node, out *fuse.Attr) {
 	a := n.Attributes()
 	out.Ino, out.Mode, out.Nlink = r.ino(n), typeBits[n.Kind()]|a.Mode, uint32(n.Links())
-	out.Uid, out.Gid, out.Blksize = a.UID, a.GID, blockSize
+	out.Uid = a.UID
+	out.Gid = a.GID
+	out.Blksize = blockSize
 	out.SetTimes(&a.Time, &a.Time, &a.Time)
 	if n.Kind() == tree.Directory {
 		out.Size = blockSize
@@ -66,7 +68,10 @@ func (r *restoredNode) childReply(
 // setOwnerToCaller makes the caller of the request the owner of a new node.
 func setOwnerToCaller(ctx context.Context, n *expect.Node) {
 	if caller, ok := fuse.FromContext(ctx); ok && n != nil {
-		n.SetAttributes(func(a *expect.Attributes) { a.UID, a.GID = caller.Uid, caller.Gid })
+		n.SetAttributes(func(a *expect.Attributes) {
+			a.UID = caller.Uid
+			a.GID = caller.Gid
+		})
 	}
 }
 

@@ -90,7 +90,8 @@ func (s *Server) resolveWritable(path string) (r *expect.Restore, in *expect.Nod
 	}
 	dir := ""
 	if parent, name, ok := strings.CutLast(rest, "/"); ok {
-		dir, rest = parent, name
+		dir = parent
+		rest = name
 	}
 	in, err = lookupNode(v.restore, dir)
 	return v.restore, in, rest, pathError(path, err)
@@ -271,7 +272,9 @@ func (s *Server) Create(e Entry) error {
 // applyAttributes gives the node the entry's attributes.
 func applyAttributes(n *expect.Node, e Entry) {
 	n.SetAttributes(func(a *expect.Attributes) {
-		a.Mode, a.UID, a.GID = e.Mode, e.UID, e.GID
+		a.Mode = e.Mode
+		a.UID = e.UID
+		a.GID = e.GID
 		if e.Modified != 0 {
 			a.Time = time.Unix(e.Modified, 0)
 		}

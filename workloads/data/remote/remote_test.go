@@ -46,13 +46,16 @@ func grpcClient(t *testing.T, s *Server) client {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	c, ctx := datapb.NewDataClient(conn), t.Context()
+	c := datapb.NewDataClient(conn)
+	ctx := t.Context()
 	return client{
 		list: func(path, after string) (all []Entry, more bool, err error) {
 			r, err := c.List(ctx, &datapb.ListRequest{Path: path, After: after, Limit: 7})
 			for _, e := range r.GetEntries() {
 				x := fromProto(e)
-				x.Size, x.ID, x.Links = e.Size, e.Id, int(e.Links)
+				x.Size = e.Size
+				x.ID = e.Id
+				x.Links = int(e.Links)
 				all = append(all, x)
 			}
 			return all, r.GetMore(), err
@@ -102,7 +105,8 @@ func thriftClient(t *testing.T, s *Server) client {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = transport.Close() })
-	c, ctx := datathrift.NewDataClientFactory(transport, thrift.NewTBinaryProtocolFactoryConf(nil)), t.Context()
+	c := datathrift.NewDataClientFactory(transport, thrift.NewTBinaryProtocolFactoryConf(nil))
+	ctx := t.Context()
 	return client{
 		list: func(path, after string) (all []Entry, more bool, err error) {
 			r, err := c.ListDirectory(ctx, path, after, 7)
@@ -111,7 +115,9 @@ func thriftClient(t *testing.T, s *Server) client {
 			}
 			for _, e := range r.Entries {
 				x := fromThrift(e)
-				x.Size, x.ID, x.Links = e.Size, uint64(e.ID), int(e.Links)
+				x.Size = e.Size
+				x.ID = uint64(e.ID)
+				x.Links = int(e.Links)
 				all = append(all, x)
 			}
 			return all, r.More, nil
@@ -151,7 +157,8 @@ func copyTree(c client, from, to string, links map[uint64]string) error {
 		for _, e := range all {
 			name := e.Path[strings.LastIndexByte(e.Path, '/')+1:]
 			after = name
-			source, x := e.Path, e
+			source := e.Path
+			x := e
 			x.Path = to + "/" + name
 			if first := links[e.ID]; e.Kind == tree.File && first != "" {
 				if err := c.link(first, x.Path); err != nil {
@@ -161,7 +168,8 @@ func copyTree(c client, from, to string, links map[uint64]string) error {
 			}
 			final := x.Path
 			if e.Kind == tree.File {
-				links[e.ID], x.Path = final, final+".part"
+				links[e.ID] = final
+				x.Path = final + ".part"
 			}
 			if err := c.create(x); err != nil {
 				return err

@@ -79,11 +79,13 @@ func (bc byteCipher) fillVAES(b []byte, tag uint16, s Source) {
 	var part [groupBytes]byte
 	if skip := s.Offset % cipherBlock; skip != 0 {
 		bc.keystream(&part[0], 1, high, index)
-		b, index = b[copy(b, part[skip:]):], index+groupBytes/cipherBlock
+		b = b[copy(b, part[skip:]):]
+		index = index + groupBytes/cipherBlock
 	}
 	if n := len(b) / groupBytes; n > 0 {
 		bc.keystream(&b[0], n, high, index)
-		b, index = b[n*groupBytes:], index+uint64(n)*(groupBytes/cipherBlock)
+		b = b[n*groupBytes:]
+		index = index + uint64(n)*(groupBytes/cipherBlock)
 	}
 	if len(b) > 0 {
 		bc.keystream(&part[0], 1, high, index)
@@ -104,7 +106,8 @@ func (bc byteCipher) fill(b []byte, tag uint16, s Source) {
 		whole := newCounter(tag, s)
 		bc.block.Encrypt(whole[:], whole[:])
 		n := copy(b, whole[skip:])
-		b, s.Offset = b[n:], s.Offset+int64(n)
+		b = b[n:]
+		s.Offset = s.Offset + int64(n)
 	}
 	c := newCounter(tag, s)
 	if len(b) > maxBlockwiseBytes {

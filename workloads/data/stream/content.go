@@ -108,7 +108,8 @@ func (c *Content) fill(b []byte, tag uint16, s Source) {
 		into := s.Offset % sliceBytes
 		n := min(int64(len(b)), sliceBytes-into)
 		c.fillSlice(b[:n], tag, s)
-		b, s.Offset = b[n:], s.Offset+n
+		b = b[n:]
+		s.Offset = s.Offset + n
 	}
 }
 
@@ -125,7 +126,8 @@ func (c *Content) fillSlice(b []byte, tag uint16, s Source) {
 	if s.Offset%cellBytes < cipherBlock { // the random block at the start of the cell
 		n := min(int64(len(b)), cipherBlock-offset)
 		c.cipher.fill(b[:n], tag, s)
-		b, offset = b[n:], offset+n
+		b = b[n:]
+		offset = offset + n
 	}
 	textOffset := int64(DrawBelow(u<<32|u>>32, uint64(len(c.text)-sliceBytes)))
 	if level+DrawOne < c.Redundancy {

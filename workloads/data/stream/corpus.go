@@ -43,7 +43,8 @@ func zipfTable() []uint16 {
 		sum += weight(r)
 	}
 	table := make([]uint16, 1<<tableBits)
-	r, cumulative := uint64(0), weight(0)
+	r := uint64(0)
+	cumulative := weight(0)
 	for i := range table {
 		for uint64(i) >= DrawMulDiv(cumulative, 1<<tableBits, sum) && r < vocabularySize-1 {
 			r++

@@ -30,7 +30,8 @@ func (p *DrawPerm) Len() uint64 { return p.n }
 // which is known as cycle walking. That takes few steps, because the network's domain has at most 4n elements.
 func (p *DrawPerm) To(x uint64) uint64 {
 	for {
-		l, r := x>>p.half, x&p.mask
+		l := x >> p.half
+		r := x & p.mask
 		for _, k := range p.keys {
 			l, r = r, l^k.At(r)&p.mask
 		}
@@ -43,7 +44,8 @@ func (p *DrawPerm) To(x uint64) uint64 {
 // From is the inverse of To.
 func (p *DrawPerm) From(y uint64) uint64 {
 	for {
-		l, r := y>>p.half, y&p.mask
+		l := y >> p.half
+		r := y & p.mask
 		for i := rounds - 1; i >= 0; i-- {
 			l, r = r^p.keys[i].At(l)&p.mask, l
 		}

@@ -34,8 +34,10 @@ func TestPermOfManyComesBack(t *testing.T) {
 // Two keys must not permute alike, nor may a permutation leave things in place.
 func TestPermDependsOnItsKey(t *testing.T) {
 	const n = 10_000
-	a, b := NewDrawPerm(1, n), NewDrawPerm(2, n)
-	same, still := 0, 0
+	a := NewDrawPerm(1, n)
+	b := NewDrawPerm(2, n)
+	same := 0
+	still := 0
 	for x := range uint64(n) {
 		if a.To(x) == b.To(x) {
 			same++
@@ -65,7 +67,8 @@ func TestMulDivIsExact(t *testing.T) {
 
 func TestRateHitsAsOften(t *testing.T) {
 	for _, share := range []float64{0, 0.05, 0.5, 1} {
-		r, hits := DrawRateOf(share), 0
+		r := DrawRateOf(share)
+		hits := 0
 		for i := range uint64(100_000) {
 			if r.Hit(DrawKey(3).At(i)) {
 				hits++

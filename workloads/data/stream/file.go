@@ -83,14 +83,16 @@ func (f *File) fill(b []byte, generation uint16, from int64) {
 		} else {
 			f.fillData(b[:n], s)
 		}
-		b, s.Offset = b[n:], s.Offset+n
+		b = b[n:]
+		s.Offset = s.Offset + n
 	}
 }
 
 // fillData fills b with the file's initial content. The range must not include a hole.
 func (f *File) fillData(b []byte, s Source) {
 	for len(b) > 0 {
-		block, n := int64(0), int64(len(b))
+		block := int64(0)
+		n := int64(len(b))
 		if f.Pool != nil {
 			block = s.Offset / f.Pool.unit
 			n = min(n, f.Pool.unit-s.Offset%f.Pool.unit)
@@ -102,7 +104,8 @@ func (f *File) fillData(b []byte, s Source) {
 		content := f.Pool.Content(f.First + uint64(block))
 		poolOffset := int64(content)*f.Pool.unit + s.Offset%f.Pool.unit
 		f.Content.fill(b[:n], tagShared, Source{0, f.Pool.generation, poolOffset})
-		b, s.Offset = b[n:], s.Offset+n
+		b = b[n:]
+		s.Offset = s.Offset + n
 	}
 }
 
@@ -116,7 +119,8 @@ func (v *View) Segments(yield func(off, n int64, hole bool) bool) {
 				stopped = true
 				return false
 			}
-			start, hole = at, isHole
+			start = at
+			hole = isHole
 		}
 		at += n
 		return true
@@ -138,7 +142,8 @@ func (v *View) Runs(off, n int64, yield func(n int64, hole bool) bool) {
 			if !yield(n, f.Content.isHole(f.Stream, p.From/HoleUnit)) {
 				return false
 			}
-			p.From, p.Len = p.From+n, p.Len-n
+			p.From = p.From + n
+			p.Len = p.Len - n
 		}
 		return true
 	})
@@ -148,7 +153,8 @@ func (v *View) Runs(off, n int64, yield func(n int64, hole bool) bool) {
 // in order, until it returns false.
 func (v *View) Differ(earlier uint16, yield func(off, n int64) bool) {
 	old := v.File.At(earlier)
-	start, at := int64(-1), int64(0)
+	start := int64(-1)
+	at := int64(0)
 	flush := func() bool {
 		if start < 0 {
 			return true
@@ -159,11 +165,13 @@ func (v *View) Differ(earlier uint16, yield func(off, n int64) bool) {
 	}
 	more := v.File.History.Pieces(v.Generation, 0, v.size, func(p Piece) bool {
 		for p.Len > 0 {
-			n, same := p.Len, false
+			n := p.Len
+			same := false
 			if at < old.size {
 				n = min(n, old.size-at)
 				q := old.pieceAt(at, n)
-				n, same = q.Len, q.Generation == p.Generation && q.From == p.From
+				n = q.Len
+				same = q.Generation == p.Generation && q.From == p.From
 			}
 			if same && !flush() {
 				return false
@@ -171,7 +179,9 @@ func (v *View) Differ(earlier uint16, yield func(off, n int64) bool) {
 			if !same && start < 0 {
 				start = at
 			}
-			at, p.From, p.Len = at+n, p.From+n, p.Len-n
+			at = at + n
+			p.From = p.From + n
+			p.Len = p.Len - n
 		}
 		return true
 	})

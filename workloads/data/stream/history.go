@@ -22,9 +22,11 @@ type History struct {
 
 // Append adds a step. Its generation must be later than the last step's, and its old size must be the file's size.
 func (h *History) Append(s Step) error {
-	last, size := h.Birth, h.Size
+	last := h.Birth
+	size := h.Size
 	if n := len(h.Steps); n > 0 {
-		last, size = h.Steps[n-1].Generation, h.Steps[n-1].New
+		last = h.Steps[n-1].Generation
+		size = h.Steps[n-1].New
 	}
 	if s.Generation <= last || s.Old != size {
 		return fmt.Errorf("append generation %d to a file of %d bytes: must follow generation %d with %d bytes",
@@ -130,7 +132,8 @@ func (h *History) Places(written uint16, from int64, last uint16) (all []Place) 
 			return append(all, p)
 		}
 		if off != p.Off {
-			all, p = append(all, p), Place{s.Generation, s.Generation, off}
+			all = append(all, p)
+			p = Place{s.Generation, s.Generation, off}
 		}
 	}
 	p.Last = last

@@ -13,16 +13,19 @@ func (s *Step) oldOffset(off, n int64) (old int64, ok bool) {
 	}
 	guess, _ := bits.Mul64(uint64(off), s.strataPerByte)
 	j := int64(guess)
-	lo, hi := s.edge(j), s.edge(j+1)
+	lo := s.edge(j)
+	hi := s.edge(j + 1)
 	for lo.newOffset() > off {
 		j--
 		lo, hi = s.edge(j), lo
 	}
 	for hi.newOffset() <= off {
 		j++
-		lo, hi = hi, s.edge(j+1)
+		lo = hi
+		hi = s.edge(j + 1)
 	}
-	overwritten, removed := hi.overwrite-lo.overwrite, hi.remove-lo.remove
+	overwritten := hi.overwrite - lo.overwrite
+	removed := hi.remove - lo.remove
 	free := uint64(hi.old-lo.old-overwritten-removed) + 1
 	u := s.key.At(uint64(j))
 	cuts := [4]int64{ // as in stratum
@@ -36,7 +39,8 @@ func (s *Step) oldOffset(off, n int64) (old int64, ok bool) {
 	newLen := [4]int64{insert: hi.insert - lo.insert, overwrite: overwritten}
 	order := &editOrders[u%6]
 	inStratum := off - lo.newOffset()
-	oldEdited, newEdited := int64(0), int64(0) // the length of the edits so far, in each file
+	oldEdited := int64(0)
+	newEdited := int64(0) // the length of the edits so far, in each file
 	for i, cut := range cuts {
 		if inStratum+n <= cut+newEdited {
 			return lo.old + inStratum - newEdited + oldEdited, true
@@ -44,7 +48,8 @@ func (s *Step) oldOffset(off, n int64) (old int64, ok bool) {
 		if i == 3 || inStratum < cut+newEdited+newLen[order[i]] {
 			break // the range overlaps an edit or extends into the next stratum
 		}
-		oldEdited, newEdited = oldEdited+oldLen[order[i]], newEdited+newLen[order[i]]
+		oldEdited = oldEdited + oldLen[order[i]]
+		newEdited = newEdited + newLen[order[i]]
 	}
 	return 0, false
 }

@@ -30,9 +30,11 @@ func TestSourcesAreFoundAgain(t *testing.T) {
 			return true
 		})
 		for i := -1; i < len(f.History.Steps); i++ { // whatever was written is there, or is said to be gone
-			generation, size := uint16(0), f.History.Size
+			generation := uint16(0)
+			size := f.History.Size
 			if i >= 0 {
-				generation, size = f.History.Steps[i].Generation, f.History.Steps[i].Added()
+				generation = f.History.Steps[i].Generation
+				size = f.History.Steps[i].Added()
 			}
 			for range 50 {
 				from := r.Int64N(size + 1)
@@ -218,7 +220,8 @@ func TestPlacesAreThoseOfEveryGeneration(t *testing.T) {
 		f := history(t, r, Options{Seed: n})
 		const last = 9
 		for range 30 {
-			written, from := uint16(r.IntN(last)), r.Int64N(f.History.Size+100)
+			written := uint16(r.IntN(last))
+			from := r.Int64N(f.History.Size + 100)
 			at := map[uint16]int64{}
 			for _, p := range f.History.Places(written, from, last) {
 				for g := p.First; g <= p.Last; g++ {

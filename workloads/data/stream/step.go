@@ -48,10 +48,13 @@ func NewStep(k DrawKey, generation uint16, old int64, c Change, sp Spread) (Step
 		return Step{}, fmt.Errorf("delete %d bytes of a file of %d: must not be more than it has", c.Delete, old)
 	}
 	alignment := max(sp.Align, 1)
-	units, add, del := old/alignment, c.Add/alignment, c.Delete/alignment
+	units := old / alignment
+	add := c.Add / alignment
+	del := c.Delete / alignment
 	s := Step{Generation: generation, Old: old, key: k, align: alignment}
 	s.Overwrite = min(add, del) / 2
-	s.Insert, s.Delete = add-s.Overwrite, del-s.Overwrite
+	s.Insert = add - s.Overwrite
+	s.Delete = del - s.Overwrite
 	s.Append = c.Add % alignment
 	s.New = old + (s.Insert-s.Delete)*alignment + s.Append
 	wantedStrata := (s.Insert + s.Overwrite + s.Delete) / max(1, 3*sp.Extent/alignment)
@@ -143,7 +146,8 @@ func (e edge) newOffset() int64 { return e.old + e.insert - e.remove }
 func (s *Step) stratum(j int64, lo, hi edge, parts *[7]part) {
 	n := [4]int64{insert: hi.insert - lo.insert, overwrite: hi.overwrite - lo.overwrite, remove: hi.remove - lo.remove}
 	src := [4]int64{insert: lo.insert, overwrite: s.Insert + lo.overwrite}
-	old, at := lo.old, lo.newOffset()
+	old := lo.old
+	at := lo.newOffset()
 	free := uint64(hi.old-lo.old-n[overwrite]-n[remove]) + 1
 	u := s.key.At(uint64(j))
 	cuts := [4]int64{ // where each kept range ends, counted in kept units
@@ -157,20 +161,24 @@ func (s *Step) stratum(j int64, lo, hi edge, parts *[7]part) {
 	done := int64(0)
 	for i, cut := range cuts {
 		parts[2*i] = part{op: keep, old: old, new: at, n: cut - done}
-		old, at, done = old+cut-done, at+cut-done, cut
+		old = old + cut - done
+		at = at + cut - done
+		done = cut
 		if i == 3 {
 			break
 		}
 		kind := order[i]
 		p := part{op: kind, old: old, new: at, src: src[kind], n: n[kind]}
 		parts[2*i+1] = p
-		old, at = old+p.oldLen(), at+p.newLen()
+		old = old + p.oldLen()
+		at = at + p.newLen()
 	}
 }
 
 // sort3 sorts the first three elements. It avoids branches, which the CPU could not predict here.
 func sort3(c *[4]int64) {
-	lo, hi := min(c[0], c[1]), max(c[0], c[1])
+	lo := min(c[0], c[1])
+	hi := max(c[0], c[1])
 	mid := min(hi, c[2])
 	c[0], c[1], c[2] = min(lo, mid), max(lo, mid), max(hi, c[2])
 }
@@ -187,14 +195,16 @@ func (s *Step) estimateStratum(x, n int64) int64 {
 // coordinate of an edge that x is measured in.
 func (s *Step) stratumOf(x, n int64, start func(edge) int64) (j int64, lo, hi edge) {
 	j = s.estimateStratum(x, n)
-	lo, hi = s.edge(j), s.edge(j+1)
+	lo = s.edge(j)
+	hi = s.edge(j + 1)
 	for j > 0 && start(lo) > x {
 		j--
 		lo, hi = s.edge(j), lo
 	}
 	for j < 1<<s.log2-1 && start(hi) <= x {
 		j++
-		lo, hi = hi, s.edge(j+1)
+		lo = hi
+		hi = s.edge(j + 1)
 	}
 	return j, lo, hi
 }

@@ -11,7 +11,8 @@ type run struct {
 // runs calls yield with the runs of [off, off+n) of the new file, in order. It
 // reports whether yield wanted all of them.
 func (s *Step) runs(off, n int64, yield func(run) bool) bool {
-	align, end := s.align, off+n
+	align := s.align
+	end := off + n
 	limit := s.New - s.Append - s.Old%align // the remainder after the last whole unit belongs to no stratum
 	if off < limit {
 		var parts [7]part
@@ -75,11 +76,17 @@ func (s *Step) offsetOfWritten(src int64) (int64, bool) {
 	if tail := s.Added() - s.Append; src >= tail {
 		return s.New - s.Append + src - tail, true
 	}
-	x, n, shift := src/s.align, s.Insert, int64(0)
-	kind, start := insert, func(e edge) int64 { return e.insert }
+	x := src / s.align
+	n := s.Insert
+	shift := int64(0)
+	kind := insert
+	start := func(e edge) int64 { return e.insert }
 	if x >= s.Insert {
-		x, n, shift = x-s.Insert, s.Overwrite, s.Insert // in the source, overwrites follow the inserts
-		kind, start = overwrite, func(e edge) int64 { return e.overwrite }
+		x = x - s.Insert
+		n = s.Overwrite
+		shift = s.Insert // in the source, overwrites follow the inserts
+		kind = overwrite
+		start = func(e edge) int64 { return e.overwrite }
 	}
 	var parts [7]part
 	j, from, to := s.stratumOf(x, n, start)

@@ -24,7 +24,11 @@ func anyFile(v *View, r *rand.Rand) Entry {
 
 func TestBlocksOfPoolsAreFoundAgain(t *testing.T) {
 	s := article()
-	s.Size, s.Duplication, s.DedupUnit, s.Symlinks, s.Holes = 30<<20, 3, 4<<10, 0, 0
+	s.Size = 30 << 20
+	s.Duplication = 3
+	s.DedupUnit = 4 << 10
+	s.Symlinks = 0
+	s.Holes = 0
 	tr := tree(t, s, 1)
 	v := at(t, tr, 0)
 	found := 0
@@ -62,7 +66,10 @@ func TestBlocksOfPoolsAreFoundAgain(t *testing.T) {
 
 func TestIsAFileSystem(t *testing.T) {
 	s := article()
-	s.Files, s.Directories, s.Size, s.HardLinks = 60, 12, 100_000, stream.DrawRateOf(0.3)
+	s.Files = 60
+	s.Directories = 12
+	s.Size = 100_000
+	s.HardLinks = stream.DrawRateOf(0.3)
 	v := at(t, tree(t, s, 3), 2)
 	var some []string
 	walk(v, 0, func(e Entry) {
@@ -144,7 +151,8 @@ func TestRefusesWhatCannotBe(t *testing.T) {
 	if _, err := New(s, 0); err != nil {
 		t.Errorf("one byte a file is refused: %v", err)
 	}
-	s.Change, s.Growth = stream.DrawOne, stream.DrawOne
+	s.Change = stream.DrawOne
+	s.Growth = stream.DrawOne
 	if _, err := New(s, 30); err == nil {
 		t.Error("a tree that doubles 30 times is accepted")
 	}

@@ -130,7 +130,8 @@ func (c *changeSchedule) grownSize(x uint64, changes uint16) uint64 {
 // totalBytes returns the size of the cohort's first n files at the generation.
 func (c *cohort) totalBytes(t *changeSchedule, n uint64, generation uint16) (sum uint64) {
 	for k := range uint64(groups) {
-		lo, hi := c.groupStart(k), min(n, c.groupStart(k+1))
+		lo := c.groupStart(k)
+		hi := min(n, c.groupStart(k+1))
 		if lo >= hi {
 			continue
 		}

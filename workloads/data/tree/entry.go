@@ -61,7 +61,8 @@ func (t *Tree) parent(d uint64) uint64 { return (d - 1) / uint64(t.Fanout) }
 
 // children returns the range [lo, hi) of the subdirectories of d.
 func (t *Tree) children(d uint64) (lo, hi uint64) {
-	n, all := uint64(t.Fanout), uint64(t.Directories)
+	n := uint64(t.Fanout)
+	all := uint64(t.Directories)
 	lo = min(d*n, all) + 1
 	return lo, min(lo+n, all+1)
 }
@@ -89,7 +90,8 @@ func (t *Tree) fileEntry(c *cohort, slot, d uint64) Entry {
 	e.Name = word + "-" + strconv.FormatUint(uint64(c.birth), 36) + "-" + strconv.FormatUint(slot, 36)
 	e.Number = rank
 	if !t.links.isSymlink(rank) {
-		e.Kind, e.Number = File, c.first+t.links.inode(t.links.positions(rank))
+		e.Kind = File
+		e.Number = c.first + t.links.inode(t.links.positions(rank))
 		e.Name += extensions[u>>32%uint64(len(extensions))]
 	}
 	return e

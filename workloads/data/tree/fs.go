@@ -28,7 +28,8 @@ func (s viewFS) resolve(op, name string, follow bool) (Entry, error) {
 	if !fs.ValidPath(name) {
 		return Entry{}, &fs.PathError{Op: op, Path: name, Err: fs.ErrInvalid}
 	}
-	lastLink, current := Entry{}, name
+	lastLink := Entry{}
+	current := name
 	for range maxLinks {
 		e, rest, err := s.walk(current)
 		switch {

@@ -13,7 +13,9 @@ import (
 // must raise stream.Version.
 func TestGoldenVectors(t *testing.T) {
 	s := article()
-	s.HardLinks, s.Xattrs, s.Duplication = stream.DrawRateOf(0.1), stream.DrawRateOf(0.1), 2
+	s.HardLinks = stream.DrawRateOf(0.1)
+	s.Xattrs = stream.DrawRateOf(0.1)
+	s.Duplication = 2
 	tr := tree(t, s, 3)
 	for g, want := range []string{
 		"ce9e9bf2bfc8679d811b3a4af5624c45ba5ff5a77d0aa03335888928f287e3a8",

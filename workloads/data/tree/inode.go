@@ -30,7 +30,8 @@ func (t *Tree) Stream(number uint32) (*stream.File, error) {
 	history := stream.History{Birth: c.birth, Size: int64(s.hi - s.lo)}
 	f := &stream.File{Content: t.content, Stream: number, History: history}
 	if c.pool != nil {
-		f.Pool, f.First = c.pool, c.sizes.bytesBefore(inode)/uint64(t.DedupUnit)
+		f.Pool = c.pool
+		f.First = c.sizes.bytesBefore(inode) / uint64(t.DedupUnit)
 	}
 	changes := uint16(0)
 	size := f.History.Size

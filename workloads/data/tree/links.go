@@ -56,12 +56,14 @@ func (l linkLayout) inodes(ranks uint64) uint64 {
 	if l.cycle == 0 {
 		return p
 	}
-	n, p := p/l.cycle*l.filesPerCycle(), p%l.cycle
+	n := p / l.cycle * l.filesPerCycle()
+	p = p % l.cycle
 	for _, size := range linkCounts {
 		if p == 0 {
 			return n
 		}
-		n, p = n+1, p-min(p, size)
+		n = n + 1
+		p = p - min(p, size)
 	}
 	return n + p
 }
@@ -71,7 +73,8 @@ func (l linkLayout) inode(position uint64) uint64 {
 	if l.cycle == 0 {
 		return position
 	}
-	n, p := position/l.cycle*l.filesPerCycle(), position%l.cycle
+	n := position / l.cycle * l.filesPerCycle()
+	p := position % l.cycle
 	for i, size := range linkCounts {
 		if p < size {
 			return n + uint64(i)
@@ -86,7 +89,8 @@ func (l linkLayout) namePositions(inode uint64) (first, n uint64) {
 	if l.cycle == 0 {
 		return inode, 1
 	}
-	at, k := inode/l.filesPerCycle()*l.cycle, inode%l.filesPerCycle()
+	at := inode / l.filesPerCycle() * l.cycle
+	k := inode % l.filesPerCycle()
 	for i, size := range linkCounts {
 		if k == uint64(i) {
 			return at, size

@@ -19,17 +19,23 @@ const maxUnevenFiles = 4 << 10
 func (s fileSizes) leftShare(lo, middle, hi, spare uint64) uint64 {
 	const one = 1 << 16
 	tilt := s.key.Sub(lo).At(hi) % (one * 3 / 2) // makes each weight range from 1/4 to 7/4 of one
-	leftWeight, rightWeight := one/4+tilt, one/4+one*3/2-tilt
+	leftWeight := one/4 + tilt
+	rightWeight := one/4 + one*3/2 - tilt
 	if hi-lo > maxUnevenFiles {
-		leftWeight, rightWeight = one+leftWeight/16, one+rightWeight/16
+		leftWeight = one + leftWeight/16
+		rightWeight = one + rightWeight/16
 	}
-	leftWeight, rightWeight = leftWeight*(middle-lo), rightWeight*(hi-middle)
+	leftWeight = leftWeight * (middle - lo)
+	rightWeight = rightWeight * (hi - middle)
 	return stream.DrawMulDiv(spare, leftWeight, leftWeight+rightWeight)
 }
 
 // bytesBefore returns the total size of the first i files.
 func (s fileSizes) bytesBefore(i uint64) uint64 {
-	lo, hi, spare, sum := uint64(0), s.files, s.bytes-s.files, uint64(0)
+	lo := uint64(0)
+	hi := s.files
+	spare := s.bytes - s.files
+	sum := uint64(0)
 	for i > lo {
 		if i == hi {
 			return sum + spare + i
@@ -37,9 +43,12 @@ func (s fileSizes) bytesBefore(i uint64) uint64 {
 		middle := lo + (hi-lo)/2
 		left := s.leftShare(lo, middle, hi, spare)
 		if i < middle {
-			hi, spare = middle, left
+			hi = middle
+			spare = left
 		} else {
-			lo, spare, sum = middle, spare-left, sum+left
+			lo = middle
+			spare = spare - left
+			sum = sum + left
 		}
 	}
 	return sum + i
@@ -47,14 +56,20 @@ func (s fileSizes) bytesBefore(i uint64) uint64 {
 
 // fileAt returns the file that contains byte x of all files laid end to end. x must be below their total size.
 func (s fileSizes) fileAt(x uint64) uint64 {
-	lo, hi, spare, sum := uint64(0), s.files, s.bytes-s.files, uint64(0)
+	lo := uint64(0)
+	hi := s.files
+	spare := s.bytes - s.files
+	sum := uint64(0)
 	for hi-lo > 1 {
 		middle := lo + (hi-lo)/2
 		left := s.leftShare(lo, middle, hi, spare)
 		if x < sum+left+middle {
-			hi, spare = middle, left
+			hi = middle
+			spare = left
 		} else {
-			lo, spare, sum = middle, spare-left, sum+left
+			lo = middle
+			spare = spare - left
+			sum = sum + left
 		}
 	}
 	return lo

@@ -81,7 +81,8 @@ func TestTotalsAreExact(t *testing.T) {
 		tr := tree(t, s, last)
 		for g := range last + 1 {
 			v := at(t, tr, g)
-			names, paths := map[uint64][]Entry{}, map[string]bool{}
+			names := map[uint64][]Entry{}
+			paths := map[string]bool{}
 			var got Totals
 			walk(v, 0, func(e Entry) {
 				paths[v.Path(e)] = true
@@ -159,12 +160,15 @@ func checkFile(t *testing.T, v *View, e Entry, all []Entry) int64 {
 // Over some generations the rates are those that were asked for.
 func TestRatesAreKept(t *testing.T) {
 	s := article()
-	s.Files, s.Directories, s.Size = 20_000, 500, 1<<32
+	s.Files = 20_000
+	s.Directories = 500
+	s.Size = 1 << 32
 	const last = 10
 	tr := tree(t, s, last)
 	var added, deleted, files, gone, reattributed, retimed float64
 	for g := 1; g <= last; g++ {
-		old, v := at(t, tr, g-1), at(t, tr, g)
+		old := at(t, tr, g-1)
+		v := at(t, tr, g)
 		walk(old, 0, func(e Entry) {
 			if e.Kind != File {
 				return
@@ -175,7 +179,8 @@ func TestRatesAreKept(t *testing.T) {
 				deleted += float64(old.Size(e))
 				return
 			}
-			before, after := old.Attributes(e), v.Attributes(e)
+			before := old.Attributes(e)
+			after := v.Attributes(e)
 			if before.Mode != after.Mode || before.UID != after.UID || before.GID != after.GID {
 				reattributed++
 			}
@@ -233,7 +238,10 @@ func TestRatesAreKept(t *testing.T) {
 
 func TestBillionFiles(t *testing.T) {
 	s := article()
-	s.Files, s.Directories, s.Size, s.HardLinks = 1_000_000_000, 10_000_000, 1<<46, stream.DrawRateOf(0.1)
+	s.Files = 1_000_000_000
+	s.Directories = 10_000_000
+	s.Size = 1 << 46
+	s.HardLinks = stream.DrawRateOf(0.1)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	tr := tree(t, s, 5)

@@ -78,7 +78,8 @@ func (s *Supervisor) startIfAllowed() error {
 	if err != nil {
 		return fmt.Errorf("start %s: %w", s.config.Name, err)
 	}
-	s.process, s.reason = p, ""
+	s.process = p
+	s.reason = ""
 	begun := time.Now()
 	if s.config.Watch != nil {
 		s.watching.Go(func() { s.config.Watch(p) })

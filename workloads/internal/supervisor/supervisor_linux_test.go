@@ -94,7 +94,9 @@ func TestHurrySkipsTheBackoff(t *testing.T) {
 
 func TestProcessRunsOnlyAfterTheLastHoldEnds(t *testing.T) {
 	t.Parallel()
-	dead, paused, terminated := reckon.Dead, reckon.Paused, reckon.Terminated
+	dead := reckon.Dead
+	paused := reckon.Paused
+	terminated := reckon.Terminated
 	for name, tc := range map[string]struct {
 		holds, releases []reckon.State
 		wantStarts      int

@@ -69,7 +69,8 @@ func TestCallerFailsWhenAllWorkersAreGone(t *testing.T) {
 	c.there(statusPrefix + "5/n1")
 	n1.signal(stopSignal)
 
-	caller, paused := c.caller(), &Operation{OpID: "5", Starting: []string{"n1"}}
+	caller := c.caller()
+	paused := &Operation{OpID: "5", Starting: []string{"n1"}}
 	if err := paused.checkNodesLeft(t.Context(), caller.store); err != nil {
 		t.Errorf("a paused worker has its lease: got %v, want no error", err)
 	}

@@ -14,7 +14,8 @@ import (
 
 func TestOpIDsAreNotThoseOfScripts(t *testing.T) {
 	for _, year := range []int{2026, 2034, 2040} {
-		now, caller := time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC), new(Caller)
+		now := time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC)
+		caller := new(Caller)
 		first := caller.nextOpID(now)
 		for range 100_000 {
 			if id := caller.nextOpID(now); id > now.AddDate(-1, 0, 0).Unix() || id > math.MaxInt32 {

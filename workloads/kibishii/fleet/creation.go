@@ -37,7 +37,8 @@ func (w *creationWait) sleep(ctx context.Context) {
 	case <-woken:
 	case <-ctx.Done():
 	case <-time.After(w.pause + rand.N(w.pause/4)):
-		w.timedOut, w.pause = true, max(w.pause, min(2*w.pause, maxAttemptTimeout))
+		w.timedOut = true
+		w.pause = max(w.pause, min(2*w.pause, maxAttemptTimeout))
 	}
 }
 

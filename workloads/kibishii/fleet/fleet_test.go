@@ -108,7 +108,8 @@ func TestMalformed(t *testing.T) {
 // TestDamage: the original calls it a success.
 func TestDamage(t *testing.T) {
 	c := newCluster(t, 1)
-	roots, caller := c.workers(2), c.caller()
+	roots := c.workers(2)
+	caller := c.caller()
 	c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
 	c.do(caller, Command{Cmd: kibishii.CmdVerify, Spec: small}, Success)
 	file := filepath.Join(roots[1], "dir1", "file0")
@@ -189,7 +190,8 @@ func TestTaken(t *testing.T) {
 		{Node: "n1", Roots: []string{c.root("other")}}, // its results would overwrite those of n1
 		{Node: "n2a", Roots: []string{c.root("data")}}, // as which a volume of n2 is known
 	} {
-		w.Etcd, w.Lease = c.etcd(), shortLease
+		w.Etcd = c.etcd()
+		w.Lease = shortLease
 		refused.Go(func() {
 			began := time.Now()
 			if err := w.Run(t.Context()); !errors.Is(err, errTaken) {
@@ -281,7 +283,8 @@ func TestInOrder(t *testing.T) {
 func TestNumberUsedTwice(t *testing.T) {
 	c := newCluster(t, 1)
 	c.workers(2)
-	caller, next := c.caller(), small
+	caller := c.caller()
+	next := small
 	next.Pass++
 	for _, first := range []func() (opID string){
 		func() string { return c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success).OpID },
@@ -349,7 +352,8 @@ func TestLate(t *testing.T) {
 	c := newCluster(t, 1)
 	first := c.root("data")
 	c.worker(Worker{Node: "n1", Roots: []string{first}, Content: holdableContent})
-	caller, release := c.caller(), c.hold(first)
+	caller := c.caller()
+	release := c.hold(first)
 	wide := small
 	wide.Dirs = 10 // only this tree has dir5
 	c.put(controlKey, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: wide}.encode())

@@ -43,7 +43,8 @@ func FuzzReport(f *testing.F) {
 	f.Add([]byte(`{"completed":"yes"}`), []byte("null"), []byte(`{"nodesStarting":"-1","status":"success"}`))
 	f.Add([]byte(`{"completed":true,"error":null}`), []byte("{}"), []byte(`{"nodesFailed":",,","status":""}`))
 	f.Fuzz(func(t *testing.T, status, result, standing []byte) {
-		o, a := Operation{OpID: "7", Status: Unknown}, newAggregator(store{})
+		o := Operation{OpID: "7", Status: Unknown}
+		a := newAggregator(store{})
 		now := time.Unix(1e9, 0)
 		put := func(key string, value []byte) {
 			e := &clientv3.Event{Type: clientv3.EventTypePut, Kv: &mvccpb.KeyValue{Key: []byte(key), Value: value, ModRevision: 5, CreateRevision: 3}}

@@ -85,7 +85,8 @@ func (c *cluster) member(i, n int) *process {
 	for j := range n {
 		peers = append(peers, fmt.Sprintf("m%d=http://%s%d:2380", j, c.host, j+1))
 	}
-	peer, client := fmt.Sprintf("http://%s%d:2380", c.host, i+1), fmt.Sprintf("http://%s%d:2379", c.host, i+1)
+	peer := fmt.Sprintf("http://%s%d:2380", c.host, i+1)
+	client := fmt.Sprintf("http://%s%d:2379", c.host, i+1)
 	return start(c.t, etcdRole, "--name", fmt.Sprintf("m%d", i), "--data-dir", filepath.Join(c.dir, fmt.Sprintf("m%d", i)),
 		"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--listen-client-urls", client, "--advertise-client-urls", client,
 		"--initial-cluster", strings.Join(peers, ","), "--heartbeat-interval", "50", "--election-timeout", "500",
@@ -95,7 +96,8 @@ func (c *cluster) member(i, n int) *process {
 // learner adds a learner to a cluster of one member, and returns its endpoint.
 func (c *cluster) learner() string {
 	c.t.Helper()
-	peer, endpoint := "http://"+c.host+"99:2380", c.host+"99:2379"
+	peer := "http://" + c.host + "99:2380"
+	endpoint := c.host + "99:2379"
 	client := c.client()
 	// A member refuses to join before the cluster has decided its version. The storage version follows that.
 	c.eventually("the cluster has a version", func(ctx context.Context) error {

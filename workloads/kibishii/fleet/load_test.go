@@ -82,7 +82,8 @@ func BenchmarkLargeFleet(b *testing.B) {
 		})
 	}
 	if len(costs) == 2 {
-		requests, bytes := costs[1].requests/costs[0].requests, costs[1].bytes/costs[0].bytes
+		requests := costs[1].requests / costs[0].requests
+		bytes := costs[1].bytes / costs[0].bytes
 		fmt.Printf("for each worker and pass: %.2f times the requests, %.2f times the bytes\n", requests, bytes)
 		if max(requests, bytes) > 1.5 {
 			b.Error("want at most 1.5 times")
@@ -94,7 +95,8 @@ const benchmarkPasses, killedPass = 20, 9
 
 // passesWithLeaderKill returns the traffic for each worker and pass, and the seconds that each pass took.
 func passesWithLeaderKill(c *cluster, n int) (cost traffic, took []float64) {
-	caller, alive := hundred(c, n), []int{0, 1, 2}
+	caller := hundred(c, n)
+	alive := []int{0, 1, 2}
 	before := c.traffic(alive...)
 	leader := 0
 	caller.Watch = func(op Operation) {
@@ -123,7 +125,8 @@ func TestWaitingRequestsShareOneProbe(t *testing.T) {
 	s := c.caller().store
 	_, err := s.get(t.Context(), controlKey)
 	c.must(err)
-	begun, before := time.Now(), c.traffic(0)
+	begun := time.Now()
+	before := c.traffic(0)
 	var waiting sync.WaitGroup
 	for range 200 {
 		waiting.Go(func() {
@@ -198,7 +201,10 @@ func TestWorkerFetchesTheListOfNodesOnlyIfItChanged(t *testing.T) {
 	c := newCluster(t, 1)
 	c.lastingWorker("aggregator", c.root("data"))
 	c.there(aggregatorKey)
-	tap, e, root, caller := new(wiretap), c.etcd(), c.root("data"), c.caller()
+	tap := new(wiretap)
+	e := c.etcd()
+	root := c.root("data")
+	caller := c.caller()
 	e.Dial = tap.dial
 	c.worker(Worker{Etcd: e, Node: "tapped", Roots: []string{root}})
 	if strings.Contains(tap.take(), nodesPrefix+"aggregator") {

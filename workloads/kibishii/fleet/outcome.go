@@ -86,7 +86,8 @@ func (o Operation) ExitStatus() int {
 // sending of the command to the end of the operation. A node that works reports only every statusInterval, so
 // StoodStill may be longer or shorter than the true stall by that much.
 func (o *Operation) recordChange(now time.Time) {
-	o.StoodStill, o.lastChange = max(o.StoodStill, now.Sub(o.lastChange)), now
+	o.StoodStill = max(o.StoodStill, now.Sub(o.lastChange))
+	o.lastChange = now
 }
 
 // apply applies one change in etcd.
@@ -138,7 +139,9 @@ func (o *Operation) applyStanding(value []byte, revision int64, now time.Time) {
 	if err := json.Unmarshal(value, &s); err != nil {
 		s = Standing{Status: Failed, Error: fmt.Sprintf("its key cannot be read: %v", err)}
 	}
-	o.Standing, o.Status, o.Error = s, s.Status, s.Error
+	o.Standing = s
+	o.Status = s.Status
+	o.Error = s.Error
 	if o.Started.IsZero() {
 		o.Started = now
 	}
@@ -146,9 +149,11 @@ func (o *Operation) applyStanding(value []byte, revision int64, now time.Time) {
 		return
 	}
 	if o.Ended.IsZero() {
-		o.Ended, o.EndRev = now, revision
+		o.Ended = now
+		o.EndRev = revision
 	}
-	lost, failed := splitNames(s.NodesLost), splitNames(s.NodesFailed)
+	lost := splitNames(s.NodesLost)
+	failed := splitNames(s.NodesFailed)
 	for _, name := range slices.Concat(splitNames(s.NodesSuccessful), failed) {
 		n := o.node(name)
 		switch {
@@ -194,7 +199,8 @@ func (o *Operation) applyReport(name string, r report, now time.Time, isResult b
 	if !isResult && !n.Completed.IsZero() {
 		return
 	}
-	n.Result, n.Retries = &r.Result, r.Retries
+	n.Result = &r.Result
+	n.Retries = r.Retries
 	if !isResult {
 		return
 	}

@@ -40,7 +40,8 @@ func (c *cluster) saveSnapshot() string {
 func (c *cluster) restore(path string, bump uint64) {
 	c.t.Helper()
 	c.members[0].kill()
-	dir, peer := filepath.Join(c.dir, "m0"), "http://"+c.host+"1:2380"
+	dir := filepath.Join(c.dir, "m0")
+	peer := "http://" + c.host + "1:2380"
 	c.must(os.RemoveAll(dir))
 	c.must(snapshot.NewV3(zap.NewNop()).Restore(snapshot.RestoreConfig{
 		SnapshotPath: path, Name: "m0", OutputDataDir: dir, PeerURLs: []string{peer}, InitialCluster: "m0=" + peer,
@@ -56,7 +57,8 @@ type gatedWorker struct {
 }
 
 func (c *cluster) gatedWorker(node string) *gatedWorker {
-	g, e := new(gatedWorker), c.etcd()
+	g := new(gatedWorker)
+	e := c.etcd()
 	e.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		if g.away.Load() {
 			return nil, errors.New("the worker is away")
@@ -130,7 +132,8 @@ func TestWorkersSurviveARestore(t *testing.T) {
 			first.OpID = "1"
 			c.put(controlKey, first.encode())
 			reach("command")
-			n1, caller := c.gatedWorker("n1"), c.caller()
+			n1 := c.gatedWorker("n1")
+			caller := c.caller()
 			c.becomes(opsPrefix+"1", Success)
 			n2 := c.gatedWorker("n2")
 			n1.holds.Store(true)
@@ -187,7 +190,8 @@ func TestLostOperationEndsAtOnce(t *testing.T) {
 	for _, how := range []string{"restore", "delete"} {
 		t.Run(how, func(t *testing.T) {
 			c := newCluster(t, 1)
-			n1, caller := c.gatedWorker("n1"), c.caller()
+			n1 := c.gatedWorker("n1")
+			caller := c.caller()
 			saved := c.saveSnapshot()
 			n1.holds.Store(true) // only the loss can end this generate
 			var ended sync.WaitGroup
@@ -215,7 +219,8 @@ func TestLostOperationEndsAtOnce(t *testing.T) {
 
 func TestResultThatEtcdLostIsPutAgain(t *testing.T) {
 	c := newCluster(t, 1)
-	n1, n2 := c.gatedWorker("n1"), c.gatedWorker("n2")
+	n1 := c.gatedWorker("n1")
+	n2 := c.gatedWorker("n2")
 	n1.holds.Store(true)
 	n2.holds.Store(true)
 	end := background(c, c.caller(), Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small})
@@ -283,7 +288,9 @@ func TestCallerSaysOnceThatEtcdIsFull(t *testing.T) {
 	for _, when := range []string{"before the command", "during the work"} {
 		t.Run(when, func(t *testing.T) {
 			c := newCluster(t, 1)
-			n1, client, caller := c.gatedWorker("n1"), c.client(), c.caller()
+			n1 := c.gatedWorker("n1")
+			client := c.client()
+			caller := c.caller()
 			members, err := client.MemberList(t.Context())
 			c.must(err)
 			alarm := func(action pb.AlarmRequest_AlarmAction) {
@@ -359,7 +366,8 @@ func TestMemoryKeepsTheLatestEntries(t *testing.T) {
 func TestLostOperationIsNotCreated(t *testing.T) {
 	c := newCluster(t, 1)
 	o := &operation{Command: passCommand(kibishii.CmdGenerate, 1), node: &node{key: "n1"}, store: c.caller().store}
-	o.OpID, o.record = "5", "the command"
+	o.OpID = "5"
+	o.record = "the command"
 	for _, hasCommand := range []bool{false, true} {
 		if hasCommand {
 			c.put(commandsPrefix+o.OpID, o.record)

@@ -92,7 +92,8 @@ func (s store) grant(ctx context.Context, ttl time.Duration) (granted session, e
 	err = s.retry(ctx, "get a lease from etcd", func(ctx context.Context) error {
 		resp, err := s.client.Grant(ctx, int64(ttl/time.Second))
 		if err == nil {
-			granted.lease, granted.ttl = resp.ID, time.Duration(resp.TTL)*time.Second
+			granted.lease = resp.ID
+			granted.ttl = time.Duration(resp.TTL) * time.Second
 		}
 		return err
 	})
@@ -188,7 +189,8 @@ func (a *activeWorker) waitForName(ctx context.Context, w *nameWait, key string)
 		a.Log.Warn("the name is taken: waiting for its lease to expire", "key", key)
 	}
 	if h.term != w.term {
-		w.term, w.since = h.term, now
+		w.term = h.term
+		w.since = now
 	}
 	ttl := max(a.Lease, h.granted)
 	if now.Sub(w.since) > ttl+expirySlack || now.Sub(w.began) > maxLeases*(ttl+expirySlack) {
@@ -211,7 +213,8 @@ func (a *activeWorker) readHolder(ctx context.Context, key string) (h holderStat
 	if err != nil || len(resp.Kvs) == 0 {
 		return h, err
 	}
-	h.exists, h.term = true, resp.Header.RaftTerm
+	h.exists = true
+	h.term = resp.Header.RaftTerm
 	id := clientv3.LeaseID(resp.Kvs[0].Lease)
 	if id == clientv3.NoLease {
 		return h, nil

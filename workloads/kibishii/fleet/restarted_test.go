@@ -28,7 +28,8 @@ func TestPassesNeverRefillAVolume(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, 1)
-			root, spec := c.root("data"), small
+			root := c.root("data")
+			spec := small
 			stop := c.worker(Worker{Node: "a", Roots: []string{root}})
 			spec.Pass = 5
 			command := Command{Cmd: kibishii.CmdGenerate, Spec: spec}
@@ -68,7 +69,8 @@ func TestPassesStopWhenAllNodesLeave(t *testing.T) {
 	c := newCluster(t, 1)
 	root := c.root("data")
 	stop := c.worker(Worker{Node: "a", Roots: []string{root}})
-	caller, command := c.caller(), Command{Cmd: kibishii.CmdGenerate, Spec: small}
+	caller := c.caller()
+	command := Command{Cmd: kibishii.CmdGenerate, Spec: small}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	op, err := caller.GeneratePasses(ctx, command, 5, func(Operation) { stop() })

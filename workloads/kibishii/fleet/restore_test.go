@@ -32,7 +32,8 @@ func TestVerifyWaitsForTheRecordedFleet(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, 1)
-			root, all := c.root("data"), []string{"a", "b", "c"}
+			root := c.root("data")
+			all := []string{"a", "b", "c"}
 			if row.inTrees {
 				c.must(kibishii.WriteFleet(root, all))
 			} else {
@@ -71,7 +72,8 @@ func TestWaitForTheRecordedFleetEnds(t *testing.T) {
 func TestPassesDeleteOnlyTheirOwnOldKeys(t *testing.T) {
 	c := newCluster(t, 1)
 	c.lastingWorker("a", c.root("data"))
-	caller, command := c.caller(), Command{Cmd: kibishii.CmdGenerate}
+	caller := c.caller()
+	command := Command{Cmd: kibishii.CmdGenerate}
 	var foreign Operation
 	last, err := caller.GeneratePasses(t.Context(), command, keptPasses+5, func(op Operation) {
 		if op.Spec.Pass == 2 {

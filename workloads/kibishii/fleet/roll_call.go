@@ -46,7 +46,8 @@ func (c *Caller) awaitRecorded(ctx context.Context, command Command, waiting fun
 		var alive []string
 		for _, n := range op.Nodes {
 			if n.Result != nil && n.State != Lost {
-				alive, recorded = append(alive, n.Name), append(recorded, n.Result.AbsentNodes...)
+				alive = append(alive, n.Name)
+				recorded = append(recorded, n.Result.AbsentNodes...)
 			}
 		}
 		slices.Sort(recorded)

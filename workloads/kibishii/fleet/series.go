@@ -37,7 +37,8 @@ func (s *series) add(ctx context.Context, op Operation) error {
 	old := s.kept[0]
 	s.kept = s.kept[1:]
 	if nodes := old.NodeNames(); !slices.Equal(nodes, s.deleted.Nodes) {
-		s.key, s.deleted = seriesPrefix+old.OpID, seriesRecord{First: old.Spec.Pass, Nodes: nodes}
+		s.key = seriesPrefix + old.OpID
+		s.deleted = seriesRecord{First: old.Spec.Pass, Nodes: nodes}
 	}
 	s.deleted.Last = old.Spec.Pass
 	generated := generatedPrefix + strconv.Itoa(int(old.Spec.Pass))

@@ -71,7 +71,8 @@ func (l *seriesLock) awaitExpiry(ctx context.Context, lease clientv3.LeaseID) er
 			return err
 		case left.GetRaftTerm() != term:
 			// A new leader extends all leases. The first response of its term may still have the old leader's TTL.
-			term, before = left.GetRaftTerm(), math.MaxInt64
+			term = left.GetRaftTerm()
+			before = math.MaxInt64
 		case left.TTL > before:
 			return ErrOtherSeries
 		default:

@@ -57,7 +57,8 @@ func TestSeriesLockOutwaitsAnElection(t *testing.T) {
 	c.must(err)
 	_, err = c.client().Put(t.Context(), seriesLockKey, "", clientv3.WithLease(lease.ID))
 	c.must(err)
-	last, extended := int64(ttl), false
+	last := int64(ttl)
+	extended := false
 	lock.store.client.Lease = observedLeases{lock.store.client.Lease, func(left int64) {
 		switch {
 		case left < 0:

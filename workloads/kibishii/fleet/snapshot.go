@@ -31,7 +31,8 @@ func (c *Caller) GeneratePasses(
 		defer cancel()
 		return do(ctx)
 	}
-	lock, passes := seriesLock{store: c.store}, series{store: c.store}
+	lock := seriesLock{store: c.store}
+	passes := series{store: c.store}
 	defer lock.release()
 	if err := bounded(lock.hold); err != nil {
 		return Operation{Status: Unknown, Cmd: command.Cmd, Spec: command.Spec, Error: err.Error()}, err

@@ -156,11 +156,14 @@ const (
 // retry calls f, each time with a time limit, until it succeeds, fails permanently, or ctx ends. A
 // request that was not answered may have taken effect, so f must be safe to repeat.
 func (s store) retry(ctx context.Context, what string, f func(context.Context) error) error {
-	timeout, pause := minAttemptTimeout, minBackoff
+	timeout := minAttemptTimeout
+	pause := minBackoff
 	var lastErr error // more specific than a timeout
-	first, told := time.Now(), map[string]bool{}
+	first := time.Now()
+	told := map[string]bool{}
 	for {
-		endpoint, began := s.ring.current(), time.Now()
+		endpoint := s.ring.current()
+		began := time.Now()
 		bounded, cancel := context.WithTimeout(clientv3.WithRequireLeader(ctx), max(timeout, s.ring.timeout()))
 		newLeader, err := s.untilNewLeader(bounded, f)
 		timedOut := bounded.Err() != nil
@@ -189,7 +192,8 @@ func (s store) retry(ctx context.Context, what string, f func(context.Context) e
 		s.failOver(endpoint, timedOut)
 		s.retries.Add(1)
 		if timedOut {
-			timeout, pause = min(2*timeout, maxAttemptTimeout), min(2*pause, maxBackoff)
+			timeout = min(2*timeout, maxAttemptTimeout)
+			pause = min(2*pause, maxBackoff)
 		} else {
 			pause = min(2*pause, maxRefusalBackoff)
 		}

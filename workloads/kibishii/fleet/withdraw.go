@@ -15,7 +15,8 @@ var errWithdrawn = errors.New("its caller gave up before it started")
 func (o *Operation) withdraw(ctx context.Context, s store, cause error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxAttemptTimeout)
 	defer cancel()
-	key, value := opsPrefix+o.OpID, encode(rejectedStanding(errWithdrawn))
+	key := opsPrefix + o.OpID
+	value := encode(rejectedStanding(errWithdrawn))
 	command := commandsPrefix + o.OpID
 	// A put of the command that was not answered may still arrive, and fails once the operation has a key. But the ID
 	// may also be another caller's.

@@ -12,7 +12,8 @@ import (
 
 // work does a node's part of the operation on its tree.
 func (a *activeWorker) work(ctx context.Context, o *operation, options kibishii.Options) (kibishii.Result, error) {
-	options.Cached, options.Snapshot = o.Cached, o.Snapshot
+	options.Cached = o.Cached
+	options.Snapshot = o.Snapshot
 	switch o.Cmd {
 	case cmdFreeze:
 		return emptyResult(), kibishii.Sync(o.node.root)
@@ -45,7 +46,8 @@ func emptyResult() kibishii.Result {
 func (a *activeWorker) recheck(ctx context.Context, o *operation) (found *kibishii.VerifyCounts, err error) {
 	held, known := o.Trees[o.node.name]
 	if o.After != "" {
-		held, known = kibishii.PassRange{Oldest: o.Spec.Pass - 1, Newest: o.Spec.Pass - 1}, true
+		held = kibishii.PassRange{Oldest: o.Spec.Pass - 1, Newest: o.Spec.Pass - 1}
+		known = true
 	}
 	upToDate := held.Oldest == o.Spec.Pass-1 && o.node.generatedIn == o.session.lease
 	if !known || upToDate {
@@ -56,8 +58,10 @@ func (a *activeWorker) recheck(ctx context.Context, o *operation) (found *kibish
 			return nil, err
 		}
 	}
-	spec, options := o.Spec, o.node.options
-	spec.Pass, options.Snapshot = held.Oldest, held.Newest > held.Oldest
+	spec := o.Spec
+	options := o.node.options
+	spec.Pass = held.Oldest
+	options.Snapshot = held.Newest > held.Oldest
 	r, err := a.Content(ctx, kibishii.CmdVerify, o.node.root, spec, options)
 	a.Log.Info("verified its tree before writing", "completed", held.Oldest, "found", r.Passes)
 	if err == nil && r.Damaged() {
@@ -94,7 +98,8 @@ func (a *activeWorker) verify(ctx context.Context, o *operation, options kibishi
 	if held, known := o.Trees[o.node.name]; o.Trees != nil && (!known || held.Oldest != o.Spec.Pass) {
 		return emptyResult(), fmt.Errorf("it is behind: it did not complete pass %d", o.Spec.Pass)
 	}
-	r, err := emptyResult(), error(nil)
+	r := emptyResult()
+	err := error(nil)
 	if !o.RollCall {
 		r, err = a.Content(ctx, o.Cmd, o.node.root, o.Spec, options)
 	}

@@ -17,7 +17,8 @@ const longLease = time.Minute
 
 func TestWorkerThatComesBackVerifiesFirst(t *testing.T) {
 	c := newCluster(t, 1)
-	w, caller := Worker{Node: "n1", Roots: []string{c.root("data")}}, c.caller()
+	w := Worker{Node: "n1", Roots: []string{c.root("data")}}
+	caller := c.caller()
 	run := func(cmd kibishii.Command, pass, completed int32, want string) *kibishii.Result {
 		command := Command{Cmd: cmd, Spec: small}
 		command.Spec.Pass = pass
@@ -90,7 +91,8 @@ func TestPassesStopWhenANodeLeaves(t *testing.T) {
 
 func TestExplicitIdentityOverridesTheOptionalOne(t *testing.T) {
 	c := newCluster(t, 1)
-	caller, root := c.caller(), c.root("data")
+	caller := c.caller()
+	root := c.root("data")
 	_, err := kibishii.Generate(t.Context(), root, small, kibishii.Options{})
 	c.must(err)
 	for explicit, want := range map[bool]string{false: Success, true: Failed} {

@@ -44,18 +44,22 @@ func run() error {
 		fmt.Print(string(out))
 		return err
 	}
-	args, host, port := slices.Clone(os.Args[1:]), "", ""
+	args := slices.Clone(os.Args[1:])
+	host := ""
+	port := ""
 	for i, arg := range args {
 		if value, ok := strings.CutPrefix(arg, "--bind-address="); ok {
 			host = value
 		}
 		if value, ok := strings.CutPrefix(arg, "--secure-port="); ok {
-			port, args[i] = value, "--secure-port=1"+value
+			port = value
+			args[i] = "--secure-port=1" + value
 		}
 	}
 	server := exec.Command(program, args...)
 	server.Args[0] = "kube-apiserver"
-	server.Stdout, server.Stderr = os.Stdout, os.Stderr
+	server.Stdout = os.Stdout
+	server.Stderr = os.Stderr
 	server.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := server.Start(); err != nil {
 		return err

@@ -145,7 +145,8 @@ func AwaitMatch(file, expression string) error {
 // file has a match, and ends as it does.
 func Interrupting() {
 	cmd := exec.Command(os.Args[3], os.Args[4:]...)
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	if err := cmd.Start(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

@@ -60,7 +60,8 @@ func MachineHas(found []Finding, what string) bool {
 func ProbeCapabilities(only ...string) ([]Finding, error) {
 	var out, complaint bytes.Buffer
 	cmd := reexec.Command(append([]string{DoctorRole}, only...)...)
-	cmd.Stdout, cmd.Stderr = &out, &complaint
+	cmd.Stdout = &out
+	cmd.Stderr = &complaint
 	err := unlessInterrupted(func() error { return host.RunIsolated(cmd) })
 	if errors.Is(err, cli.ErrInterrupted) {
 		return nil, err
@@ -88,7 +89,8 @@ func ProbeCapabilities(only ...string) ([]Finding, error) {
 	}
 	var rest []Finding
 	if err := json.Unmarshal(out.Bytes(), &rest); err != nil {
-		first.OK, first.Detail = false, "the output of the probe cannot be read: "+err.Error()
+		first.OK = false
+		first.Detail = "the output of the probe cannot be read: " + err.Error()
 	}
 	return append([]Finding{first}, rest...), nil
 }
@@ -217,8 +219,10 @@ var probes = []struct {
 func inheritedFindings() []Finding {
 	cpu := Finding{What: "unlimited CPU time", OK: true, Detail: "no control group sets a CPU quota"}
 	if quota := resources.CPUQuota(); quota != nil {
-		cpu.OK, cpu.Detail = false, fmt.Sprintf("a CPU quota of %.3g cores", quota.Cores)
-		cpu.Cost, cpu.Mend = cpu.Detail+" stalls a run that needs more", "raise docker run --cpus, or the pod's CPU limit"
+		cpu.OK = false
+		cpu.Detail = fmt.Sprintf("a CPU quota of %.3g cores", quota.Cores)
+		cpu.Cost = cpu.Detail + " stalls a run that needs more"
+		cpu.Mend = "raise docker run --cpus, or the pod's CPU limit"
 	}
 	_, send := resources.TCPBuffers()
 	buffers := "a connection's send buffer holds " + flags.Size(uint64(send))

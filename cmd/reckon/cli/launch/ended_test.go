@@ -17,7 +17,8 @@ func TestEnded(t *testing.T) {
 		s := results.Summary{Verdict: results.StatusValid}
 		s.Unavailability = results.Unavailability{TTR: []*float64{&took}, Censored: []bool{false}, Recoveries: []results.Recovery{{Kind: kind, Took: &took}}}
 		if kind == results.NotRecovered {
-			s.Unavailability.TTR[0], s.Unavailability.Censored[0] = nil, true
+			s.Unavailability.TTR[0] = nil
+			s.Unavailability.Censored[0] = true
 		}
 		if got := describeResult(s); got != want {
 			t.Errorf("%s: %q, want %q", kind, got, want)

@@ -46,8 +46,10 @@ func Run(dir *results.Dir, follow bool, interrupts <-chan os.Signal) error {
 	cmd.Env = resources.InheritCommand(os.Environ())
 	out, in := io.Pipe()
 	var complaint strings.Builder
-	cmd.Stdout, cmd.Stderr = in, &complaint
-	shown, ended := make(chan struct{}), make(chan struct{})
+	cmd.Stdout = in
+	cmd.Stderr = &complaint
+	shown := make(chan struct{})
+	ended := make(chan struct{})
 	early := make(chan string, 1)
 	ctx, stop := context.WithCancel(context.Background())
 	go func() {

@@ -230,7 +230,9 @@ func Series(s *series.Series, runs func(ctx context.Context) error) error {
 // the result and an estimate of the remaining time. called returns the name to print for a plan. If called is nil,
 // the plan's own name is printed.
 func List(s *series.Series, plans []series.Plan, called func(i int) string) (all []results.Summary, err error) {
-	missing, made, began := s.Missing(plans), 0, time.Now()
+	missing := s.Missing(plans)
+	made := 0
+	began := time.Now()
 	fmt.Fprintf(os.Stderr, "runs to make: %d of %d, in %s\n", missing, len(plans), s.Location)
 	var reused []string
 	err = Series(s, func(ctx context.Context) error {

@@ -82,7 +82,8 @@ func TestANewerReckonAloneSetsNoInvalidRunAside(t *testing.T) {
 }
 
 func TestTheOfferedCommandIsQuoted(t *testing.T) {
-	dir, command := filepath.Join(t.TempDir(), "runs"), []string{"etcd", "--faults=leader at=1s; pause"}
+	dir := filepath.Join(t.TempDir(), "runs")
+	command := []string{"etcd", "--faults=leader at=1s; pause"}
 	if err := claimBriefly(dir, command); err != nil {
 		t.Fatal(err)
 	}

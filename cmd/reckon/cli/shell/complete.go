@@ -53,7 +53,8 @@ func (s *Shell) complete(before []string, last string) []string {
 
 // nodesFor returns the nodes on which the command would have an effect.
 func (s *Shell) nodesFor(command string) (names []string) {
-	state, held := reckon.Dead, command == "start" || command == "resume"
+	state := reckon.Dead
+	held := command == "start" || command == "resume"
 	if command == "pause" || command == "resume" {
 		state = reckon.Paused
 	}

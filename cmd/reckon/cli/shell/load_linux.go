@@ -90,7 +90,8 @@ func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 	if f.Flags["rate"] == nil {
 		return fmt.Errorf("the workload %s has no rate", f.Args.Workload)
 	}
-	flags, given := maps.Clone(f.Flags), slices.Clone(f.Given)
+	flags := maps.Clone(f.Flags)
+	given := slices.Clone(f.Given)
 	for name, value := range map[string]string{"rate": rate, "duration": maxLoadDuration} {
 		flags[name] = []string{value}
 		if !slices.Contains(given, name) {
@@ -104,11 +105,14 @@ func (l *loadAtPrompt) begin(ctx context.Context, rate string) error {
 	}
 	p.Use(f.Prepared)
 	fresh := results.NewPlanFile(p, dir.Path())
-	fresh.Started, fresh.Session, fresh.Command = f.Started, true, f.Command+" --debug"
+	fresh.Started = f.Started
+	fresh.Session = true
+	fresh.Command = f.Command + " --debug"
 	if err := errors.Join(dir.WritePlan(fresh), l.record.begin()); err != nil {
 		return err
 	}
-	l.running, l.started = true, true
+	l.running = true
+	l.started = true
 	if err := l.session.Load(ctx, p); err != nil {
 		return err
 	}
@@ -141,7 +145,8 @@ func (l *loadAtPrompt) statusLine() string {
 	if len(l.seen) < 2 {
 		return "the load begins"
 	}
-	first, last := l.seen[0], l.seen[len(l.seen)-1]
+	first := l.seen[0]
+	last := l.seen[len(l.seen)-1]
 	text := fmt.Sprintf("%.1f op/s, %d ok, %d failed, %d unknown", float64(last.ok-first.ok)/last.at.Sub(first.at).Seconds(), last.ok, last.failed, last.unknown)
 	var members []string
 	for _, m := range l.session.Members() {

@@ -17,7 +17,8 @@ type recording struct {
 }
 
 func (s *Shell) pcap(_ context.Context, args []string) error {
-	name, path := args[0], args[1]
+	name := args[0]
+	path := args[1]
 	if err := s.checkHost(name); err != nil {
 		return err
 	}

@@ -78,7 +78,9 @@ func parsePing(args []string, stderr io.Writer) (*pinger, error) {
 		fs.Usage()
 		return nil, pflag.ErrHelp
 	}
-	p.name, p.interval, p.wait = fs.Arg(0), seconds(*interval), seconds(*wait)
+	p.name = fs.Arg(0)
+	p.interval = seconds(*interval)
+	p.wait = seconds(*wait)
 	addr, err := net.ResolveIPAddr("ip4", p.name)
 	if err != nil {
 		return nil, err
@@ -100,7 +102,8 @@ func (p *pinger) run(out io.Writer) (err error) {
 	interrupted := make(chan os.Signal, 1)
 	signal.Notify(interrupted, unix.SIGINT, unix.SIGTERM)
 	fmt.Fprintf(out, "PING %s (%s): %d data bytes\n", p.name, p.addr.IP, p.size)
-	next, last := time.NewTimer(0), make(<-chan time.Time)
+	next := time.NewTimer(0)
+	last := make(<-chan time.Time)
 	sentAt := map[int]time.Time{}
 	for over := false; !over; {
 		select {
@@ -183,7 +186,9 @@ func (p *pinger) recordReply(out io.Writer, r reply, took time.Duration) {
 		again = " (again)"
 	} else {
 		p.received[r.seq] = true
-		p.min, p.max, p.sum = min(p.min, took), max(p.max, took), p.sum+took
+		p.min = min(p.min, took)
+		p.max = max(p.max, took)
+		p.sum = p.sum + took
 	}
 	fmt.Fprintf(out, "%d bytes from %s: icmp_seq=%d time=%.3g ms%s\n", r.bytes, r.from, r.seq, human.Millis(took), again)
 }

@@ -189,7 +189,8 @@ func (n *fakeNode) Hold(_ context.Context, s reckon.State) (func(context.Context
 	}
 	*held = true
 	return func(context.Context) error {
-		*held, n.Fell = false, nil
+		*held = false
+		n.Fell = nil
 		return nil
 	}, nil
 }

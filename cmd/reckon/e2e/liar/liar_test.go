@@ -142,7 +142,8 @@ func offer(t *testing.T, client reckon.Client, number uint64) *history.History {
 				client.(reckon.Watcher).Watch(ctx, x, func(n history.Notice) {
 					mu.Lock()
 					defer mu.Unlock()
-					n.Stream, n.At = fmt.Sprintf("%s/%d", name, i), c.Now()
+					n.Stream = fmt.Sprintf("%s/%d", name, i)
+					n.At = c.Now()
 					h.Notices = append(h.Notices, n)
 				})
 			})
@@ -186,7 +187,9 @@ func hasty(ops func(func(reckon.Op) bool)) func(func(reckon.Op) bool) {
 func startEtcd(t *testing.T, address string) {
 	t.Helper()
 	c := embed.NewConfig()
-	c.Dir, c.LogLevel, c.UnsafeNoFsync = t.TempDir(), "fatal", true
+	c.Dir = t.TempDir()
+	c.LogLevel = "fatal"
+	c.UnsafeNoFsync = true
 	endpoint := func(port int) []url.URL {
 		return []url.URL{{Scheme: "http", Host: fmt.Sprintf("%s:%d", address, port)}}
 	}
@@ -220,7 +223,8 @@ func TestTable(t *testing.T) {
 		rate float64
 	}
 	var mu sync.Mutex
-	lied, caught := map[cell]int{}, map[cell]int{}
+	lied := map[cell]int{}
+	caught := map[cell]int{}
 	t.Run("runs", func(t *testing.T) {
 		one := func(c cell, number int) {
 			t.Run(fmt.Sprintf("%s/%v/%d", cmpName(c.lie), c.rate, number), func(t *testing.T) {

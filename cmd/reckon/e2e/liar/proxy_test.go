@@ -115,7 +115,8 @@ func (p *Proxy) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeRespons
 	var old *pb.RangeResponse
 	if p.tell(Stale, func() bool { old = p.before[key]; return old != nil }) {
 		resp = proto.CloneOf(resp)
-		resp.Kvs, resp.Count = old.Kvs, old.Count
+		resp.Kvs = old.Kvs
+		resp.Count = old.Count
 		return resp, nil
 	}
 	var other []byte
@@ -306,7 +307,8 @@ func (p *Proxy) distort(resp, held *pb.WatchResponse) (all []*pb.WatchResponse, 
 		return nil, resp
 	case p.tell(InventEvent, always):
 		e := proto.CloneOf(resp.Events[n-1])
-		e.Type, e.Kv.Value = mvccpb.Event_PUT, fmt.Appendf(nil, "invented %d", e.Kv.ModRevision)
+		e.Type = mvccpb.Event_PUT
+		e.Kv.Value = fmt.Appendf(nil, "invented %d", e.Kv.ModRevision)
 		e.Kv.Key = append(e.Kv.Key, '!')
 		resp.Events = append(resp.Events, e)
 	}

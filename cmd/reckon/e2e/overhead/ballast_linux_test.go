@@ -48,6 +48,9 @@ func ballasted(b *testing.B, l load, plain, run result) result {
 	if err := p.Start(); err != nil {
 		b.Fatal(err)
 	}
-	defer func() { _, _ = p.Process.Kill(), p.Wait() }()
+	defer func() {
+		_ = p.Process.Kill()
+		_ = p.Wait()
+	}()
 	return loopback(b, l)
 }

@@ -84,7 +84,8 @@ func BenchmarkGrowth(b *testing.B) {
 		dir := b.TempDir()
 		for _, c := range growthCases {
 			c.large = testenv.Sized(c.large, c.large/20)
-			tenth, large := c.leastCPU(b, dir, c.large/10).Seconds(), c.leastCPU(b, dir, c.large).Seconds()
+			tenth := c.leastCPU(b, dir, c.large/10).Seconds()
+			large := c.leastCPU(b, dir, c.large).Seconds()
 			input := human.Count(c.large) + " " + c.unit
 			rows = append(rows, []string{
 				"`" + c.command + "`", input,

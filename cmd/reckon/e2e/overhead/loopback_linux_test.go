@@ -80,7 +80,9 @@ func start(b *testing.B, n int) *cluster {
 	for _, m := range all {
 		c := system.Command(m, all)
 		p := exec.Command(binary(b))
-		p.Args, p.Stderr, p.SysProcAttr = c.Args, log, &unix.SysProcAttr{Pdeathsig: unix.SIGKILL}
+		p.Args = c.Args
+		p.Stderr = log
+		p.SysProcAttr = &unix.SysProcAttr{Pdeathsig: unix.SIGKILL}
 		if err := p.Start(); err != nil {
 			b.Fatal(err)
 		}
@@ -170,7 +172,8 @@ func plainClient() {
 			o.Offered++
 		}
 		time.Sleep(time.Until(o.Start.Add(due)))
-		key, value := strconv.Itoa(n*7%keys), fmt.Sprintf("%010d", n)
+		key := strconv.Itoa(n * 7 % keys)
+		value := fmt.Sprintf("%010d", n)
 		done.Go(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), opTimeout)
 			defer cancel()

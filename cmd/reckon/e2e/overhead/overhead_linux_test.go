@@ -23,7 +23,9 @@ func TestMain(m *testing.M) {
 	if !reexec.Init() {
 		flag.Parse()
 		if testing.Short() {
-			*repeats, *seconds, *warmup = 1, 1, 0
+			*repeats = 1
+			*seconds = 1
+			*warmup = 0
 		}
 		hosttest.Main(m)
 	}
@@ -86,7 +88,8 @@ func newResult(o offered, m *meter, l load) result {
 	}
 	if len(o.Latencies) > 0 {
 		slices.Sort(o.Latencies)
-		r.p50, r.p99 = stats.Quantile(o.Latencies, 0.5), stats.Quantile(o.Latencies, 0.99)
+		r.p50 = stats.Quantile(o.Latencies, 0.5)
+		r.p99 = stats.Quantile(o.Latencies, 0.99)
 	}
 	for i := range tenths {
 		memory := map[string]float64{}
@@ -182,8 +185,10 @@ func measure(b *testing.B, compare bool, rows []*row) []*row {
 // measure measures each side of the row once.
 func (r *row) measure(b *testing.B, compare bool) {
 	l := &r.load
-	l.system, l.nodes = cmp.Or(l.system, "etcd"), cmp.Or(l.nodes, 3)
-	l.size, l.Seconds = cmp.Or(l.size, 10), cmp.Or(l.Seconds, *seconds)
+	l.system = cmp.Or(l.system, "etcd")
+	l.nodes = cmp.Or(l.nodes, 3)
+	l.size = cmp.Or(l.size, 10)
+	l.Seconds = cmp.Or(l.Seconds, *seconds)
 	if compare {
 		l.Warmup = *warmup
 	}
@@ -215,7 +220,8 @@ func publish(b *testing.B, name, text string) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	begins, ends := "<!-- "+name+" -->\n", "<!-- end -->"
+	begins := "<!-- " + name + " -->\n"
+	ends := "<!-- end -->"
 	before, rest, found := strings.Cut(string(old), begins)
 	_, after, ended := strings.Cut(rest, ends)
 	if !found || !ended {

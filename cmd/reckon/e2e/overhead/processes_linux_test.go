@@ -70,7 +70,8 @@ func (m *meter) end() {
 // had in that time.
 func (m *meter) between(from, to time.Time) map[string]usage {
 	used := map[string]usage{}
-	first, last := m.at(from), m.at(to)
+	first := m.at(from)
+	last := m.at(to)
 	for name, u := range last {
 		u = u.plus(-1, first[name])
 		u.memory = last[name].memory
@@ -91,7 +92,8 @@ func (m *meter) at(t time.Time) map[string]usage {
 	if i == 0 || i == len(m.samples) {
 		return m.samples[min(i, len(m.samples)-1)].by
 	}
-	before, after := m.samples[i-1], m.samples[i]
+	before := m.samples[i-1]
+	after := m.samples[i]
 	share := float64(t.Sub(before.at)) / float64(after.at.Sub(before.at))
 	between := maps.Clone(before.by)
 	for name, b := range after.by {

@@ -127,5 +127,6 @@ func (r *shardedRun) medians(b *testing.B, whole string) {
 		before = append(before, until)
 		after = append(after, c.Outcome.Took-until-*seconds)
 	}
-	r.before, r.after = stats.Median(before), stats.Median(after)
+	r.before = stats.Median(before)
+	r.after = stats.Median(after)
 }

@@ -53,7 +53,8 @@ func BenchmarkStart(b *testing.B) {
 
 // timeOutsideLoad makes a run, and returns the seconds of the phase ready, of start and ready, and of all but the load.
 func timeOutsideLoad(b *testing.B, program string, nodes int) [3]float64 {
-	dir, duration := filepath.Join(b.TempDir(), "run"), load{Seconds: *seconds}.duration()
+	dir := filepath.Join(b.TempDir(), "run")
+	duration := load{Seconds: *seconds}.duration()
 	defer os.RemoveAll(dir)
 	run := exec.Command(program, "etcd", "simple", "uniform", "none", "--number-nodes", strconv.Itoa(nodes),
 		"--duration", duration.String(), "--result-location", dir)

@@ -24,8 +24,10 @@ func BenchmarkSwitch(b *testing.B) {
 	} {
 		b.Run(r.name, func(b *testing.B) {
 			l := r.load
-			l.Seconds, l.Warmup = *seconds, *warmup
-			l.size, l.links = 10, "userspace"
+			l.Seconds = *seconds
+			l.Warmup = *warmup
+			l.size = 10
+			l.links = "userspace"
 			var cpu, late, driver []float64
 			for i := range *repeats {
 				var runs [2]result

@@ -40,7 +40,8 @@ func (r *row) measured() []*side {
 func (r *row) add(name string, x result) {
 	i := slices.IndexFunc(r.sides, func(s *side) bool { return s.name == name })
 	if i < 0 {
-		i, r.sides = len(r.sides), append(r.sides, &side{name: name})
+		i = len(r.sides)
+		r.sides = append(r.sides, &side{name: name})
 	}
 	r.sides[i].results = append(r.sides[i].results, x)
 }
@@ -113,7 +114,9 @@ func targets(rows []*row) string {
 			if !met {
 				mark = "**"
 			}
-			at, got, want = append(at, r.name), append(got, fmt.Sprintf("%s%.2f%s", mark, x, mark)), append(want, fmt.Sprint(wanted))
+			at = append(at, r.name)
+			got = append(got, fmt.Sprintf("%s%.2f%s", mark, x, mark))
+			want = append(want, fmt.Sprint(wanted))
 		}
 		if len(at) > 0 {
 			cells = append(cells, []string{what, strings.Join(at, "; "), strings.Join(got, ", "), limit + strings.Join(want, ", ")})
@@ -145,7 +148,8 @@ func latencies(rows []*row) string {
 				fmt.Sprintf("%.1f %%", 100*s.over(acknowledged)), "", "", "", fmt.Sprintf("%.2f", s.over(own)),
 			}
 			if s.name != "loopback" {
-				line[5], line[6] = r.beside(s, p50), r.beside(s, p99)
+				line[5] = r.beside(s, p50)
+				line[6] = r.beside(s, p99)
 			}
 			if i := slices.IndexFunc(r.sides, func(c *side) bool { return c.name == control+s.name }); i >= 0 {
 				line[7] = r.beside(r.sides[i], p50)
@@ -256,7 +260,8 @@ func memory(rows []*row) string {
 		return ""
 	}
 	r := rows[i]
-	head, cells := []string{"memory, MB, after"}, [][]string{{"all members"}, {"client"}, {"switch"}, {"runner"}}
+	head := []string{"memory, MB, after"}
+	cells := [][]string{{"all members"}, {"client"}, {"switch"}, {"runner"}}
 	for tenth := range tenths {
 		head = append(head, fmt.Sprintf("%.0f s", r.load.Seconds*float64(tenth+1)/tenths))
 		for i, names := range [][]string{store, client, carrier, runner} {

@@ -116,7 +116,8 @@ var studies = map[string]Study{"three": three, "both": both}
 // outcomes reads the record of the study. With -update the runs that it lacks are made.
 func outcomes(t *testing.T, name string) map[run]outcome {
 	t.Helper()
-	s, dir := studies[name], filepath.Join("testdata", name)
+	s := studies[name]
+	dir := filepath.Join("testdata", name)
 	if golden.Updating() {
 		r, err := open(dir, s, matrix.Shard{})
 		if err != nil {
@@ -141,7 +142,8 @@ func outcomes(t *testing.T, name string) map[run]outcome {
 func TestRecordsRepeat(t *testing.T) {
 	t.Parallel()
 	for name, s := range studies {
-		done, runs := outcomes(t, name), s.Runs()
+		done := outcomes(t, name)
+		runs := s.Runs()
 		rng := rand.New(rand.NewPCG(1, 1))
 		for range 50 {
 			r := runs[rng.IntN(len(runs))]
@@ -186,7 +188,8 @@ func TestTables(t *testing.T) {
 	text := tables(three, done, len(done))
 	for _, p := range digraph.Prospects() {
 		for _, preVote := range []bool{true, false} {
-			runs, never := 0, 0
+			runs := 0
+			never := 0
 			var back []time.Duration
 			for r, o := range done {
 				if r.PreVote != preVote || r.Graph.Prospect() != p {

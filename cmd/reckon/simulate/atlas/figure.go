@@ -45,9 +45,11 @@ func drawings(s Study, done map[run]outcome) []byte {
 		switch {
 		case s.Nodes == 3:
 		case group.numbers:
-			d.across, d.row = 9, 62
+			d.across = 9
+			d.row = 62
 		default:
-			d.across, d.row = 11, 49
+			d.across = 11
+			d.row = 49
 		}
 		for _, p := range group.prospects {
 			for _, g := range s.Graphs() {
@@ -58,7 +60,10 @@ func drawings(s Study, done map[run]outcome) []byte {
 		}
 		p := canvas.NewPlot()
 		p.HideAxes()
-		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, 1, 0, 1
+		p.X.Min = 0
+		p.X.Max = 1
+		p.Y.Min = 0
+		p.Y.Max = 1
 		p.Add(d)
 		panel := canvas.Panel{Plot: p, Height: (heading + d.row*vg.Length(d.rows()) + 4) / pageStretch}
 		if i == 0 {
@@ -130,7 +135,8 @@ func (d diagrams) diagram(c draw.Canvas, g digraph.Graph, top vg.Point) {
 	sty := canvas.Text(canvas.SmallSize, canvas.Black)
 	sty.XAlign = draw.XCenter
 	below := vg.Point{X: top.X, Y: top.Y - 37}
-	with, without := d.each[cell{Graph: g, PreVote: true}], d.each[cell{Graph: g}]
+	with := d.each[cell{Graph: g, PreVote: true}]
+	without := d.each[cell{Graph: g}]
 	if with != nil && without != nil && len(with.Again)+len(without.Again) > 0 {
 		c.FillText(sty, below, fmt.Sprintf("%s | %s", number(with), number(without)))
 		below.Y -= 8
@@ -175,7 +181,8 @@ func disc(c draw.Canvas, at vg.Point, fill color.Color) {
 // arrow draws a connection that works one way.
 func arrow(c draw.Canvas, from, to vg.Point) {
 	d := vg.Length(math.Hypot(float64(to.X-from.X), float64(to.Y-from.Y)))
-	dx, dy := (to.X-from.X)/d, (to.Y-from.Y)/d
+	dx := (to.X - from.X) / d
+	dy := (to.Y - from.Y) / d
 	tip := vg.Point{X: to.X - (radius+0.5)*dx, Y: to.Y - (radius+0.5)*dy}
 	c.StrokeLine2(draw.LineStyle{Color: canvas.Blue, Width: 0.8}, from.X, from.Y, tip.X-4*dx, tip.Y-4*dy)
 	c.FillPolygon(canvas.Blue, []vg.Point{tip,

@@ -80,7 +80,11 @@ func (c cell) simulate(number uint64, lasts time.Duration) (outcome, error) {
 	if err = errors.Join(err, o.connect(cut, c.Graph)); err != nil {
 		return outcome{}, err
 	}
-	o.cut, o.last, o.since, o.change, o.quiet = cut, cut, cut, cut, cut+c.Quiet
+	o.cut = cut
+	o.last = cut
+	o.since = cut
+	o.change = cut
+	o.quiet = cut + c.Quiet
 	for end := cut + lasts; w.Loop.Now() < end && !o.steady(); {
 		if err := w.Run(loop.Stop{Time: min(end, w.Loop.Now()+step)}); err != nil {
 			return outcome{}, err
@@ -96,7 +100,8 @@ func (c cell) world(number uint64) (*world.World, error) {
 	for i := range c.Graph.Nodes {
 		names = append(names, fmt.Sprintf("n%d", i+1))
 	}
-	links, hosts := link.Matrix{}, append(slices.Clone(names), "c1")
+	links := link.Matrix{}
+	hosts := append(slices.Clone(names), "c1")
 	for _, a := range hosts {
 		for _, b := range hosts {
 			if a != b {

@@ -78,7 +78,8 @@ func tables(s Study, done map[run]outcome, of int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "`reckon atlas %s`: %s of %s runs.\n\n", s.Flags(), human.Count(len(done)), human.Count(of))
 	byTheory(&b, done)
-	again, more := 0, 0
+	again := 0
+	more := 0
 	for _, o := range done {
 		if o.Spells > 1 {
 			again++
@@ -126,7 +127,9 @@ const patience = time.Hour
 // overdue repeats, for longer, the runs that had no service by their end although theory expects it, and returns a
 // sentence on how many recovered.
 func overdue(done map[run]outcome) string {
-	n, never, last := 0, 0, time.Duration(0)
+	n := 0
+	never := 0
+	last := time.Duration(0)
 	for r, o := range done {
 		if o.Served >= 0 || r.Graph.Prospect() != digraph.Elects {
 			continue
@@ -153,7 +156,8 @@ func byTheory(b *strings.Builder, done map[run]outcome) {
 		prospect digraph.Prospect
 		preVote  bool
 	}
-	tallies, graphs := map[kind]*tally{}, map[digraph.Prospect]map[digraph.Graph]bool{}
+	tallies := map[kind]*tally{}
+	graphs := map[digraph.Prospect]map[digraph.Graph]bool{}
 	for r, o := range done {
 		k := kind{r.Graph.Prospect(), r.PreVote}
 		if tallies[k] == nil {

@@ -31,7 +31,8 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	rows, conclusion := tableRows(all, confirmed, t.floor), "\n"+advice(all, t.floor, t.describeDisks())
+	rows := tableRows(all, confirmed, t.floor)
+	conclusion := "\n" + advice(all, t.floor, t.describeDisks())
 	for _, w := range warnings {
 		conclusion += "- " + w + "\n"
 	}
@@ -124,9 +125,11 @@ func (t *tuner) confirmWithRealRuns(progress io.Writer, all []Point) (map[Setup]
 
 // realPlan returns the plan of a real run.
 func (t *tuner) realPlan(s Setup, killLeader bool, seed uint64) series.Plan {
-	kind, duration := "calm", realCalmDuration
+	kind := "calm"
+	duration := realCalmDuration
 	if killLeader {
-		kind, duration = "death", s.killRunDuration()
+		kind = "death"
+		duration = s.killRunDuration()
 	}
 	w, f := t.runSpec(s, killLeader, seed, duration)
 	return series.Plan{

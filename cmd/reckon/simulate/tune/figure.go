@@ -45,7 +45,9 @@ func figure(all []Point) canvas.Chart {
 		}
 		p.Add(canvas.Grid(), marks{shown, of})
 		canvas.LinearAxis(&p.Y, 0, most*1.1, 5)
-		p.X.Min, p.X.Max, p.X.Tick.Marker = ticks[0].Value-0.1, ticks[len(ticks)-1].Value+0.1, ticks
+		p.X.Min = ticks[0].Value - 0.1
+		p.X.Max = ticks[len(ticks)-1].Value + 0.1
+		p.X.Tick.Marker = ticks
 		return p
 	}
 	down := panel(func(p Point) (mid, low, high float64) {
@@ -116,7 +118,8 @@ func (m marks) Plot(c draw.Canvas, p *plot.Plot) {
 	for i, preVote := range []bool{true, false} {
 		line := draw.LineStyle{Color: canvas.Blue, Width: 1}
 		if !preVote {
-			line.Color, line.Dashes = canvas.Vermilion, canvas.Dashes
+			line.Color = canvas.Vermilion
+			line.Dashes = canvas.Dashes
 		}
 		shift := vg.Length(i)*2.4 - 1.2
 		var through []vg.Point

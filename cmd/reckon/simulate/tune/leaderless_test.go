@@ -13,7 +13,8 @@ import (
 )
 
 func TestASettingThatKeptNoLeaderIsNotAdvised(t *testing.T) {
-	short, long := point(100*time.Millisecond, true, 150, 0), point(time.Second, true, 1300, 0)
+	short := point(100*time.Millisecond, true, 150, 0)
+	long := point(time.Second, true, 1300, 0)
 	short.Leaderless = 2
 	if p, ok := advise([]Point{short, long}, 0); !ok || p.Setup != long.Setup {
 		t.Errorf("got %v and %t, want %v", p.Setup, ok, long.Setup)

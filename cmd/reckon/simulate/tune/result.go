@@ -86,7 +86,8 @@ func advise(all []Point, floor time.Duration) (best Point, ok bool) {
 	all = eligible(all, floor)
 	for _, p := range front(all) {
 		if p.Changes == 0 {
-			best, ok = p, true
+			best = p
+			ok = true
 			break
 		}
 	}

@@ -156,7 +156,8 @@ func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard
 		best, ok := advise(all, t.floor)
 		switch {
 		case len(t.untried) > 0 && (!ok || t.untried[0].Election < best.Election):
-			t.setups, t.untried = append(t.setups, t.untried[0]), t.untried[1:]
+			t.setups = append(t.setups, t.untried[0])
+			t.untried = t.untried[1:]
 			slices.SortFunc(t.setups, byElection)
 		case ok && best.Calm+calmRunDuration <= t.calm:
 			fmt.Fprintf(progress, "first answer: an election timeout of %v; watching it for %v of virtual time\n",
@@ -165,7 +166,8 @@ func (t *tuner) simulate(ctx context.Context, trials []trial, shard matrix.Shard
 		default:
 			return nil
 		}
-		trials, shard = t.trials(), matrix.Shard{}
+		trials = t.trials()
+		shard = matrix.Shard{}
 	}
 }
 

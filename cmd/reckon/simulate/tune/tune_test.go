@@ -27,7 +27,10 @@ func point(election time.Duration, preVote bool, outage float64, changes int) Po
 
 // The shortest outage that costs no healthy leader is advised, with pre-vote where that is no worse.
 func TestAdvise(t *testing.T) {
-	fast, plain, voted, slow := point(100*time.Millisecond, true, 150, 40), point(300*time.Millisecond, false, 400, 0), point(300*time.Millisecond, true, 400, 0), point(time.Second, true, 1300, 0)
+	fast := point(100*time.Millisecond, true, 150, 40)
+	plain := point(300*time.Millisecond, false, 400, 0)
+	voted := point(300*time.Millisecond, true, 400, 0)
+	slow := point(time.Second, true, 1300, 0)
 	all := []Point{slow, plain, fast, voted}
 	if p, ok := advise(all, 0); !ok || p.Setup != voted.Setup {
 		t.Errorf("%+v, %t", p.Setup, ok)
@@ -71,7 +74,8 @@ func TestAdvise(t *testing.T) {
 func TestIntervalsCover(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	const times, mean, rate = 4000, 100.0, 5.0
-	median, daily := 0, 0
+	median := 0
+	daily := 0
 	for range times {
 		p := Point{Calm: 24 * time.Hour}
 		for range 50 {
@@ -169,7 +173,8 @@ func TestStudy(t *testing.T) {
 		text, _, _ := strings.Cut(out.String(), "figure:")
 		return text
 	}
-	whole, parts := said(t.TempDir()), t.TempDir()
+	whole := said(t.TempDir())
+	parts := t.TempDir()
 	o.shard = "1/2"
 	if text := said(parts); !strings.Contains(text, "24 of 48 runs are done") {
 		t.Error(text)

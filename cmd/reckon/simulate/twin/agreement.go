@@ -129,7 +129,8 @@ func quantities(heartbeat float64) []quantity {
 func compare(simulated, real []results.Summary, heartbeat float64) (rows []row, together agreement) {
 	var parts []agreement
 	for _, q := range quantities(heartbeat) {
-		a, b := q.values(simulated), q.values(real)
+		a := q.values(simulated)
+		b := q.values(real)
 		if 2*len(a) < len(simulated) && 2*len(b) < len(real) || len(a)+len(b) == 0 {
 			continue // as the recovery after the heal, of runs that recover before it
 		}
@@ -193,7 +194,8 @@ func (q quantity) quantile(simulated, real []float64, p, tolerance float64, rng 
 	again := make([]float64, resamples)
 	near := 0
 	for i := range again {
-		a, b := resample(simulated, rng), resample(real, rng)
+		a := resample(simulated, rng)
+		b := resample(real, rng)
 		again[i] = stats.QuantileSorted(b, p)
 		if q.near(q.quantileOf(a, p), q.quantileOf(b, p), tolerance) {
 			near++

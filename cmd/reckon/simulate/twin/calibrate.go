@@ -55,7 +55,8 @@ func calibrate(ctx context.Context, p *plan.Plan, measured []results.Summary) (m
 
 // meanFlushTime returns the mean duration of the nodes' WAL flushes, or 0 if none was counted.
 func meanFlushTime(runs []results.Summary) time.Duration {
-	seconds, count := 0.0, 0.0
+	seconds := 0.0
+	count := 0.0
 	for _, s := range runs {
 		for _, m := range s.Members {
 			// Max, because a restart resets a node's counters.

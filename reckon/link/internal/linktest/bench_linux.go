@@ -89,7 +89,8 @@ func (t *table) try(measure func(*table)) error {
 
 // labs returns a fabric and a bridge with n hosts each; try closes them.
 func (t *table) labs(n int) (fabric, plain *Lab) {
-	fabric, plain = t.lab(), t.lab()
+	fabric = t.lab()
+	plain = t.lab()
 	fabric.start(testSeed, n)
 	plain.startBridge(n)
 	return fabric, plain

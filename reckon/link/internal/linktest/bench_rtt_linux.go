@@ -50,14 +50,16 @@ const idle = "idle"
 func (t *table) roundTrip(delay time.Duration, n int, state string) {
 	fabric, plain := t.labs(2)
 	fabric.both(link.Shape{Delay: delay})
-	a, b := fabric.echo(), plain.echo()
+	a := fabric.echo()
+	b := plain.echo()
 	var errs, base []time.Duration
 	for range n {
 		errs = append(errs, a.roundTrip()-2*delay)
 		time.Sleep(2 * delay) // otherwise the bridge would find everything awake
 		base = append(base, b.roundTrip())
 	}
-	p50, p99 := median(errs)-median(base), high(errs)-high(base)
+	p50 := median(errs) - median(base)
+	p99 := high(errs) - high(base)
 	what := fmt.Sprintf("%s RTT error at 2 x %v above the bridge, p50 / p99", state, delay)
 	reached := fmt.Sprintf("%v / %v (fabric %v / %v, bridge %v / %v)", micro(p50), micro(p99), micro(median(errs)), micro(high(errs)), micro(median(base)), micro(high(base)))
 	t.b.ReportMetric(float64(p50)/1e3, fmt.Sprintf("p50-us-%v", delay))
@@ -68,7 +70,8 @@ func (t *table) roundTrip(delay time.Duration, n int, state string) {
 		t.add(true, what, "", "%s", reached)
 	}
 	alone := fabric.linksAlone(delay, min(n, 100))
-	p50, p99 = median(alone), high(alone)
+	p50 = median(alone)
+	p99 = high(alone)
 	what = fmt.Sprintf("  the links' share at 2 x %v, %s by the kernel's stamps", delay, state)
 	target := ""
 	if exact {
@@ -81,7 +84,8 @@ func (t *table) roundTrip(delay time.Duration, n int, state string) {
 // sending until the receiving kernel has them: without the time that a busy machine takes to wake a
 // program.
 func (l *Lab) linksAlone(delay time.Duration, n int) (errs []time.Duration) {
-	forth, home := l.flowTo(there, udpPort+1), l.flowTo(back, udpPort+1)
+	forth := l.flowTo(there, udpPort+1)
+	home := l.flowTo(back, udpPort+1)
 	for range n {
 		forth.send(1)
 		errs = append(errs, forth.receive().took-2*delay)
@@ -140,7 +144,8 @@ func (t *table) lossRows() {
 	if !t.setup.Seeded {
 		return
 	}
-	first, again := numbers(t.sendDatagrams(link.Shape{Loss: 0.05}, n)), numbers(t.sendDatagrams(link.Shape{Loss: 0.05}, n))
+	first := numbers(t.sendDatagrams(link.Shape{Loss: 0.05}, n))
+	again := numbers(t.sendDatagrams(link.Shape{Loss: 0.05}, n))
 	t.add(slices.Equal(first, again), "the same seed and packets again", "the same drops", "%d and %d dropped, the same: %v", n-len(first), n-len(again), slices.Equal(first, again))
 }
 
@@ -150,7 +155,8 @@ func (t *table) burstRow() {
 	b := link.Burst{P: 0.01, R: 0.25, Bad: 1}
 	lost := missing(t.sendDatagrams(link.Shape{Burst: b}, n), n)
 	lengths := runs(lost)
-	mean, width := float64(len(lost))/float64(len(lengths)), sigma999*math.Sqrt((1-b.R)/float64(len(lengths)))/b.R
+	mean := float64(len(lost)) / float64(len(lengths))
+	width := sigma999 * math.Sqrt((1-b.R)/float64(len(lengths))) / b.R
 	t.add(bursts(lengths, b.R, sigma999) == nil, fmt.Sprintf("mean burst with p %v, r %v over %d packets", b.P, b.R, n), fmt.Sprintf("%.2f to %.2f", 1/b.R-width, 1/b.R+width), "%.2f", mean)
 }
 

@@ -25,7 +25,8 @@ func (t *table) throughput() {
 		ours = append(ours, fabric.pump(2<<30))
 		theirs = append(theirs, plain.pump(2<<30))
 	}
-	a, b := middle(ours), middle(theirs)
+	a := middle(ours)
+	b := middle(theirs)
 	t.add(a >= 0.7*b, "TCP, one stream, no delay, of the bridge's", ">= 0.70", "%.2f (%.1f of %.1f Gbit/s)", a/b, a, b)
 	t.b.ReportMetric(a, "Gbit/s")
 	t.b.ReportMetric(b, "bridge-Gbit/s")
@@ -58,7 +59,9 @@ func (l *Lab) pump(n int) float64 {
 			}
 		}
 	}()
-	b, got, begin := make([]byte, 1<<20), 0, time.Now()
+	b := make([]byte, 1<<20)
+	got := 0
+	begin := time.Now()
 	for got < n {
 		k, err := to.Read(b)
 		l.must("receive over TCP", err)
@@ -88,7 +91,8 @@ func (t *table) requests() {
 		ours = append(ours, median(fabric.request(1000)))
 		theirs = append(theirs, median(plain.request(1000)))
 	}
-	a, b := median(ours), median(theirs)
+	a := median(ours)
+	b := median(theirs)
 	t.add(a-b <= 50*time.Microsecond, "1 KiB request and response at 1,000/s, median above the bridge", "<= 50us", "%v (fabric %v, bridge %v)", micro(a-b), micro(a), micro(b))
 	t.b.ReportMetric(float64(a-b)/1e3, "p50-us")
 }
@@ -129,13 +133,16 @@ func (t *table) smallPackets() {
 	fabric, plain := t.labs(2)
 	var ours, theirs, costs []float64
 	for range rounds {
-		before, carried := fabric.cost(), fabric.counters()[there].Packets
+		before := fabric.cost()
+		carried := fabric.counters()[there].Packets
 		ours = append(ours, fabric.flood(during))
 		carried = fabric.counters()[there].Packets - carried
 		costs = append(costs, float64(fabric.cost()-before)/float64(carried)/1e3)
 		theirs = append(theirs, plain.flood(during))
 	}
-	a, b, cost := middle(ours), middle(theirs), middle(costs)
+	a := middle(ours)
+	b := middle(theirs)
+	cost := middle(costs)
 	t.add(a >= 0.85*b, "small packets, of the bridge's", ">= 0.85", "%.2f (%.0f of %.0f k/s)", a/b, a/1e3, b/1e3)
 	t.b.ReportMetric(a, "packets/s")
 	t.b.ReportMetric(b, "bridge-packets/s")
@@ -160,7 +167,9 @@ func (l *Lab) flood(during time.Duration) float64 {
 			}
 		}
 	}()
-	b, got, begin := make([]byte, 64), 0, time.Now()
+	b := make([]byte, 64)
+	got := 0
+	begin := time.Now()
 	f.must("set a deadline", f.to.SetReadDeadline(begin.Add(patience)))
 	for time.Since(begin) < during {
 		_, _, err := f.to.ReadFromUDPAddrPort(b)
@@ -195,7 +204,8 @@ func (t *table) manyHosts() {
 	var memory []float64
 	for range rounds {
 		took, kib := t.oneStar(n)
-		up, memory = append(up, took), append(memory, kib)
+		up = append(up, took)
+		memory = append(memory, kib)
 		time.Sleep(300 * time.Millisecond) // the kernel removes namespaces in the background and does not report when it is done
 	}
 	t.add(median(up) < 300*time.Millisecond, "100 hosts up, once the switch is ready", "< 300ms", "%v", median(up).Round(time.Millisecond))

@@ -62,7 +62,8 @@ func changeBusyPath(l *Lab, change func(*link.Shape)) {
 
 func healSlowRate(l *Lab) {
 	l.start(testSeed, 2)
-	flood, later := l.flow(there), l.flowTo(there, udpPort+1)
+	flood := l.flow(there)
+	later := l.flowTo(there, udpPort+1)
 	flood.size = 1500 - 28
 	l.shape(link.Shape{Rate: 32_000}) // the queue holds 24 s
 	flood.send(round)
@@ -91,7 +92,8 @@ func rateAcrossRows(l *Lab) {
 		if !a.intact {
 			l.fail("datagram %d arrived as %+v", i, a)
 		}
-		since, least := f.sent[a.number].Sub(f.sent[0])+a.took, onTheWire(s, (i+1)*bytes)*98/100
+		since := f.sent[a.number].Sub(f.sent[0]) + a.took
+		least := onTheWire(s, (i+1)*bytes) * 98 / 100
 		if since < least {
 			l.fail("%d datagrams arrived within %v, want at least %v", i+1, since, least)
 		}

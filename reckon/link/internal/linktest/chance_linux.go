@@ -140,7 +140,9 @@ func sameSeed(l *Lab) {
 		l.shape(link.Shape{Loss: 0.1, Duplicate: 0.1})
 		return numbers(l.flow(there).through(n))
 	}
-	first, again, other := drops(7), drops(7), drops(8)
+	first := drops(7)
+	again := drops(7)
+	other := drops(8)
 	if !slices.Equal(first, again) {
 		l.fail("seed 7 let other packets through the second time")
 	}
@@ -153,8 +155,12 @@ func largeVanish(l *Lab) {
 	const mtu, headers = 1300, 28
 	l.start(testSeed, 2)
 	l.shape(link.Shape{MTU: mtu})
-	fits, large, home := l.flow(there), l.flowTo(there, udpPort+100), l.flow(back)
-	fits.size, large.size, home.size = mtu-headers, mtu+1-headers, mtu+1-headers
+	fits := l.flow(there)
+	large := l.flowTo(there, udpPort+100)
+	home := l.flow(back)
+	fits.size = mtu - headers
+	large.size = mtu + 1 - headers
+	home.size = mtu + 1 - headers
 	fits.all(round, round)
 	before := l.counters()[there]
 	large.send(round)

@@ -19,7 +19,8 @@ var changeRules = []Rule{
 
 func cutOneWay(l *Lab) {
 	l.start(testSeed, 2)
-	forth, home := l.flow(there), l.flow(back)
+	forth := l.flow(there)
+	home := l.flow(back)
 	l.shape(link.Shape{Cut: true})
 	forth.send(50)
 	l.await("50 packets are counted as cut", func() bool { return l.counters()[there].Cut == 50 })
@@ -35,7 +36,9 @@ func cutOneWay(l *Lab) {
 
 func cutBothWays(l *Lab) {
 	l.start(testSeed, 3)
-	forth, home, third := l.flow(there), l.flow(back), l.flow(link.Path{From: "n1", To: "n3"})
+	forth := l.flow(there)
+	home := l.flow(back)
+	third := l.flow(link.Path{From: "n1", To: "n3"})
 	l.apply(link.Cut([]string{"n1"}, []string{"n2"}))
 	forth.send(20)
 	home.send(20)
@@ -50,7 +53,8 @@ func cutBothWays(l *Lab) {
 func cutDropsQueued(l *Lab) {
 	slow := link.Shape{Delay: time.Second} // longer than a busy machine takes for the next steps
 	l.start(testSeed, 3)
-	cut, whole := l.flow(there), l.flow(link.Path{From: "n1", To: "n3"})
+	cut := l.flow(there)
+	whole := l.flow(link.Path{From: "n1", To: "n3"})
 	l.apply(link.Matrix{there: slow, {From: "n1", To: "n3"}: slow})
 	cut.send(20)
 	whole.send(20)

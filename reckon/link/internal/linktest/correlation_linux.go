@@ -105,7 +105,8 @@ func correlatedDelays(l *Lab) {
 	// Packets with one delay keep their order, however late a busy machine makes them. Of others, half would not.
 	s.Correlation.Jitter = 1
 	l.shape(s)
-	got, overtaken := numbers(f.all(round, round)), 0
+	got := numbers(f.all(round, round))
+	overtaken := 0
 	for i := 1; i < len(got); i++ {
 		if got[i] < got[i-1] {
 			overtaken++

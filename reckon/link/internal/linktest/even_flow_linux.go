@@ -67,8 +67,10 @@ func (e evenFlow) test(l *Lab) {
 		l.start(testSeed, 2)
 		l.shape(e.Shape)
 	}
-	bulk, timed := l.flow(there), l.flowTo(there, udpPort+1)
-	bulk.size, timed.size = e.bytes-28, e.bytes-28
+	bulk := l.flow(there)
+	timed := l.flowTo(there, udpPort+1)
+	bulk.size = e.bytes - 28
+	timed.size = e.bytes - 28
 
 	if r := e.run(bulk, timed, 0.8); r.arrived != r.sent {
 		l.fail("at 80 %% of the rate, %d of %d packets arrived", r.arrived, r.sent)
@@ -100,14 +102,17 @@ type flowResult struct {
 // counted as dropped. Nobody reads the bulk flow. A sample of the packets goes to the timed flow instead, whose socket
 // holds them all, and each must take as long as in the ideal queue.
 func (e evenFlow) run(bulk, timed *flow, share float64) (r flowResult) {
-	l, each := bulk.Lab, onTheWire(e.Shape, e.bytes)
+	l := bulk.Lab
+	each := onTheWire(e.Shape, e.bytes)
 	gap := time.Duration(float64(each) / share)
 	r.sent = int(3 * e.queueTime() / gap)
-	arrivedBefore, droppedBefore := l.packetsReceived("n2"), e.queueDrops(l)
+	arrivedBefore := l.packetsReceived("n2")
+	droppedBefore := e.queueDrops(l)
 	sample := rand.New(rand.NewPCG(testSeed, 0)).Perm(r.sent)
 	waits := map[int]time.Duration{} // in the ideal queue, by number in the timed flow
 	begin := time.Now()
-	due, empty := begin, begin
+	due := begin
+	empty := begin
 	for i := range r.sent {
 		time.Sleep(time.Until(due))
 		f := bulk
@@ -118,7 +123,8 @@ func (e evenFlow) run(bulk, timed *flow, share float64) (r flowResult) {
 		now := f.sent[len(f.sent)-1]
 		wait := max(empty.Sub(now), 0) + each
 		if wait <= e.queueTime() {
-			r.fit, empty = r.fit+1, now.Add(wait)
+			r.fit = r.fit + 1
+			empty = now.Add(wait)
 		}
 		if f == timed {
 			waits[len(f.sent)-1] = min(wait, e.queueTime())
@@ -133,12 +139,14 @@ func (e evenFlow) run(bulk, timed *flow, share float64) (r flowResult) {
 	}
 	time.Sleep(time.Until(empty.Add(e.Delay - e.queueTime()/10))) // polling is expensive in virtual time
 	l.await("each packet has arrived or is counted as dropped", func() bool {
-		r.arrived, r.took = l.packetsReceived("n2")-arrivedBefore, time.Since(begin)-e.Delay
+		r.arrived = l.packetsReceived("n2") - arrivedBefore
+		r.took = time.Since(begin) - e.Delay
 		return r.arrived+e.queueDrops(l)-droppedBefore == r.sent
 	})
 	tolerance := e.queueTime() / 20
 	for _, a := range timed.untilNext() {
-		wait, want := a.took-e.Delay, waits[a.number]
+		wait := a.took - e.Delay
+		want := waits[a.number]
 		if wait < want-tolerance || wait > want+tolerance+slack() {
 			l.fail("at %.0f %% of the rate, a packet waited %v, want %v", 100*share, wait, want)
 		}

@@ -87,13 +87,15 @@ func (f *flow) send(n int) {
 
 // receive waits for the next datagram.
 func (f *flow) receive() arrival {
-	b, oob := make([]byte, f.size+1), make([]byte, 64)
+	b := make([]byte, f.size+1)
+	oob := make([]byte, 64)
 	f.must("set a deadline", f.to.SetReadDeadline(time.Now().Add(patience)))
 	n, m, _, _, err := f.to.ReadMsgUDPAddrPort(b, oob)
 	if err != nil {
 		f.fail("nothing more arrived in %v, of %d datagrams sent: %w", patience, len(f.sent), err)
 	}
-	now, a := time.Now(), arrival{}
+	now := time.Now()
+	a := arrival{}
 	if n < 16 {
 		return a
 	}

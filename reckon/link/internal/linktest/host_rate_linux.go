@@ -47,7 +47,8 @@ func sharedRate(l *Lab) {
 			a := f.receive()
 			arrivals = append(arrivals, f.sent[a.number].Sub(flows[0].sent[0])+a.took)
 		}
-		took, want := slices.Max(arrivals), onTheWire(card, packets*bytes)
+		took := slices.Max(arrivals)
+		want := onTheWire(card, packets*bytes)
 		if took < want*99/100 || took > want*101/100+slack() {
 			l.fail("%d datagrams to %d hosts took %v, want %v", packets, len(flows), took, want)
 		}

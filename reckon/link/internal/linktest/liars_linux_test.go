@@ -57,11 +57,16 @@ func TestLiars(t *testing.T) {
 		{"packets are lost", func(_ link.Path, s link.Shape) link.Shape { s.Loss *= 0.8; return s }},
 		{"one loss drops one wire packet", func(_ link.Path, s link.Shape) link.Shape { s.Loss *= 0.3; return s }},
 		{"losses come in bursts", func(_ link.Path, s link.Shape) link.Shape {
-			s.Loss, s.Burst = s.Burst.Loss(), link.Burst{}
+			s.Loss = s.Burst.Loss()
+			s.Burst = link.Burst{}
 			return s
 		}},
 		{"packets are duplicated", func(_ link.Path, s link.Shape) link.Shape { s.Duplicate = 0; return s }},
-		{"packets are corrupted", func(_ link.Path, s link.Shape) link.Shape { s.Loss, s.Corrupt = s.Corrupt, 0; return s }},
+		{"packets are corrupted", func(_ link.Path, s link.Shape) link.Shape {
+			s.Loss = s.Corrupt
+			s.Corrupt = 0
+			return s
+		}},
 		{"packets overtake", func(_ link.Path, s link.Shape) link.Shape { s.Reorder /= 2; return s }},
 		{"packets above", func(_ link.Path, s link.Shape) link.Shape { s.MTU = max(s.MTU-1, 0); return s }},
 		{"a connection with full packets", func(_ link.Path, s link.Shape) link.Shape { s.MTU = 0; return s }},

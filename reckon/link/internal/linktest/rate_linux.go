@@ -55,7 +55,8 @@ func rateOfTCP(l *Lab) {
 	s := link.Shape{Rate: 20_000_000}
 	l.start(testSeed, 2)
 	l.shape(s)
-	took, least := l.transfer(there, size), onTheWire(s, size)
+	took := l.transfer(there, size)
+	least := onTheWire(s, size)
 	if took < least*98/100 || took > 2*least+slack() {
 		l.fail("1 MiB took %v over TCP at 20 Mbit/s, want %v at least", took, least)
 	}
@@ -129,7 +130,8 @@ func alternatingRates(l *Lab) {
 	}
 	_, err = net.Degrade(ctx, link.Matrix{there: {Rate: high}})
 	l.must("apply the high rate", err)
-	begin, atLowRate := time.Now(), time.Duration(0)
+	begin := time.Now()
+	atLowRate := time.Duration(0)
 	for range cycles {
 		receive(10)
 		heal, err := net.Degrade(ctx, link.Matrix{there: {Rate: low}})
@@ -170,7 +172,8 @@ func cutDropsBacklog(l *Lab) {
 // before it, in order.
 func (f *flow) untilEmpty() (got []arrival) {
 	for range len(f.sent) {
-		entered, dropped := f.counters()[there], f.overflow(there.From)
+		entered := f.counters()[there]
+		dropped := f.overflow(there.From)
 		f.send(1)
 		f.await("a packet enters", func() bool { return f.counters()[there].Packets > entered.Packets })
 		if f.overflow(there.From) == dropped && f.counters()[there].Lost == entered.Lost {

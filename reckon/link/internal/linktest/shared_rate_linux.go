@@ -34,7 +34,8 @@ func (regions sites) links(rates func(from, to string) link.Shared) link.Matrix 
 	for a, from := range regions {
 		for b, to := range regions {
 			if s := rates(from, to); from != to && s != (link.Shared{}) {
-				s.From, s.To = from, to
+				s.From = from
+				s.To = to
 				m[link.Path{From: a, To: b}] = link.Shape{Shared: s}
 			}
 		}

@@ -26,7 +26,8 @@ const (
 // binomial returns an error if k of n is inconsistent with probability p. One more or less allows
 // for the normal approximation.
 func binomial(what string, k, n int, p, sigma float64) error {
-	mean, width := float64(n)*p, sigma*math.Sqrt(float64(n)*p*(1-p))
+	mean := float64(n) * p
+	width := sigma * math.Sqrt(float64(n)*p*(1-p))
 	if width > 0 {
 		width++
 	}
@@ -54,7 +55,8 @@ func bursts(lengths []int, r, sigma float64) error {
 	for _, n := range lengths {
 		sum += n
 	}
-	mean, width := float64(sum)/float64(len(lengths)), sigma*math.Sqrt((1-r)/float64(len(lengths)))/r
+	mean := float64(sum) / float64(len(lengths))
+	width := sigma * math.Sqrt((1-r)/float64(len(lengths))) / r
 	if math.Abs(mean-1/r) <= width {
 		return nil
 	}
@@ -86,7 +88,8 @@ func delays(took []time.Duration, s link.Shape, late time.Duration, risk float64
 
 // reference returns a large sorted sample of the shape's delays.
 func reference(s link.Shape) []time.Duration {
-	rng, table := rand.New(rand.NewPCG(1, 2)), s.Distribution.Table()
+	rng := rand.New(rand.NewPCG(1, 2))
+	table := s.Distribution.Table()
 	ds := make([]time.Duration, 100_000)
 	for i := range ds {
 		ds[i] = max(0, s.Delay+time.Duration(float64(s.Jitter)*table.Draw(rng)))

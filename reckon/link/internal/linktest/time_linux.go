@@ -31,7 +31,8 @@ var timeRules = []Rule{
 func delayEachWay(l *Lab) {
 	l.start(testSeed, 2)
 	const ms = time.Millisecond
-	forth, home := l.flow(there), l.flow(back)
+	forth := l.flow(there)
+	home := l.flow(back)
 	for _, tt := range []struct{ there, back time.Duration }{{0, 0}, {ms, 0}, {0, 30 * ms}, {20 * ms, 10 * ms}, {0, 0}} {
 		l.apply(link.Matrix{there: {Delay: tt.there}, back: {Delay: tt.back}})
 		for range 5 {
@@ -63,7 +64,8 @@ const (
 
 // jitterOf tests the distribution of a shape.
 func jitterOf(s link.Shape) func(*Lab) {
-	s.Delay, s.Jitter = spreadDelay, spread
+	s.Delay = spreadDelay
+	s.Jitter = spread
 	return func(l *Lab) { l.spreads(s) }
 }
 

@@ -23,7 +23,8 @@ import (
 // the table of measures, on the runs in law_miss_runs_test.go and on those that fail the measures' controls.
 
 func TestAMissStaysAMiss(t *testing.T) {
-	tried, exempted := map[string]int{}, map[string]int{}
+	tried := map[string]int{}
+	exempted := map[string]int{}
 	runs := runsWithMisses()
 	for _, name := range slices.Sorted(maps.Keys(runs)) {
 		t.Run(name, func(t *testing.T) {
@@ -93,7 +94,8 @@ func clearMiss(m measure.Measure, o measure.Outcome) (_ measure.Threshold, found
 		verdict, _ := limitAt(slack).Apply(o, time.Second)
 		return verdict == check.Invalid
 	}
-	tight, loose := 1e-4, 1e5
+	tight := 1e-4
+	loose := 1e5
 	if m.Unit == "%" {
 		loose = 100
 	}
@@ -202,7 +204,8 @@ func (r *missingRun) tryCuts(t *testing.T, cuts harmlessCuts, exempted map[strin
 
 // summariseWith returns the summary of the record with the cuts.
 func (r *missingRun) summariseWith(cuts harmlessCuts) results.Summary {
-	h, info := *r.h, r.info
+	h := *r.h
+	info := r.info
 	h.Events = slices.Clone(h.Events)
 	info.Planned = slices.Clone(info.Planned)
 	start, _ := h.PhaseStart("load")

@@ -28,7 +28,8 @@ func ran(v results.Status, ok int, ttr *float64) results.Summary {
 	s := results.Summary{Definitions: results.DefinitionsVersion, Verdict: v, Reason: "Said the run.", Ops: results.Ops{Offered: 100, OK: ok}}
 	s.Unavailability.LongestGap = 1500
 	s.Injections = []results.Injection{{Fault: "leader", InEffect: new(3.0)}}
-	s.Unavailability.TTR, s.Unavailability.Censored = []*float64{ttr}, []bool{ttr == nil}
+	s.Unavailability.TTR = []*float64{ttr}
+	s.Unavailability.Censored = []bool{ttr == nil}
 	return s
 }
 
@@ -77,7 +78,8 @@ func TestCrashAndRetry(t *testing.T) {
 		}
 		return &out
 	})
-	first, second := d.Index.Cells[0], d.Index.Cells[1]
+	first := d.Index.Cells[0]
+	second := d.Index.Cells[1]
 	if o := first.Outcome; o.Verdict != results.StatusInconclusive || !strings.Contains(o.Reason, "panic") || len(o.Attempts) != 1 || s.tried[first.Name] != 2 {
 		t.Errorf("the crash: %+v", o)
 	}
@@ -150,7 +152,8 @@ func TestJobs(t *testing.T) {
 	}}
 	var under, most atomic.Int32
 	var once sync.Once
-	two, told := make(chan struct{}), 0
+	two := make(chan struct{})
+	told := 0
 	must(t, d.Run(t.Context(), Options{Jobs: 2, RetryInconclusive: 1, Watch: func(*index.Cell) { told++ }, Start: func(ctx context.Context, c *index.Cell, dir, log string) Exit {
 		n := under.Add(1)
 		defer under.Add(-1)
@@ -349,7 +352,8 @@ func TestMergeReadsTheRuns(t *testing.T) {
 	must(t, err)
 	s, err := run.ReadSummary()
 	must(t, err)
-	s.Verdict, s.Reason = results.StatusInvalid, "Violated: durable."
+	s.Verdict = results.StatusInvalid
+	s.Reason = "Violated: durable."
 	must(t, run.WriteSummary(s))
 
 	joined, err := Merge(filepath.Join(root, "joined"), []string{d.Path()})
@@ -375,7 +379,8 @@ func TestMergeKnowsTheElectionTimeout(t *testing.T) {
 	const text = "{system: memory, topology: simple, workload: uniform, fault: leader, flags: {failure-timeout: [800ms, 300ms]}, thresholds: [ttr < 2 elections]}"
 	d, _ := run(t, text, Options{Jobs: 1}, func(c *index.Cell, _ int) *results.Summary {
 		s := ran(results.StatusValid, 100, new(1500.0))
-		s.Args, s.Seed = c.Args.List(), c.Seed
+		s.Args = c.Args.List()
+		s.Seed = c.Seed
 		return &s
 	})
 	joined, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()})

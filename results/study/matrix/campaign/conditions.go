@@ -31,14 +31,16 @@ func (d *Dir) noteConditions() {
 		for _, c := range g.Cells {
 			isWhole = isWhole && !c.Pending()
 			if report.IsDrawn(c) {
-				dirs, rowOf = append(dirs, d.Path(index.CellsDir, c.Name)), append(rowOf, row)
+				dirs = append(dirs, d.Path(index.CellsDir, c.Name))
+				rowOf = append(rowOf, row)
 				outcomes = append(outcomes, c.Outcome)
 			}
 		}
 	}
 	read := func(_ string, r archive.Record, _ error) conditions.Conditions { return r.Conditions() } // zero on errors
 	rows := make([][]conditions.Conditions, len(groups))
-	simulators, leases := map[int]bool{}, map[string]bool{}
+	simulators := map[int]bool{}
+	leases := map[string]bool{}
 	for i, c := range archive.Each(dirs, read) {
 		rows[rowOf[i]] = append(rows[rowOf[i]], c)
 		simulators[c.Simulator] = true

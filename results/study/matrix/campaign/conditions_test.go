@@ -18,8 +18,12 @@ import (
 func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, *results.Summary)) string {
 	t.Helper()
 	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
-		s, file := invented(c), results.PlanFile{Args: c.Args, Seed: c.Seed, Flags: c.Plan().Flags}
-		s.Verdict, s.Inconclusive, s.LoadEnd, s.Throughput.Offered = results.StatusValid, nil, 9, 100
+		s := invented(c)
+		file := results.PlanFile{Args: c.Args, Seed: c.Seed, Flags: c.Plan().Flags}
+		s.Verdict = results.StatusValid
+		s.Inconclusive = nil
+		s.LoadEnd = 9
+		s.Throughput.Offered = 100
 		file.Versions = results.ThisVersions()
 		file.PlanVersion = results.PlanVersion
 		edit(c, &file, &s)
@@ -75,7 +79,8 @@ func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 	for older, wantKept := range map[int]int{0: 4, 1: 3, 3: 1, 4: 4} {
 		withOlder := func(n int) func(*index.Cell, *results.PlanFile, *results.Summary) {
 			return func(c *index.Cell, file *results.PlanFile, s *results.Summary) {
-				file.Backend, s.Links.Backend = results.Simulated, results.Simulated
+				file.Backend = results.Simulated
+				s.Links.Backend = results.Simulated
 				if c.Repeat > n {
 					file.Versions[plan.SimVersionKey] = fmt.Sprint(plan.SimVersion)
 				}

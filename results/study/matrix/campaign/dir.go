@@ -172,7 +172,8 @@ func (d *Dir) writeIndex() error {
 // the file's size in memory.
 func encodeIndex(x index.Index) ([]byte, error) {
 	const cellsKey = "\n \"cells\": ["
-	cells, separator := x.Cells, []byte("\n  ")
+	cells := x.Cells
+	separator := []byte("\n  ")
 	x.Cells = []*index.Cell{}
 	frame, err := json.MarshalIndent(x, "", " ")
 	if err != nil {
@@ -185,7 +186,8 @@ func encodeIndex(x index.Index) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		parts, separator = append(parts, separator, b), []byte(",\n  ")
+		parts = append(parts, separator, b)
+		separator = []byte(",\n  ")
 	}
 	if len(cells) > 0 {
 		parts = append(parts, []byte("\n "))
@@ -235,8 +237,10 @@ const maxDrawingBytes = 2 << 20
 
 // readFigures reads the figures that the page shows, and the captions of all.
 func (d *Dir) readFigures() {
-	x, size := d.Index, 0
-	x.Drawings, x.Captions = map[string][]byte{}, map[string]string{}
+	x := d.Index
+	size := 0
+	x.Drawings = map[string][]byte{}
+	x.Captions = map[string]string{}
 	for _, name := range x.Figures {
 		path := d.Path(results.PlotsDir, filepath.Base(name))
 		caption, _ := results.ReadRegular(strings.TrimSuffix(path, ".svg") + ".caption.txt") // old figures have none

@@ -44,11 +44,15 @@ func runDrill(t *testing.T, text string, shard matrix.Shard, plan *drill.Drill) 
 		must(t, drill.WritePlan(d.Path(), plan))
 	}
 	must(t, d.Run(t.Context(), Options{Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
-		s, finding := invented(c), apprecord.Watches.Kept()
-		s.Verdict, s.Checks, s.App = results.StatusValid, nil, &results.App{Observed: new(results.AppObserved)}
+		s := invented(c)
+		finding := apprecord.Watches.Kept()
+		s.Verdict = results.StatusValid
+		s.Checks = nil
+		s.App = &results.App{Observed: new(results.AppObserved)}
 		switch order = append(order, c.Label); c.Label {
 		case "compacted", "cut-off":
-			s.Verdict, s.Checks = results.StatusInvalid, []check.Result{{Name: "app-rules", Verdict: check.Invalid}}
+			s.Verdict = results.StatusInvalid
+			s.Checks = []check.Result{{Name: "app-rules", Verdict: check.Invalid}}
 			finding = apprecord.Watches.Judge(apprecord.Problem{Instance: "app on c1", What: "lost", Keys: markupKey})
 		case "restored":
 			finding = apprecord.Updates.Judge(apprecord.Problem{What: "an older run's sentence"})

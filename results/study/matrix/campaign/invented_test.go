@@ -65,14 +65,18 @@ func invented(c *index.Cell) results.Summary {
 	if c.Args.Fault == "leader" {
 		ttr := 900 + 700*rng.Float64()
 		s.Injections = []results.Injection{{Fault: "leader", InEffect: new(3.0), Healed: new(6.0), Verified: true}}
-		s.Unavailability.LongestGap, s.Unavailability.TTR, s.Unavailability.Censored = ttr, []*float64{&ttr}, []bool{false}
+		s.Unavailability.LongestGap = ttr
+		s.Unavailability.TTR = []*float64{&ttr}
+		s.Unavailability.Censored = []bool{false}
 		if rng.IntN(40) == 0 {
-			s.Unavailability.TTR, s.Unavailability.Censored = []*float64{nil}, []bool{true}
+			s.Unavailability.TTR = []*float64{nil}
+			s.Unavailability.Censored = []bool{true}
 		}
 	}
 	switch rng.IntN(100) {
 	case 0:
-		s.Verdict, s.Reason = results.StatusInvalid, "Durability violated: 1 acknowledged write is missing."
+		s.Verdict = results.StatusInvalid
+		s.Reason = "Durability violated: 1 acknowledged write is missing."
 		s.Checks[0] = check.Result{Name: "durable", Verdict: check.Invalid, Detail: "key 7: a write was acknowledged at revision 44 but is not in n1's record"}
 	case 1, 2:
 		s.Verdict = results.StatusInconclusive

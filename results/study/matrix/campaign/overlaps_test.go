@@ -66,7 +66,9 @@ func TestOnlyAFinishedMatrixKeepsADroppedLimit(t *testing.T) {
 			t.Errorf("%s: got the thresholds %s, want %s", what, got, want)
 		}
 	}
-	older, olderToo, newer := begin("1", 1, true), begin("2", 2, true), begin("new", 2, false)
+	older := begin("1", 1, true)
+	olderToo := begin("2", 2, true)
+	newer := begin("new", 2, false)
 	d, err := Resume(newer.Path())
 	expect("a matrix of this release", index.ThresholdMissed, d, err)
 	d, err = Resume(older.Path())

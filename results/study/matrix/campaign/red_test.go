@@ -36,13 +36,15 @@ func TestAFailedRunCountsWithoutItsReport(t *testing.T) {
 			s.Thresholds = []check.Result{{Verdict: check.Invalid}}
 		}, true},
 		{"a finding", func(s *results.Summary) {
-			s.Verdict, s.StoreFindings = results.StatusUnknown, []string{"no leader"}
+			s.Verdict = results.StatusUnknown
+			s.StoreFindings = []string{"no leader"}
 		}, true},
 	} {
 		f, cells := parsed(t, "{system: etcd, topology: simple, workload: uniform, fault: leader}")
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
 		must(t, err)
-		c, attempts := d.Index.Cells[0], 0
+		c := d.Index.Cells[0]
+		attempts := 0
 		start := func(context.Context, *index.Cell, string, string) Exit {
 			attempts++
 			s := invented(c)
@@ -55,7 +57,8 @@ func TestAFailedRunCountsWithoutItsReport(t *testing.T) {
 		if counts := attempts == 1 && c.Outcome.Metrics != nil; counts != tc.counts || c.Outcome.Report {
 			t.Errorf("%s: got %d attempts and %+v, want that it counts: %t", tc.name, attempts, c.Outcome, tc.counts)
 		}
-		c.State, c.Outcome = index.Waiting, nil // as if the matrix was killed too
+		c.State = index.Waiting
+		c.Outcome = nil // as if the matrix was killed too
 		if _, isAdopted := d.adopt(c); isAdopted != tc.counts {
 			t.Errorf("%s: a resume adopts it: got %t, want %t", tc.name, isAdopted, tc.counts)
 		}

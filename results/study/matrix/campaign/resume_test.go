@@ -22,7 +22,9 @@ func TestResumeAdopts(t *testing.T) {
 	f, cells := parsed(t, small)
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
 	must(t, err)
-	whole, half, other := d.Index.Cells[2], d.Index.Cells[3], d.Index.Cells[4]
+	whole := d.Index.Cells[2]
+	half := d.Index.Cells[3]
+	other := d.Index.Cells[4]
 	record(t, d, whole, invented(whole))
 	record(t, d, half, invented(half))
 	must(t, os.Remove(d.Path(index.CellsDir, half.Name, "summary.json")))
@@ -53,8 +55,10 @@ func TestResumeReadsFinishedRuns(t *testing.T) {
 	d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
 	c := d.Index.Cells[0]
 	want := *c.Outcome.Metrics.Unavailability
-	c.Outcome.Metrics.Unavailability, c.Outcome.Metrics.Censored = new(1.0), true
-	c.Outcome.Took, c.Outcome.Attempts = 7, []index.Attempt{{Verdict: results.StatusInconclusive}}
+	c.Outcome.Metrics.Unavailability = new(1.0)
+	c.Outcome.Metrics.Censored = true
+	c.Outcome.Took = 7
+	c.Outcome.Attempts = []index.Attempt{{Verdict: results.StatusInconclusive}}
 	must(t, d.writeIndex())
 	again, err := Resume(d.Path())
 	must(t, err)
@@ -92,7 +96,8 @@ func TestInterruptedRuns(t *testing.T) {
 			c = next
 			c.MustFail = tc.mustFail
 			s := invented(c)
-			s.Verdict, s.Interrupted = tc.verdict, tc.interrupted
+			s.Verdict = tc.verdict
+			s.Interrupted = tc.interrupted
 			if tc.report {
 				record(t, d, c, s)
 			} else {
@@ -104,7 +109,8 @@ func TestInterruptedRuns(t *testing.T) {
 		if c.State != tc.want {
 			t.Errorf("%s: %s", tc.name, c.State)
 		}
-		c.State, c.Outcome = index.Waiting, nil // as where nobody was left to note it
+		c.State = index.Waiting
+		c.Outcome = nil // as where nobody was left to note it
 		if _, ok := d.adopt(c); ok != (tc.want == index.Finished) {
 			t.Errorf("%s: taken in on resuming: %t", tc.name, ok)
 		}

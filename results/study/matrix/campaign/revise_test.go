@@ -42,7 +42,8 @@ func runMissing(t *testing.T, path string) (d *Dir, made int) {
 	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, log string) Exit {
 		made++
 		s := invented(c)
-		s.Verdict, s.Inconclusive = results.StatusValid, nil
+		s.Verdict = results.StatusValid
+		s.Inconclusive = nil
 		record(t, d, c, s)
 		must(t, os.WriteFile(filepath.Join(dir, markerFile), []byte(configuration(c.Cell)), 0o666))
 		must(t, os.WriteFile(log, fmt.Append(nil, c.Seed), 0o666))
@@ -135,7 +136,8 @@ func TestRevisionMakesOnlyMissingRuns(t *testing.T) {
 func TestKilledRevisionsLoseNothing(t *testing.T) {
 	errKilled := errors.New("killed")
 	for seed := range testenv.Sized[uint64](4, 1) {
-		rng, asked := rand.New(rand.NewPCG(seed, 0)), map[string]bool{}
+		rng := rand.New(rand.NewPCG(seed, 0))
+		asked := map[string]bool{}
 		randomFile := func() string {
 			rates := fmt.Sprint(rng.Perm(4)[:1+rng.IntN(4)])
 			rates = strings.NewReplacer(" ", ", 1", "[", "[1").Replace(rates)
@@ -223,7 +225,8 @@ func TestRevisionKeepsAttemptsAndVersions(t *testing.T) {
 	must(t, revisionTo(t, d.Path(), head+"repeats: 10").Apply())
 	d, err = Resume(d.Path())
 	must(t, err)
-	first, last := d.Index.Cells[0], d.Index.Cells[9]
+	first := d.Index.Cells[0]
+	last := d.Index.Cells[9]
 	if _, err := os.Stat(d.Path(first.Attempts[0].Dir, results.PlanName)); err != nil || first.Name == cells[0].Name {
 		t.Errorf("%s lacks its attempt: %v", first.Name, err)
 	}

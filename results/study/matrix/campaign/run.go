@@ -96,7 +96,8 @@ func (d *Dir) reopen(c *index.Cell, retries int) error {
 		return err
 	}
 	c.Attempts = append(o.Attempts, d.attempt(o, where))
-	c.State, c.Outcome = index.Waiting, nil
+	c.State = index.Waiting
+	c.Outcome = nil
 	return d.saveProgress()
 }
 
@@ -165,7 +166,8 @@ func outcome(c *index.Cell, run series.Run, err error) *index.Outcome {
 		_, err := os.Stat(filepath.Join(run.Dir, results.ReportFile))
 		o.Report = err == nil
 	}
-	o.Started, o.Took = run.Began.Round(time.Millisecond), seconds(run.Took)
+	o.Started = run.Began.Round(time.Millisecond)
+	o.Took = seconds(run.Took)
 	return o
 }
 
@@ -185,7 +187,8 @@ func (s *session) finish(c *index.Cell, run series.Run, err error) error {
 		}
 	} else {
 		c.State, c.Outcome = index.Finished, outcome(c, run, err)
-		c.Outcome.Attempts, c.Attempts = c.Attempts, nil
+		c.Outcome.Attempts = c.Attempts
+		c.Attempts = nil
 	}
 	s.Index.Took = s.before + seconds(time.Since(s.began))
 	enough := s.FailFast && c.State == index.Finished && !c.Passed()

@@ -76,7 +76,9 @@ func (s *randomStudy) makeRun(c *index.Cell, dir string, isInterrupted bool) {
 	run, err := results.Create(dir)
 	must(s, err)
 	summary := invented(c)
-	summary.Verdict, summary.Inconclusive, summary.Interrupted = results.StatusValid, nil, isInterrupted
+	summary.Verdict = results.StatusValid
+	summary.Inconclusive = nil
+	summary.Interrupted = isInterrupted
 	must(s, run.WritePlan(results.NewPlanFile(p, dir)))
 	must(s, run.WriteSummary(summary))
 	must(s, run.WriteFile(results.ReportFile, []byte("<!DOCTYPE html>")))
@@ -116,7 +118,8 @@ func (s *randomStudy) check(d *Dir) {
 	if got := countRuns(s.T, s.path); got != s.made || d.Index.Seed != studySeed {
 		s.Fatalf("got %d runs and the seed %d, want %d and %d", got, d.Index.Seed, s.made, studySeed)
 	}
-	runsByRoundTrip, finished := map[string]int{}, 0
+	runsByRoundTrip := map[string]int{}
+	finished := 0
 	for _, c := range d.Index.Cells {
 		if c.State != index.Finished {
 			runsByRoundTrip[fmt.Sprint(s.planned)] += 0 // the notes also describe the plans of what is still to run

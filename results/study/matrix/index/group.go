@@ -46,13 +46,15 @@ func (g *Group) Verdicts() string { return tally(g.Cells) }
 // Total returns the sum of a measure over the group's finished runs; NaN where none has it. Inconclusive runs count:
 // damage that a check found stays damage.
 func (g *Group) Total(name string) float64 {
-	sum, found := 0.0, false
+	sum := 0.0
+	found := false
 	for _, c := range g.Cells {
 		if c.State != Finished || c.Outcome == nil || c.Outcome.Metrics == nil {
 			continue
 		}
 		if v := c.Outcome.Metrics.Value(name); !math.IsNaN(v) {
-			sum, found = sum+v, true
+			sum = sum + v
+			found = true
 		}
 	}
 	if !found {

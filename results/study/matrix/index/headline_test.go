@@ -9,8 +9,11 @@ import (
 )
 
 func changeOf(measure, name string, c Change) Change {
-	c.Measure, c.MeasureName, c.Medians = measure, measure, [2]string{"1 s", "2 s"}
-	c.Configuration, c.ShortName = "etcd "+name, name
+	c.Measure = measure
+	c.MeasureName = measure
+	c.Medians = [2]string{"1 s", "2 s"}
+	c.Configuration = "etcd " + name
+	c.ShortName = name
 	return c
 }
 

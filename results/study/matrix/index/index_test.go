@@ -24,8 +24,12 @@ func must(tb testing.TB, err error) {
 func ran(v results.Status, ok int, ttr *float64) results.Summary {
 	s := results.Summary{Verdict: v, Reason: "Said the run.", Ops: results.Ops{Offered: 100, OK: ok}}
 	s.Unavailability.LongestGap = 1500
-	s.Injections, s.FaultFrom, s.FaultTo, s.LoadEnd = []results.Injection{{Fault: "leader", InEffect: new(3.0)}}, new(3.0), new(6.0), 9
-	s.Unavailability.TTR, s.Unavailability.Censored = []*float64{ttr}, []bool{ttr == nil}
+	s.Injections = []results.Injection{{Fault: "leader", InEffect: new(3.0)}}
+	s.FaultFrom = new(3.0)
+	s.FaultTo = new(6.0)
+	s.LoadEnd = 9
+	s.Unavailability.TTR = []*float64{ttr}
+	s.Unavailability.Censored = []bool{ttr == nil}
 	return s
 }
 
@@ -64,7 +68,9 @@ func TestSpoiledTimesAreInNoMedian(t *testing.T) {
 // unasked returns a run with an injection and without operations of a client, such as Kibishii's alone.
 func unasked(v results.Status) results.Summary {
 	s := ran(v, 0, nil)
-	s.Ops, s.Unavailability.LongestGap, s.Unavailability.Censored = results.Ops{}, 0, []bool{false}
+	s.Ops = results.Ops{}
+	s.Unavailability.LongestGap = 0
+	s.Unavailability.Censored = []bool{false}
 	return s
 }
 
@@ -219,7 +225,9 @@ func TestMissedThresholdFailsTheMatrix(t *testing.T) {
 func TestOutageWithoutAnEnd(t *testing.T) {
 	s := ran(results.StatusValid, 60, nil)
 	u := &s.Unavailability
-	u.LongestGap, u.Lasted, u.Usual = 6000, true, new(500.0)
+	u.LongestGap = 6000
+	u.Lasted = true
+	u.Usual = new(500.0)
 	m := Judge(planned(t, "", false), s).Metrics
 	if !m.Censored || !m.Lasted || !m.PartLasted || *m.Unavailability != 6000 {
 		t.Errorf("got %+v, want outages without an end, of which 6 s lie in the load", m)

@@ -89,9 +89,11 @@ func (o *Outcome) reverse() {
 	}
 	switch {
 	case o.Verdict == results.StatusInvalid, missed && o.Verdict == results.StatusValid:
-		o.Verdict, o.Reason = results.StatusValid, "Invalid, as expected: "+o.Reason
+		o.Verdict = results.StatusValid
+		o.Reason = "Invalid, as expected: " + o.Reason
 	case o.Verdict == results.StatusValid:
-		o.Verdict, o.Reason = results.StatusInvalid, "Expected to be invalid, but the run was valid: the planted damage was not detected."
+		o.Verdict = results.StatusInvalid
+		o.Reason = "Expected to be invalid, but the run was valid: the planted damage was not detected."
 	}
 }
 

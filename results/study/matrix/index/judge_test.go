@@ -14,8 +14,10 @@ import (
 // A matrix holds the outcomes of up to 100,000 cells.
 func TestOutcomeKeepsNoSummaryAlive(t *testing.T) {
 	s := parted()
-	s.Slices, s.Checks = make([]results.Slice, 1), []check.Result{{Name: "recovers"}}
-	slice, result := weak.Make(&s.Slices[0]), weak.Make(&s.Checks[0])
+	s.Slices = make([]results.Slice, 1)
+	s.Checks = []check.Result{{Name: "recovers"}}
+	slice := weak.Make(&s.Slices[0])
+	result := weak.Make(&s.Checks[0])
 	o := Judge(planned(t, "", false), s)
 	s = results.Summary{}
 	runtime.GC()

@@ -219,7 +219,10 @@ func (m Measure) median(runs []*index.Cell) (e Entry) {
 	values, unclear := m.withOutages(values)
 	slices.SortStableFunc(values, func(a, b value) int { return a.Compare(b.Reading) })
 	n := len(values)
-	low, below, middle, high := values[0], values[(n-1)/2], values[n/2], values[n-1]
+	low := values[0]
+	below := values[(n-1)/2]
+	middle := values[n/2]
+	high := values[n-1]
 	var readings []measure.Reading
 	for _, v := range values {
 		readings = append(readings, v.Reading)

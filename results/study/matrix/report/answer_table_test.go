@@ -67,10 +67,12 @@ func healthyRun(slowness float64) results.Summary {
 		Definitions: results.DefinitionsVersion, Verdict: results.StatusValid, LoadEnd: 10,
 		Ops: results.Ops{Offered: 1000, OK: 1000}, Writes: &results.Writes{Followed: 500},
 	}
-	s.Throughput.Offered, s.Throughput.OK = 100, 120/slowness
+	s.Throughput.Offered = 100
+	s.Throughput.OK = 120 / slowness
 	s.Latency.All = &results.Quantiles{N: 1000, P50: 10 * slowness, P99: 100 * slowness}
 	s.Answers.All = &results.AnswerStats{Sent: 1000}
-	s.Unavailability.LongestGap, s.Findings.Gap = 210, &results.LongestGap{Length: 210}
+	s.Unavailability.LongestGap = 210
+	s.Findings.Gap = &results.LongestGap{Length: 210}
 	s.Findings.Outages = []results.Downtime{}
 	return s
 }
@@ -257,7 +259,8 @@ func TestOutagesOfRepeats(t *testing.T) {
 	unended := func(s *results.Summary) {
 		addOutage(s, 6000)
 		s.Findings.Outages[0].Lasted = true
-		s.Unavailability.Lasted, s.Unavailability.Usual = true, new(500.0)
+		s.Unavailability.Lasted = true
+		s.Unavailability.Usual = new(500.0)
 	}
 	type runs = []func(*results.Summary)
 	for want, all := range map[string]runs{
@@ -319,7 +322,9 @@ func TestRangeLeadsToTheWorstRun(t *testing.T) {
 func TestControlShowsItsWholeRun(t *testing.T) {
 	table := tableOf(t, "fault: [none, pause], figures: [{name: f, panel: p99 during}]", func(n int, s *results.Summary) {
 		if n == 1 {
-			s.FaultFrom, s.FaultTo, s.Latency.During = new(3.0), new(6.0), &results.Quantiles{N: 300, P99: 700}
+			s.FaultFrom = new(3.0)
+			s.FaultTo = new(6.0)
+			s.Latency.During = &results.Quantiles{N: 300, P99: 700}
 		}
 	})
 	table.Columns = table.Columns[:2]

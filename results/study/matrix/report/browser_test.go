@@ -35,20 +35,26 @@ func varied() *index.Index {
 	for i, c := range x.Cells {
 		ttr := 900 + 70*float64(i)
 		s := results.Summary{Verdict: results.StatusValid, Reason: "All checks passed.", Ops: results.Ops{Offered: 900, OK: 880, Failed: 20}}
-		s.Unavailability.TTR, s.Unavailability.Censored, s.Unavailability.LongestGap = []*float64{&ttr}, []bool{false}, ttr
+		s.Unavailability.TTR = []*float64{&ttr}
+		s.Unavailability.Censored = []bool{false}
+		s.Unavailability.LongestGap = ttr
 		s.Latency.All = &results.Quantiles{N: 880, P50: 20, P99: 300, P999: ttr}
 		s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: ttr}}
 		switch i {
 		case 3:
-			s.Verdict, s.Reason = results.StatusInvalid, "Durability violated: 1 acknowledged write lost (key 7)."
+			s.Verdict = results.StatusInvalid
+			s.Reason = "Durability violated: 1 acknowledged write lost (key 7)."
 			s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid, Detail: "key 7"}}
 		case 4:
-			s.Verdict, s.Reason = results.StatusInvalid, "Violated: running."
+			s.Verdict = results.StatusInvalid
+			s.Reason = "Violated: running."
 			s.Checks = []check.Result{{Name: "running", Verdict: check.Invalid, Detail: "n1 ended by itself: exit status 3, after:\n    panic: <out> of *luck*"}}
 		case 5:
-			s.Verdict, s.Reason = results.StatusInconclusive, "Inconclusive: the load generator lagged."
+			s.Verdict = results.StatusInconclusive
+			s.Reason = "Inconclusive: the load generator lagged."
 		case 8:
-			s.Unavailability.TTR, s.Unavailability.Censored = []*float64{nil}, []bool{true}
+			s.Unavailability.TTR = []*float64{nil}
+			s.Unavailability.Censored = []bool{true}
 		}
 		if i < 22 {
 			c.State, c.Outcome = index.Finished, index.Judge(c, s)

@@ -126,7 +126,8 @@ func writeNotPassed(b *bytes.Buffer, x *index.Index) {
 
 // found writes the table of cells that passed, and in which something was lost, stale or late.
 func found(b *bytes.Buffer, x *index.Index) {
-	table, n := human.NewMarkdownTable("cell", "found"), 0
+	table := human.NewMarkdownTable("cell", "found")
+	n := 0
 	title := x.ShortTitles()
 	for _, c := range x.Cells {
 		what := c.Findings().Brief()

@@ -222,12 +222,14 @@ func newLines(cells []*index.Cell, titleOf func(*index.Cell) string) (all []line
 func newLine(c *index.Cell, titleOf func(*index.Cell) string) line {
 	l := line{Title: titleOf(c), Cell: c}
 	if c.State != index.Finished {
-		l.Class, l.Label = "open", "not run yet"
+		l.Class = "open"
+		l.Label = "not run yet"
 		if c.State == index.Interrupted {
 			l.Label = "interrupted"
 			l.Link = index.CellsDir + "/" + c.Name + "/"
 		} else if c.State == index.NotRun {
-			l.Label, l.Why = string(c.State), c.NotRun+": "+c.Refusal
+			l.Label = string(c.State)
+			l.Why = c.NotRun + ": " + c.Refusal
 		}
 		return l
 	}

@@ -31,10 +31,12 @@ func rowDimension(x *index.Index, groups []*index.Group) string {
 	if 2*len(unnamed) <= len(groups) {
 		return byName
 	}
-	row, most := "fault", 1
+	row := "fault"
+	most := 1
 	for _, d := range x.Dimensions {
 		if n := len(d.Values); n > most || n == most && d.Name == "fault" {
-			row, most = d.Name, n
+			row = d.Name
+			most = n
 		}
 	}
 	return row
@@ -54,7 +56,8 @@ func panels(x *index.Index, groups []*index.Group) (all []*panel) {
 		}
 		label, _ := c.Value(row)
 		if row == byName {
-			label, title = cmp.Or(c.Label, strings.Join(title, " ")), nil
+			label = cmp.Or(c.Label, strings.Join(title, " "))
+			title = nil
 		}
 		name := strings.Join(title, " ")
 		p := by[name]

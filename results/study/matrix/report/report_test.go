@@ -17,7 +17,8 @@ import (
 // offered.
 func TestNothingOfferedIsNotAvailable(t *testing.T) {
 	s := results.Summary{Verdict: results.StatusValid, Injections: []results.Injection{{Fault: "leader", InEffect: new(float64)}}}
-	s.Unavailability.TTR, s.Unavailability.Censored = []*float64{nil}, []bool{false}
+	s.Unavailability.TTR = []*float64{nil}
+	s.Unavailability.Censored = []bool{false}
 	c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 	c.State, c.Outcome = index.Finished, index.Judge(c, s)
 	if m := c.Outcome.Metrics; m.Unavailability != nil || m.TTR != nil || m.Censored {
@@ -35,7 +36,9 @@ func TestNothingOfferedIsNotAvailable(t *testing.T) {
 // The page shows an outage that had not ended as one without an end.
 func TestOutageThatLasted(t *testing.T) {
 	s := results.Summary{Verdict: results.StatusValid, Ops: results.Ops{Offered: 10, OK: 4}}
-	s.Unavailability.LongestGap, s.Unavailability.Lasted, s.Unavailability.Usual = 6000, true, new(500.0)
+	s.Unavailability.LongestGap = 6000
+	s.Unavailability.Lasted = true
+	s.Unavailability.Usual = new(500.0)
 	s.Findings.Outages = []results.Downtime{{Scope: results.OfAll, Length: 6000, Lasted: true}}
 	c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 	c.State, c.Outcome = index.Finished, index.Judge(c, s)
@@ -231,7 +234,9 @@ func TestStatusOfCells(t *testing.T) {
 
 func TestNamedCellsShareOnePanel(t *testing.T) {
 	cells := []*matrix.Cell{{}, {Label: "short"}, {Label: "long"}}
-	cells[0].Args.Fault, cells[1].Args.Fault, cells[2].Args.Fault = "none", "pause", "isolate"
+	cells[0].Args.Fault = "none"
+	cells[1].Args.Fault = "pause"
+	cells[2].Args.Fault = "isolate"
 	cells[2].Flags = map[string][]string{"fault-for": {"9s"}}
 	x := &index.Index{Cells: index.Cells(cells), Dimensions: matrix.Dimensions(cells)}
 	var got []string

@@ -24,7 +24,8 @@ func sparkline(t *index.Trend) template.HTML {
 		width, height, len(t.Points))
 	step := min(maxStep, width/float64(len(t.Points)))
 	for i, p := range t.Points {
-		class, bar := "good", min(height, max(1, finiteHeight*p.Value/cmp.Or(largest, 1)))
+		class := "good"
+		bar := min(height, max(1, finiteHeight*p.Value/cmp.Or(largest, 1)))
 		if p.Worse {
 			class = "worse"
 		}

@@ -43,11 +43,13 @@ func TestWorstOff(t *testing.T) {
 		h.Ops = append(h.Ops, history.Op{Stage: history.Load, Client: "c1", Due: due, Return: due + 1, Outcome: history.OK})
 		o := history.Op{Stage: history.Load, Client: "c2", Due: due, Return: due + 1, Outcome: history.Failed}
 		if i == 4 || i == 5 {
-			o.Outcome, o.Return = history.OK, due+time.Duration(i-3)*700*time.Millisecond
+			o.Outcome = history.OK
+			o.Return = due + time.Duration(i-3)*700*time.Millisecond
 		}
 		h.Ops = append(h.Ops, o)
 	}
-	from, to := 2.0, 6.0
+	from := 2.0
+	to := 6.0
 	if got := worstClientShare(h, []results.Injection{{InEffect: &from, Healed: &to}}); got.WithinSLO != 1 ||
 		got.Offered != 4 {
 		t.Errorf("%+v", got)

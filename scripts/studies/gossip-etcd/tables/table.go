@@ -37,7 +37,8 @@ func describeRuns(runs []run, skipped int) string {
 func storeTable(heading string, rows []string, runs []run, rowOf func(run) string, cell func([]run) string) string {
 	table := human.NewMarkdownTable(append([]string{heading}, stores...)...)
 	for _, row := range rows {
-		cells, hasRuns := []string{row}, false
+		cells := []string{row}
+		hasRuns := false
 		for _, store := range stores {
 			var matching []run
 			for _, r := range runs {
@@ -47,7 +48,8 @@ func storeTable(heading string, rows []string, runs []run, rowOf func(run) strin
 			}
 			text := "–"
 			if len(matching) > 0 {
-				text, hasRuns = cell(matching), true
+				text = cell(matching)
+				hasRuns = true
 			}
 			cells = append(cells, text)
 		}
@@ -82,8 +84,10 @@ func percentWithInterval(n, of int) string {
 		return "–"
 	}
 	const z = 1.96
-	p, m := float64(n)/float64(of), float64(of)
-	mid, half := (p+z*z/2/m)/(1+z*z/m), z/(1+z*z/m)*math.Sqrt(p*(1-p)/m+z*z/4/m/m)
+	p := float64(n) / float64(of)
+	m := float64(of)
+	mid := (p + z*z/2/m) / (1 + z*z/m)
+	half := z / (1 + z*z/m) * math.Sqrt(p*(1-p)/m+z*z/4/m/m)
 	return fmt.Sprintf("%.1f (%.1f–%.1f)", 100*p, 100*max(0, mid-half), 100*min(1, mid+half))
 }
 
@@ -153,7 +157,8 @@ func availabilityTable(runs []run) string {
 	return storeTable("fault", faultRows[1:], runs, faultRow, func(runs []run) string {
 		var good, offered int
 		for _, r := range runs {
-			good, offered = good+r.worstClient.WithinSLO, offered+r.worstClient.Offered
+			good = good + r.worstClient.WithinSLO
+			offered = offered + r.worstClient.Offered
 		}
 		return percentWithInterval(good, offered)
 	})
@@ -162,16 +167,20 @@ func availabilityTable(runs []run) string {
 // stalenessTables compares the shares of stale reads, and of writes that were overwritten unseen.
 func stalenessTables(runs []run) string {
 	stale := storeTable("stale reads, %", faultRows, runs, faultRow, func(runs []run) string {
-		n, of := 0, 0
+		n := 0
+		of := 0
 		for _, r := range runs {
-			n, of = n+r.stale.Reads-r.stale.Fresh, of+r.stale.Reads
+			n = n + r.stale.Reads - r.stale.Fresh
+			of = of + r.stale.Reads
 		}
 		return percentWithInterval(n, of)
 	})
 	return stale + "\n" + storeTable("writes overwritten unseen, %", faultRows, runs, faultRow, func(runs []run) string {
-		n, of := 0, 0
+		n := 0
+		of := 0
 		for _, r := range runs {
-			n, of = n+r.unseen, of+r.writes
+			n = n + r.unseen
+			of = of + r.writes
 		}
 		return percentWithInterval(n, of)
 	})

@@ -294,7 +294,8 @@ func trialTable(trials []trial, cell func([]trial) string) string {
 
 // lostCell returns the most writes that a run lost. It adds how many runs did not recover, whose loss is unknown.
 func lostCell(runs []trial) string {
-	text, down := maxCountCell(runs, func(t trial) int { return t.lost }), 0
+	text := maxCountCell(runs, func(t trial) int { return t.lost })
+	down := 0
 	for _, t := range runs {
 		if t.unrecovered {
 			down++
@@ -313,14 +314,17 @@ func staleCell(runs []trial) string {
 
 // maxCountCell returns the highest count of any run, and how many runs had a count above zero.
 func maxCountCell(runs []trial, number func(trial) int) string {
-	largest, affected, known := 0, 0, 0
+	largest := 0
+	affected := 0
+	known := 0
 	for _, t := range runs {
 		n := number(t)
 		if n >= 0 {
 			known++
 		}
 		if n > 0 {
-			largest, affected = max(largest, n), affected+1
+			largest = max(largest, n)
+			affected = affected + 1
 		}
 	}
 	switch {

@@ -15,7 +15,8 @@ func fillPage(path string, sections map[string]string) error {
 	}
 	text := string(b)
 	for name, content := range sections {
-		start, end := "<!-- "+name+" -->\n", "<!-- end -->"
+		start := "<!-- " + name + " -->\n"
+		end := "<!-- end -->"
 		section := regexp.MustCompile("(?s)" + regexp.QuoteMeta(start) + ".*?" + end)
 		if !section.MatchString(text) {
 			return fmt.Errorf("%s has no section <!-- %s -->", path, name)

@@ -47,7 +47,10 @@ func TestSummaryCountsLinesAndHoldsTheLimits(t *testing.T) {
 		}
 		return result{line{name: tuningSet + "-1"}, of(100), of(simulatedP50), warnings}
 	}
-	agreeing, needless, warned, unwarned := lineWith(100), lineWith(100, "loss"), lineWith(500, "loss"), lineWith(500)
+	agreeing := lineWith(100)
+	needless := lineWith(100, "loss")
+	warned := lineWith(500, "loss")
+	unwarned := lineWith(500)
 	limit := limits[tuningSet]
 	table, err := summaryTable([]result{agreeing, agreeing, needless, warned, warned, warned, unwarned})
 	if want := "| " + tuningSet + " | 7 | 3 | 3 | 1 | 1 |"; !strings.Contains(table, want) || err == nil {

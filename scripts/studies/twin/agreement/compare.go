@@ -64,7 +64,8 @@ func detailTable(all []result) []byte {
 		row := []string{r.name, r.args, fmt.Sprint(len(r.measured.p50)),
 			strings.Join(differences(r.measured, r.simulated), " "), strings.Join(r.warnings, " ")}
 		for i := range measures {
-			measured, simulated := *r.measured.columns()[i], *r.simulated.columns()[i]
+			measured := *r.measured.columns()[i]
+			simulated := *r.simulated.columns()[i]
 			for _, v := range []float64{median(measured), slices.Min(measured), slices.Max(measured), median(simulated)} {
 				row = append(row, fmt.Sprintf("%.4g", v))
 			}
@@ -92,10 +93,12 @@ func summaryTable(all []result) (table string, err error) {
 		var got tally
 		near := 0
 		for _, r := range lines {
-			differs, warned := len(differences(r.measured, r.simulated)) > 0, len(r.warnings) > 0
+			differs := len(differences(r.measured, r.simulated)) > 0
+			warned := len(r.warnings) > 0
 			switch {
 			case differs && !warned:
-				got.differing, got.unwarned = got.differing+1, got.unwarned+1
+				got.differing = got.differing + 1
+				got.unwarned = got.unwarned + 1
 			case differs:
 				got.differing++
 			case warned:
@@ -121,7 +124,8 @@ func summaryTable(all []result) (table string, err error) {
 // do not overlap. The two sizes alternate in all.
 func checkOrder(all []result) (err error) {
 	for pair := range slices.Chunk(all, 2) {
-		three, five := pair[0], pair[1]
+		three := pair[0]
+		five := pair[1]
 		for _, i := range []int{p50Column, p99Column, goodputColumn} {
 			want := clearOrder(*three.measured.columns()[i], *five.measured.columns()[i])
 			got := cmp.Compare(median(*three.simulated.columns()[i]), median(*five.simulated.columns()[i]))

@@ -51,7 +51,8 @@ func drawLines(set string, from uint64, n int) (all []line) {
 			}
 			bits := 8 * s.replicatedBytes() / (minUtilisation + rng.Float64()*(maxUtilisation-minUtilisation))
 			if limit = "link"; rng.IntN(2) == 0 {
-				limit, bits = "host", bits*float64(s.nodes-1)
+				limit = "host"
+				bits = bits * float64(s.nodes-1)
 			}
 			limit = fmt.Sprintf(" --%s-rate %.0fkbit", limit, bits/1000)
 		}

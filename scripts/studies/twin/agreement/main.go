@@ -107,7 +107,8 @@ type result struct {
 
 func simulateLine(l line, measured *sample) (result, error) {
 	r := result{line: l, measured: measured, simulated: &sample{}}
-	args, flags := strings.Fields(l.args), plan.Flags{}
+	args := strings.Fields(l.args)
+	flags := plan.Flags{}
 	for pair := range slices.Chunk(args[4:], 2) {
 		flags[strings.TrimPrefix(pair[0], "--")] = pair[1:]
 	}

@@ -26,9 +26,12 @@ func (s *sample) columns() []*[]float64 {
 }
 
 func (s *sample) add(run results.Summary) {
-	p50, p99, goodput := math.Inf(1), math.Inf(1), 0.0
+	p50 := math.Inf(1)
+	p99 := math.Inf(1)
+	goodput := 0.0
 	if l := run.Latency.All; l != nil {
-		p50, p99 = l.P50, l.P99
+		p50 = l.P50
+		p99 = l.P99
 	}
 	if g := run.Throughput.Goodput; g != nil {
 		goodput = *g

@@ -107,7 +107,8 @@ func main() {
 
 func printTables(matrices []string) error {
 	var all []upgrade
-	repeated, machine := 0, ""
+	repeated := 0
+	machine := ""
 	for _, m := range matrices {
 		dirs := files.Glob(m, "cells/*")
 		aside := files.Glob(m, "aside/*/*/plan.json")
@@ -149,7 +150,8 @@ func readUpgrade(path string) (u upgrade, plan results.PlanFile, err error) {
 	if u.Summary, err = dir.ReadSummary(); err != nil {
 		return u, plan, err
 	}
-	u.from, u.to = plan.Versions["etcd_built_in"], plan.Versions["etcd_built_in"]
+	u.from = plan.Versions["etcd_built_in"]
+	u.to = plan.Versions["etcd_built_in"]
 	if p := plan.Prepared; p != nil {
 		if u.from = cmp.Or(p.Version, u.from); p.Next != nil {
 			u.to = p.Next.Version
@@ -178,10 +180,12 @@ func scoreboard(all []upgrade) string {
 	for _, v := range variants {
 		headings = append(headings, v.name)
 	}
-	table, notes := human.NewMarkdownTable(headings...), ""
+	table := human.NewMarkdownTable(headings...)
+	notes := ""
 	for len(all) > 0 {
 		versions, _, _ := strings.Cut(all[0].rowLabel(), " (")
-		row, cells := all[0].rowLabel(), make([][]upgrade, len(variants))
+		row := all[0].rowLabel()
+		cells := make([][]upgrade, len(variants))
 		for ; len(all) > 0 && all[0].rowLabel() == row; all = all[1:] {
 			cells[all[0].column] = append(cells[all[0].column], all[0])
 		}
@@ -200,13 +204,17 @@ func scoreCell(runs []upgrade) string {
 	if len(runs) == 0 {
 		return ""
 	}
-	failed, down, longest, sessions := 0, 0, 0.0, 0
+	failed := 0
+	down := 0
+	longest := 0.0
+	sessions := 0
 	for _, u := range runs {
 		if u.Verdict == results.StatusInvalid {
 			failed++
 		}
 		if ms := u.outage(); ms > 0 {
-			down, longest = down+1, max(longest, ms)
+			down = down + 1
+			longest = max(longest, ms)
 		}
 		if l := u.Findings.Leases; l != nil {
 			sessions += l.N
@@ -248,10 +256,15 @@ func failureNotes(cell string, runs []upgrade) (text string) {
 
 // totals returns a paragraph with the number of runs and writes, and where they were measured.
 func totals(all []upgrade, repeated int, machine string) string {
-	passed, writes, lost, busy := 0, 0, 0, 0
+	passed := 0
+	writes := 0
+	lost := 0
+	busy := 0
 	for _, u := range all {
 		if l := u.Findings.Lost; l != nil && u.Verdict == results.StatusValid {
-			passed, writes, lost = passed+1, writes+l.Of, lost+l.N
+			passed = passed + 1
+			writes = writes + l.Of
+			lost = lost + l.N
 		}
 		if slices.Contains(u.Findings.WarningKinds, results.WarnBusy) {
 			busy++

@@ -13,7 +13,8 @@ import (
 func TestScoreboard(t *testing.T) {
 	run := func(from, to string, column int, plant func(*results.Summary)) upgrade {
 		u := upgrade{from: from, to: to, column: column}
-		u.Verdict, u.Findings.Lost = results.StatusValid, &results.LostWrites{Of: 100}
+		u.Verdict = results.StatusValid
+		u.Findings.Lost = &results.LostWrites{Of: 100}
 		u.Injections = []results.Injection{{Fault: "add-learner"}, {Fault: "upgrade", Planned: [2]float64{20, 22}}}
 		u.Findings.Outages = []results.Downtime{
 			{Scope: results.OfAll, From: 5, Length: 9000}, {Scope: results.OfMember, From: 20, Length: 8000},
@@ -29,13 +30,15 @@ func TestScoreboard(t *testing.T) {
 			s.Findings.Outages = append(s.Findings.Outages, results.Downtime{Scope: results.OfAll, From: 21, Length: 1500})
 		}),
 		run("3.5.19", "3.6.17", 5, func(s *results.Summary) {
-			s.Verdict, s.Findings.Lost = results.StatusInvalid, nil
+			s.Verdict = results.StatusInvalid
+			s.Findings.Lost = nil
 			s.Checks = []check.Result{{Name: "recovers", Verdict: check.Invalid,
 				Detail: `n1 ended by itself: exit status 1, after: {"level":"fatal","msg":"failed","error":"too many","sta`}}
 		}),
 		run("3.5.2", "3.6.17", 2, func(s *results.Summary) { s.Findings.Leases = &results.EndedLeases{N: 3, Of: 9} }),
 		run("3.5.2", "3.6.17", 1, func(s *results.Summary) {
-			s.Verdict, s.Findings.Lost = results.StatusInvalid, &results.LostWrites{N: 2, Of: 100}
+			s.Verdict = results.StatusInvalid
+			s.Findings.Lost = &results.LostWrites{N: 2, Of: 100}
 			s.Checks = []check.Result{{Name: "durable", Verdict: check.Invalid, Detail: "2 are missing"}}
 		}),
 	}

@@ -52,14 +52,16 @@ type composeFile struct {
 // readCompose adds the services that are members of etcd, in order of name.
 func (r *reader) readCompose(services map[string]any) {
 	f := composeFile{reader: r, host: r.readEnvFile(word{text: ".env"}, envReading{isOptional: true})}
-	r.searched, r.config.Absent = "", nil
+	r.searched = ""
+	r.config.Absent = nil
 	for _, v := range r.around.Environ {
 		name, value, _ := strings.Cut(v, "=")
 		f.host = append(f.host, variable{name, word{text: value}})
 	}
 	for _, name := range slices.Sorted(maps.Keys(services)) {
 		service, _ := services[name].(map[string]any)
-		image, command := f.interpolate(scalar(service["image"])), f.command(service)
+		image := f.interpolate(scalar(service["image"]))
+		command := f.command(service)
 		isMember := r.isMember(name, image, command)
 		if !isMember && (len(services) > 1 || !r.hasEtcdSettings(f.environment(service).words(), command)) {
 			continue

@@ -95,13 +95,17 @@ func (r *reader) parseEnvFile(source word, lookup dotenv.LookupFn, bySystemd boo
 	if err != nil { // its text may quote a password
 		r.fail(source.place, "want lines such as NAME=value in the environment file that begins here")
 	}
-	places, exports := map[string]place{}, map[string]bool{}
-	at, offset := source.place, 0
+	places := map[string]place{}
+	exports := map[string]bool{}
+	at := source.place
+	offset := 0
 	for _, m := range envEntry.FindAllStringSubmatchIndex(content, -1) {
-		at, offset = at.down(strings.Count(content[offset:m[0]], "\n")), m[0]
+		at = at.down(strings.Count(content[offset:m[0]], "\n"))
+		offset = m[0]
 		if m[4] >= 0 {
 			name := content[m[4]:m[5]]
-			places[name], exports[name] = at, m[2] != m[4]
+			places[name] = at
+			exports[name] = m[2] != m[4]
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {

@@ -46,7 +46,8 @@ func (l *logReader) addStart(source string, p *launch) {
 	}
 	origin := processID.ReplaceAllString(source, "")
 	if origin != source {
-		p.host, p.program = origin, origin[strings.LastIndex(origin, " ")+1:]
+		p.host = origin
+		p.program = origin[strings.LastIndex(origin, " ")+1:]
 	}
 	if p.host != "" && scalar(p.fields["initial-cluster"]) != "" {
 		keepLater(l.joined, p.host)
@@ -60,7 +61,9 @@ func (l *logReader) addStart(source string, p *launch) {
 		l.last = *p
 	}
 	if p.isAfter(l.voted) {
-		l.config.Voters, l.config.VotersMayGrow, l.voted = 0, false, p.moment
+		l.config.Voters = 0
+		l.config.VotersMayGrow = false
+		l.voted = p.moment
 	}
 }
 
@@ -68,7 +71,8 @@ func (l *logReader) addStart(source string, p *launch) {
 func (l *logReader) setVoters(n int, at moment) {
 	if c := &l.config; at.isAfter(l.voted) {
 		c.VotersMayGrow = n == 0 || (c.VotersMayGrow && n >= c.Voters)
-		c.Voters, l.voted = n, at
+		c.Voters = n
+		l.voted = at
 	}
 }
 

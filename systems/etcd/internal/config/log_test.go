@@ -166,10 +166,12 @@ func TestEachMemberInALogKeepsItsSettings(t *testing.T) {
 	for _, prefixes := range [][]string{
 		{"a | ", "b | "}, {"Mar 02 10:00:SS h etcd[1]: ", "Mar 02 10:00:SS h etcd[2]: "},
 	} {
-		a, b := member(prefixes[0], "a", "1"), member(prefixes[1], "b", "2")
+		a := member(prefixes[0], "a", "1")
+		b := member(prefixes[1], "b", "2")
 		checkLog(t, "mixed lines", b[0]+a[0]+a[1]+b[1]+b[2]+a[2], "max-wals=1 | max-wals=2")
 	}
-	a, b := member("", "a", "1"), member("", "b", "2")
+	a := member("", "a", "1")
+	b := member("", "b", "2")
 	checkLog(t, "joined files", strings.Join(slices.Concat(b, a), ""), "max-wals=1 | max-wals=2")
 	checkLog(t, "mixed lines without prefixes", a[0]+a[1]+b[0]+b[1]+a[2]+b[2], " |  | it lacks etcd's command line...")
 

@@ -24,7 +24,8 @@ func (r *reader) readManifest(object any, name string) {
 	containers, _ := child(object, "containers").([]any)
 	hasNamed := slices.ContainsFunc(containers, func(c any) bool { return child(c, "name") == "etcd" })
 	for _, c := range containers {
-		image, isNamed := scalar(child(c, "image")), child(c, "name") == "etcd"
+		image := scalar(child(c, "image"))
+		isNamed := child(c, "name") == "etcd"
 		member := cmp.Or(name, scalar(child(c, "name")))
 		command := r.locate(slices.Concat(items(child(c, "command")), items(child(c, "args")))...)
 		if (isNamed && r.isMember("etcd", "", command)) || (!hasNamed && r.isMember("", image, command)) {
@@ -33,7 +34,8 @@ func (r *reader) readManifest(object any, name string) {
 			r.lonely = append(r.lonely, lonelyContainer{name: member, value: c, command: command})
 		}
 	}
-	members, lonely := len(r.config.Members), len(r.lonely)
+	members := len(r.config.Members)
+	lonely := len(r.lonely)
 	for _, key := range []string{"items", "spec", "template"} {
 		r.readManifest(child(object, key), name)
 	}
@@ -117,9 +119,11 @@ func (r *reader) readEnv(env variables, value any) variables {
 }
 
 func describeSource(valueFrom any) string {
-	kind, ref := "ConfigMap", child(valueFrom, "configMapKeyRef")
+	kind := "ConfigMap"
+	ref := child(valueFrom, "configMapKeyRef")
 	if ref == nil {
-		kind, ref = "Secret", child(valueFrom, "secretKeyRef")
+		kind = "Secret"
+		ref = child(valueFrom, "secretKeyRef")
 	}
 	if ref == nil {
 		return "the running pod"

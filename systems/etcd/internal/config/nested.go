@@ -138,7 +138,8 @@ func (r *reader) classify(path []string, value any, in *section) (f finding, ok 
 	}
 	in = cmp.Or(in, &section{})
 	f = finding{path: path, cluster: strings.Join(path[:in.depth], "."), value: value}
-	key, below := path[len(path)-1], strings.Join(path[in.depth:], ".")
+	key := path[len(path)-1]
+	below := strings.Join(path[in.depth:], ".")
 	_, isMapping := value.(map[string]any)
 	_, isList := value.([]any)
 	words := items(value)
@@ -165,7 +166,8 @@ func (r *reader) classify(path []string, value any, in *section) (f finding, ok 
 	case replicasPath.MatchString(below):
 		f.kind = ofReplicas
 	case !isMapping && !isList && lookalikeFlag(below, words[0]) != "":
-		f.kind, f.value = ofLookalike, lookalikeFlag(below, words[0])
+		f.kind = ofLookalike
+		f.value = lookalikeFlag(below, words[0])
 	default:
 		return f, false
 	}

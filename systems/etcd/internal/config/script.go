@@ -254,7 +254,8 @@ func (s *script) readCommands(source word) (starts []start, ownText string) {
 		c := s.commands[i]
 		words := s.arguments(c)
 		if s.isFlagLine(words) {
-			list, prefixes = append(list, words...), append(prefixes, s.prefixes(c)...)
+			list = append(list, words...)
+			prefixes = append(prefixes, s.prefixes(c)...)
 			continue
 		}
 		for s.etcdIndex(words) >= 0 && i+1 < len(s.commands) && s.isFlagLine(s.arguments(s.commands[i+1])) {
@@ -262,7 +263,8 @@ func (s *script) readCommands(source word) (starts []start, ownText string) {
 			words = append(words, s.arguments(s.commands[i])...)
 		}
 		found := s.startsOf(c, words)
-		starts, prefixes = append(starts, found...), append(prefixes, s.prefixes(c)...)
+		starts = append(starts, found...)
+		prefixes = append(prefixes, s.prefixes(c)...)
 		mayPassOn := s.functionOf(c) != nil || slices.ContainsFunc(texts(words), quotesEtcd.MatchString)
 		setsArguments := c.call.Args[0].Lit() == "set" // which etcd may get as "$@"
 		if len(found) == 0 && !mayPassOn && !setsArguments && c.source.place == source.place {

@@ -147,9 +147,11 @@ func (s *script) collectWrites(stmt *syntax.Stmt, at position) {
 	if s.piped[stmt] {
 		return
 	}
-	from, to := stmt, stmt
+	from := stmt
+	to := stmt
 	if pipe, ok := stmt.Cmd.(*syntax.BinaryCmd); ok && pipe.Op == syntax.Pipe {
-		from, to = pipe.X, pipe.Y
+		from = pipe.X
+		to = pipe.Y
 		s.piped[to] = true
 	}
 	w := write{position: s.next(stmt, at)}
@@ -158,7 +160,8 @@ func (s *script) collectWrites(stmt *syntax.Stmt, at position) {
 		w.content, w.isFormat = printedWords(from)
 	}
 	add := func(target *syntax.Word, appends bool) {
-		w.target, w.appends = target, appends
+		w.target = target
+		w.appends = appends
 		s.writes = append(s.writes, w)
 	}
 	for _, r := range to.Redirs {

@@ -50,7 +50,10 @@ type Reader struct {
 func NewReader(b []byte) *Reader { return &Reader{b: b} }
 
 // Fail records that the bytes are malformed.
-func (r *Reader) Fail() { r.failed, r.b = true, nil }
+func (r *Reader) Fail() {
+	r.failed = true
+	r.b = nil
+}
 
 // Err returns ErrMalformed if anything read so far was malformed.
 func (r *Reader) Err() error {

@@ -38,7 +38,8 @@ func (n *Node) trackUnverifiedWrite(e *Entry) {
 		return
 	}
 	if len(n.clockCheck.writes) == 0 {
-		n.clockCheck.writes, n.clockCheck.first = map[string]timedWrite{}, e.Time
+		n.clockCheck.writes = map[string]timedWrite{}
+		n.clockCheck.first = e.Time
 	}
 	n.clockCheck.writes[e.Key] = timedWrite{e, n.now.Mono}
 }
@@ -138,7 +139,8 @@ func (n *Node) restampForward(writes []timedWrite, at func(time.Duration) Stamp)
 	})
 	for _, w := range writes {
 		e := *w.entry
-		e.Time, e.Origin = at(w.at), n.id
+		e.Time = at(w.at)
+		e.Origin = n.id
 		if e.Wins(n.latest(e.Key)) {
 			n.clock.Restore(e.Time)
 			n.store(&e, true, nil, nil)
@@ -149,7 +151,8 @@ func (n *Node) restampForward(writes []timedWrite, at func(time.Duration) Stamp)
 // rewindClock sets the clock back and restamps all entries from the future. A member's stamps may only rise, so it
 // rejoins under a new identity. Writes from before the start are dated as if the clock had the same error then.
 func (n *Node) rewindClock(at func(time.Duration) Stamp) {
-	newest, began := n.horizon, n.clockCheck.started
+	newest := n.horizon
+	began := n.clockCheck.started
 	var future []*Entry
 	n.data.Ascend("", func(e *Entry) bool {
 		w, unverified := n.clockCheck.writes[e.Key]
@@ -172,7 +175,8 @@ func (n *Node) rewindClock(at func(time.Duration) Stamp) {
 		if w := n.clockCheck.writes[e.Key]; w.entry == old {
 			writtenAt = w.at
 		}
-		e.Time, e.Origin = at(writtenAt), n.id
+		e.Time = at(writtenAt)
+		e.Origin = n.id
 		newest = max(newest, e.Time)
 		n.seq++
 		e.Mod = n.seq
@@ -183,7 +187,8 @@ func (n *Node) rewindClock(at func(time.Duration) Stamp) {
 			n.apply(&e)
 		})
 	}
-	oldLast, retry := n.clock.Last(), clockCheck{started: began, first: n.clockCheck.first, writes: n.clockCheck.writes}
+	oldLast := n.clock.Last()
+	retry := clockCheck{started: began, first: n.clockCheck.first, writes: n.clockCheck.writes}
 	n.resetClock(newest)
 	n.enqueue(recordClock(newest), queuedRecord{failed: []func(error){func(error) { // the disk is full: it is tried again
 		n.clock.Restore(oldLast)
@@ -194,5 +199,7 @@ func (n *Node) rewindClock(at func(time.Duration) Stamp) {
 // resetClock restarts the clock from the stamp.
 func (n *Node) resetClock(last Stamp) {
 	n.clock = newClock(last, n.cfg.MaxOffset)
-	n.ceiling, n.column, n.newestTombstone = 0, 0, min(n.newestTombstone, last)
+	n.ceiling = 0
+	n.column = 0
+	n.newestTombstone = min(n.newestTombstone, last)
 }

@@ -10,7 +10,8 @@ import (
 // isolate cuts the host off, both ways.
 func (w *world) isolate(h *host) {
 	for _, o := range w.hosts {
-		w.cut[[2]int{h.i, o.i}], w.cut[[2]int{o.i, h.i}] = true, true
+		w.cut[[2]int{h.i, o.i}] = true
+		w.cut[[2]int{o.i, h.i}] = true
 	}
 }
 
@@ -22,7 +23,8 @@ func TestClocksAreSetBackMeanwhile(t *testing.T) {
 		w := calmWorld(c.members)
 		for _, h := range w.hosts {
 			w.crash(h)
-			h.disk, h.offset = nil, 3_600_000
+			h.disk = nil
+			h.offset = 3_600_000
 			w.start(h)
 		}
 		w.run(3 * time.Second)
@@ -33,7 +35,8 @@ func TestClocksAreSetBackMeanwhile(t *testing.T) {
 		w.run(3 * time.Second)
 		for _, h := range w.hosts {
 			w.crash(h)
-			h.offset, h.gone = 0, h.i < c.missing
+			h.offset = 0
+			h.gone = h.i < c.missing
 		}
 		for _, h := range w.hosts[c.missing:] {
 			w.start(h)
@@ -65,7 +68,9 @@ func TestClocksAreSetBackMeanwhile(t *testing.T) {
 // TestLongLinks: where every answer takes longer than clocks may be apart, writes spread all the same.
 func TestLongLinks(t *testing.T) {
 	s := usual()
-	s.loss, s.dup, s.link = 0, 0, 300*time.Millisecond
+	s.loss = 0
+	s.dup = 0
+	s.link = 300 * time.Millisecond
 	w := newWorld(1, s)
 	w.calm = true
 	w.run(3 * time.Second)
@@ -132,7 +137,8 @@ func TestJoinWithAWrongClock(t *testing.T) {
 func TestForgottenWhileAlone(t *testing.T) {
 	for _, off := range []int64{0, 3_600_000, -3_600_000} {
 		w := calmWorld(3)
-		first, alone := w.hosts[0], w.hosts[2]
+		first := w.hosts[0]
+		alone := w.hosts[2]
 		w.isolate(alone)
 		w.crash(alone)
 		alone.offset = off
@@ -166,7 +172,8 @@ func TestForgottenWhileAlone(t *testing.T) {
 func TestJoinWhileTombstonesAreCollected(t *testing.T) {
 	forgotten := func(seed uint64) (*world, *host) { // a world with a member that knows that it was forgotten
 		w := calmed(seed, usual())
-		first, dead := w.hosts[0], w.hosts[2]
+		first := w.hosts[0]
+		dead := w.hosts[2]
 		w.write(first, "k0", "a")
 		w.run(time.Second)
 		w.isolate(dead)
@@ -200,7 +207,8 @@ func TestJoinWhileTombstonesAreCollected(t *testing.T) {
 // forgotten.
 func TestTheLastOneServes(t *testing.T) {
 	w := calmWorld(2)
-	h, other := w.hosts[0], w.hosts[1]
+	h := w.hosts[0]
+	other := w.hosts[1]
 	w.write(h, "k0", "v")
 	w.run(time.Second)
 	old := len(h.disk)
@@ -230,7 +238,8 @@ func TestTheLastOneServes(t *testing.T) {
 // time from the one that joins, who could not join before.
 func TestJoinsOneThatIsNotSure(t *testing.T) {
 	w := calmWorld(2)
-	h, other := w.hosts[0], w.hosts[1]
+	h := w.hosts[0]
+	other := w.hosts[1]
 	w.write(h, "k0", "v")
 	w.run(time.Second)
 	w.crash(h)

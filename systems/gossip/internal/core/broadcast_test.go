@@ -38,11 +38,17 @@ func init() {
 func TestBroadcast(t *testing.T) {
 	for _, cut := range []bool{false, true} {
 		s := usual()
-		s.nodes, s.link, s.keys, s.loss, s.dup = 25, 100*time.Millisecond, 0, 0, 0
+		s.nodes = 25
+		s.link = 100 * time.Millisecond
+		s.keys = 0
+		s.loss = 0
+		s.dup = 0
 		w := newWorld(1, s)
 		w.calm = true
 		w.run(2 * time.Second)
-		began, before, bytes := w.now, w.sent, w.bytes
+		began := w.now
+		before := w.sent
+		bytes := w.bytes
 		const writes = 300
 		if cut {
 			for a := range 25 {
@@ -78,7 +84,8 @@ func TestBroadcast(t *testing.T) {
 		}
 		w.at(0, look)
 		w.run(writes * 10 * time.Millisecond)
-		messages, size := float64(w.sent-before)/writes, (w.bytes-bytes)/writes
+		messages := float64(w.sent-before) / writes
+		size := (w.bytes - bytes) / writes
 		w.run(time.Second)
 		clear(w.cut)
 		w.run(10 * time.Second)
@@ -114,7 +121,11 @@ func TestConvergesAfterAHeal(t *testing.T) {
 		var took []time.Duration
 		for seed := range uint64(*heals) {
 			s := usual()
-			s.nodes, s.loss, s.dup, s.link, s.keys = nodes, 0, 0, 10*time.Millisecond, 50
+			s.nodes = nodes
+			s.loss = 0
+			s.dup = 0
+			s.link = 10 * time.Millisecond
+			s.keys = 50
 			if nodes > 100 {
 				s.deletes = 0 // while there are tombstones every greeting names every member
 			}

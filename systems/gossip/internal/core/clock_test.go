@@ -14,9 +14,11 @@ func TestClockOfAMemberThatStartsAlone(t *testing.T) {
 		for _, again := range []bool{false, true} {
 			w := newWorld(1, usual())
 			w.calm = true
-			alone, other := w.hosts[1], w.hosts[0]
+			alone := w.hosts[1]
+			other := w.hosts[0]
 			for _, h := range w.hosts { // the member serves once it has asked in vain
-				w.cut[[2]int{1, h.i}], w.cut[[2]int{h.i, 1}] = true, true
+				w.cut[[2]int{1, h.i}] = true
+				w.cut[[2]int{h.i, 1}] = true
 			}
 			w.run(time.Second)
 			w.crash(alone)
@@ -124,7 +126,8 @@ func TestClockBehind(t *testing.T) {
 	} {
 		w := calmWorld(2)
 		w.run(30 * time.Second)
-		n, asked := w.hosts[0].node, time.Duration(-1)
+		n := w.hosts[0].node
+		asked := time.Duration(-1)
 		if c.asked > 0 {
 			asked = n.now.Mono - c.asked
 		}

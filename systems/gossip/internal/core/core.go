@@ -204,7 +204,8 @@ func (n *Node) Start(t Time) Effects {
 		n.start.N = n.starts[len(n.starts)-1].N + 1
 	}
 	n.starts = append(n.starts, n.start)
-	n.booted, n.clockCheck.started = n.clock.Last()+1, t
+	n.booted = n.clock.Last() + 1
+	n.clockCheck.started = t
 	if n.joining.since == 0 {
 		n.joining.since = n.booted // the disk does not say, so nothing on it counts as written since
 	}
@@ -214,7 +215,8 @@ func (n *Node) Start(t Time) Effects {
 		n.barrier = n.clock.Next(0)
 	}
 	n.forgottenOnDisk = n.forgottenDigest()
-	n.catchingUp, n.catchUpDeadline = n.joined && len(n.others()) > 0, t.Mono+catchUpTimeouts*n.cfg.Request
+	n.catchingUp = n.joined && len(n.others()) > 0
+	n.catchUpDeadline = t.Mono + catchUpTimeouts*n.cfg.Request
 	n.updateOwnEntry()
 	n.scheduleTimer()
 	return n.takeEffects()
@@ -230,11 +232,15 @@ func (n *Node) writeBoot() { n.write(recordBoot(n.start), func() { n.started = t
 // createIdentity gives the member its first identity.
 func (n *Node) createIdentity() {
 	for i, m := range n.cfg.Initial {
-		m.ID, m.Index, m.Rev = initialID(n.cfg.Cluster, m.Name), uint8(i+1), 1
+		m.ID = initialID(n.cfg.Cluster, m.Name)
+		m.Index = uint8(i + 1)
+		m.Rev = 1
 		n.members[m.ID] = &m
 		n.roster = nil
 		if m.Name == n.cfg.Self.Name {
-			n.id, n.index, n.joined = m.ID, m.Index, true
+			n.id = m.ID
+			n.index = m.Index
+			n.joined = true
 		}
 	}
 	if n.id != 0 {
@@ -264,7 +270,8 @@ func (n *Node) updateOwnEntry() {
 	}
 	renamed := !n.joined && me.Name != n.cfg.Self.Name
 	if renamed || me.Addr != n.cfg.Self.Addr || me.Client != n.cfg.Self.Client {
-		me.Addr, me.Client = n.cfg.Self.Addr, n.cfg.Self.Client
+		me.Addr = n.cfg.Self.Addr
+		me.Client = n.cfg.Self.Client
 		if renamed {
 			me.Name = n.cfg.Self.Name
 		}

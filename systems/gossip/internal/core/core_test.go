@@ -23,23 +23,93 @@ var scenarios = []struct {
 	{"lossy", func(*spec) {}},
 	{"crashes", func(s *spec) { s.crashes = true }},
 	{"cuts", func(s *spec) { s.cuts = true }},
-	{"five, crashes and cuts", func(s *spec) { s.nodes, s.crashes, s.cuts = 5, true, true }},
-	{"jumps", func(s *spec) { s.jumps, s.crashes, s.cuts = true, true, true }},
-	{"rollbacks", func(s *spec) { s.rollbacks, s.crashes = true, true }},
-	{"everything", func(s *spec) { s.nodes, s.rollbacks, s.crashes, s.cuts, s.jumps = 4, true, true, true, true }},
-	{"sleeper", func(s *spec) { s.sleepers, s.keys, s.deletes = true, 10, 0.6 }},
-	{"slow disks", func(s *spec) { s.crashes, s.slowDisk, s.deletes = true, true, 0.5 }},
-	{"slow disks of two", func(s *spec) { s.nodes, s.keys, s.crashes, s.slowDisk, s.deletes = 2, 100, true, true, 0.5 }},
-	{"full disks", func(s *spec) { s.crashes, s.cuts, s.fullDisk = true, true, true }},
-	{"reset clocks", func(s *spec) { s.crashes, s.cuts, s.resets = true, true, true }},
-	{"reset clocks, full disks", func(s *spec) { s.crashes, s.cuts, s.resets, s.fullDisk = true, true, true, true }},
-	{"reset clocks of two", func(s *spec) { s.nodes, s.crashes, s.cuts, s.resets = 2, true, true, true }},
-	{"reset clocks of five", func(s *spec) { s.nodes, s.crashes, s.cuts, s.resets = 5, true, true, true }},
-	{"majority", func(s *spec) { s.crashes, s.cuts, s.config.Ack = true, true, AckMajority }},
-	{"range", func(s *spec) { s.crashes, s.cuts, s.config.Method = true, true, "range" }},
+	{"five, crashes and cuts", func(s *spec) {
+		s.nodes = 5
+		s.crashes = true
+		s.cuts = true
+	}},
+	{"jumps", func(s *spec) {
+		s.jumps = true
+		s.crashes = true
+		s.cuts = true
+	}},
+	{"rollbacks", func(s *spec) {
+		s.rollbacks = true
+		s.crashes = true
+	}},
+	{"everything", func(s *spec) {
+		s.nodes = 4
+		s.rollbacks = true
+		s.crashes = true
+		s.cuts = true
+		s.jumps = true
+	}},
+	{"sleeper", func(s *spec) {
+		s.sleepers = true
+		s.keys = 10
+		s.deletes = 0.6
+	}},
+	{"slow disks", func(s *spec) {
+		s.crashes = true
+		s.slowDisk = true
+		s.deletes = 0.5
+	}},
+	{"slow disks of two", func(s *spec) {
+		s.nodes = 2
+		s.keys = 100
+		s.crashes = true
+		s.slowDisk = true
+		s.deletes = 0.5
+	}},
+	{"full disks", func(s *spec) {
+		s.crashes = true
+		s.cuts = true
+		s.fullDisk = true
+	}},
+	{"reset clocks", func(s *spec) {
+		s.crashes = true
+		s.cuts = true
+		s.resets = true
+	}},
+	{"reset clocks, full disks", func(s *spec) {
+		s.crashes = true
+		s.cuts = true
+		s.resets = true
+		s.fullDisk = true
+	}},
+	{"reset clocks of two", func(s *spec) {
+		s.nodes = 2
+		s.crashes = true
+		s.cuts = true
+		s.resets = true
+	}},
+	{"reset clocks of five", func(s *spec) {
+		s.nodes = 5
+		s.crashes = true
+		s.cuts = true
+		s.resets = true
+	}},
+	{"majority", func(s *spec) {
+		s.crashes = true
+		s.cuts = true
+		s.config.Ack = AckMajority
+	}},
+	{"range", func(s *spec) {
+		s.crashes = true
+		s.cuts = true
+		s.config.Method = "range"
+	}},
 	{"merkle", func(s *spec) { s.config.Method = "merkle" }},
-	{"full", func(s *spec) { s.crashes, s.cuts, s.config.Method = true, true, "full" }},
-	{"tiny sketch", func(s *spec) { s.cuts, s.keys, s.config.Symbols = true, 60, 4 }},
+	{"full", func(s *spec) {
+		s.crashes = true
+		s.cuts = true
+		s.config.Method = "full"
+	}},
+	{"tiny sketch", func(s *spec) {
+		s.cuts = true
+		s.keys = 60
+		s.config.Symbols = 4
+	}},
 }
 
 // TestWorlds: whatever happens, the members agree once it is over, hold all that was acknowledged,

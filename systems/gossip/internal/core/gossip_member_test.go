@@ -13,7 +13,10 @@ func TestTableIsReadAsWritten(t *testing.T) {
 		{ID: 8, Name: "n2"},
 	}
 	told := all[0]
-	told.HeardAt, told.Failed, told.SuspectAt, told.Ahead = 1, 2, 3, 4 // which stay here
+	told.HeardAt = 1
+	told.Failed = 2
+	told.SuspectAt = 3
+	told.Ahead = 4 // which stay here
 	r := codec.NewReader(appendMembers(nil, []*Member{&told, &all[1]}))
 	if got := readMembers(r); r.End() != nil || !reflect.DeepEqual(got, all) {
 		t.Errorf("read %v, want %v", got, all)

@@ -52,7 +52,10 @@ func (c *clocks) Known() int { return len(c.sortedOffsets) }
 
 // Settle replaces all readings by one clock, which read wall at local monotonic time 0. It applies until the next
 // reading.
-func (c *clocks) Settle(wall uint64) { c.readings, c.sortedOffsets = nil, []int64{int64(wall)} }
+func (c *clocks) Settle(wall uint64) {
+	c.readings = nil
+	c.sortedOffsets = []int64{int64(wall)}
+}
 
 // Forget drops the machine's clock. If it is the last known one, it is used until there is another, since it is better
 // than the local clock alone.
@@ -82,7 +85,8 @@ func (c *clocks) median(own int64, wrong bool) int64 {
 // from the median of all clocks. Then Agreed returns the median, and how far the local clock is ahead of it. A local
 // clock more than Most behind last, the newest stamp, is known to be wrong and is left out of the median.
 func (c *clocks) Agreed(wall uint64, mono time.Duration, last Stamp) (uint64, time.Duration) {
-	own, maxOffset := int64(wall)-mono.Milliseconds(), c.Most.Milliseconds()
+	own := int64(wall) - mono.Milliseconds()
+	maxOffset := c.Most.Milliseconds()
 	median := c.median(own, last > stampOf(wall+uint64(maxOffset)))
 	if own <= median+maxOffset && own >= median-maxOffset {
 		return wall, 0

@@ -12,7 +12,8 @@ import (
 func TestRises(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	c := newClock(0, 500*time.Millisecond)
-	wall, last := uint64(1_000_000), Stamp(0)
+	wall := uint64(1_000_000)
+	last := Stamp(0)
 	for range 100_000 {
 		switch rng.IntN(4) {
 		case 0:

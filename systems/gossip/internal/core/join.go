@@ -40,14 +40,17 @@ func (n *Node) rejoin(foreign bool) {
 	if !foreign && !n.joining.active {
 		n.Counters.Rollbacks++
 	}
-	old, before := n.members[n.id], n.joining
+	old := n.members[n.id]
+	before := n.joining
 	was := n.id
-	n.id, n.joined = n.rng.Uint64()|1, false
+	n.id = n.rng.Uint64() | 1
+	n.joined = false
 	n.joining = joining{
 		active: true, via: before.via, foreign: foreign, old: was, since: n.booted, busy: map[uint64]bool{},
 	}
 	if before.active { // the identity that it had when it last served counts
-		n.joining.old, n.joining.since = before.old, before.since
+		n.joining.old = before.old
+		n.joining.since = before.since
 	}
 	clear(n.sessions)
 	clear(n.responses)
@@ -69,7 +72,8 @@ func (n *Node) retire(old *Member) {
 	case n.joining.foreign && !old.Forgotten:
 		delete(n.members, old.ID)
 	default:
-		old.Forgotten, old.Renewed = true, old.Renewed || !n.joining.foreign
+		old.Forgotten = true
+		old.Renewed = old.Renewed || !n.joining.foreign
 	}
 }
 
@@ -112,7 +116,8 @@ func (n *Node) completeJoin(s *session) {
 	me.Rev++ // two members that it asked to join may have given it different indexes
 	n.roster = nil
 	n.writeMembers(nil, nil)
-	n.joining.active, n.joined = false, true
+	n.joining.active = false
+	n.joined = true
 	n.horizon = s.horizon
 	n.clock.Restore(s.horizon)
 	n.write(recordHorizon(s.horizon), nil)
@@ -124,7 +129,8 @@ func (n *Node) completeJoin(s *session) {
 			continue
 		}
 		e := *old
-		e.Time, e.Origin = n.stamp(), n.id
+		e.Time = n.stamp()
+		e.Origin = n.id
 		n.trackUnverifiedWrite(&e)
 		n.store(&e, true, func(*Entry) { n.queuePush(&e) }, nil)
 	}
@@ -212,9 +218,11 @@ func (n *Node) bootstrapCluster() {
 			return
 		}
 	}
-	n.joining.active, n.joined = false, true
+	n.joining.active = false
+	n.joined = true
 	me := n.members[n.id]
-	me.Index, me.Rev = n.index, me.Rev+1
+	me.Index = n.index
+	me.Rev = me.Rev + 1
 	n.roster = nil
 	n.writeMembers(nil, nil)
 	n.writeIdentity()
@@ -250,7 +258,8 @@ func (n *Node) Leave(t Time, ticket uint64) Effects {
 const maxLeaveRounds = 12
 
 func (n *Node) markLeft() {
-	n.left, n.byes = true, 0
+	n.left = true
+	n.byes = 0
 	n.members[n.id].Forgotten = true
 	n.roster = nil
 	n.writeMembers(n.announceLeave, nil)

@@ -15,7 +15,8 @@ import (
 func newJoiner(t *testing.T, forgotten bool, off int64) (*world, *host) {
 	t.Helper()
 	w := calmWorld(2)
-	first, h := w.hosts[0], &host{i: 2, name: "n3"}
+	first := w.hosts[0]
+	h := &host{i: 2, name: "n3"}
 	w.hosts = append(w.hosts, h)
 	if forgotten {
 		h.join = "n1"
@@ -127,7 +128,9 @@ func TestJoinFromAnOldSnapshot(t *testing.T) {
 func TestTwoOfOneName(t *testing.T) {
 	for _, name := range []string{"n1", "n2"} { // that of the member through which it joins, and of another
 		w := calmWorld(2)
-		first, old, other := w.hosts[0], w.hosts[0], w.hosts[1]
+		first := w.hosts[0]
+		old := w.hosts[0]
+		other := w.hosts[1]
 		if name == "n2" {
 			old, other = other, old
 		}
@@ -151,7 +154,8 @@ func TestTwoOfOneName(t *testing.T) {
 		members := 2
 		if old == first { // nobody else is asked
 			w.crash(h)
-			h.called, members = "another", 3
+			h.called = "another"
+			members = 3
 			w.start(h)
 		} else {
 			w.crash(old)

@@ -138,7 +138,8 @@ func (w *world) sleeper(until time.Duration) {
 	h := w.hosts[w.rng.IntN(len(w.hosts))]
 	w.at(w.spec.length/5, func() {
 		for _, o := range w.hosts {
-			w.cut[[2]int{h.i, o.i}], w.cut[[2]int{o.i, h.i}] = true, true
+			w.cut[[2]int{h.i, o.i}] = true
+			w.cut[[2]int{o.i, h.i}] = true
 		}
 	})
 }

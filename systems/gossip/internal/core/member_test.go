@@ -17,7 +17,8 @@ func calmWorld(nodes int) *world {
 
 // calmed is calmWorld for a spec and a seed of its own.
 func calmed(seed uint64, s spec) *world {
-	s.loss, s.dup = 0, 0
+	s.loss = 0
+	s.dup = 0
 	w := newWorld(seed, s)
 	w.calm = true
 	w.run(time.Second)
@@ -197,7 +198,8 @@ func TestCatchesUpWithALot(t *testing.T) {
 // back it serves nobody; once it joins again, what was deleted meanwhile stays deleted.
 func TestForget(t *testing.T) {
 	w := calmWorld(3)
-	a, dead := w.hosts[0], w.hosts[2]
+	a := w.hosts[0]
+	dead := w.hosts[2]
 	w.write(a, "k0", "a")
 	w.settled(t)
 	w.crash(dead)
@@ -287,7 +289,8 @@ func TestAcks(t *testing.T) {
 // there is room.
 func TestFullStoreRefuses(t *testing.T) {
 	s := usual()
-	s.nodes, s.config.MaxBytes = 1, 2000
+	s.nodes = 1
+	s.config.MaxBytes = 2000
 	w := newWorld(1, s)
 	h := w.hosts[0]
 	var last *op
@@ -313,7 +316,8 @@ func TestFullStoreRefuses(t *testing.T) {
 // left.
 func TestBusyRefuses(t *testing.T) {
 	s := usual()
-	s.nodes, s.config.MaxPending = 1, 1000
+	s.nodes = 1
+	s.config.MaxPending = 1000
 	w := newWorld(1, s)
 	refused := 0
 	for i := range 100 {

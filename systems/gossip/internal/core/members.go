@@ -86,7 +86,9 @@ func (n *Node) chooseContacts(k int) (chosen []*Member) {
 // markAlive notes that the member answered.
 func (n *Node) markAlive(id uint64) {
 	if m := n.members[id]; m != nil {
-		m.HeardAt, m.Failed, m.SuspectAt = n.now.Mono, 0, 0
+		m.HeardAt = n.now.Mono
+		m.Failed = 0
+		m.SuspectAt = 0
 	}
 }
 
@@ -143,7 +145,11 @@ func (n *Node) mergeMembers(list []Member) (changed bool) {
 			changed = true
 		}
 		if m.Rev > old.Rev || !known {
-			old.Name, old.Addr, old.Client, old.Rev, old.Index = m.Name, m.Addr, m.Client, m.Rev, m.Index
+			old.Name = m.Name
+			old.Addr = m.Addr
+			old.Client = m.Client
+			old.Rev = m.Rev
+			old.Index = m.Index
 			changed = true
 		}
 		if m.Forgotten && !old.Forgotten {
@@ -151,7 +157,8 @@ func (n *Node) mergeMembers(list []Member) (changed bool) {
 			changed = true
 		}
 		if m.Renewed && !old.Renewed {
-			old.Renewed, changed = true, true
+			old.Renewed = true
+			changed = true
 		}
 	}
 	if changed {

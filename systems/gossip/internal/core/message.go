@@ -62,7 +62,10 @@ func (n *Node) Message(t Time, b []byte) (Effects, error) {
 
 func (n *Node) message(b []byte) error {
 	r := codec.NewReader(b)
-	kind, cluster, sender, addr := r.Byte(), r.Uint64(), r.Uint64(), r.String()
+	kind := r.Byte()
+	cluster := r.Uint64()
+	sender := r.Uint64()
+	addr := r.String()
 	if err := r.Err(); err != nil {
 		return err
 	}

@@ -18,7 +18,8 @@ func (n *Node) setTime(t Time) {
 			gap.Round(100*time.Millisecond))
 	}
 	wall, off := n.clocks.Agreed(t.Wall, t.Mono, n.clock.Last())
-	n.now, n.wall = Time{wall, t.Mono}, t.Wall
+	n.now = Time{wall, t.Mono}
+	n.wall = t.Wall
 	if off != 0 && !n.clockOff {
 		n.note("the clock of this machine is %v ahead of those of most members: it stamps by theirs", off)
 	}

@@ -90,7 +90,8 @@ func (n *Node) flushPushes() {
 	for _, r := range n.relays {
 		n.pushTo(0, n.pickPushTargets(r.reached), r.reached, r.entries)
 	}
-	n.fresh, n.relays = nil, nil
+	n.fresh = nil
+	n.relays = nil
 }
 
 // pickPushTargets picks up to Fanout random members that have not been sent the push.
@@ -126,7 +127,8 @@ func (n *Node) pushTo(id uint64, to []*Member, reached group, entries []*Entry) 
 
 // countFitting returns how many of the first entries fit into maxBytes. The first one always fits.
 func countFitting(entries []*Entry, maxBytes int) int {
-	count, size := 0, 0
+	count := 0
+	size := 0
 	for count < len(entries) && (count == 0 || size+entries[count].Size() <= maxBytes) {
 		size += entries[count].Size()
 		count++
@@ -157,7 +159,8 @@ func (n *Node) giveUpPushes() {
 		n.answer(c.request, ErrUnknown)
 	}
 	clear(n.waiting)
-	n.unpushed, n.fresh = nil, nil
+	n.unpushed = nil
+	n.fresh = nil
 }
 
 // retryPushes repeats unconfirmed pushes, and gives up those that have waited too long.
@@ -187,7 +190,9 @@ func (n *Node) sortedWaiting() (ids []uint64) {
 
 // onPush takes entries in, passes new ones on, and confirms them once they are durable.
 func (n *Node) onPush(from *Member, r *codec.Reader) error {
-	id, reached, entries := r.Uint(), group{r.Uint64(), r.Uint64()}, readEntries(r)
+	id := r.Uint()
+	reached := group{r.Uint64(), r.Uint64()}
+	entries := readEntries(r)
 	if err := r.End(); err != nil {
 		return err
 	}

@@ -66,13 +66,16 @@ func (n *Node) Load(record []byte) error {
 		n.seq = max(n.seq, int64(r.Uint()))
 		n.applied = n.seq
 	case recordKindIdentity:
-		n.id, n.index, n.joined = r.Uint64(), r.Byte(), r.Bool()
+		n.id = r.Uint64()
+		n.index = r.Byte()
+		n.joined = r.Bool()
 		since := n.booted
 		if n.joining.active { // as in rejoin
 			since = n.joining.since
 		}
 		n.joining = joining{active: !n.joined, via: n.cfg.Join, since: since, busy: map[uint64]bool{}, durable: true}
-		n.joining.foreign, n.joining.old = r.Bool(), r.Uint64()
+		n.joining.foreign = r.Bool()
+		n.joining.old = r.Uint64()
 	case recordKindMembers:
 		for _, m := range readMembers(r) {
 			n.members[m.ID] = &m

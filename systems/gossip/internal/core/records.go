@@ -30,9 +30,11 @@ func appendEntry(b []byte, e *Entry) []byte {
 
 // readRecordEntry reads an entry with its local sequence numbers.
 func readRecordEntry(r *codec.Reader) *Entry {
-	mod, create := int64(r.Uint()), int64(r.Uint())
+	mod := int64(r.Uint())
+	create := int64(r.Uint())
 	e := readEntry(r)
-	e.Mod, e.Create = mod, create
+	e.Mod = mod
+	e.Create = create
 	return e
 }
 

@@ -10,7 +10,9 @@ import (
 // too: once it is back all have that.
 func TestTwoDisksAreLost(t *testing.T) {
 	w := calmWorld(3)
-	first, second, third := w.hosts[0], w.hosts[1], w.hosts[2]
+	first := w.hosts[0]
+	second := w.hosts[1]
+	third := w.hosts[2]
 	lose := func(h *host) {
 		w.crash(h)
 		h.disk = nil
@@ -24,7 +26,8 @@ func TestTwoDisksAreLost(t *testing.T) {
 		t.Fatal("the horizon does not cover the key")
 	}
 	for _, h := range []*host{second, third} {
-		w.cut[[2]int{0, h.i}], w.cut[[2]int{h.i, 0}] = true, true
+		w.cut[[2]int{0, h.i}] = true
+		w.cut[[2]int{h.i, 0}] = true
 	}
 	lose(second)
 	for range 1000 {
@@ -57,7 +60,8 @@ func TestOldDisk(t *testing.T) {
 		s := usual()
 		s.config.Defect = defect
 		w := calmed(1, s)
-		first, h := w.hosts[0], w.hosts[2]
+		first := w.hosts[0]
+		h := w.hosts[2]
 		w.write(first, "k0", "old")
 		w.run(time.Second)
 		w.backup(h)
@@ -80,7 +84,10 @@ func TestDeletionBelowTheHorizon(t *testing.T) {
 	w.write(h, "k0", "v")
 	w.run(100 * time.Millisecond)
 	e := *h.node.data.Get("k0")
-	e.Time, e.Value, e.Deleted, e.Version = e.Time+1, "", true, 0
+	e.Time = e.Time + 1
+	e.Value = ""
+	e.Deleted = true
+	e.Version = 0
 	h.node.horizon = e.Time + 1
 	if h.node.accept(&e, h.node.horizon) != entryAccepted {
 		t.Fatal("it was refused")

@@ -26,7 +26,8 @@ type responseKey struct{ peer, id uint64 }
 
 // onHello answers a greeting. News of members goes to disk first: what follows relies on it.
 func (n *Node) onHello(from *Member, addr string, r *codec.Reader) error {
-	id, join := r.Uint64(), r.Bool()
+	id := r.Uint64()
+	join := r.Bool()
 	g := readGreeting(r)
 	expected := r.Uint()
 	if err := r.End(); err != nil {
@@ -62,7 +63,8 @@ func (n *Node) assignIndex(list []Member, id uint64) {
 	for i := range list {
 		if m := &list[i]; m.ID == id {
 			if old := n.members[id]; old != nil {
-				m.Index, m.Rev = old.Index, max(m.Rev, old.Rev)
+				m.Index = old.Index
+				m.Rev = max(m.Rev, old.Rev)
 			} else {
 				m.Index = n.freeIndex()
 				m.Rev++
@@ -94,7 +96,8 @@ func (n *Node) supersede(name string, id uint64) (superseded bool) {
 	for _, m := range n.others() {
 		if m.Name == name && m.ID != id {
 			n.markForgotten(m)
-			m.Renewed, superseded = true, true
+			m.Renewed = true
+			superseded = true
 			n.roster = nil
 		}
 	}
@@ -185,7 +188,9 @@ func (n *Node) lostDisk(seen []start) bool {
 
 // onQuery answers a question of the search.
 func (n *Node) onQuery(from *Member, r *codec.Reader) error {
-	id, number, way := r.Uint64(), r.Uint(), r.Byte()
+	id := r.Uint64()
+	number := r.Uint()
+	way := r.Byte()
 	query := r.Rest()
 	resp := n.responses[responseKey{from.ID, id}]
 	if err := r.Err(); err != nil || resp == nil || resp.view == nil {
@@ -211,7 +216,8 @@ func (n *Node) onQuery(from *Member, r *codec.Reader) error {
 }
 
 func (n *Node) onAnswer(from *Member, r *codec.Reader) error {
-	s, number := n.sessions[r.Uint64()], r.Uint()
+	s := n.sessions[r.Uint64()]
+	number := r.Uint()
 	answer := r.Rest()
 	if err := r.Err(); err != nil {
 		return err
@@ -228,8 +234,11 @@ func (n *Node) onAnswer(from *Member, r *codec.Reader) error {
 // onSwap takes in the other member's entries, and sends those that it wants. It answers once all of
 // them are durable.
 func (n *Node) onSwap(from *Member, r *codec.Reader) error {
-	id, round := r.Uint64(), r.Uint()
-	want, entries, last := r.IDs(), readEntries(r), r.Bool()
+	id := r.Uint64()
+	round := r.Uint()
+	want := r.IDs()
+	entries := readEntries(r)
+	last := r.Bool()
 	var theirs stabilityView
 	if last {
 		theirs = readStability(r)
@@ -244,7 +253,8 @@ func (n *Node) onSwap(from *Member, r *codec.Reader) error {
 	if resp.join && resp.floor != n.horizon {
 		return nil // it may lack deletions that were collected since: it has to ask again
 	}
-	resp.last, resp.round = n.now.Mono, round
+	resp.last = n.now.Mono
+	resp.round = round
 	for _, e := range entries {
 		if n.accept(e, resp.floor) == entryDropped {
 			resp.broken = true

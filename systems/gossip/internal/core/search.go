@@ -20,7 +20,8 @@ func (n *Node) widenSearch(s *session) {
 	if s.way == byMethod {
 		ids := n.data.IDs()
 		if f, ok := recon.NewFiltered(n.reconIndex, ids); ok {
-			s.way, s.finder = byFilter, f
+			s.way = byFilter
+			s.finder = f
 			s.root, s.mine, s.moved = n.data.Root(), n.ownView(), map[uint64]string{}
 			return
 		}

@@ -86,7 +86,8 @@ func (n *Node) contact(peer uint64, addr string) {
 // members adds the whole table or disks adds the positions of all disks. The receiver adopts the horizon only with the
 // latter. The initiator cannot know what the responder lacks, so each member learns from those that it greets.
 func (n *Node) appendGreeting(b []byte, to uint64, members, disks bool) []byte {
-	ids, all := []uint64{n.id}, []*Member{n.members[n.id]}
+	ids := []uint64{n.id}
+	all := []*Member{n.members[n.id]}
 	if to != 0 {
 		ids = append(ids, to)
 	}
@@ -171,7 +172,11 @@ func (n *Node) onBack(from *Member, r *codec.Reader) error {
 		return nil // the next exchange has its writes with the right stamps
 	}
 	asked := s.last
-	s.peer, s.last, s.theirs, s.peerRoot, s.horizon = from.ID, n.now.Mono, theirs, g.root, g.horizon
+	s.peer = from.ID
+	s.last = n.now.Mono
+	s.theirs = theirs
+	s.peerRoot = g.root
+	s.horizon = g.horizon
 	n.compareClocks(from.ID, g.clock, asked)
 	if n.mergeMembers(g.members) {
 		n.writeMembers(nil, nil)
@@ -247,7 +252,8 @@ func (n *Node) dropOrRestamp(e *Entry) {
 // swap sends the next batch of entries that the peer lacks, and asks for the next batch that this member lacks.
 func (n *Node) swap(s *session) {
 	k := countFitting(s.extra, swapBytes)
-	give, want := s.extra[:k], s.missing[:min(len(s.missing), swapIDs)]
+	give := s.extra[:k]
+	want := s.missing[:min(len(s.missing), swapIDs)]
 	s.extra = s.extra[k:]
 	s.round++
 	b := codec.AppendUint64(n.header(msgSwap), s.id)
@@ -265,7 +271,8 @@ func (n *Node) swap(s *session) {
 // onSwapped takes entries in, and goes on until there are no more.
 func (n *Node) onSwapped(from *Member, r *codec.Reader) error {
 	s := n.sessions[r.Uint64()]
-	round, served := r.Uint(), r.Uint()
+	round := r.Uint()
+	served := r.Uint()
 	entries := readEntries(r)
 	if err := r.End(); err != nil {
 		return err
@@ -295,7 +302,8 @@ func (n *Node) onSwapped(from *Member, r *codec.Reader) error {
 	}
 	s.missing = s.missing[served:]
 	if served == 0 && len(s.missing) > 0 {
-		s.broken, s.missing = true, nil // it cannot serve them: no progress would be made
+		s.broken = true
+		s.missing = nil // it cannot serve them: no progress would be made
 	}
 	if len(s.missing) > 0 || len(s.extra) > 0 {
 		n.swap(s)
@@ -319,7 +327,8 @@ func (n *Node) finishSession(s *session) {
 	}
 	delete(n.sessions, s.id)
 	if s.finder != nil && !s.inexact && s.sum != s.peerRoot {
-		s.broken, n.forceFull = true, true // it cannot happen but by a collision of checksums
+		s.broken = true
+		n.forceFull = true // it cannot happen but by a collision of checksums
 		n.Counters.Misled++
 	}
 	if s.broken {

@@ -15,7 +15,11 @@ type claims struct {
 	horizon         Stamp
 }
 
-func (c *claims) init() { c.row, c.rows, c.barrier = stabilityRow{}, map[uint64]stabilityView{}, 0 }
+func (c *claims) init() {
+	c.row = stabilityRow{}
+	c.rows = map[uint64]stabilityView{}
+	c.barrier = 0
+}
 
 // ownView returns this member's view of itself, to be sent to others. Without tombstones it has only its own column: a
 // horizon that covers a tombstone rests on rows that were sent after the member had it.

@@ -40,7 +40,8 @@ type stabilityView struct {
 
 // After returns the view, which came after the old one: neither rows nor barriers fall.
 func (v stabilityView) After(old stabilityView) stabilityView {
-	v.Row, v.Barrier = maps.Clone(v.Row), max(v.Barrier, old.Barrier)
+	v.Row = maps.Clone(v.Row)
+	v.Barrier = max(v.Barrier, old.Barrier)
 	for o, stamp := range old.Row {
 		v.Row.Raise(o, stamp)
 	}

@@ -78,8 +78,10 @@ func (e *Entry) Append(b []byte) []byte {
 func readEntry(r *codec.Reader) *Entry {
 	e := &Entry{Time: Stamp(r.Uint64()), Origin: r.Uint64()}
 	version := r.Uint()
-	e.Version, e.Deleted = int64(version>>1), version&1 == 1
-	e.Key, e.Value = r.String(), r.String()
+	e.Version = int64(version >> 1)
+	e.Deleted = version&1 == 1
+	e.Key = r.String()
+	e.Value = r.String()
 	if e.Key == "" || (e.Deleted && e.Value != "") {
 		r.Fail()
 	}

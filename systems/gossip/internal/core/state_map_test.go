@@ -77,7 +77,8 @@ func TestMergeLaws(t *testing.T) {
 // collections.
 func TestAgainstModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2, 2))
-	m, model := newMap(t), map[string]Entry{}
+	m := newMap(t)
+	model := map[string]Entry{}
 	for step := range 20_000 {
 		switch rng.IntN(10) {
 		case 0:

@@ -12,10 +12,14 @@ import (
 func TestSuspicion(t *testing.T) {
 	for _, loss := range []float64{0, 0.05, 0.3} {
 		s := usual()
-		s.nodes, s.loss, s.dup, s.link = 9, loss, 0, 10*time.Millisecond
+		s.nodes = 9
+		s.loss = loss
+		s.dup = 0
+		s.link = 10 * time.Millisecond
 		w := newWorld(1, s)
 		w.run(2 * time.Second)
-		wrong, asked := 0, 0
+		wrong := 0
+		asked := 0
 		for range 240 {
 			w.run(250 * time.Millisecond)
 			for _, h := range w.hosts {

@@ -30,10 +30,19 @@ func TestTombstonePolicies(t *testing.T) {
 			}
 			r.worlds++
 			s := usual()
-			s.nodes, s.cuts, s.sleepers, s.deletes, s.length, s.keys = 5, true, true, 0.5, 8*time.Second, 8
+			s.nodes = 5
+			s.cuts = true
+			s.sleepers = true
+			s.deletes = 0.5
+			s.length = 8 * time.Second
+			s.keys = 8
 			if crashes {
 				s = usual()
-				s.nodes, s.crashes, s.slowDisk, s.deletes, s.keys = 2, true, true, 0.5, 100
+				s.nodes = 2
+				s.crashes = true
+				s.slowDisk = true
+				s.deletes = 0.5
+				s.keys = 100
 			}
 			s.config.Defect = d
 			w := newWorld(uint64(seed), s)

@@ -152,7 +152,8 @@ func (w *world) start(h *host) {
 	c := w.spec.config
 	c.Self = Member{Name: cmp.Or(h.called, h.name), Addr: h.name, Client: "http://" + h.name}
 	if h.join != "" {
-		c.Initial, c.Join = nil, []string{h.join}
+		c.Initial = nil
+		c.Join = []string{h.join}
 	}
 	n, err := New(c, rand.New(rand.NewPCG(w.rng.Uint64(), 1)))
 	if err != nil {
@@ -163,7 +164,9 @@ func (w *world) start(h *host) {
 			panic(err)
 		}
 	}
-	h.node, h.writes, h.syncing = n, nil, false
+	h.node = n
+	h.writes = nil
+	h.syncing = false
 	w.do(h, n.Start(w.time(h)))
 }
 
@@ -181,12 +184,14 @@ func (w *world) crash(h *host) {
 			}
 		}
 	}
-	h.node, h.writes = nil, nil
+	h.node = nil
+	h.writes = nil
 }
 
 // do carries out effects.
 func (w *world) do(h *host, e Effects) {
-	h.writes, h.notes = append(h.writes, e.Writes...), append(h.notes, e.Notes...)
+	h.writes = append(h.writes, e.Writes...)
+	h.notes = append(h.notes, e.Notes...)
 	for _, s := range e.Sends {
 		w.send(h, s)
 	}
@@ -244,7 +249,8 @@ func (w *world) pause(h *host, d time.Duration) {
 func (w *world) save(h *host, record []byte) {
 	h.disk = append(h.disk, record)
 	if r := codec.NewReader(record); r.Byte() == recordKindAgain {
-		old, e := readEntry(r), readRecordEntry(r)
+		old := readEntry(r)
+		e := readRecordEntry(r)
 		w.seen[e.Key] = append(w.seen[e.Key], *e)
 		for _, o := range w.ops {
 			if o.host == h.i && o.key == e.Key && o.entry != nil && o.entry.Compare(old) <= 0 && o.entry.Time > e.Time {
@@ -283,7 +289,8 @@ func (w *world) send(from *host, s Send) {
 	if err != nil || i > len(w.hosts) {
 		return // nobody is there
 	}
-	to, copies := w.hosts[i-1], 1
+	to := w.hosts[i-1]
+	copies := 1
 	if !w.calm && w.rng.Float64() < w.spec.loss {
 		copies = 0
 	}
@@ -334,7 +341,10 @@ func (w *world) changed(h *host, c Change) {
 func (w *world) answered(h *host, a Answer) {
 	for _, o := range slices.Backward(w.ops) {
 		if o.host == h.i && o.ticket == a.Ticket && !o.done {
-			o.done, o.err, o.acked, o.back = true, a.Err, a.Err == nil, w.now
+			o.done = true
+			o.err = a.Err
+			o.acked = a.Err == nil
+			o.back = w.now
 			return
 		}
 	}
@@ -358,7 +368,8 @@ func (w *world) client(until time.Duration) {
 	}
 	h := w.hosts[w.rng.IntN(len(w.hosts))]
 	if h.node != nil {
-		key, value := fmt.Sprint("k", w.rng.IntN(w.spec.keys)), fmt.Sprint("v", len(w.ops))
+		key := fmt.Sprint("k", w.rng.IntN(w.spec.keys))
+		value := fmt.Sprint("v", len(w.ops))
 		if w.rng.Float64() < w.spec.deletes {
 			value = ""
 		}

@@ -36,7 +36,8 @@ func (n *Node) write(record []byte, apply func()) {
 
 func (n *Node) enqueue(record []byte, q queuedRecord) {
 	n.lastID++
-	q.id, q.bytes = n.lastID, len(record)
+	q.id = n.lastID
+	q.bytes = len(record)
 	n.bytes += len(record)
 	n.queue = append(n.queue, q)
 	n.out.Writes = append(n.out.Writes, Write{ID: q.id, Record: record})
@@ -67,7 +68,8 @@ func (n *Node) latest(key string) *Entry {
 // store queues an entry that wins. apply is called once it is in the map, with what it replaced.
 func (n *Node) store(e *Entry, own bool, apply func(prev *Entry), failed func(error)) {
 	n.seq++
-	e.Mod, e.Create = n.seq, n.seq
+	e.Mod = n.seq
+	e.Create = n.seq
 	if prev := n.latest(e.Key); prev != nil && !prev.Deleted && !e.Deleted {
 		e.Create = prev.Create
 	}
@@ -134,7 +136,9 @@ func (n *Node) Written(t Time, id uint64) Effects {
 func (n *Node) Failed(t Time, err error) Effects {
 	n.setTime(t)
 	queue := n.queue
-	n.queue, n.bytes, n.ownPending = nil, 0, nil
+	n.queue = nil
+	n.bytes = 0
+	n.ownPending = nil
 	clear(n.pending)
 	clear(n.sessions) // what they brought may be among what is lost
 	clear(n.responses)

@@ -92,7 +92,8 @@ func reconcile(method string, keys, stale int) (cost, error) {
 			ids[side] = append(ids[side], id)
 		}
 	}
-	finder, view := sides[0].Find(0), sides[1].View()
+	finder := sides[0].Find(0)
+	view := sides[1].View()
 	err := c.exchange(finder, func() View { return view })
 	if errors.Is(err, ErrTooLarge) { // as members do
 		slices.Sort(ids[0])
@@ -136,7 +137,8 @@ var colors = map[string]canvas.Key{
 func drawCosts(all []cost) ([]byte, error) {
 	p := canvas.NewPlot()
 	p.Add(canvas.Grid())
-	lo, hi := all[0].bytes, all[0].bytes
+	lo := all[0].bytes
+	hi := all[0].bytes
 	var legend []canvas.Key
 	for _, method := range Methods {
 		legend = append(legend, colors[method])
@@ -145,7 +147,8 @@ func drawCosts(all []cost) ([]byte, error) {
 			for _, c := range all {
 				if c.method == method && c.keys == keys {
 					line = append(line, plotter.XY{X: float64(c.stale), Y: c.bytes})
-					lo, hi = min(lo, c.bytes), max(hi, c.bytes)
+					lo = min(lo, c.bytes)
+					hi = max(hi, c.bytes)
 				}
 			}
 			style := draw.LineStyle{Color: colors[method].Color, Width: 1.2}

@@ -54,7 +54,9 @@ func (f *Filtered) Answered(answer []byte) error {
 		return f.rest.Answered(answer)
 	}
 	r := codec.NewReader(answer)
-	to, missing, theirs := r.Uint64(), r.IDs(), bloom(r.Bytes())
+	to := r.Uint64()
+	missing := r.IDs()
+	theirs := bloom(r.Bytes())
 	if r.End() != nil || to < f.from || len(theirs) == 0 || !slices.IsSorted(missing) {
 		return errMalformed
 	}
@@ -97,7 +99,9 @@ type Filters []uint64
 // there. Where there are too many, the range ends earlier.
 func (f Filters) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
-	from, to, theirs := r.Uint64(), r.Uint64(), bloom(r.Rest())
+	from := r.Uint64()
+	to := r.Uint64()
+	theirs := bloom(r.Rest())
 	if r.Err() != nil || to < from || len(theirs) == 0 {
 		return nil, errMalformed
 	}
@@ -147,7 +151,8 @@ func (b bloom) bitPositions(id uint64) (at [bloomHashes]uint64) {
 	id *= 0x9e3779b97f4a7c15
 	id ^= id >> 29
 	id *= 0xbf58476d1ce4e5b9
-	first, step := id>>32, id&0xffffffff|1
+	first := id >> 32
+	step := id&0xffffffff | 1
 	for i := range at {
 		at[i] = (first + uint64(i)*step) % (8 * uint64(len(b)))
 	}

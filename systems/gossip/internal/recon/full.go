@@ -64,7 +64,8 @@ func (f *Full) Query() []byte {
 // Answered takes a page.
 func (f *Full) Answered(answer []byte) error {
 	r := codec.NewReader(answer)
-	last, page := r.Bool(), r.IDs()
+	last := r.Bool()
+	page := r.IDs()
 	if r.End() != nil || (!last && len(page) == 0) {
 		return errMalformed
 	}

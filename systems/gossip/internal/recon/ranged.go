@@ -111,7 +111,8 @@ func (f *rangeFinder) Answered(answer []byte) error {
 		}
 		for _, part := range s.split() {
 			in := idsBetween(mine, part.low, part.high)
-			sum, n := r.Uint64(), r.Uint()
+			sum := r.Uint64()
+			n := r.Uint()
 			if n != uint64(len(in)) || sum != fingerprint(in) {
 				f.todo = append(f.todo, part)
 			}

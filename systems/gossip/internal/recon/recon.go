@@ -89,11 +89,14 @@ func compare(remote, local []uint64) (onlyRemote, onlyLocal []uint64) {
 	for len(remote) > 0 && len(local) > 0 {
 		switch r, l := remote[0], local[0]; {
 		case r == l:
-			remote, local = remote[1:], local[1:]
+			remote = remote[1:]
+			local = local[1:]
 		case r < l:
-			onlyRemote, remote = append(onlyRemote, r), remote[1:]
+			onlyRemote = append(onlyRemote, r)
+			remote = remote[1:]
 		default:
-			onlyLocal, local = append(onlyLocal, l), local[1:]
+			onlyLocal = append(onlyLocal, l)
+			local = local[1:]
 		}
 	}
 	return append(onlyRemote, remote...), append(onlyLocal, local...)

@@ -53,7 +53,8 @@ func exchange(f Finder, v View) (bytes, trips int, err error) {
 		if err != nil {
 			return bytes, trips, err
 		}
-		bytes, trips = bytes+len(q)+len(a), trips+1
+		bytes = bytes + len(q) + len(a)
+		trips = trips + 1
 		if err := f.Answered(a); err != nil {
 			return bytes, trips, err
 		}
@@ -146,7 +147,8 @@ func FuzzDifference(f *testing.F) {
 				t.Fatalf("%s: %v", method, err)
 			}
 			remote, local := finder.Difference()
-			remote, local = slices.Clone(remote), slices.Clone(local)
+			remote = slices.Clone(remote)
+			local = slices.Clone(local)
 			slices.Sort(remote)
 			slices.Sort(local)
 			if !slices.Equal(remote, onlyRemote) || !slices.Equal(local, onlyLocal) {
@@ -185,7 +187,8 @@ func TestViewsDoNotChange(t *testing.T) {
 	for _, method := range Methods {
 		rng := rand.New(rand.NewPCG(3, 3))
 		l, r, onlyRemote, _ := pair(t, method, rng, 2000, 0, 60, 4096)
-		finder, view := l.Find(0), r.View()
+		finder := l.Find(0)
+		view := r.View()
 		for range 500 {
 			l.Add(rng.Uint64())
 			r.Add(rng.Uint64())

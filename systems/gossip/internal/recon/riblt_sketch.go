@@ -23,7 +23,8 @@ func newIBLTSketch(code ibltCode, cells int) *ibltSketch {
 	n := (cells + blockCells - 1) / blockCells
 	s := &ibltSketch{code: code, blocks: make([]*block, n), own: make([]bool, n), cells: cells}
 	for i := range s.blocks {
-		s.blocks[i], s.own[i] = new(block), true
+		s.blocks[i] = new(block)
+		s.own[i] = true
 	}
 	return s
 }
@@ -40,7 +41,8 @@ func (s *ibltSketch) apply(id uint64, sign int64) {
 		k := w.index / blockCells
 		if !s.own[k] {
 			b := *s.blocks[k]
-			s.blocks[k], s.own[k] = &b, true
+			s.blocks[k] = &b
+			s.own[k] = true
 		}
 		s.blocks[k][w.index%blockCells].add(id, check, sign)
 	}

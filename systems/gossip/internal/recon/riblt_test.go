@@ -11,7 +11,8 @@ import (
 func sets(rng *rand.Rand, common, mine, theirs int) (a, b []uint64) {
 	for range common {
 		id := rng.Uint64()
-		a, b = append(a, id), append(b, id)
+		a = append(a, id)
+		b = append(b, id)
 	}
 	for range mine {
 		a = append(a, rng.Uint64())
@@ -131,11 +132,14 @@ func TestSketchIsIncremental(t *testing.T) {
 func TestClonesAreApart(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2, 2))
 	c := newIBLTCode(rng.Uint64())
-	sets, sketches := [][]uint64{nil}, []*ibltSketch{newIBLTSketch(c, 300)}
+	sets := [][]uint64{nil}
+	sketches := []*ibltSketch{newIBLTSketch(c, 300)}
 	for range 3000 {
-		i, id := rng.IntN(len(sets)), rng.Uint64()
+		i := rng.IntN(len(sets))
+		id := rng.Uint64()
 		if len(sets) < 12 && rng.IntN(100) == 0 {
-			sets, sketches = append(sets, slices.Clone(sets[i])), append(sketches, sketches[i].Clone())
+			sets = append(sets, slices.Clone(sets[i]))
+			sketches = append(sketches, sketches[i].Clone())
 		}
 		sets[i] = append(sets[i], id)
 		sketches[i].Add(id)
@@ -234,7 +238,8 @@ func TestFailsBeyondTheLimit(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 9))
 	c := newIBLTCode(4)
 	a, b := sets(rng, 10, 200, 200)
-	r, l := sketch(c, 2048, b).Symbols(0, 2048), sketch(c, 2048, a).Symbols(0, 2048)
+	r := sketch(c, 2048, b).Symbols(0, 2048)
+	l := sketch(c, 2048, a).Symbols(0, 2048)
 	d := newIBLTDecoder(c, 50)
 	for i := range r {
 		d.Add(r[i], l[i])
@@ -245,7 +250,8 @@ func TestFailsBeyondTheLimit(t *testing.T) {
 }
 
 func BenchmarkSketchAdd(b *testing.B) {
-	s, rng := newIBLTSketch(newIBLTCode(1), 65536), rand.New(rand.NewPCG(1, 1))
+	s := newIBLTSketch(newIBLTCode(1), 65536)
+	rng := rand.New(rand.NewPCG(1, 1))
 	for b.Loop() {
 		s.Add(rng.Uint64())
 	}
@@ -255,7 +261,8 @@ func BenchmarkDecode1000(b *testing.B) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	c := newIBLTCode(1)
 	mine, theirs := sets(rng, 1000, 500, 500)
-	r, l := sketch(c, 2048, theirs), sketch(c, 2048, mine)
+	r := sketch(c, 2048, theirs)
+	l := sketch(c, 2048, mine)
 	for b.Loop() {
 		if _, took := decode(c, r, l); took == 0 {
 			b.Fatal("not decoded")

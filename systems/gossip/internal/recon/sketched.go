@@ -65,7 +65,8 @@ type symbolView struct {
 // ids.
 func (v *symbolView) Answer(query []byte) ([]byte, error) {
 	r := codec.NewReader(query)
-	first, n := r.Uint(), r.Uint()
+	first := r.Uint()
+	n := r.Uint()
 	if r.End() != nil {
 		return nil, errMalformed
 	}
@@ -132,7 +133,8 @@ func (f *symbolFinder) shouldUseFilters(remote uint64) bool {
 	if f.lastResort || f.decoder.Done() || f.scale == 0 || f.decoder.Len() < firstSymbols {
 		return false
 	}
-	size, ids := f.spread/f.scale, float64(max(int64(remote), f.local.At(0).Count))
+	size := f.spread / f.scale
+	ids := float64(max(int64(remote), f.local.At(0).Count))
 	return ids >= minIDsForFilters && size > min(ids/6, float64(f.local.Len())/symbolsPerID)
 }
 
