@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 )
@@ -21,15 +23,11 @@ func TestAddingAFault(t *testing.T) {
 	}
 	const page = "README.md"
 	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := copied(t)
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		return path
 	}
 	overlay := struct{ Replace map[string]string }{map[string]string{}}
@@ -39,15 +37,11 @@ func TestAddingAFault(t *testing.T) {
 			t.Fatalf("a block of Go is no file of faults:\n%.200s", block)
 		}
 		here, err := filepath.Abs(name[1])
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		overlay.Replace[here] = write(name[1], block)
 	}
 	copiedFile, err := filepath.Abs("copied.go")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	// A contributor may copy this method from an older fault.
 	overlay.Replace[copiedFile] = write("copied.go", "package faults\n\nfunc (stall) HealsItself() bool { return true }\n")
 	transcripts := blocksOf(string(text), "txt")
@@ -58,9 +52,7 @@ func TestAddingAFault(t *testing.T) {
 		t.Errorf("the transcript begins with\n%s\nand ends as\n%s", transcripts[0], transcripts[1])
 	}
 	build, err := json.Marshal(overlay)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	binary := filepath.Join(dir, "faults.test")
 	run := func(name string, args ...string) {
 		t.Helper()
@@ -68,9 +60,8 @@ func TestAddingAFault(t *testing.T) {
 		if name == binary {
 			cmd.Dir = filepath.Join(dir, "faults")
 		}
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %v\n%s", args, err, out)
-		}
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, "%v: %v\n%s", args, err, out)
 	}
 	run("go", "test", "-c", "-overlay", write("overlay.json", string(build)), "-o", binary, ".")
 	transcript := write("faults/testdata/stutter.txt", transcripts[0])
@@ -82,9 +73,7 @@ func TestAddingAFault(t *testing.T) {
 		}
 	}
 	got, err := os.ReadFile(transcript)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	before, after, _ := strings.CutLast(string(text), "```txt\n"+transcripts[1])
 	golden.Check(t, page, before+"```txt\n"+string(got)+after)
 }
@@ -95,13 +84,9 @@ func copied(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	for _, part := range []string{"faults/testdata", "docs", "examples"} {
-		if err := os.CopyFS(filepath.Join(dir, part), os.DirFS(testenv.Path(part))); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.CopyFS(filepath.Join(dir, part), os.DirFS(testenv.Path(part))))
 	}
-	if err := os.WriteFile(filepath.Join(dir, "go.mod"), nil, 0o666); err != nil { // which marks the root
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), nil, 0o666)) // which marks the root
 	return dir
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
@@ -15,14 +16,10 @@ import (
 func firstInjection(t *testing.T, s reckon.Setting, name string, args ...string) reckon.Strike {
 	t.Helper()
 	reg, err := reckon.Faults.Lookup(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	fault := reg.New(fs)
-	if err := fs.Parse(args); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(args))
 	return fault.Strikes(s, seed.Stream(1, name))[0]
 }
 

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -45,9 +47,7 @@ func TestChaosMeshManifestsAreRefused(t *testing.T) {
 
 func TestTheManualsEntriesForChaosMeshCanBePlanned(t *testing.T) {
 	page, err := os.ReadFile(testenv.Path("docs/tasks/faults.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	rows := regexp.MustCompile("(?m)^\\| \\w+Chaos .*\\| `(.*)`.*\\|$").FindAllSubmatch(page, -1)
 	if len(rows) < 5 {
 		t.Fatalf("got %d rows of the table, want at least 5", len(rows))

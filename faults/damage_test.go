@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
@@ -26,12 +28,8 @@ func (files fileTree) write(t *testing.T, dir string) {
 	t.Helper()
 	for name, content := range files {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, content, 0o666); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Chtimes(path, treeModTime, treeModTime); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, content, 0o666))
+		require.NoError(t, os.Chtimes(path, treeModTime, treeModTime))
 	}
 }
 
@@ -130,9 +128,8 @@ func TestLostWriteRestoresTheFirstChangedBlock(t *testing.T) {
 		dir := t.TempDir()
 		d := damage{kind: "lose", file: 1, before: map[string][]byte{}}
 		fileTree{"a": old, "b": same, "c": old}.write(t, dir)
-		if _, err := d.saveContents(dir); err != nil {
-			t.Fatal(err)
-		}
+		_, err := d.saveContents(dir)
+		require.NoError(t, err)
 		fileTree{"a": patched(old, changedAt, []byte{255})}.write(t, dir)
 		if got, _, err := d.apply(dir, namedWorker{}); got != detail || err != nil {
 			t.Errorf("got %q, %v, want %q", got, err, detail)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
@@ -255,9 +256,7 @@ func rank(heal bool) int {
 // file writes the text to a file and returns its name.
 func file(t *testing.T, text string) string {
 	path := t.TempDir() + "/faults.yaml"
-	if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 	return path
 }
 
@@ -265,23 +264,17 @@ func file(t *testing.T, text string) string {
 // injections.
 func TestExampleTimeline(t *testing.T) {
 	w, err := reckon.Faults.Lookup("timeline")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	plan := func(value string) (written, injections string) {
 		x := &trial{args: "timeline", flags: plan.Flags{"faults": {value}}, setting: setting(5, time.Minute), cluster: &cluster{}}
 		all, err := x.list()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, s := range all {
 			injections += fmt.Sprintf("%v %v %s %s %s\n", s.From, s.To, s.Word, s.Name, s.Line)
 		}
 		fs := pflag.NewFlagSet("timeline", pflag.ContinueOnError)
 		w.New(fs)
-		if err := fs.Set("faults", value); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, fs.Set("faults", value))
 		return fs.Lookup("faults").Value.String(), injections
 	}
 	written, injections := plan(testenv.Path("examples/timeline.yaml"))
@@ -313,9 +306,7 @@ func TestNodesAreHeldAtOnce(t *testing.T) {
 			x.setting.Target = "majority"
 		}
 		all, err := x.list()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		g := &gripper{cluster: &cluster{names: x.setting.Nodes}}
 		in, err := all[0].Inject(t.Context(), g)
 		if err != nil || len(g.held) != 1 || len(g.held[0]) != want {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
@@ -72,18 +73,14 @@ func TestJitterIsBelow100(t *testing.T) {
 // Comparisons and gates match runs by the recorded timeline.
 func TestATimelineRecordsJitterOnlyIfItHasAny(t *testing.T) {
 	w, err := reckon.Faults.Lookup("timeline")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for line, want := range map[string]bool{
 		"intermittent-full at=1s": false, "intermittent-full mtbf-jitter=0": false,
 		"intermittent-full mtbf-jitter=50": true,
 	} {
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		w.New(fs)
-		if err := fs.Set("faults", line); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, fs.Set("faults", line))
 		if got := fs.Lookup("faults").Value.String(); strings.Contains(got, "mtbf-jitter") != want {
 			t.Errorf("%s: recorded %s, want the jitter in it: %v", line, got, want)
 		}

@@ -5,14 +5,15 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func mustRead(t *testing.T, text string) *timeline {
 	t.Helper()
 	read := new(timeline)
-	if err := read.Set(text); err != nil {
-		t.Fatalf("%q: %v", text, err)
-	}
+	err := read.Set(text)
+	require.NoError(t, err, "%q", text)
 	return read
 }
 
@@ -72,13 +73,9 @@ func TestMistakesInLinesAreExplained(t *testing.T) {
 
 func TestAFileWinsOverALineAndADirectoryDoesNot(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.Mkdir("pause", 0o777); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Mkdir("pause", 0o777))
 	for _, name := range []string{"leader", "leader at=5s"} {
-		if err := os.WriteFile(name, []byte("pause"), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(name, []byte("pause"), 0o666))
 		if got, want := mustRead(t, name).String(), mustRead(t, "pause").String(); got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}

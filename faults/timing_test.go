@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -79,9 +81,8 @@ func TestWaitsAndDeadlines(t *testing.T) {
 			f, s := validLine(t, line)
 			c := watchedCluster{cluster: &cluster{names: s.Nodes, leader: "n1"}}
 			for _, planned := range f.Strikes(s, seed.Stream(1, "test")) {
-				if _, err := planned.Inject(t.Context(), c); err != nil {
-					t.Fatalf("%s: %v", line, err)
-				}
+				_, err := planned.Inject(t.Context(), c)
+				require.NoError(t, err, line)
 			}
 			notes := slices.DeleteFunc(c.notes, func(note string) bool {
 				return strings.HasPrefix(note, "ask") || strings.HasPrefix(note, "harm")
@@ -100,9 +101,8 @@ func TestConstrainedNeedsAWriteBetweenItsCuts(t *testing.T) {
 	for _, writes := range []bool{false, true} {
 		c := watchedCluster{&cluster{names: s.Nodes, leader: "n1"}, writes}
 		planned := f.Strikes(s, seed.Stream(1, "test"))
-		if _, err := planned[0].Inject(t.Context(), c); err != nil {
-			t.Fatal(err)
-		}
+		_, err := planned[0].Inject(t.Context(), c)
+		require.NoError(t, err)
 		in, err := planned[1].Inject(t.Context(), c)
 		if err != nil || in.Ineffective == writes || !slices.Contains(c.notes, "await a write after 90ms for 2.5s") {
 			t.Errorf("with writes %v: got %+v, %v after %q", writes, in, err, c.notes)

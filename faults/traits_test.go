@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
@@ -38,9 +39,7 @@ func TestDrawsOfStoredRunsAreKept(t *testing.T) {
 	digest := sha256.New()
 	for _, name := range []string{"churn", "random"} {
 		w, err := reckon.Faults.Lookup(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for i := range 24 {
 			s := setting([]int{3, 5}[i%2], 10*time.Minute)
 			s.Simulated = i%3 == 0 || name == "random"
@@ -103,9 +102,7 @@ func TestExtremeSizesAreNotDrawn(t *testing.T) {
 	} {
 		for line, want := range map[string]bool{"": true, " --" + flag: false} {
 			f, s, err := parseLine(t, "churn --duration=1h --disk=block"+line)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			isFault := func(k reckon.Strike) bool { return k.Word == fault }
 			if got := slices.ContainsFunc(f.Strikes(s, seed.Stream(1, "churn")), isFault); got != want {
 				t.Errorf("churn%s draws %s: got %v, want %v", line, fault, got, want)
@@ -118,9 +115,7 @@ func TestExtremeSizesAreNotDrawn(t *testing.T) {
 func TestAFlappingInterfaceIsNotDrawn(t *testing.T) {
 	for mode, want := range map[string]bool{"drop": true, "link-down": false} {
 		f, s, err := parseLine(t, "churn --duration=1h --cut="+mode)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		flaps := func(k reckon.Strike) bool { return k.Word == "intermittent-full" }
 		if got := slices.ContainsFunc(f.Strikes(s, seed.Stream(1, "churn")), flaps); got != want {
 			t.Errorf("churn --cut %s draws intermittent-full: got %v, want %v", mode, got, want)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 )
@@ -38,9 +39,7 @@ func parseLine(t *testing.T, line string) (reckon.Fault, reckon.Setting, error) 
 	t.Helper()
 	args := strings.Split(line, " --")
 	reg, err := reckon.Faults.Lookup(args[0])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet(reg.Name, pflag.ContinueOnError)
 	f := reg.New(fs)
 	s := setting(3, 30*time.Second)
@@ -89,9 +88,7 @@ func validLine(t *testing.T, line string) (reckon.Fault, reckon.Setting) {
 	if err == nil {
 		err = f.(reckon.Validator).Validate(s)
 	}
-	if err != nil {
-		t.Fatalf("%s: %v", line, err)
-	}
+	require.NoError(t, err, line)
 	return f, s
 }
 

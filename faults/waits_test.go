@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
@@ -18,25 +19,19 @@ import (
 func made(t *testing.T, arg string, given ...string) reckon.Fault {
 	t.Helper()
 	w, err := reckon.Faults.Lookup(arg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet(arg, pflag.ContinueOnError)
 	f := w.New(fs)
 	for _, flag := range given {
 		name, value, _ := strings.Cut(flag, "=")
-		if err := fs.Set(name, value); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, fs.Set(name, value))
 	}
 	return f
 }
 
 func condition(t *testing.T, text string) (c reckon.Trigger) {
 	t.Helper()
-	if err := c.Set(text); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Set(text))
 	return c
 }
 
@@ -59,9 +54,7 @@ func TestWhatWaits(t *testing.T) {
 			map[string]reckon.Trigger{"(1 of 2)": change, "(2 of 2)": change, "make a new cluster": {}}},
 	} {
 		planned, err := reckon.Once(many, nil, c.fault.Strikes(s, rand.New(rand.NewPCG(1, 1))), s.Duration)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if len(planned) != len(c.want) {
 			t.Errorf("%d injections: %+v", len(planned), planned)
 		}
@@ -111,9 +104,7 @@ func TestRandomWindow(t *testing.T) {
 	f := made(t, "random")
 	times := func(s reckon.Setting) (all []string) {
 		s.Simulated = true
-		if err := f.(reckon.Validator).Validate(s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, f.(reckon.Validator).Validate(s))
 		for _, k := range f.Strikes(s, seed.Stream(1, "fault random")) {
 			all = append(all, fmt.Sprintf("%s %v-%v", k.Word, k.From, k.To))
 			if s.FaultAt != nil && (k.From < *s.FaultAt || k.To > *s.FaultAt+*s.FaultFor) {

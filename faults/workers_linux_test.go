@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
@@ -91,9 +92,7 @@ func TestNothingToDamage(t *testing.T) {
 	one := t.TempDir()
 	blank := t.TempDir()
 	for path, content := range map[string]string{filepath.Join(one, "file0"): "content", filepath.Join(blank, "file0"): ""} {
-		if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
 	}
 	for _, c := range []struct{ kind, tree, want string }{
 		{"flip", empty, "no file to damage"}, {"swap", one, "one file"}, {"flip", blank, "no byte to damage"}, {"truncate", blank, "no byte to damage"},
@@ -121,9 +120,7 @@ func TestFaultsThatNeedWorkers(t *testing.T) {
 	s.HasWorkers = false
 	for _, name := range []string{"corrupt-data", "kill-worker"} {
 		w, err := reckon.Faults.Lookup(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		err = w.New(pflag.NewFlagSet(name, pflag.ContinueOnError)).(reckon.Validator).Validate(s)
 		if err == nil || !strings.Contains(err.Error(), "use kibishii or filetree") {
 			t.Errorf("%s: %v", name, err)

@@ -3,6 +3,8 @@ package reckon
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestParse(t *testing.T) {
@@ -61,9 +63,7 @@ func TestWatch(t *testing.T) {
 	begin := func(text string, now ...TriggerMember) *TriggerWatch {
 		t.Helper()
 		c, err := ParseTrigger(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return NewTriggerWatch(c, now)
 	}
 	want := func(what, got, want string) {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -33,13 +35,9 @@ func TestFindingsComeFromTheApplicationsRecord(t *testing.T) {
 		stored := apprecord.Watches.Judge(apprecord.Problem{What: "stored"})
 		err := errors.Join(d.Event(apprecord.NewFinding(stored)), d.Close(),
 			os.MkdirAll(filepath.Dir(d.Path(c.file)), 0o777), os.WriteFile(d.Path(c.file), c.content, 0o666))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		h, notes, err := d.Sparse()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		has := func(step history.Step) bool {
 			return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Step == step })
 		}

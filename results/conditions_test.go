@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results"
 	_ "github.com/reckon-bench/reckon/systems/etcd"
@@ -29,9 +31,7 @@ func TestInjectionsThatWaitedForOtherConditions(t *testing.T) {
 		"pause a follower":                      true,
 	} {
 		path := filepath.Join(t.TempDir(), "run")
-		if err := os.CopyFS(path, os.DirFS("judge/testdata/runs/triggered")); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.CopyFS(path, os.DirFS("judge/testdata/runs/triggered")))
 		replace := func(file, old, by string) {
 			t.Helper()
 			text, err := os.ReadFile(filepath.Join(path, file))
@@ -39,20 +39,14 @@ func TestInjectionsThatWaitedForOtherConditions(t *testing.T) {
 				t.Fatalf("%s has %q %d times: %v", file, old, strings.Count(string(text), old), err)
 			}
 			changed := strings.Replace(string(text), old, by, 1)
-			if err := os.WriteFile(filepath.Join(path, file), []byte(changed), 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(filepath.Join(path, file), []byte(changed), 0o666))
 		}
 		replace(results.PlanName, `"reckon": "unreleased"`, `"reckon": "another"`)
 		replace(results.PlanName, name, recorded)
 		dir, err := results.Open(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		_, file, err := dir.Plan()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := slices.Contains(file.Others, results.OtherFaults); got != other {
 			t.Errorf("%q: this version would plan other injections: %t, want %t", recorded, got, other)
 		}

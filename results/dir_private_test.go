@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
@@ -17,17 +19,13 @@ import (
 // the run has no summary.
 func leftRun(t *testing.T, file PlanFile, violated string) (run *Dir, folder string) {
 	run, err := Create(filepath.Join(t.TempDir(), "run"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	links, linksErr := run.Scratch(resources.LinksDir)
 	folder, folderErr := resources.CreateFolder(t.TempDir(), "n1", links)
 	if violated != "" {
 		err = run.WriteSummary(Summary{Checks: []check.Result{{Name: violated, Verdict: check.Invalid}}})
 	}
-	if err := errors.Join(err, linksErr, folderErr, run.WritePlan(file)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, linksErr, folderErr, run.WritePlan(file)))
 	return run, folder
 }
 
@@ -54,9 +52,7 @@ func TestPrivateDataIsRemovedOrNamed(t *testing.T) {
 		if IsPrivate(scratch) != c.private || IsPrivate(run.Path(PlanName)) {
 			t.Errorf("%+v: private: %v", c, IsPrivate(scratch))
 		}
-		if err := errors.Join(RemovePrivate(run.Path()), RemovePrivate(run.Path())); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(RemovePrivate(run.Path()), RemovePrivate(run.Path())))
 		var notes strings.Builder
 		PrintPrivate(&notes, filepath.Dir(run.Path()))
 		for _, path := range []string{scratch, folder} {

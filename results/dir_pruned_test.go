@@ -7,35 +7,30 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-func mustSucceed(t *testing.T, errs ...error) {
-	t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // record returns a summarised run that has every file of a record.
 func record(t *testing.T, killed bool) *Dir {
 	dir, err := Create(t.TempDir() + "/run")
-	mustSucceed(t, err)
+	require.NoError(t, err)
 	for range 3 {
-		mustSucceed(t, dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}")))
-		mustSucceed(t, dir.API([]byte("{}")))
+		require.NoError(t, errors.Join(dir.Op(history.Op{}), dir.Change(history.Change{}), dir.Pass(history.Pass{}), dir.Notices([]byte("{}"))))
+		require.NoError(t, dir.API([]byte("{}")))
 	}
-	mustSucceed(t, dir.Event(history.Event{Kind: history.Injected}), dir.Event(history.NewPhase("load")))
+	require.NoError(t, errors.Join(dir.Event(history.Event{Kind: history.Injected}), dir.Event(history.NewPhase("load"))))
 	s := Summary{Ops: Ops{Offered: 3}, Phases: []PhaseAt{{Name: "load"}}}
 	if !killed {
-		mustSucceed(t, dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
-			dir.Event(history.Event{Kind: history.Captured}))
+		require.NoError(t, errors.Join(dir.Event(history.NewDone(history.Counts{Ops: 3, Changes: 3, Passes: 3, Notices: 3})),
+			dir.Event(history.Event{Kind: history.Captured})))
 		s.Ops.Offered = 1
 		s.Captured = []Captured{{}}
 		s.Phases = append(s.Phases, PhaseAt{Name: "done"})
 	}
-	mustSucceed(t, dir.Close(), dir.WriteSummary(s), dir.WriteFile(answers.File, []byte("{}\n{}\n{}\n")))
+	require.NoError(t, errors.Join(dir.Close(), dir.WriteSummary(s), dir.WriteFile(answers.File, []byte("{}\n{}\n{}\n"))))
 	return dir
 }
 
@@ -47,7 +42,7 @@ func TestEveryLossIsNamed(t *testing.T) {
 		dir := record(t, killed)
 		for _, name := range files {
 			whole, err := os.ReadFile(dir.Path(name))
-			mustSucceed(t, err, CheckRecord(dir))
+			require.NoError(t, errors.Join(err, CheckRecord(dir)))
 			wantError := func(text string) {
 				t.Helper()
 				if err := CheckRecord(dir); !errors.Is(err, ErrPruned) || !strings.HasSuffix(err.Error(), text) {
@@ -56,25 +51,25 @@ func TestEveryLossIsNamed(t *testing.T) {
 			}
 			lastLine := bytes.LastIndexByte(bytes.TrimSpace(whole), '\n') + 1
 			for _, size := range []int{len(whole) - 2, lastLine, lastLine / 2, 0} {
-				mustSucceed(t, os.Truncate(dir.Path(name), int64(size)))
+				require.NoError(t, os.Truncate(dir.Path(name), int64(size)))
 				wantError(name + " is truncated")
 			}
-			mustSucceed(t, os.Remove(dir.Path(name)))
+			require.NoError(t, os.Remove(dir.Path(name)))
 			wantError(name + " is missing")
-			mustSucceed(t, dir.WriteFile(name, whole), CheckRecord(dir))
+			require.NoError(t, errors.Join(dir.WriteFile(name, whole), CheckRecord(dir)))
 		}
 	}
 }
 
 func TestUnneededFilesAndRunsWithoutSummariesAreAccepted(t *testing.T) {
 	dir := record(t, false)
-	mustSucceed(t, os.Remove(dir.Path(ChangesFile)), CheckRecord(dir, ChangesFile))
-	mustSucceed(t, os.Remove(dir.Path(SummaryFile)), CheckRecord(dir))
+	require.NoError(t, errors.Join(os.Remove(dir.Path(ChangesFile)), CheckRecord(dir, ChangesFile)))
+	require.NoError(t, errors.Join(os.Remove(dir.Path(SummaryFile)), CheckRecord(dir)))
 }
 
 func TestDamagedSummaryHidesNoLoss(t *testing.T) {
 	dir := record(t, false)
-	mustSucceed(t, os.Truncate(dir.Path(SummaryFile), 9), CheckRecord(dir), os.Remove(dir.Path(ChangesFile)))
+	require.NoError(t, errors.Join(os.Truncate(dir.Path(SummaryFile), 9), CheckRecord(dir), os.Remove(dir.Path(ChangesFile))))
 	if err := CheckRecord(dir); !errors.Is(err, ErrPruned) {
 		t.Errorf("got %v, want %v", err, ErrPruned)
 	}
@@ -114,10 +109,10 @@ func TestOtherLinesThanTheSummaryHadAreNamed(t *testing.T) {
 // checkEdited summarises the run with one edit of the file, checks it with another, and restores the file.
 func checkEdited(t *testing.T, dir *Dir, file string, summarised, now func([]byte) []byte) error {
 	whole, err := os.ReadFile(dir.Path(file))
-	mustSucceed(t, err, dir.WriteFile(file, summarised(whole)))
-	defer func() { mustSucceed(t, dir.WriteFile(file, whole)) }()
+	require.NoError(t, errors.Join(err, dir.WriteFile(file, summarised(whole))))
+	defer func() { require.NoError(t, dir.WriteFile(file, whole)) }()
 	s, err := dir.ReadSummary()
 	s.RecordLines = CountLines(dir)
-	mustSucceed(t, err, dir.WriteSummary(s), dir.WriteFile(file, now(whole)))
+	require.NoError(t, errors.Join(err, dir.WriteSummary(s), dir.WriteFile(file, now(whole))))
 	return CheckRecord(dir)
 }

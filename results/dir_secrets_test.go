@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -25,12 +27,8 @@ func TestEventsLoseAPlainWordUnlessItIsReckons(t *testing.T) {
 		{history.Event{Kind: history.Injected, Detail: "killed n1 in an election"}, true},
 	} {
 		dir, err := Create(filepath.Join(t.TempDir(), "run"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := errors.Join(dir.WritePlan(PlanFile{Secrets: secrets}), dir.Event(c.event), dir.Close()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, errors.Join(dir.WritePlan(PlanFile{Secrets: secrets}), dir.Event(c.event), dir.Close()))
 		got, err := os.ReadFile(dir.Path(EventsFile))
 		if err != nil || strings.Contains(string(got), "election") != c.keeps {
 			t.Errorf("got %s and %v, want the word kept: %v", got, err, c.keeps)

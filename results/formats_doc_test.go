@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
 func TestWarningsAreDocumented(t *testing.T) {
 	page, err := os.ReadFile(testenv.Path("docs/concepts/scorecard.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, w := range warningTexts {
 		if !strings.Contains(string(page), "`"+string(w.WarningKind)+"`") {
 			t.Errorf("the table of warnings in docs/concepts/scorecard.md lacks %s", w.WarningKind)
@@ -27,9 +27,7 @@ func TestVersionsAreDocumented(t *testing.T) {
 		"compatibility.md": {fmt.Sprintf("`format`: %d |", CurrentFormat), fmt.Sprintf("`definitions`: %d |", DefinitionsVersion)},
 	} {
 		text, err := os.ReadFile(testenv.Path("docs/reference", page))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, w := range want {
 			if !strings.Contains(string(text), w) {
 				t.Errorf("docs/reference/%s does not say %q", page, w)

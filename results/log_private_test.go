@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -19,9 +21,7 @@ import (
 func runWithLogs(t *testing.T, f PlanFile, logs map[string]string, events ...history.Event) *Dir {
 	t.Helper()
 	dir, err := Create(filepath.Join(t.TempDir(), "run"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	errs := []error{dir.WritePlan(f), dir.MakeDir(LogsDir)}
 	for name, text := range logs {
 		errs = append(errs, dir.WriteFile(filepath.Join(LogsDir, name), []byte(text)))
@@ -29,9 +29,7 @@ func runWithLogs(t *testing.T, f PlanFile, logs map[string]string, events ...his
 	for _, e := range events {
 		errs = append(errs, dir.Event(e))
 	}
-	if err := errors.Join(append(errs, dir.Close())...); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(append(errs, dir.Close())...))
 	return dir
 }
 
@@ -102,20 +100,14 @@ func TestOutputOfAStoreLosesInheritedSecrets(t *testing.T) {
 	t.Setenv("DATABASE_URL", "postgres://me:"+secret+"@db")
 	for flag, wantHidden := range map[string]bool{"client-cmd": true, "program": true, "app": false} {
 		dir, err := Create(filepath.Join(t.TempDir(), "run"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		planErr := dir.WritePlan(PlanFile{Flags: plan.Flags{flag: {"{}"}}})
 		log, err := dir.Log("c1")
-		if err := errors.Join(planErr, err); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(planErr, err))
 		_, err = io.WriteString(log, secret)
 		op := history.Op{Kind: history.Read, Outcome: history.Failed, Error: secret}
 		err = errors.Join(err, dir.Ops(op.AppendJSON(nil)), dir.Event(history.NewInconclusive(secret)))
-		if err := errors.Join(err, log.Close(), dir.Close()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(err, log.Close(), dir.Close()))
 		for _, name := range []string{"logs/c1.log", OpsFile, EventsFile} {
 			text, err := os.ReadFile(dir.Path(name))
 			if got := !strings.Contains(string(text), secret); got != wantHidden || err != nil {

@@ -10,6 +10,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -25,13 +27,9 @@ func entry(ms int, message, fields string) string {
 // open returns the logs of a run whose load starts after two seconds, with a fault one second later.
 func open(t *testing.T, redact bool, files map[string]string) *Logs {
 	dir, err := Create(filepath.Join(t.TempDir(), "run"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, content := range files {
-		if err := errors.Join(dir.MakeDir("logs"), dir.WriteFile("logs/"+name, []byte(content))); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(dir.MakeDir("logs"), dir.WriteFile("logs/"+name, []byte(content))))
 	}
 	return OpenLogs(dir, []history.Event{
 		history.NewBuild(epoch), history.NewPhase("load").When(2 * time.Second),

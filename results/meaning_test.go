@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
@@ -25,20 +27,14 @@ func runOfAnotherVersion(t *testing.T, line string, edit func(*results.PlanFile)
 	}
 	topology, fault, _ := strings.Cut(args[0], " ")
 	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir, err := results.Create(t.TempDir() + "/run")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { dir.Close() })
 	file := results.NewSimulatedFile(p, dir.Path())
 	file.Versions["reckon"] = "another"
 	edit(&file)
-	if err := dir.WritePlan(file); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WritePlan(file))
 	return dir, p
 }
 
@@ -74,9 +70,7 @@ func TestAStoredRunHasItsOwnLinks(t *testing.T) {
 
 	dir, _ = runOfAnotherVersion(t, line, inVersion2(edit))
 	p, _, err := dir.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got := p.Links[path]; got.String() != ran.Links[path].String() || got.Jitter != 3*time.Millisecond {
 		t.Errorf("from the text: got %s, want %s", got, ran.Links[path])
 	}
@@ -87,9 +81,7 @@ func TestAStoredRunHasNoNotesOnOtherLinks(t *testing.T) {
 	for latency, wantWarning := range map[string]bool{"50ms": true, "60ms": false} {
 		dir, _ := runOfAnotherVersion(t, line, withFlag("link-latency", latency))
 		p, _, err := dir.Plan()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := preview.FlagWarnings(p); (len(got) > 0) != wantWarning {
 			t.Errorf("flags that mean %s: got the warnings %q, want one: %t", latency, got, wantWarning)
 		}
@@ -132,9 +124,7 @@ func TestChangedPartsOfAStoredRun(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			dir, ran := runOfAnotherVersion(t, tc.line, tc.edit)
 			p, f, err := dir.Plan()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if got := strings.Join(f.ChangedParts(), " "); got != tc.want {
 				t.Errorf("got the changed parts %q, want %q", got, tc.want)
 			}
@@ -174,9 +164,7 @@ func TestARepeatedRunNamesItsDifference(t *testing.T) {
 	} {
 		dir, _ := runOfAnotherVersion(t, tc.line, withFlag(tc.flag, tc.value))
 		p, f, err := dir.PlanAgain()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := fmt.Sprint(f.Differences(p)); !strings.Contains(got, tc.want) {
 			t.Errorf("--%s %s: got %s, want %s", tc.flag, tc.value, got, tc.want)
 		}
@@ -185,18 +173,14 @@ func TestARepeatedRunNamesItsDifference(t *testing.T) {
 
 func TestARunWithAnotherDerivedFlagIsAnotherExperiment(t *testing.T) {
 	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir, _ := runOfAnotherVersion(t, "simple none", func(f *results.PlanFile) {
 		*f = results.NewSimulatedFile(p, t.TempDir())
 		f.Versions["reckon"] = "another"
 		f.Flags["op-timeout"] = []string{"5s"}
 	})
 	again, f, err := dir.PlanAgain()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	const want = "--op-timeout was 5s, and is now 10.5s"
 	if got := f.Differences(again); !slices.Contains(got, want) || !slices.Contains(f.ChangedParts(), "flags") {
 		t.Errorf("got %q and the changed parts %q, want %q and the flags", got, f.ChangedParts(), want)

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // A FIFO in place of any file of the record would keep its reader waiting for a writer, and a
@@ -17,7 +19,7 @@ func TestRecordsAreRegularFiles(t *testing.T) {
 		for _, name := range []string{OpsFile, EventsFile, ChangesFile, PassesFile, SummaryFile, PlanName, endFile} {
 			d := create(t)
 			_ = os.Remove(d.Path(name)) // plan.json is there
-			must(t, plant(d.Path(name)))
+			require.NoError(t, plant(d.Path(name)))
 			var err error
 			switch name {
 			case SummaryFile:

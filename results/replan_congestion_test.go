@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -26,13 +28,9 @@ func TestStoredRunsKeepTheirCongestionControl(t *testing.T) {
 				flags[link.CongestionFlag] = []string{tc.given}
 			}
 			p, err := plan.New(plan.Args{System: "memory", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			dir, err := results.Create(t.TempDir() + "/run")
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			defer dir.Close()
 			file := results.NewPlanFile(p, dir.Path())
 			if tc.simulated {
@@ -41,13 +39,9 @@ func TestStoredRunsKeepTheirCongestionControl(t *testing.T) {
 			if tc.old {
 				delete(file.Flags, link.CongestionFlag)
 			}
-			if err := dir.WritePlan(file); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, dir.WritePlan(file))
 			again, _, err := dir.PlanAgain()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			_, rest, _ := strings.Cut(results.CommandLine(again), "--congestion-control=")
 			inLine, _, _ := strings.Cut(rest, " ")
 			if got := again.Options.CongestionControl; got != tc.want || inLine != tc.wantInLine {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -40,13 +42,9 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 				flags[plan.LeaderFlag] = []string{tc.preferred}
 			}
 			p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"}, flags)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			dir, err := results.Create(t.TempDir() + "/run")
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			defer dir.Close()
 			file := results.NewPlanFile(p, dir.Path())
 			if _, isFlag := file.Flags[plan.LeaderFlag]; isFlag || slices.Contains(file.Given, plan.LeaderFlag) {
@@ -58,21 +56,15 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 			if tc.old {
 				file.FirstLeader = ""
 			}
-			if err := dir.WritePlan(file); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, dir.WritePlan(file))
 			if tc.write != nil {
-				if err := tc.write(dir); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, tc.write(dir))
 			}
 			if recorded, _, err := dir.Plan(); err != nil || recorded.FirstLeader != tc.wantRecorded {
 				t.Fatalf("recorded plan: got %+v (%v), want the first leader %q", recorded, err, tc.wantRecorded)
 			}
 			again, _, err := dir.PlanAgain()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			_, rest, _ := strings.Cut(results.CommandLine(again), "--"+plan.LeaderFlag+"=")
 			if inLine, _, _ := strings.Cut(rest, " "); again.FirstLeader != tc.wantAgain || inLine != tc.inLine {
 				t.Errorf("again: got %q, and %q in the command line; want %q and %q",
@@ -87,22 +79,14 @@ func TestClientsOfARoleKeepTheirNode(t *testing.T) {
 		for flag, value := range map[string]string{plan.LeaderFlag: "n2", "seed": "2", "leader": "n2", "block": "1.2"} {
 			args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
 			p, err := plan.New(args, plan.Flags{"balance": {balance}, flag: {value}})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			dir, err := results.Create(t.TempDir() + "/run")
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			defer dir.Close()
-			if err := dir.WritePlan(results.NewPlanFile(p, dir.Path())); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, dir.WritePlan(results.NewPlanFile(p, dir.Path())))
 			for _, rebuild := range []func() (*plan.Plan, results.PlanFile, error){dir.Plan, dir.PlanAgain} {
 				again, _, err := rebuild()
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				if got := again.Setting.NodeOf("c1"); got != want || again.Leader() != "n2" {
 					t.Errorf("--balance %s --%s %s: got the node %s and the leader %s, want %s and n2",
 						balance, flag, value, got, again.Leader(), want)

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"math"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestSliceValuesSurviveJSON(t *testing.T) {
@@ -11,12 +13,8 @@ func TestSliceValuesSurviveJSON(t *testing.T) {
 		var written, read SliceValues
 		written.Set("{client=c1}", "p99_ms", want)
 		text, err := json.Marshal(written)
-		if err != nil {
-			t.Fatalf("%v: %v", want, err)
-		}
-		if err := json.Unmarshal(text, &read); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err, "%v", want)
+		require.NoError(t, json.Unmarshal(text, &read))
 		got, found := read.Get("{client=c1}", "p99_ms")
 		if !found {
 			t.Errorf("%s: got no value, want %v", text, want)

@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -20,14 +22,10 @@ func TestFilesRespectTheUmask(t *testing.T) {
 		if err == nil {
 			err = dir.WritePlan(run)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for name, want := range map[string]fs.FileMode{PlanName: mode, plan.PrivateFile: 0o600} {
 			info, err := os.Stat(dir.Path(name))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if info.Mode() != want {
 				t.Errorf("%s under umask %03o: got %v, want %v", name, umask, info.Mode(), want)
 			}

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // What was not measured is null in JSON, and 0 again when that is read; what was measured is a number, also where it is 0.
@@ -14,9 +16,7 @@ func TestUnmeasuredIsNull(t *testing.T) {
 		Outages: Outages{Clients: []Part{{Name: "c1", Gap: Gap{Usual: new(100.)}}}, Members: []Part{{Name: "n1", Region: "ams"}}},
 	}
 	b, err := json.Marshal(nothing)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, want := range []string{
 		`"in_fault":{"longest_gap_ms":null,"lasted":false,"leader_changes":1,"unasked":true}`,
 		`"at_heal":{"longest_gap_ms":0,"lasted":false,"leader_changes":1}`,

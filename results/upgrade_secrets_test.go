@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestOldPlansWithholdTheHashesOfSecrets(t *testing.T) {
@@ -29,13 +31,9 @@ func TestOldPlansWithholdTheHashesOfSecrets(t *testing.T) {
 		{imported + fmt.Sprintf(withFiles, "values.yaml", ""), "values.yaml", ""},
 		{imported + fmt.Sprintf(withFiles, "values.json", `, "withheld": [".env"]`), "values.json", ""},
 	} {
-		if err := d.WriteFile(PlanName, []byte("{"+tc.plan+"}")); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, d.WriteFile(PlanName, []byte("{"+tc.plan+"}")))
 		f, err := d.ReadPlan()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		published, _ := json.Marshal(f.Origin)
 		if !strings.Contains(string(published), tc.public) {
 			t.Errorf("%s: got %s, want the hash %s in it", tc.plan, published, tc.public)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -17,9 +19,7 @@ func TestEverySimulatedPlanHasItsVersion(t *testing.T) {
 		`{"link_backend": "simulated", "versions": {"simulator": "17"}}`:            "17",
 		`{"link_backend": "netem"}`:                                                 "",
 	} {
-		if err := d.WriteFile(PlanName, []byte(text)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, d.WriteFile(PlanName, []byte(text)))
 		if f, err := d.ReadPlan(); err != nil || f.Versions[plan.SimVersionKey] != want {
 			t.Errorf("%s: got %v and %v, want version %q", text, f.Versions, err, want)
 		}
@@ -33,9 +33,7 @@ func TestOlderPlansGetTheDefaultsOfNewerFlags(t *testing.T) {
 		`"op-timeout": ["5s"], "mtbf": ["1s"]`: "[no] [0]",
 		`"op-timeout": ["5s"], "mtbf": ["1s"], "require-leader": ["yes"], "mtbf-jitter": ["5"]`: "[yes] [5]",
 	} {
-		if err := d.WriteFile(PlanName, []byte(`{"flags": {`+flags+`}}`)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, d.WriteFile(PlanName, []byte(`{"flags": {`+flags+`}}`)))
 		f, err := d.ReadPlan()
 		if got := fmt.Sprint(f.Flags["require-leader"], f.Flags["mtbf-jitter"]); err != nil || got != want {
 			t.Errorf("%s: got %s and %v, want %s", flags, got, err, want)
@@ -52,9 +50,7 @@ func TestOnlyAnOlderSummaryNamesAWrongBranchInItsBrief(t *testing.T) {
 		`{"defects": [], "checks": [{` + wrong + `}]}`:                     false,
 		`{"defects": [], "checks": [{"wrong_branch": true, "brief": ""}]}`: true,
 	} {
-		if err := d.WriteFile(SummaryFile, []byte(text)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, d.WriteFile(SummaryFile, []byte(text)))
 		if s, err := d.ReadSummary(); err != nil || s.Checks[0].WrongBranch != want {
 			t.Errorf("%s: got %+v and %v, want a wrong branch: %t", text, s.Checks, err, want)
 		}
@@ -76,13 +72,9 @@ func TestOlderSummariesGetTheirFindings(t *testing.T) {
 		{17, "thresholds", "my own text; the limit is mine", "my own text; the limit is mine|"},
 	} {
 		text := fmt.Appendf(nil, `{"definitions": %d, %q: [{"detail": %q}]}`, tc.definitions, tc.list, tc.detail)
-		if err := d.WriteFile(SummaryFile, text); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, d.WriteFile(SummaryFile, text))
 		s, err := d.ReadSummary()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		r := slices.Concat(s.Checks, s.Thresholds)[0]
 		if got := r.Found() + "|" + r.Remark; got != tc.want {
 			t.Errorf("%s: got %q, want %q", text, got, tc.want)

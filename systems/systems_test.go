@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/server/v3/etcdmain"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -136,9 +137,7 @@ func TestPaused(t *testing.T) {
 			client := c.Dial(c.Members...)
 			c.Write(client, "k", "v")
 			p := c.Running["n1"].Process
-			if err := p.Signal(syscall.SIGSTOP); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, p.Signal(syscall.SIGSTOP))
 			c.Eventually("all its threads have stopped", func() error { return stopped(p.Pid) })
 			if op := c.DoWithShortTimeout(client, history.Write); op.Outcome != history.Unknown || op.Via != "n1" {
 				t.Errorf("a write to a paused member: %v", op)
@@ -149,9 +148,7 @@ func TestPaused(t *testing.T) {
 			if s, err := c.Status(c.Members[0]); err == nil {
 				t.Errorf("the status of a paused member: %+v", s)
 			}
-			if err := p.Signal(syscall.SIGCONT); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, p.Signal(syscall.SIGCONT))
 			c.Ready(c.Members...)
 			c.Write(client, "k", "w")
 		})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -20,13 +21,9 @@ func wanWith(t *testing.T, args string) (reckon.Layout, string) {
 	w, _ := reckon.Topologies.Lookup("wan")
 	fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 	topology := w.New(fs)
-	if err := fs.Parse(strings.Fields(args)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(strings.Fields(args)))
 	l, err := topology.Layout()
-	if err != nil {
-		t.Fatalf("%s: %v", args, err)
-	}
+	require.NoError(t, err, args)
 	return l, strings.Join(topology.(reckon.Noter).Notes(), "\n")
 }
 
@@ -89,9 +86,7 @@ func TestRegionsAreFoundAsPeopleWriteThem(t *testing.T) {
 		fs := pflag.NewFlagSet(w.Name, pflag.ContinueOnError)
 		topology := w.New(fs)
 		args := []string{"--wan-matrix", tc.matrix, "--wan-regions", tc.regions, "--client-regions", tc.clients}
-		if err := fs.Parse(args); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, fs.Parse(args))
 		l, err := topology.Layout()
 		if got := l.Regions["c1"]; got != tc.want && (err == nil || !strings.Contains(err.Error(), tc.want)) {
 			t.Errorf("%q: got c1 in %q and the error %v, want %s", args, got, err, tc.want)
@@ -102,12 +97,8 @@ func TestRegionsAreFoundAsPeopleWriteThem(t *testing.T) {
 // Earlier releases read --wan-matrix aws as the name of a file.
 func TestAFileWinsOverTheCloudOfItsName(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("aws", []byte("rtt,a,b\na,,8\nb,8,\n"), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Mkdir("gcp", 0o777); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile("aws", []byte("rtt,a,b\na,,8\nb,8,\n"), 0o666))
+	require.NoError(t, os.Mkdir("gcp", 0o777))
 	for name, want := range map[string]string{"aws": "a", "gcp": "us-east1"} {
 		if l, _ := wanWith(t, "--number-nodes 2 --wan-matrix "+name); l.Regions["n1"] != want {
 			t.Errorf("%s: got n1 in %s, want %s", name, l.Regions["n1"], want)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -15,9 +16,7 @@ func parseWAN(t *testing.T, args string) *wan {
 	w := &wan{}
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	w.bind(fs)
-	if err := fs.Parse(strings.Fields(args)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(strings.Fields(args)))
 	return w
 }
 

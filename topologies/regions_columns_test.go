@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -121,9 +122,7 @@ func TestEachPairHasItsOwnImpairments(t *testing.T) {
 		{losses + "a,b,40,5" + rest, "--link-distribution=normal", "must be above 0 for the distribution"},
 	} {
 		path := filepath.Join(t.TempDir(), "links.csv")
-		if err := os.WriteFile(path, []byte(tc.file), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(tc.file), 0o666))
 		got, recorded := describeWAN(append(strings.Fields(tc.flags), "--wan-matrix", path)...)
 		if !strings.Contains(got, tc.want) {
 			t.Errorf("%q %s: got %s, want %s", tc.file, tc.flags, got, tc.want)
@@ -148,9 +147,7 @@ func TestTheUnitOfAListsTimesIsReadOrRefused(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "links.tsv")
 		file := "from\tto\t" + heading + "\na\tb\t40\na\tc\t40\nb\tc\t40\n"
-		if err := os.WriteFile(path, []byte(file), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(file), 0o666))
 		if got, _ := describeWAN("--wan-matrix", path); !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, want %s", heading, got, want)
 		}
@@ -177,9 +174,7 @@ func TestOnlyAGivenLossContradictsThePairs(t *testing.T) {
 	if err == nil {
 		err = fs.Lookup("link-loss").Value.Set("0")
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if err := topology.(plan.Contradicted).Contradiction(); err != nil {
 		t.Errorf("with a recorded default: %v", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -15,9 +16,7 @@ import (
 
 func TestListsOfPairs(t *testing.T) {
 	wan, err := reckon.Topologies.Lookup("wan")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	// delays returns those from the first region to the second and back, and the matrix as a plan records it.
 	delays := func(matrix string) (got, recorded string) {
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -76,9 +75,7 @@ func TestListsOfPairs(t *testing.T) {
 		"rtt,source,target\nsource,,8\ntarget,6,\n":           "4ms 3ms <nil>",
 	} {
 		path := filepath.Join(t.TempDir(), "pairs.txt")
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		got, recorded := delays(path)
 		if again, _ := delays(recorded); !strings.Contains(got, want) || again != got {
 			t.Errorf("%q: %s, and %s as recorded; expected %s", text, got, again, want)
@@ -88,15 +85,11 @@ func TestListsOfPairs(t *testing.T) {
 
 func TestMatricesThatEarlierReleasesRecordedOpen(t *testing.T) {
 	wan, err := reckon.Topologies.Lookup("wan")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, end := range []string{"", ";# no unit", ";# ambiguous unit", ";sec,,"} {
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		topology := wan.New(fs)
-		if err := fs.Parse([]string{"--number-nodes=2", "--wan-matrix=rtt,a,b;a,,0.04;b,0.04," + end}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, fs.Parse([]string{"--number-nodes=2", "--wan-matrix=rtt,a,b;a,,0.04;b,0.04," + end}))
 		l, err := topology.Layout()
 		if got := l.Links[link.Path{From: "n1", To: "n2"}].Delay.String(); got != "20µs" {
 			t.Errorf("with %q: got %s and %v, want 20µs", end, got, err)
@@ -106,9 +99,7 @@ func TestMatricesThatEarlierReleasesRecordedOpen(t *testing.T) {
 
 func TestOrderOfColumnsDoesNotMatter(t *testing.T) {
 	wan, err := reckon.Topologies.Lookup("wan")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	rows := [][]string{{"from", "to", "one-way"}, {"a", "b", "10"}, {"b", "a", "20"}}
 	for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
 		text := ""
@@ -117,9 +108,7 @@ func TestOrderOfColumnsDoesNotMatter(t *testing.T) {
 		}
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		topology := wan.New(fs)
-		if err := fs.Parse([]string{"--number-nodes=2", "--wan-regions=a,b", "--wan-matrix", text}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, fs.Parse([]string{"--number-nodes=2", "--wan-regions=a,b", "--wan-matrix", text}))
 		l, err := topology.Layout()
 		if got := l.Links[link.Path{From: "n1", To: "n2"}].Delay.String(); got != "10ms" {
 			t.Errorf("%s: from a to b: got %s and %v, want 10ms", text, got, err)

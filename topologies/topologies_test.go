@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -89,16 +90,12 @@ func TestFlagsPrintWhatTheyTake(t *testing.T) {
 		"--wan-matrix=one-way,a,b;a,,0.1;b,33.3333333,7 --number-nodes=2 --link-jitter=0.05",
 	} {
 		w, err := reckon.Topologies.Lookup("wan")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		first := pflag.NewFlagSet("", pflag.ContinueOnError)
 		again := pflag.NewFlagSet("", pflag.ContinueOnError)
 		one := w.New(first)
 		other := w.New(again)
-		if err := first.Parse(strings.Fields(line)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, first.Parse(strings.Fields(line)))
 		first.VisitAll(func(f *pflag.Flag) {
 			v := f.Value.String()
 			if s, ok := f.Value.(pflag.SliceValue); ok {
@@ -116,13 +113,9 @@ func TestFlagsPrintWhatTheyTake(t *testing.T) {
 			}
 		})
 		want, err := one.Layout()
-		if err != nil {
-			t.Fatalf("%s: %v", line, err)
-		}
+		require.NoError(t, err, line)
 		got, err := other.Layout()
-		if err != nil {
-			t.Fatalf("%s, again: %v", line, err)
-		}
+		require.NoError(t, err, "%s, again", line)
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("%s: %s", line, d)
 		}
@@ -158,13 +151,9 @@ func TestTablesOfRegions(t *testing.T) {
 		{"--number-nodes=3", "rtt,a,b,c\na,-,10,\nb,10,-,-\n", "no time from a to c"},
 	} {
 		path := filepath.Join(t.TempDir(), "table.csv")
-		if err := os.WriteFile(path, []byte(c.text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(c.text), 0o666))
 		w, err := reckon.Topologies.Lookup("wan")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		wan := w.New(fs)
 		if err := fs.Parse(append(strings.Fields(c.flags), "--wan-matrix="+path)); err != nil {
@@ -201,13 +190,9 @@ func TestTablesThatAreRefused(t *testing.T) {
 		"rtt,a,b\nc,1,5\nd,1,\n":                      "found no header row whose regions match the rows",
 	} {
 		path := filepath.Join(t.TempDir(), "table.csv")
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		w, err := reckon.Topologies.Lookup("wan")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		w.New(fs)
 		if err := fs.Set("wan-matrix", path); err == nil || !strings.Contains(err.Error(), want) {
@@ -219,14 +204,10 @@ func TestTablesThatAreRefused(t *testing.T) {
 // What was read from a table is printed: its regions, without totals and the like, and their times.
 func TestNotesOfATable(t *testing.T) {
 	w, err := reckon.Topologies.Lookup("wan")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	wan := w.New(fs)
-	if err := fs.Set("wan-matrix", "rtt,a,b,c;a,,3,100;b,3.5,,342;c,100,341.25,;Total,1,900,2"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Set("wan-matrix", "rtt,a,b,c;a,,3,100;b,3.5,,342;c,100,341.25,;Total,1,900,2"))
 	if got := wan.(reckon.Noter).Notes(); len(got) != 1 || got[0] != "wan-matrix: 3 regions, round trips of 3 to 342 ms" {
 		t.Errorf("%q", got)
 	}

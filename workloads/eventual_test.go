@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -16,14 +17,10 @@ import (
 func workload(t *testing.T, name, flags string) reckon.Workload {
 	t.Helper()
 	w, err := reckon.Workloads.Lookup(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	v := w.New(fs)
-	if err := fs.Parse(strings.Fields(flags)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(strings.Fields(flags)))
 	return v
 }
 
@@ -36,9 +33,7 @@ func TestEventualLoads(t *testing.T) {
 			s := setting(clients)
 			s.Nodes = []string{"n1", "n2", "n3"}
 			w := workload(t, name, "--rate=50")
-			if err := w.(reckon.Validator).Validate(s); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, w.(reckon.Validator).Validate(s))
 			var all []reckon.Op
 			for c := range clients {
 				ops := until(w.Ops(s, c, seed.Stream(1, "x")), s.Duration)

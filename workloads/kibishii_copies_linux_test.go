@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
@@ -19,9 +21,7 @@ func TestFirstDamageIsKeptUpToTheLimit(t *testing.T) {
 		r.Damage = []kibishii.Damage{{Path: "missing"}, {Path: "."}}
 		for i := 0; i < len(files); i += 2 {
 			r.Damage = append(r.Damage, kibishii.Damage{Path: files[i]})
-			if err := os.WriteFile(filepath.Join(root, files[i]), []byte(files[i+1]), 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(filepath.Join(root, files[i]), []byte(files[i+1]), 0o666))
 		}
 		content := func(
 			context.Context, kibishii.Command, string, kibishii.Spec, kibishii.Options,

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -42,13 +43,9 @@ func TestTheLinksExplainTheLossOfALeaseThatIsTooShortForThem(t *testing.T) {
 		for lease, tooShort := range map[string]bool{"2s": true, "3s": true, "4s": false, "5s": false} {
 			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 			reg, err := reckon.Workloads.Lookup(name)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			w := reg.New(fs)
-			if err := fs.Set(name+"-lease", lease); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, fs.Set(name+"-lease", lease))
 			warnings := strings.Join(w.(reckon.Warner).Warnings(setting), "")
 			if got := strings.HasPrefix(warnings, "--"+name+"-lease "+lease+" is too short"); got != tooShort {
 				t.Errorf("%s with a lease of %s: got the warnings %q, want one: %v", name, lease, warnings, tooShort)

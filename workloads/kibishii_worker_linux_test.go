@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -22,9 +24,7 @@ func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started fu
 	t.Helper()
 	hosttest.Need(t)
 	on, err := host.New("c1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { on.Close() })
 	n := 0
 	g := &workerGroup{WorkerConfig: WorkerConfig{Lease: time.Second}, env: worker.Env{
@@ -40,9 +40,7 @@ func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started fu
 	h = newWorkerHandle(g, "c1")
 	g.workers = []*workerHandle{h}
 	t.Cleanup(h.stop)
-	if err := h.supervisor.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, h.supervisor.Start())
 	return h, func() int { return n }
 }
 
@@ -69,9 +67,7 @@ func TestAWorkerThatWasKilled(t *testing.T) {
 			h, started := newTestMember(t, works, c.script)
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 			defer cancel()
-			if err := h.Busy(ctx); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, h.Busy(ctx))
 			seen, restart, err := h.Kill(ctx)
 			if err != nil || !strings.Contains(seen, "is gone, in the middle of generate 7") {
 				t.Fatalf("%s, %v", seen, err)
@@ -101,9 +97,7 @@ func TestAWorkerThatIsKilledTwice(t *testing.T) {
 	if err == nil {
 		_, err = restart(t.Context())
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	time.AfterFunc(50*time.Millisecond, func() { h.Kill(t.Context()) })
 	if seen, err := h.Back(t.Context(), time.Minute); err != nil || seen != "and was killed again before it was asked" {
 		t.Errorf("%s, %v", seen, err)
@@ -117,7 +111,7 @@ func TestHoldsOfAWorkerEndInAnyOrder(t *testing.T) {
 		var releases []func() (string, error)
 		for _, s := range []reckon.State{reckon.Paused, reckon.Dead} {
 			_, release, err := h.hold(s)
-			requireNoError(t, err)
+			require.NoError(t, err)
 			releases = append(releases, release)
 		}
 		for i, release := range []int{first, 1 - first} {
@@ -146,16 +140,16 @@ func TestOnlyAWorkerThatEndsByItselfIsRecorded(t *testing.T) {
 	h, _ := newTestMember(t, works, breaks)
 	g := h.group
 	g.Workload = "kibishii"
-	requireNoError(t, h.Busy(t.Context()))
+	require.NoError(t, h.Busy(t.Context()))
 	events := make(chan history.Event, 10)
 	g.env.Event = func(e history.Event) { events <- e }
 	_, restart, err := h.Kill(t.Context())
-	requireNoError(t, err)
+	require.NoError(t, err)
 	if len(events) > 0 || len(g.survivors()) != 1 || g.passCtx.Err() != nil {
 		t.Fatalf("after a fault: got %d events and %d survivors, want 0 and 1", len(events), len(g.survivors()))
 	}
 	_, err = restart(t.Context())
-	requireNoError(t, err)
+	require.NoError(t, err)
 	e := <-events
 	if want := "exit status 3; see logs/kibishii-c1.log"; e.Step != history.WorkerExited || e.Detail != want {
 		t.Errorf("got %+v, want an exit with %q", e, want)
@@ -165,8 +159,8 @@ func TestOnlyAWorkerThatEndsByItselfIsRecorded(t *testing.T) {
 	}
 	<-g.passCtx.Done()
 	// The group has no caller, so a pass would panic.
-	requireNoError(t, g.Run(t.Context()))
-	requireNoError(t, g.Finish(t.Context()))
+	require.NoError(t, g.Run(t.Context()))
+	require.NoError(t, g.Finish(t.Context()))
 }
 
 // An answer may be longer than a scanner's line, and a kill may cut the last one off.
@@ -180,12 +174,5 @@ func TestAWorkersAnswersAreRecordedWhole(t *testing.T) {
 	h.readOutput(io.NopCloser(strings.NewReader(output)), make(chan struct{}))
 	if len(recorded) != 1 || recorded[0] != long || !h.registered {
 		t.Errorf("got %d answers, and registered is %t; want the long answer, and true", len(recorded), h.registered)
-	}
-}
-
-func requireNoError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -12,17 +14,11 @@ import (
 
 func TestBothWaysOfCheckingLeasesTakeTheSlowestElection(t *testing.T) {
 	dir, err := results.Open(testenv.Path("results/judge/testdata/kinds/lease"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	in, err := results.OpenRecording(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h = h.Unpacked()
 	const fast, slow = -time.Hour, 7 * time.Second // no lease ends within the first one's bound
 	if r := check.Lease(h, fast); r.Verdict != check.Invalid {

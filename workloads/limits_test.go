@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -16,14 +17,10 @@ import (
 func named(t *testing.T, name string, flags ...string) reckon.Workload {
 	t.Helper()
 	reg, err := reckon.Workloads.Lookup(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	w := reg.New(fs)
-	if err := fs.Parse(flags); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(flags))
 	return w
 }
 

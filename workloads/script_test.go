@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -20,17 +21,13 @@ func scriptOf(t *testing.T, text string) (reckon.Workload, reckon.Setting) {
 	reg := regs[slices.IndexFunc(regs, func(w reckon.Word[reckon.Workload]) bool { return w.Name == "script" })]
 	fs := pflag.NewFlagSet("script", pflag.ContinueOnError)
 	w := reg.New(fs)
-	if err := fs.Set("script", text); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Set("script", text))
 	return w, reckon.Setting{Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1", "c2"}, Revisions: reckon.GlobalRevisions, Duration: 5 * time.Second}
 }
 
 func TestScript(t *testing.T) {
 	w, s := scriptOf(t, "put a 2 times; delete a # gone\nwait 1s\nvia n2: get b* at 3, put c; via n3: watch a* from -1")
-	if err := w.(reckon.Validator).Validate(s); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, w.(reckon.Validator).Validate(s))
 	var got []string
 	reads := 0
 	for op := range w.Ops(s, 0, nil) {
@@ -62,9 +59,7 @@ func TestScript(t *testing.T) {
 // A script may be copied from a bug report, which has the commands of etcdctl.
 func TestScriptOfABugReport(t *testing.T) {
 	w, s := scriptOf(t, "put foo bar; del foo\n$ etcdctl put foo \"baz\"\n./bin/etcdctl get foo --prefix\netcdctl get --rev=3 foo\netcdctl del --prefix foo\netcdctl watch foo --prefix")
-	if err := w.(reckon.Validator).Validate(s); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, w.(reckon.Validator).Validate(s))
 	var got []string
 	for op := range w.Ops(s, 0, nil) {
 		if op.Due%scriptStep != 0 {

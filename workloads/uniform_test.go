@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -18,14 +19,10 @@ import (
 func newUniform(t *testing.T, flags string) *Uniform {
 	t.Helper()
 	w, err := reckon.Workloads.Lookup("uniform")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet("uniform", pflag.ContinueOnError)
 	u := w.New(fs).(*Uniform)
-	if err := fs.Parse(strings.Fields(flags)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(strings.Fields(flags)))
 	return u
 }
 
@@ -94,9 +91,7 @@ func TestValuesAreUniqueAndOfTheirSize(t *testing.T) {
 	for _, size := range []int{4, 10, 100} {
 		u := newUniform(t, "--write-ratio=1 --payload-size="+strconv.Itoa(size))
 		s := setting(3)
-		if err := u.Validate(s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, u.Validate(s))
 		seen := map[string]bool{}
 		take := func(op reckon.Op) {
 			if len(op.Value) != size || seen[op.Value] {

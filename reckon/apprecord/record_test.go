@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestRecordEndsAtItsLimit(t *testing.T) {
@@ -15,9 +17,7 @@ func TestRecordEndsAtItsLimit(t *testing.T) {
 	r.room = 100
 	r.Add(Input{Kind: InstanceExited, Instance: strings.Repeat("x", 100)})
 	r.Add(Input{Kind: WaitEnded}) // it would fit, but must not hide the gap
-	if err := r.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, r.Close())
 	if err := ReadRecord(&record, func(Config) {}, func(Input) {}); !errors.Is(err, ErrIncomplete) {
 		t.Error(err)
 	}

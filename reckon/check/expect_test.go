@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -34,9 +36,7 @@ func expectEqual[T any](t *testing.T, name any, got, want T) {
 func historyOf(t *testing.T, text string, events ...history.Event) *history.History {
 	t.Helper()
 	h, err := parse(strings.ReplaceAll(text, ";", "\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h.Events = append(h.Events, events...)
 	return h
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -262,9 +264,7 @@ func TestCutShort(t *testing.T) {
 // TestLawful: the replay that certifies Valid notices an order that no register goes through.
 func TestLawful(t *testing.T) {
 	h, err := parse("c1/0 write k=a [0,1] ok\nc1/1 write k=b [2,3] ok\nc1/2 read k -> b [4,5] ok")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r := newRecord(h)
 	g, _ := r.register(r.keys[0])
 	for _, c := range []struct {
@@ -366,9 +366,7 @@ func TestSerializableReadIsNoViolation(t *testing.T) {
 			c1/0 write k=b [2,3] ok
 			c1/0 read k -> b [4,5] ok
 			c1/0 read k -> a [6,7] ok`)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		h.Ops[3].Serializable = serializable
 		if r := Linearizable(t.Context(), h, Bounds{}); r.Verdict != want {
 			t.Errorf("serializable: %t: %v; want %v", serializable, r, want)

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -105,9 +107,7 @@ func BenchmarkLive(b *testing.B) {
 				end += bytes.IndexByte(rest[end:], '\n') + 1
 			}
 			ops, _, err := history.ReadOps(bytes.NewReader(rest[:end]))
-			if err != nil {
-				b.Fatal(err)
-			}
+			require.NoError(b, err)
 			for i := range ops {
 				if r := l.Take(&ops[i]); r != nil {
 					b.Fatal(r)

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -16,9 +18,7 @@ import (
 func judged(t *testing.T, run func(*history.History) Result, text string) Result {
 	t.Helper()
 	h, err := parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return run(h)
 }
 
@@ -270,9 +270,7 @@ func TestStale(t *testing.T) {
 		c4/0 read k -> none [25,26] ok
 		c5/0 read k -> b [21,22] ok
 		c6/0 read other -> none [25,26] ok`)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h.Events = append(h.Events, history.Event{Kind: history.Injected, At: 22 * time.Millisecond}, history.Event{Kind: history.Healed, At: 30 * time.Millisecond})
 	s := Measure(h)
 	if s.Reads != 4 || s.Fresh != 2 || s.Behind[0] != 2 || s.Behind[1] != 1 || s.Behind[3] != 1 {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/require"
 	"github.com/tidwall/btree"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -101,9 +102,8 @@ func TestRevisionsOfHonestStores(t *testing.T) {
 		if r.Verdict != Valid {
 			continue
 		}
-		if err := c.Verify(h); err != nil {
-			t.Fatalf("seed %d: the certificate does not hold: %v", seed, err)
-		}
+		err := c.Verify(h)
+		require.NoError(t, err, "seed %d: the certificate does not hold", seed)
 	}
 }
 
@@ -216,9 +216,8 @@ func TestRevisionsAgreeWithPorcupine(t *testing.T) {
 			}
 			t.Fatalf("seed %d: porcupine says %v, and we %v", seed, want, r)
 		case r.Verdict == Valid:
-			if err := c.Verify(h); err != nil {
-				t.Fatalf("seed %d: the certificate does not hold: %v", seed, err)
-			}
+			err := c.Verify(h)
+			require.NoError(t, err, "seed %d: the certificate does not hold", seed)
 		}
 	}
 	if verdicts[Valid] < 300 || verdicts[Invalid] < 300 {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -88,9 +89,7 @@ func recordCopies(tb testing.TB, h *history.History, copies int) *onDisk {
 			c.Revision = m.at(c.Revision)
 			c.Created = m.at(c.Created)
 			b, err := json.Marshal(c)
-			if err != nil {
-				tb.Fatal(err)
-			}
+			require.NoError(tb, err)
 			_, _ = changes.Write(append(b, '\n'))
 		}
 	}
@@ -101,14 +100,10 @@ func recordCopies(tb testing.TB, h *history.History, copies int) *onDisk {
 
 func create(tb testing.TB, path string) (w *bufio.Writer, end func()) {
 	f, err := os.Create(path)
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	w = bufio.NewWriterSize(f, 1<<20)
 	return w, func() {
-		if err := w.Flush(); err != nil {
-			tb.Fatal(err)
-		}
+		require.NoError(tb, w.Flush())
 		f.Close()
 	}
 }
@@ -185,9 +180,7 @@ func TestRecordingInFiles(t *testing.T) {
 	if r.Verdict != Valid || !whole || d.Err() != nil {
 		t.Errorf("%v, whole %v, %v", r, whole, d.Err())
 	}
-	if err := os.Remove(d.ops); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(d.ops))
 	if r, _ := RevisionsOf(d); r.Verdict != Unknown {
 		t.Errorf("without its operations: %v", r)
 	}

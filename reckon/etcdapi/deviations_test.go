@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -24,9 +26,7 @@ func TestADeviationIsAvoidedOnTheVersionsThatHaveIt(t *testing.T) {
 
 func TestTheManualListsEveryDeviation(t *testing.T) {
 	page, err := os.ReadFile(testenv.Path("docs/tasks/load.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, d := range Deviations {
 		if row := "\n| `" + d.Name + "` |"; !strings.Contains(string(page), row) {
 			t.Errorf("docs/tasks/load.md has no row for %s", d.Name)

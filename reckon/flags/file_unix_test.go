@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // A FIFO into which nobody writes is empty, and a device without an end is too long: neither keeps
@@ -17,12 +19,8 @@ func TestReadFile(t *testing.T) {
 	dir := t.TempDir()
 	fifo := filepath.Join(dir, "fifo")
 	plain := filepath.Join(dir, "plain")
-	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(plain, []byte("0123456789"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Mkfifo(fifo, 0o600))
+	require.NoError(t, os.WriteFile(plain, []byte("0123456789"), 0o600))
 	for _, c := range []struct {
 		path, want, err string
 	}{
@@ -35,9 +33,7 @@ func TestReadFile(t *testing.T) {
 		}
 	}
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer r.Close()
 	go func() { w.WriteString("01234"); w.WriteString("56789"); w.Close() }()
 	if got, err := ReadFile(fmt.Sprintf("/dev/fd/%d", r.Fd()), 10); string(got) != "0123456789" || err != nil {

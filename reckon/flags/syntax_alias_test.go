@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 )
 
 func TestOnlyTypedAliasesAreRemembered(t *testing.T) {
@@ -12,9 +13,7 @@ func TestOnlyTypedAliasesAreRemembered(t *testing.T) {
 	fs.Int("number-nodes", 3, "")
 	fs.Int("number-clients", 1, "")
 	AddAliases(fs)
-	if err := fs.Parse([]string{"--nodes=5", "--number-clients=2"}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse([]string{"--nodes=5", "--number-clients=2"}))
 	if got, want := AliasesIn(fs), (TypedAliases{"number-nodes": "nodes"}); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -11,18 +11,12 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 )
 
 // op returns the i-th operation of a run that went well.
 func op(i int) Op {
 	return Op{Client: "c1", Process: i % 7, Kind: Write, Key: strconv.Itoa(i % 100), Value: strconv.Itoa(i), Due: time.Duration(i), Call: time.Duration(i + 1), Return: time.Duration(i + 2), Outcome: OK, Revision: int64(i), Member: "n1", Via: "n1"}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // Whatever way a line is read, it is read as encoding/json reads it.
@@ -41,7 +35,7 @@ func TestFastDecodingReadsTheSame(t *testing.T) {
 	for _, o := range ops {
 		line := o.AppendJSON(nil)
 		var w Op
-		must(t, json.Unmarshal(line, &w))
+		require.NoError(t, json.Unmarshal(line, &w))
 		want = append(want, w)
 		lines.Write(append(line, '\n'))
 	}
@@ -50,7 +44,7 @@ func TestFastDecodingReadsTheSame(t *testing.T) {
 	want = append(want, Op{Key: "k", Client: "c1", Kind: Write, Outcome: OK})
 
 	got, cut, err := ReadOps(iotest.OneByteReader(&lines))
-	must(t, err)
+	require.NoError(t, err)
 	if diff := cmp.Diff(want, got); diff != "" || cut {
 		t.Errorf("cut %v, (-encoding/json +fast):\n%s", cut, diff)
 	}
@@ -63,7 +57,7 @@ func TestDecodingAcrossChunks(t *testing.T) {
 		lines = append(op(i).AppendJSON(lines), '\n')
 	}
 	got, cut, err := ReadOps(bytes.NewReader(lines))
-	must(t, err)
+	require.NoError(t, err)
 	if len(got) != n || cut {
 		t.Fatalf("%d operations, cut %v", len(got), cut)
 	}
@@ -73,7 +67,7 @@ func TestDecodingAcrossChunks(t *testing.T) {
 		}
 	}
 	log, cut, err := ReadLog(bytes.NewReader(lines))
-	must(t, err)
+	require.NoError(t, err)
 	if log.rowCount != n || cut {
 		t.Fatalf("packed: %d operations, cut %v", log.rowCount, cut)
 	}
@@ -90,7 +84,7 @@ func TestDecodingAcrossChunks(t *testing.T) {
 		i++
 		return nil
 	})
-	must(t, err)
+	require.NoError(t, err)
 	if i != n || !cut {
 		t.Errorf("one at a time: %d operations, cut %v", i, cut)
 	}
@@ -116,7 +110,7 @@ func TestViaOfOldRecords(t *testing.T) {
 		for _, escape := range []string{"", `,"new":[1]`} { // the second is not for the fast decoder
 			line := `{"stage":"load","client":"c1","process":1,"kind":"read","key":"k","value":"","due":1,"call":1,"return":2,` + c.line + escape + "}\n"
 			got, _, err := ReadOps(strings.NewReader(line))
-			must(t, err)
+			require.NoError(t, err)
 			if len(got) != 1 || got[0].Via != c.want {
 				t.Errorf("%s: %+v, want via %q", line, got, c.want)
 			}
@@ -145,9 +139,8 @@ func FuzzDecoders(f *testing.F) {
 		if !d.fastOp(line, &quick) {
 			return
 		}
-		if err := slow.UnmarshalJSON(line); err != nil {
-			t.Fatalf("%s: the fast decoder takes it, and encoding/json says: %v", line, err)
-		}
+		err := slow.UnmarshalJSON(line)
+		require.NoError(t, err, "%s: the fast decoder takes it, and encoding/json says", line)
 		if !reflect.DeepEqual(quick, slow) {
 			t.Fatalf("%s:\nfast %+v\nslow %+v", line, quick, slow)
 		}

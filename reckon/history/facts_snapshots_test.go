@@ -3,6 +3,8 @@ package history
 import (
 	"encoding/json"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // The runner sums up a snapshot's bytes, and the check sums up what the record has made of them.
@@ -13,13 +15,9 @@ func FuzzKeyStateSurvivesTheRecord(f *testing.F) {
 	f.Fuzz(func(t *testing.T, key, value string) {
 		stored := Change{Revision: 2, Version: 1, Key: key, Value: Abridge(value)}
 		line, err := json.Marshal(stored)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var recorded Change
-		if err := json.Unmarshal(line, &recorded); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal(line, &recorded))
 		var want, got KeyState
 		want.Apply(&stored)
 		got.Apply(&recorded)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 )
 
 // The constructors write the keys that records have always had, and the accessors read back what
@@ -49,12 +50,12 @@ func TestFacts(t *testing.T) {
 		{NewCaptured("n1", "9 packets, 1 KB", Capture{9, 1000, 1, 2}), `{"at":0,"kind":"captured","subject":"n1","detail":"9 packets, 1 KB","data":{"bytes":1000,"dropped":1,"packets":9,"unwritten":2}}`, func(e Event) any { return e.Capture() }, Capture{9, 1000, 1, 2}},
 	} {
 		b, err := json.Marshal(c.event)
-		must(t, err)
+		require.NoError(t, err)
 		if string(b) != c.json {
 			t.Errorf("written as %s\nwant       %s", b, c.json)
 		}
 		var read Event
-		must(t, json.Unmarshal(b, &read))
+		require.NoError(t, json.Unmarshal(b, &read))
 		if d := cmp.Diff(c.event, read); d != "" {
 			t.Errorf("%s is read as another event (-written +read):\n%s", b, d)
 		}
@@ -74,7 +75,7 @@ func TestFindingsOfOldRecords(t *testing.T) {
 		`{"kind":"typed","detail":"true; see logs/c1.log"}`:                             "true; see logs/c1.log",
 	} {
 		var e Event
-		must(t, json.Unmarshal([]byte(line), &e))
+		require.NoError(t, json.Unmarshal([]byte(line), &e))
 		if got := e.Found(); got != want {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
@@ -85,7 +86,7 @@ func TestKillsOfOldRecords(t *testing.T) {
 	for signal, want := range map[string]bool{"killed": true, "terminated": false} {
 		line := `{"kind":"verified","data":{"strike":0},"detail":"struck: process 7 of n1 is gone (signal: ` + signal + `)"}`
 		var e Event
-		must(t, json.Unmarshal([]byte(line), &e))
+		require.NoError(t, json.Unmarshal([]byte(line), &e))
 		if got := e.Killed(); got != want {
 			t.Errorf("%s: got killed %v, want %v", line, got, want)
 		}
@@ -109,14 +110,14 @@ func TestFactsOfOldRecords(t *testing.T) {
 		`{"kind":"degraded","detail":"cut: n1>n2\nloss 30%: n2>n1 n3>n1"}`: {Kind: Degraded, Detail: "cut: n1>n2\nloss 30%: n2>n1 n3>n1", Overlay: []Layer{{From: "n1", To: "n2", Cut: true}, {From: "n2", To: "n1", Shape: "loss 30%", Lossy: true, Loss: 0.3}, {From: "n3", To: "n1", Shape: "loss 30%", Lossy: true, Loss: 0.3}}},
 	} {
 		var got Event
-		must(t, json.Unmarshal([]byte(line), &got))
+		require.NoError(t, json.Unmarshal([]byte(line), &got))
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("%s (-want +got):\n%s", line, d)
 		}
 	}
 	for _, line := range []string{`{"kind":"struck"}`, `{"kind":"struck","data":{"strike":-1}}`, `{"kind":"struck","data":{"strike":1e18}}`} {
 		var e Event
-		must(t, json.Unmarshal([]byte(line), &e))
+		require.NoError(t, json.Unmarshal([]byte(line), &e))
 		if n, ok := e.InjectionNumber(); ok {
 			t.Errorf("%s is of injection %d", line, n)
 		}

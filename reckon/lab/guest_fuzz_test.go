@@ -5,15 +5,15 @@ import (
 	"encoding/binary"
 	"reflect"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // FuzzRegion reads a region in which the other side has left anything: lengths that lead out of it,
 // half a frame, no job. What is read lies where it belongs, and all text is read once.
 func FuzzRegion(f *testing.F) {
 	r := newRegion()
-	if err := r.PutJob(guestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}); err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, r.PutJob(guestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}))
 	r.putText(guestStdout, []byte("one "))
 	r.putText(guestStderr, []byte("two\n"))
 	r.putText(guestStdout, nil)
@@ -51,9 +51,7 @@ func FuzzRegion(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if err := r.PutJob(j); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, r.PutJob(j))
 		defer clear(r[jobAt:][:r.get(jobLength)])
 		if again, err := r.job(); err != nil || !reflect.DeepEqual(again, j) {
 			t.Fatalf("%+v is read back as %+v, %v", j, again, err)

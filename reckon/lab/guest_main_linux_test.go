@@ -11,6 +11,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // A command that would never end is killed, with all that it started.
@@ -27,18 +29,12 @@ func TestCommandsEnd(t *testing.T) {
 func TestFilesThatDoNotFit(t *testing.T) {
 	out := t.TempDir()
 	data := filepath.Join(out, nodeData)
-	if err := os.MkdirAll(data, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(data, 0o755))
 	for name, size := range map[string]int{filepath.Join(data, "wal"): 8192, filepath.Join(out, "run", "plan.json"): 100} {
-		if err := os.WriteFile(name, make([]byte, size), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(name, make([]byte, size), 0o644))
 	}
 	r := newRegion()
-	if err := r.leave(out); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, r.leave(out))
 	r.set(endedAs, 1)
 	end, _ := r.End()
 	var names []string
@@ -47,9 +43,7 @@ func TestFilesThatDoNotFit(t *testing.T) {
 		if errors.Is(err, io.EOF) {
 			break
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		names = append(names, h.Name)
 	}
 	if !slices.Equal(names, []string{"run", "run/plan.json"}) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func newRegion() GuestRegion { return make(GuestRegion, filesAt+4096) }
@@ -15,9 +17,7 @@ func TestJobPassesThroughTheRegion(t *testing.T) {
 		t.Error("an empty region has a job")
 	}
 	want := guestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}
-	if err := r.PutJob(want); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, r.PutJob(want))
 	got, err := r.job()
 	if err != nil || !slices.Equal(got.Args, want.Args) || !slices.Equal(got.Env, want.Env) || got.Seed != want.Seed {
 		t.Errorf("%+v, %v", got, err)

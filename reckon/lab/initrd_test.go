@@ -3,17 +3,15 @@ package lab
 import (
 	"bytes"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // The archive has the directories above each file, first, and nothing of the time or the user.
 func TestArchiveIsNormalised(t *testing.T) {
 	var a, b bytes.Buffer
-	if err := writeArchive(&a, map[string][]byte{"bin/reckon": []byte("xyz"), "a/b/c": nil}); err != nil {
-		t.Fatal(err)
-	}
-	if err := writeArchive(&b, map[string][]byte{"a/b/c": nil, "bin/reckon": []byte("xyz")}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, writeArchive(&a, map[string][]byte{"bin/reckon": []byte("xyz"), "a/b/c": nil}))
+	require.NoError(t, writeArchive(&b, map[string][]byte{"a/b/c": nil, "bin/reckon": []byte("xyz")}))
 	if !bytes.Equal(a.Bytes(), b.Bytes()) || a.Len()%4 != 0 {
 		t.Errorf("%d and %d bytes, which differ", a.Len(), b.Len())
 	}

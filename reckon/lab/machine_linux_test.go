@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -65,20 +66,14 @@ func work() {
 func TestMachineRepeats(t *testing.T) {
 	testenv.NeedExhaustive(t, "test-lab")
 	kernel, err := Find(t.Context(), "trixie", os.Stderr)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	self, err := os.ReadFile("/proc/self/exe")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	run := func(seed uint64, states string, stop time.Time) string {
 		var out, complaints bytes.Buffer
 		m := Machine{Kernel: kernel, Program: self, Memory: 512, Seed: seed, Args: []string{"/bin/vm-job"}, Stdout: &out, Stderr: &complaints, States: states}
 		g, err := m.Start(t.Context(), stop)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer g.Close()
 		if !stop.IsZero() {
 			interrupt(t, g, stop)
@@ -101,9 +96,8 @@ func TestMachineRepeats(t *testing.T) {
 	}
 	var random string
 	var began int64
-	if _, err := fmt.Sscan(first, &random, &began); err != nil {
-		t.Fatal(err)
-	}
+	_, err = fmt.Sscan(first, &random, &began)
+	require.NoError(t, err)
 	stop := time.Unix(0, began).Add(3 * GuestBeat)
 	again := run(1, kept, stop)
 	if again != first { // a stop that moves the clock does so every time
@@ -134,22 +128,16 @@ func interrupt(t *testing.T, g *Guest, stop time.Time) {
 	}
 	ask()
 	schedule(g.cmd.Process.Pid, unix.SchedAttr{Policy: unix.SCHED_BATCH})
-	if err := g.Continue(stop.Add(GuestBeat)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, g.Continue(stop.Add(GuestBeat)))
 	ask()
 	mainFirst(g.cmd.Process.Pid)
-	if err := g.Continue(time.Time{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, g.Continue(time.Time{}))
 }
 
 // Where QEMU ends before it answers, its last line says why.
 func TestStartSaysWhyQEMUEnded(t *testing.T) {
 	bin := t.TempDir()
-	if err := os.WriteFile(filepath.Join(bin, qemu), []byte("#!/bin/sh\necho cannot set up guest memory >&2\nexit 1\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(bin, qemu), []byte("#!/bin/sh\necho cannot set up guest memory >&2\nexit 1\n"), 0o755))
 	t.Setenv("PATH", bin)
 	failed := make(chan error, 1)
 	go func() {

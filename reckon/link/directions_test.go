@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
@@ -18,9 +20,7 @@ func readTrips(t *testing.T, trips []float64) (sums []float64, notes string) {
 	t.Helper()
 	file := "rtt\n" + strings.ReplaceAll(strings.Trim(fmt.Sprintf("%.4f", trips), "[]"), " ", "\n")
 	trace, err := ReadTrace(strings.NewReader(file))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	table := trace.Table()
 	for _, there := range table {
 		for _, back := range table {

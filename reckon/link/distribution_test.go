@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -87,9 +89,7 @@ func TestReadTrace(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			d, mean, jitter, err := readParts(strings.NewReader(tt.text))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			shape := link.Shape{Delay: mean, Jitter: jitter, Distribution: d}
 			if err := shape.Validate(); err != nil || d.String() != "trace" {
 				t.Errorf("%v: %v", shape, err)
@@ -131,9 +131,7 @@ func TestReadTraceRefuses(t *testing.T) {
 // The first line may say that the delays are round trips.
 func TestReadTraceOfRoundTrips(t *testing.T) {
 	one, mean, jitter, err := readParts(strings.NewReader("10\n20\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, text := range []string{"one-way\n10\n20\n", "# measured by ping\nrtt\n20ms\n40\n", "\uFEFFrtt\r\n20\r\n40\r\n",
 		"Round trips in seconds\n0.02\n0.04\n", "Delays in seconds\nrtt (s)\n0.02\n0.04\n",
 		"time (s),rtt\n0,20\n1,40\n",
@@ -155,12 +153,8 @@ func TestNotesOfATrace(t *testing.T) {
 	for i := range 100 {
 		fmt.Fprintln(&b, 100+i)
 	}
-	if err := os.WriteFile(path, []byte(b.String()), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	if err := f.Set.Set("distribution", path); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte(b.String()), 0o666))
+	require.NoError(t, f.Set.Set("distribution", path))
 	want := []string{
 		"distribution: 100 delays were read as rtt: one way from 50ms to 99.5ms, with a median of 74.5ms",
 		"distribution: the delays stand in ascending order: are they the times at which something was measured?",

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -22,9 +23,8 @@ func FuzzTrace(f *testing.F) {
 			return
 		}
 		shape := link.Shape{Delay: mean, Jitter: jitter, Distribution: d}
-		if err := shape.Validate(); err != nil {
-			t.Fatalf("%q makes %v: %v", text, shape, err)
-		}
+		err = shape.Validate()
+		require.NoError(t, err, "%q makes %v", text, shape)
 		b, err := json.Marshal(shape)
 		var again link.Shape
 		if err != nil || json.Unmarshal(b, &again) != nil || again != shape {

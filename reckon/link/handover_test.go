@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // A logFabric notes each change.
@@ -27,21 +29,15 @@ func TestAHandoverChangesAPathOnlyOnce(t *testing.T) {
 	second := Shape{Delay: time.Second}
 	fabric := new(logFabric)
 	n, err := NewNet(t.Context(), fabric, Matrix{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	heal, err := n.Degrade(t.Context(), Matrix{kept: first, left: first})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fabric.changes = nil
 
 	var h Handover
 	healErr := heal(h.Begin(t.Context()))
 	_, err = n.Degrade(t.Context(), Matrix{kept: second})
-	if err := errors.Join(healErr, err, h.Finish(t.Context())); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(healErr, err, h.Finish(t.Context())))
 	if want := []Matrix{{kept: second}, {left: {}}}; !slices.EqualFunc(fabric.changes, want, maps.Equal) {
 		t.Errorf("got the changes %v, want %v", fabric.changes, want)
 	}

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -19,13 +21,9 @@ func TestLayersSayWhatTheTextSays(t *testing.T) {
 	m[link.Path{From: "n3", To: "n4"}] = link.Shape{Rate: 2_500_000, MTU: 1200, Burst: link.Burst{P: 0.1, R: 0.5, Bad: 1}}
 	m[link.Path{From: "n4", To: "n3"}] = link.Shape{Delay: 1500 * time.Microsecond, Duplicate: 0.1, Rate: 64_000}
 	line, err := json.Marshal(map[string]string{"kind": "degraded", "detail": m.String()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var old history.Event
-	if err := json.Unmarshal(line, &old); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(line, &old))
 	got := old.Overlay
 	slices.SortFunc(got, func(a, b history.Layer) int {
 		return cmp.Or(link.CompareHosts(a.From, b.From), link.CompareHosts(a.To, b.To))

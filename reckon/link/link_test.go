@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -31,13 +32,9 @@ func TestMatrixString(t *testing.T) {
 func TestMatrixJSON(t *testing.T) {
 	m := link.Matrix{{From: "n1", To: "n2"}: {Delay: 10 * ms, Loss: 0.01}, {From: "n2", To: "n1"}: {Cut: true}}
 	b, err := json.Marshal(m)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var got link.Matrix
-	if err := json.Unmarshal(b, &got); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(b, &got))
 	if d := cmp.Diff(m, got); d != "" {
 		t.Error(d)
 	}
@@ -79,9 +76,7 @@ func newNet(t *testing.T, baseline link.Matrix) (*recorder, *link.Net) {
 	t.Helper()
 	r := &recorder{now: link.Matrix{}}
 	n, err := link.NewNet(t.Context(), r, baseline)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return r, n
 }
 
@@ -94,9 +89,8 @@ func TestOverlaysHealInAnyOrder(t *testing.T) {
 		heals := make([]func(context.Context) error, len(overlays))
 		for i, o := range overlays {
 			var err error
-			if heals[i], err = n.Degrade(t.Context(), o); err != nil {
-				t.Fatal(err)
-			}
+			heals[i], err = n.Degrade(t.Context(), o)
+			require.NoError(t, err)
 		}
 		want := link.Matrix{ab: {Delay: 15 * ms, Loss: 0.01, Cut: true}, ac: {Loss: 0.1, Cut: true}}
 		if d := cmp.Diff(want, r.now); d != "" {
@@ -105,9 +99,7 @@ func TestOverlaysHealInAnyOrder(t *testing.T) {
 		left := map[int]bool{0: true, 1: true, 2: true}
 		for _, i := range order {
 			for range 2 { // the second time does nothing
-				if err := heals[i](t.Context()); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, heals[i](t.Context()))
 			}
 			delete(left, i)
 			if want := left[0] || left[2]; r.now[ab].Cut != want {
@@ -149,9 +141,7 @@ func TestFabricFails(t *testing.T) {
 	}
 	r.err = nil
 	heal, err := n.Degrade(t.Context(), link.Matrix{ab: {Cut: true}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r.err = errors.New("too slow")
 	if heal(t.Context()) == nil {
 		t.Fatal("healed")

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestHostOrder(t *testing.T) {
@@ -73,9 +75,7 @@ func TestTable(t *testing.T) {
 
 func TestValidateNamesTheFirstWrongPath(t *testing.T) {
 	m := mesh(12)
-	if err := m.Validate(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, m.Validate())
 	m[Path{"n11", "n11"}] = m[Path{"n1", "n2"}]
 	if err := m.Validate(); err == nil || !strings.Contains(err.Error(), "n11>n11: a host has no path to itself") {
 		t.Errorf("got %v, want an error about n11", err)
@@ -118,9 +118,7 @@ func TestUndoingAFailedChangeHasItsOwnTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fabricFunc{apply: context.Context.Err}
 		n, err := NewNet(t.Context(), f, Matrix{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f.apply = func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()

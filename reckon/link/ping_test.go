@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -56,9 +57,7 @@ func TestPingShapesAndNotes(t *testing.T) {
 		"delayed by more than 201ms":                              reply(1, 802) + strings.Repeat(reply(1, 2), 511),
 	} {
 		value := filepath.Join(t.TempDir(), "ping.txt")
-		if err := os.WriteFile(value, []byte(output), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(value, []byte(output), 0o666))
 		for range 2 { // the file, and then what a plan records of it
 			f := link.NewFlags(time.Second)
 			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -76,9 +75,7 @@ func TestPingShapesAndNotes(t *testing.T) {
 func TestLostPingsBecomeTheLoss(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ping.txt")
 	const pings = "icmp_seq=1 ttl=60 time=40 ms\n100 packets transmitted, 81 received, 19% packet loss\n"
-	if err := os.WriteFile(file, []byte(pings), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(pings), 0o666))
 	for args, want := range map[string]string{
 		"":                  "20ms, loss 10%", // 81 % of the round trips survive both directions
 		"--link-loss=2":     "20ms, loss 2%",
@@ -92,9 +89,7 @@ func TestLostPingsBecomeTheLoss(t *testing.T) {
 			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 			f.Bind(fs, "link-")
 			f.BindNetem(fs, "netem")
-			if err := fs.Parse([]string{"--link-distribution", value, args}); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, fs.Parse([]string{"--link-distribution", value, args}))
 			if got, err := f.Shape(); err != nil || got.String() != want {
 				t.Errorf("%s with %q: got %v and %v, want %s", value, args, got, err, want)
 			}
@@ -167,17 +162,13 @@ func TestLostPingsAreCounted(t *testing.T) {
 		"thinned, netem":   {replies(1, 991, 10), "--netem=loss 3%", "loss 0.03, <nil>"},
 	} {
 		value := filepath.Join(t.TempDir(), "ping.txt")
-		if err := os.WriteFile(value, []byte(tc.output), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(value, []byte(tc.output), 0o666))
 		for range 2 { // the file, and then what a plan records of it
 			f := link.NewFlags(time.Second)
 			fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 			f.Bind(fs, "link-")
 			f.BindNetem(fs, "netem")
-			if err := fs.Parse([]string{"--link-distribution", value, tc.flag}); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, fs.Parse([]string{"--link-distribution", value, tc.flag}))
 			shape, err := f.ShapeWith(time.Second, link.Overrides{})
 			got := fmt.Sprintf("loss %v, %v; %v", shape.Loss, f.Validate(), f.Notes())
 			if !strings.Contains(got, tc.want) || (err != nil) != (tc.want == refused) {

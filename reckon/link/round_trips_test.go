@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // peerHistogram returns the cumulative counts up to 6.4 ms, 12.8 ms, 25.6 ms and infinity as etcd prints them.
@@ -28,9 +30,7 @@ func TestHistogramOfRoundTripsIsSplitIntoDirections(t *testing.T) {
 	} {
 		const mean = (0.9*4800 + 0.1*9600) * time.Microsecond // of the buckets' middles
 		got, err := ReadTrace(strings.NewReader(file))
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
+		require.NoError(t, err, name)
 		if (got.Mean - mean).Abs() > mean/50 {
 			t.Errorf("%s: got a mean of %v, want %v", name, got.Mean, mean)
 		}
@@ -52,14 +52,10 @@ func TestHistogramOfRoundTripsIsSplitIntoDirections(t *testing.T) {
 func TestOnlyHistogramsOfProbesGetAWarning(t *testing.T) {
 	for content, want := range map[string]bool{peerHistogram("a", 0, 90, 100, 100): true, "rtt\n10\n12\n": false} {
 		value := filepath.Join(t.TempDir(), "delays")
-		if err := os.WriteFile(value, []byte(content), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(value, []byte(content), 0o644))
 		for _, form := range []string{"as a file", "as a plan records it"} {
 			f := NewFlags(0)
-			if err := f.Set.Set("distribution", value); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, f.Set.Set("distribution", value))
 			if got := strings.Contains(fmt.Sprint(f.Warnings()), "ping -c"); got != want {
 				t.Errorf("%q %s: got the warnings %q, want advice to use ping: %v", content, form, f.Warnings(), want)
 			}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -164,13 +165,9 @@ func TestBurstLoss(t *testing.T) {
 func TestMatrixOfShapesJSON(t *testing.T) {
 	m := link.Matrix{{From: "n1", To: "n2"}: everything}
 	b, err := json.Marshal(m)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var got link.Matrix
-	if err := json.Unmarshal(b, &got); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(b, &got))
 	if d := cmp.Diff(m, got); d != "" {
 		t.Error(d)
 	}

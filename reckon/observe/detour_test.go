@@ -7,6 +7,8 @@ import (
 	"net"
 	"net/netip"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestDetourAvoidsOnlyAStalledMember(t *testing.T) {
@@ -18,9 +20,7 @@ func TestDetourAvoidsOnlyAStalledMember(t *testing.T) {
 	})
 	connect := func(address string) net.Conn {
 		conn, err := dial(t.Context(), "tcp", address)
-		if err != nil {
-			t.Fatalf("dial %s: %v", address, err)
-		}
+		require.NoError(t, err, "dial %s", address)
 		t.Cleanup(func() { conn.Close() })
 		return conn
 	}

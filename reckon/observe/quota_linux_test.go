@@ -5,6 +5,8 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/external"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/runner/conductor"
@@ -30,9 +32,7 @@ func TestWriteWithoutRoom(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
 		done, err := s.admitWrite(ctx, 3000)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		done(history.OK)
 		_, err = s.admitWrite(ctx, tc.bytes)
 		if stops := errors.Is(tc.want, errReadOnly); !errors.Is(err, tc.want) || (cause != nil) != stops {

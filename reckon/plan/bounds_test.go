@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -103,9 +105,7 @@ func planPreloads(t *testing.T, keys ...int) *Plan {
 		run.Workloads = append(run.Workloads, Named[reckon.Workload]{Name: "shelf", Value: w})
 	}
 	p, err := Of(run)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return p
 }
 

@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
-	"github.com/spf13/pflag"
 )
 
 // shelf is a workload of so many keys.
@@ -54,9 +56,7 @@ func TestBoundsGrowWithTheKeys(t *testing.T) {
 			run.Workloads = append(run.Workloads, Named[reckon.Workload]{Name: "shelf", Value: shelf{keys: n}})
 		}
 		p, err := Of(run)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got, want := p.Bounds.Preload, p.Bounds.Ready+c.preload; got != want {
 			t.Errorf("%v keys: %v to preload, want %v", c.keys, got, want)
 		}
@@ -111,9 +111,7 @@ func options(t *testing.T, flags map[string]string) (o Options) {
 	fs := pflag.NewFlagSet("run", pflag.ContinueOnError)
 	o.Bind(fs)
 	for name, value := range flags {
-		if err := fs.Set(name, value); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, fs.Set(name, value))
 	}
 	return o
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -25,9 +27,7 @@ func TestTheSimulatorsCommandsDecideATest(t *testing.T) {
 	const scenario = "cluster: {members: 3, election-timeout: 200ms}\nlasts: 1s\nload: {rate: 20, writes: 1, keys: 2}\n"
 	files := map[string]string{"holds.yaml": scenario, "misses.yaml": scenario + "finds: durable\n"}
 	for name, text := range files {
-		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
 	}
 	const (
 		rest   = " simple uniform none --duration 2s --rate 50 --link-delay 20ms "
@@ -73,9 +73,7 @@ func TestTheSimulatorsCommandsDecideATest(t *testing.T) {
 
 func TestAScheduleReplacesTheFaultArgument(t *testing.T) {
 	r, err := planOf([]string{"etcd", "simple", "uniform", "--faults", "leader at=1s for=1s; pause at=9s for=1s"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got := len(r.Injections); got != 2 {
 		t.Errorf("got %d injections, want 2", got)
 	}

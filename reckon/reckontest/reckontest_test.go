@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -108,9 +110,7 @@ func heard(t *testing.T, do func(l *listener)) string {
 // newDir returns the directory of a run that was made up.
 func newDir(t *testing.T) *results.Dir {
 	dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { dir.Close() })
 	return dir
 }

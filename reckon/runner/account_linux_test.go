@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
@@ -47,9 +49,7 @@ func TestOnlyADisorderedWatchDuringTheLoadIsKept(t *testing.T) {
 		r := newMaintainedRun(t, plan.Options{}, nil)
 		store := compactingStore{firstErr: tc.err, once: new(sync.Once)}
 		r.plan.System = store
-		if err := r.followChanges(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, r.followChanges(t.Context()))
 		err := r.collectChanges(t.Context(), store, r.plan.Members) // it waits for the first watch of each member
 		if (err != nil) != tc.wantKept || (tc.wantKept && !errors.Is(err, tc.err)) {
 			t.Errorf("%v: got the error %v, want it kept: %v", tc.err, err, tc.wantKept)

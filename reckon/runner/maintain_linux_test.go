@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -169,9 +171,7 @@ func TestHealDoesNotWaitForADefragmentation(t *testing.T) {
 	})
 	after := r.injectFaults(loadCtx, time.Hour, 2*time.Hour) // so that no traffic is sampled
 	close(healed)
-	if err := errors.Join(after.Heal(t.Context()), after.Wait()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(after.Heal(t.Context()), after.Wait()))
 	if got := r.events(history.Defragmented, "n1"); len(got) != 1 || got[0].Detail != "" {
 		t.Errorf("got the defragmentations %v, want one that succeeds after the heal", got)
 	}

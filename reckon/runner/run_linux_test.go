@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -88,30 +90,22 @@ func TestWhatTheEndCutsShortIsNotHealed(t *testing.T) {
 	p := &plan.Plan{Parts: plan.Parts{System: sleepers{}, Options: plan.Options{FailureTimeout: time.Hour}}, Bounds: plan.Bounds{Settle: time.Minute}}
 	r, ctx := newRun(t.Context(), p, rec, func(Progress) {})
 	h, err := host.New("n1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer h.Close()
 	r.workers.Group = oneWorker{worker: away{stopped: make(chan struct{})}}
 	r.assembleCluster()
-	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h))
 	view := r.administrator.ViewFor(0, nil)
 	_, restart, err := view.(worker.Cluster).Workers()[0].Kill(ctx)
 	if err == nil {
 		_, err = restart(ctx)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	release, err := view.Nodes()[0].Hold(ctx, reckon.Paused)
 	if err == nil {
 		err = release(ctx)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r.aborter.Fatal(errors.New("the links ended"))
 	if err := r.finish(nil); !errors.Is(err, ErrRecorded) {
 		t.Error(err)
@@ -158,15 +152,11 @@ func neverSettles(t *testing.T, answers, want string) {
 	p := &plan.Plan{Parts: plan.Parts{System: ready{}, Options: plan.Options{FailureTimeout: 100 * time.Millisecond}}, Bounds: plan.Bounds{Settle: time.Second}}
 	r, ctx := newRun(t.Context(), p, rec, func(Progress) {})
 	h, err := host.New("n1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer h.Close()
 	r.verifier = cluster.NewVerifier(cluster.VerifierConfig{})
 	r.assembleCluster()
-	if err := r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, r.cluster.Start(reckon.Member{Name: "n1", Dir: t.TempDir()}, h))
 	r.background.Go(func() { r.cluster.Sample(r.backgroundCtx) })
 	r.background.Go(func() {
 		clock.Every(r.backgroundCtx, 10*time.Millisecond, func() {
@@ -179,9 +169,7 @@ func neverSettles(t *testing.T, answers, want string) {
 	if settled || err != nil {
 		t.Fatalf("it settled: %v, %v", settled, err)
 	}
-	if err := r.finish(nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, r.finish(nil))
 	if got := check.Recovers(&rec.h); got.Verdict != check.Invalid || !strings.Contains(got.Detail, want) {
 		t.Errorf("%s: %s", got.Verdict, got.Detail)
 	}

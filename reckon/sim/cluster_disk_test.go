@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	simulated "github.com/reckon-bench/reckon/reckon/sim/disk"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
@@ -20,13 +22,10 @@ func TestSlowDisk(t *testing.T) {
 	l := loop.New(1)
 	n := &node.Node{Name: "n1", Disk: simulated.New(l, 1, "n1", simulated.NVMe)}
 	c := NewCluster(&world.World{Loop: l, Network: network.New(l, []string{"n1"}), Nodes: []*node.Node{n}}, 0)
-	if err := n.Disk.Write("wal/0", 0, []byte("x"), nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, n.Disk.Write("wal/0", 0, []byte("x"), nil))
 	slow := reckon.DiskFault{Kind: reckon.DiskSlow, Delay: 100 * time.Millisecond}
-	if _, err := c.injectDiskFault(n, slow); err != nil {
-		t.Fatal(err)
-	}
+	_, err := c.injectDiskFault(n, slow)
+	require.NoError(t, err)
 	for range 100 {
 		before := l.Now()
 		err := errors.New("never answered")

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/sim/scenario"
 )
@@ -15,23 +17,16 @@ func TestABadSectorHitsTheLogOfAnyStore(t *testing.T) {
 		"journal":  {"journal": 1},
 	} {
 		s, err := scenario.Read(strings.NewReader("cluster: {members: 1, election-timeout: 1s}\nlasts: 1s"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		w, err := s.World()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer w.Close()
 		n := w.Nodes[0]
 		for name, size := range sizes {
-			if err := n.Disk.Write(name, 0, make([]byte, size), nil); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, n.Disk.Write(name, 0, make([]byte, size), nil))
 		}
-		if _, err := NewCluster(w, 0).injectDiskFault(n, reckon.DiskFault{Kind: reckon.DiskBadSector}); err != nil {
-			t.Fatalf("%v: %v", sizes, err)
-		}
+		_, err = NewCluster(w, 0).injectDiskFault(n, reckon.DiskFault{Kind: reckon.DiskBadSector})
+		require.NoError(t, err, "%v", sizes)
 		for name := range sizes {
 			if _, err := n.Disk.ReadFile(name); (err != nil) != (name == want) {
 				t.Errorf("read %s: got %v, want an error only for %s", name, err, want)

@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
-
-	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -25,18 +25,14 @@ func planOf(t *testing.T, args string, flags plan.Flags) *plan.Plan {
 	t.Helper()
 	w := strings.Fields(args)
 	p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
-	if err != nil {
-		t.Fatalf("plan %s: %v", args, err)
-	}
+	require.NoError(t, err, "plan %s", args)
 	return p
 }
 
 func carry(t *testing.T, p *plan.Plan) (*sim.Simulation, error) {
 	t.Helper()
 	s, err := sim.New(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(s.Close)
 	return s, s.RunPlan()
 }
@@ -93,9 +89,7 @@ func TestEveryFaultIsInjected(t *testing.T) {
 func checkInjected(t *testing.T, p *plan.Plan) {
 	t.Helper()
 	s, err := carry(t, p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, r := range s.Verdicts(context.Background()) {
 		if r.Verdict != check.Valid && !r.NotGuaranteed {
 			t.Error(r)
@@ -119,9 +113,7 @@ func checkInjected(t *testing.T, p *plan.Plan) {
 // Killing the leader takes about an election timeout to recover from, as it does in life.
 func TestTheLeaderIsMissed(t *testing.T) {
 	s, err := carry(t, planOf(t, "etcd simple uniform leader", plan.Flags{"duration": {"30s"}, "seed": {"3"}}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var injectedAt, recovered time.Duration
 	for _, e := range s.History.Events {
 		if e.Kind == history.Injected {
@@ -142,9 +134,7 @@ func TestTheLeaderIsMissed(t *testing.T) {
 func TestPlansRepeat(t *testing.T) {
 	digest := func(seed string) uint64 {
 		s, err := carry(t, planOf(t, "etcd wan uniform churn", plan.Flags{"duration": {"20s"}, "seed": {seed}}))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return s.Loop.Digest()
 	}
 	if a, b := digest("1"), digest("1"); a != b {
@@ -160,9 +150,7 @@ func TestPlansRepeat(t *testing.T) {
 func TestMemoryIsFoundOut(t *testing.T) {
 	for args, want := range map[string]string{"memory simple uniform leader": "durable", "memory-liar simple uniform none": "durable"} {
 		s, err := carry(t, planOf(t, args, plan.Flags{"duration": {"20s"}, "seed": {"1"}}))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		found := false
 		for _, r := range s.Verdicts(context.Background()) {
 			found = found || r.Name == want && r.Verdict == check.Invalid
@@ -205,9 +193,7 @@ func TestIsolatedNodeReturnsSoon(t *testing.T) {
 	s, err := carry(t, planOf(t, "etcd simple uniform isolate", plan.Flags{
 		"fault-at": {"2s"}, "fault-for": {"20s"}, "duration": {"40s"}, "rate": {"50"}, "seed": {"1"},
 	}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	start, _ := s.History.PhaseStart("load")
 	healed := start + 22*time.Second
 	served := map[string]bool{}

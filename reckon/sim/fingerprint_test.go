@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -53,9 +55,7 @@ func fingerprint(t *testing.T, run string) string {
 		load.UseLoadVersion(fingerprintLoadVersion)
 	}
 	s, err := carry(t, p)
-	if err != nil {
-		t.Fatalf("%s: %v", run, err)
-	}
+	require.NoError(t, err, run)
 	h := sha256.New()
 	for _, o := range s.History.Each() {
 		fmt.Fprintln(h, o.Client, o.Key, int64(o.Call), int64(o.Return), int(o.Outcome))
@@ -69,17 +69,13 @@ func fingerprint(t *testing.T, run string) string {
 func readLines(t *testing.T, name string) []string {
 	t.Helper()
 	content, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return strings.Split(strings.TrimSpace(string(content)), "\n")
 }
 
 func writeLines(t *testing.T, name string, lines []string) {
 	t.Helper()
-	if err := os.WriteFile(name, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(name, []byte(strings.Join(lines, "\n")+"\n"), 0o644))
 }
 
 // A baseline pools the simulated runs of one version, so a released version must keep its results.
@@ -106,9 +102,8 @@ func TestFingerprint(t *testing.T) {
 
 func TestVersionRisesAtMostOncePerRelease(t *testing.T) {
 	var released int
-	if _, err := fmt.Sscanf(readLines(t, releasedFile)[0], "version %d", &released); err != nil {
-		t.Fatal(err)
-	}
+	_, err := fmt.Sscanf(readLines(t, releasedFile)[0], "version %d", &released)
+	require.NoError(t, err)
 	if plan.SimVersion != released && plan.SimVersion != released+1 {
 		t.Errorf("got version %d, want the released %d or the next", plan.SimVersion, released)
 	}

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/flushtime"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -17,9 +19,7 @@ func TestFsyncsAreSampledEvenlyUntilTheLoadEnds(t *testing.T) {
 		s, err := carry(t, planOf(t, "memory simple uniform none", plan.Flags{
 			"duration": {duration}, "rate": {"2.3"}, "failure-timeout": {"2900ms"}, // few events fall on a full second
 		}))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		start, _ := s.History.PhaseStart("load")
 		samples := 0
 		for _, e := range s.History.Events {

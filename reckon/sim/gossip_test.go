@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -100,9 +101,7 @@ var gossipDefects = map[string]struct {
 // TestGossipDefects: every defect is found by name, and nothing is found without it.
 func TestGossipDefects(t *testing.T) {
 	gossip, err := reckon.Systems.Lookup("gossip")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet("gossip", pflag.ContinueOnError)
 	gossip.New(fs)
 	_, names, _ := strings.Cut(strings.TrimSuffix(fs.Lookup("gossip-defect").Usage, "]"), "[")
@@ -120,9 +119,7 @@ func TestGossipDefects(t *testing.T) {
 				flags := plan.Flags{"duration": {"9s"}, "seed": {"1"}, "gossip-defect": {built}}
 				maps.Copy(flags, c.flags)
 				s, err := sim.New(planOf(t, "gossip "+c.args, flags))
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				t.Cleanup(s.Close)
 				if c.fault != nil {
 					c.fault(s)

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -19,9 +21,7 @@ func TestCatchingUpThroughASaturatedCard(t *testing.T) {
 			"number-nodes": {c.nodes}, "duration": {c.duration}, "host-rate": {"4mbit"}, "rate": {"20"},
 			"write-ratio": {"1"}, "payload-size": {"8000"}, "max-key": {"9"}, "seed": {"1"},
 		}))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		wasLifted := slices.ContainsFunc(s.History.Events, func(e history.Event) bool { return e.Kind == history.Lifted })
 		if wasLifted == c.catchesUp || !s.Agreed() {
 			t.Errorf("%+v: the rate had to be lifted: %t; the nodes are at one revision: %t", c, wasLifted, s.Agreed())

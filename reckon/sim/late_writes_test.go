@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -21,9 +23,7 @@ func TestLeaderlessNodeDropsWritesThatTimedOut(t *testing.T) {
 			"fault-at": {"2s"}, "fault-for": {"20s"}, "duration": {"30s"}, "rate": {"30"}, "op-timeout": {c.timeout},
 			"seed": {"1"},
 		}))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		applied := map[string]bool{}
 		for _, change := range s.History.Changes {
 			applied[change.Value] = true
@@ -54,9 +54,7 @@ func TestFullSocketDelaysAFollowersReturn(t *testing.T) {
 		s, err := carry(t, planOf(t, "etcd wan uniform partial-partition", plan.Flags{
 			"duration": {"30s"}, "rate": {rate}, "seed": {"1"},
 		}))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		start, _ := s.History.PhaseStart("load")
 		delayed := slices.ContainsFunc(s.History.Ops, func(o history.Op) bool {
 			return o.Outcome != history.OK && o.Return > start+22*time.Second

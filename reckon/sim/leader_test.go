@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -25,9 +27,7 @@ func TestWritesTakeTheRoundTripsOfTheChosenLeader(t *testing.T) {
 				"write-ratio": {"1"}, "rate": {"15"}, "duration": {"3s"}, "seed": {fmt.Sprint(seed + 1)},
 			})
 			s, err := carry(t, p)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			sum := judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, s.Verdicts(t.Context()))
 			if sum.Verdict != results.StatusValid {
 				t.Fatalf("--leader %s: got %s (%s), want a valid run", region, sum.Verdict, sum.Reason)
@@ -85,9 +85,7 @@ func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 				"duration": {"6s"}, "wan-regions": {"b,a,a"}, "seed": {fmt.Sprint(seed + 1)},
 			})
 			s, err := carry(t, p)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			leads := firstLeads(s)
 			if leads.Subject != p.FirstLeader {
 				t.Errorf("%s, seed %d: got the leader %s, want %s", latency, seed+1, leads.Subject, p.FirstLeader)

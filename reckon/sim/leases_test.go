@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -14,9 +16,7 @@ func TestStalledLeaderRevokesNoLease(t *testing.T) {
 	s, err := carry(t, planOf(t, "etcd simple lease stalled-disk", plan.Flags{
 		"duration": {"12s"}, "seed": {"860"}, "prefer-leader": {"any"}, // this seed needs it
 	}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if r := check.Lease(&s.History, time.Second); r.Verdict != check.Valid {
 		t.Error(r)
 	}
@@ -28,9 +28,7 @@ func TestCutOffClientSeesNoLateExpiry(t *testing.T) {
 		"fault-from": {"clients"}, "fault-to": {"nodes"}, "fault-both-ways": {"true"}, "fault-at": {"8s"},
 		"fault-for": {"40s"}, "lease-ttl": {"4s"}, "duration": {"60s"}, "link-latency": {"1ms"},
 	}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if r := check.Lease(&s.History, time.Second); r.Verdict != check.Valid || r.Leases.Outlived > 1000 {
 		t.Errorf("%v; want keys that outlive their leases by at most a second", r)
 	}
@@ -42,9 +40,7 @@ func TestForwardedKeepAliveIsNotRedirected(t *testing.T) {
 		"leases": {"100"}, "fault-at": {"5s"}, "fault-for": {"12s"}, "duration": {"20s"}, "link-latency": {"1ms"},
 		"seed": {"1"},
 	}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	start, _ := s.History.PhaseStart("load")
 	cut := start + 5*time.Second
 	forwarded := 0
@@ -77,9 +73,7 @@ func TestForwardedKeepAliveRenewsOnce(t *testing.T) {
 		}},
 	} {
 		s, err := carry(t, planOf(t, run.arguments, run.flags))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if r := check.Lease(&s.History, time.Second); r.Verdict != check.Valid {
 			t.Errorf("%s: got %v, want a valid run", run.arguments, r)
 		}

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -16,13 +18,9 @@ func TestMachine(t *testing.T) {
 	latency := func(m sim.Machine) time.Duration {
 		p := planOf(t, "etcd simple uniform none", plan.Flags{"duration": {"5s"}, "rate": {"20"}, "seed": {"1"}, "link-latency": {"1ms"}})
 		s, err := sim.NewOn(p, m)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer s.Close()
-		if err := s.RunPlan(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.RunPlan())
 		sum := time.Duration(0)
 		n := 0
 		for _, o := range s.History.Ops {
@@ -52,12 +50,8 @@ func TestPausedLeaderMayTakeProposals(t *testing.T) {
 		for seed := range seeds {
 			p := planOf(t, "etcd simple uniform pause", plan.Flags{"duration": {"12s"}, "rate": {"50"}, "seed": {strconv.Itoa(seed)}})
 			s, err := sim.NewOn(p, m)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := s.RunPlan(); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
+			require.NoError(t, s.RunPlan())
 			if slices.ContainsFunc(s.History.Ops, func(o history.Op) bool { return o.Outcome == history.Unknown }) {
 				runs++
 			}

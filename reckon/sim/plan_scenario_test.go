@@ -5,6 +5,8 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/invariant"
@@ -17,13 +19,9 @@ func scenarioOf(t *testing.T, args string, flags plan.Flags) scenario.Scenario {
 	t.Helper()
 	s, _ := carry(t, planOf(t, args, flags)) // what it finds is in the scenario
 	found, err := s.Scenario()
-	if err != nil {
-		t.Fatalf("%s: %v", args, err)
-	}
+	require.NoError(t, err, args)
 	again, err := scenario.Read(bytes.NewReader(found.Encode()))
-	if err != nil {
-		t.Fatalf("%s: %v", args, err)
-	}
+	require.NoError(t, err, args)
 	return again
 }
 
@@ -42,9 +40,7 @@ func TestGossipIsReduced(t *testing.T) {
 			s := scenarioOf(t, args, flags)
 			h := scenario.Shrinker{}
 			small, tries, err := h.Reduce(s)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if s.Finds == "" || small.Finds != s.Finds || len(small.Operations) > 3 || len(small.Timeline) > 1 {
 				t.Errorf("%q was found; after %d runs there is left\n%s", s.Finds, tries, small.Encode())
 			}

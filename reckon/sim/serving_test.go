@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -23,9 +25,7 @@ func TestWhoIsReadInAClusterThatDoesNotSettle(t *testing.T) {
 		{"gossip simple set none", 1, false, nil}, // the dead node alone may have an acknowledged write
 	} {
 		s, err := sim.New(planOf(t, c.args, plan.Flags{"duration": {"1s"}}))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer s.Close()
 		noteEvent := s.OnEvent
 		s.OnEvent = func(e history.Event) {

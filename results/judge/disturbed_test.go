@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
@@ -25,22 +27,14 @@ import (
 func disturbedRecord(t *testing.T, name string) *results.Dir {
 	t.Helper()
 	all, err := zip.OpenReader("testdata/disturbed/records.zip")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer all.Close()
 	files, err := fs.Sub(all, name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	path := t.TempDir()
-	if err := os.CopyFS(path, files); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(path, files))
 	dir, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return dir
 }
 
@@ -84,9 +78,7 @@ func TestRealBurstsExcuseOnlyWhatTheyCaused(t *testing.T) {
 					inMemory.Findings.WarningKinds, want)
 			}
 			r, checks, err := stream(dir, partSize)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			streamed, _ := r.summarise(r.withRecordChecks(checks), nil)
 			for threshold, want := range tc.want {
 				for way, s := range map[string]results.Summary{"in memory": inMemory, "streamed": streamed} {
@@ -190,9 +182,7 @@ func TestSteadyWorkExcusesOnlyWhileItFillsTheCPUs(t *testing.T) {
 	} {
 		dir := recordedWith(t, steadyNoise)
 		h, _, err := dir.Sparse()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		load, _ := h.PhaseStart("load")
 		for i, e := range h.Events {
 			if e.Kind != history.Noise {
@@ -214,12 +204,8 @@ func TestSteadyWorkExcusesOnlyWhileItFillsTheCPUs(t *testing.T) {
 func TestABurstExcusesNothingWithoutTheRecord(t *testing.T) {
 	dir := disturbedRecord(t, "cpu60x4")
 	s := summariseDir(t, dir, nil)
-	if err := dir.WriteSummary(s); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Remove(dir.Path(results.OpsFile)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WriteSummary(s))
+	require.NoError(t, os.Remove(dir.Path(results.OpsFile)))
 	if s = heldTo(dir, s, "p99 < 250ms"); status(s) != "FAILED" {
 		t.Errorf("got %q, want FAILED", s.Answer)
 	}

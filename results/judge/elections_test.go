@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -12,9 +14,7 @@ func TestElectionsOutliveTheLogs(t *testing.T) {
 	t.Parallel()
 	dir := judgetest.Record(t, 1000) // it has no logs
 	r, err := readRecord(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	stored, _ := r.summarise(nil, nil)
 	stored.Elections = []results.Election{{Leader: "n1", Detection: 1000}}
 	older := stored
@@ -25,12 +25,9 @@ func TestElectionsOutliveTheLogs(t *testing.T) {
 		stored results.Summary
 		want   []results.Election
 	}{{stored, stored.Elections}, {older, stored.Elections}, {otherOutage, nil}} {
-		if err := dir.WriteSummary(tc.stored); err != nil {
-			t.Fatal(err)
-		}
-		if r, err = readRecord(dir); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WriteSummary(tc.stored))
+		r, err = readRecord(dir)
+		require.NoError(t, err)
 		if got, _ := r.summarise(nil, nil); !slices.Equal(got.Elections, tc.want) {
 			t.Errorf("case %d: got %v, want %v", i, got.Elections, tc.want)
 		}

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -43,8 +45,7 @@ func BenchmarkManyFaults(b *testing.B) {
 func command(b *testing.B, name string, args ...string) time.Duration {
 	b.Helper()
 	cmd := exec.Command(name, args...)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		b.Fatalf("%v: %v\n%s", cmd, err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(b, err, "%v: %v\n%s", cmd, err, out)
 	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -16,17 +18,12 @@ import (
 // Whatever a page says of a flush is held against the members' own counts: another time or member, or none, is found.
 func TestWrongFlushesAreFound(t *testing.T) {
 	dir := copied(t, "testdata/recorded/timeline")
-	if _, err := testJudge.Conclude(dir); err != nil {
-		t.Fatal(err)
-	}
+	_, err := testJudge.Conclude(dir)
+	require.NoError(t, err)
 	h, info, err := summary.Read(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	text, err := os.ReadFile(dir.Path(results.ReportFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	page := string(text)
 	if wrong := resultstest.Flushes(h, info, page); len(wrong) > 0 {
 		t.Fatalf("without a lie: %q", wrong)

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -17,13 +19,9 @@ import (
 // that explains all answers is confirmed by the second program.
 func TestEveryKindOfRecord(t *testing.T) {
 	dir, err := results.Open("testdata/kinds/etcd")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p, _, err := dir.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, notes, err := dir.History()
 	if err != nil || len(notes) > 0 {
 		t.Fatal(notes, err)
@@ -49,23 +47,15 @@ func TestEveryKindOfRecord(t *testing.T) {
 // member has that they ask: then the run is judged in memory and as a stream without holding reads to time.
 func TestStaleReads(t *testing.T) {
 	from, err := results.Open("testdata/kinds/etcd")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for reads, want := range map[string]check.Verdict{"linearizable": check.Invalid, "serializable": check.Valid} {
 		dir := copied(t, from.Path())
 		plan, err := os.ReadFile(dir.Path(results.PlanName))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		asked := regexp.MustCompile(`("reads": \[\s*)"linearizable"`).ReplaceAll(plan, []byte(`$1"`+reads+`"`))
-		if err := dir.WriteFile(results.PlanName, asked); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WriteFile(results.PlanName, asked))
 		h, _, err := dir.History()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		late := map[bool]int{} // by whether it is a range
 		var lines []byte
 		for i := range h.Ops {
@@ -83,13 +73,9 @@ func TestStaleReads(t *testing.T) {
 		if late[false] == 0 || late[true] == 0 {
 			t.Fatalf("no reads to make late: %v", late)
 		}
-		if err := dir.WriteFile(results.OpsFile, lines); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WriteFile(results.OpsFile, lines))
 		p, _, err := dir.Plan()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, c := range p.Checks() {
 			if r := c.Run(t.Context(), h); c.Name == "revisions" && r.Verdict != want {
 				t.Errorf("%s reads, in memory: %v", reads, r)
@@ -102,9 +88,7 @@ func TestStaleReads(t *testing.T) {
 			t.Errorf("%s reads: the certificate does not hold: %v", reads, err)
 		}
 		_, streamed, err := stream(dir, partSize)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, r := range streamed {
 			if r.Name == "revisions" && r.Verdict != want {
 				t.Errorf("%s reads, as a stream: %v", reads, r)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
@@ -28,9 +30,7 @@ func compareTable(t *testing.T, table map[string]*row) {
 // compareFile wants the file to be as now makes it of what it is; with -update it is written.
 func compareFile(t *testing.T, path string, now func(string) string) {
 	have, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	golden.Check(t, path, now(string(have)))
 }
 

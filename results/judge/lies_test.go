@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -66,17 +67,11 @@ func withSimulated(t *testing.T) []subject {
 func subjectAt(t *testing.T, path string) subject {
 	t.Helper()
 	dir, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p, file, err := dir.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return subject{filepath.Base(path), p, file, h}
 }
 
@@ -95,12 +90,8 @@ func (s subject) history(t *testing.T) *history.History {
 		h.Notices = append(h.Notices, *clone(n))
 	}
 	b, err := json.Marshal(s.honest.Passes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal(b, &h.Passes); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(b, &h.Passes))
 	return &h
 }
 

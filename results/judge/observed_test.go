@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -34,9 +36,7 @@ func TestVerdictsOfObservedRuns(t *testing.T) {
 				marked := strings.ReplaceAll(string(ops), `"store":1}`, `"store":1,"serializable":true}`)
 				err = os.WriteFile(dir.Path(results.OpsFile), []byte(marked), 0o666)
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 		}
 		s, err := testJudge.Conclude(dir)
 		if err != nil || !regexp.MustCompile(tc.want).MatchString(s.Answer) {

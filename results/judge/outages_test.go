@@ -3,6 +3,8 @@ package judge
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -15,9 +17,7 @@ func TestFindingsOfRecordings(t *testing.T) {
 	outages := 0
 	recordings(t, func(t *testing.T, dir *results.Dir, _ *history.History) {
 		h, info, err := summary.Read(dir)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if _, ok := h.PhaseStart("load"); !ok {
 			return // it has the operations alone
 		}

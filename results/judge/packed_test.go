@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
@@ -22,13 +24,9 @@ import (
 func TestPlantedInLongRecord(t *testing.T) {
 	dir := judgetest.Record(t, 50_000)
 	p, file, err := dir.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	honest, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := subject{"long", p, file, honest}
 	for what, c := range map[string]struct {
 		plant func(h *history.History)
@@ -57,9 +55,7 @@ func TestPacked(t *testing.T) {
 	packable := 0
 	recordings(t, func(t *testing.T, dir *results.Dir, h *history.History) {
 		p, file, err := dir.Plan()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for seed := range uint64(12) {
 			rng := rand.New(rand.NewPCG(seed, 39))
 			whole := *h
@@ -103,9 +99,7 @@ func TestNothingReadsOps(t *testing.T) {
 		}
 		for _, file := range files {
 			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if found := regexp.MustCompile(`\b[hH]\.Ops\b`).Find(text); found != nil && !strings.HasSuffix(file, "_test.go") {
 				t.Errorf("%s reads %s: history.History.Each, At and Len read packed operations as well", file, found)
 			}

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -249,9 +251,7 @@ func TestPlantedDefects(t *testing.T) {
 		}
 	}
 	doc, err := os.ReadFile(testenv.Path("docs/reference/checks.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, n := range validity.Names {
 		if !strings.Contains(string(doc), fmt.Sprintf("\n| %s | ", n)) {
 			t.Errorf("docs/reference/checks.md does not list the validity check %s", n)

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -29,9 +31,8 @@ func TestOldRecords(t *testing.T) {
 	for _, from := range all {
 		t.Run(filepath.Base(from), func(t *testing.T) {
 			dir := copied(t, from)
-			if _, err := testJudge.Conclude(dir); err != nil {
-				t.Fatal(err)
-			}
+			_, err := testJudge.Conclude(dir)
+			require.NoError(t, err)
 			got := readAny(t, dir.Path("summary.json"))
 			want := readAny(t, dir.Path("want.json"))
 			delete(want.(map[string]any), "definitions")
@@ -39,17 +40,11 @@ func TestOldRecords(t *testing.T) {
 				t.Error(d)
 			}
 			h, info, err := summary.Read(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			s, err := summary.Again(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			page, err := os.ReadFile(dir.Path(results.ReportFile))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for _, wrong := range append(resultstest.Recount(h, info, s), resultstest.Flushes(h, info, string(page))...) {
 				t.Errorf("recounted: %s", wrong)
 			}
@@ -66,29 +61,19 @@ func TestOldRecords(t *testing.T) {
 // A fact that the old text does not hold must not be found in it.
 func TestOldRecordsAreNotReadInto(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "run")
-	if err := os.CopyFS(path, os.DirFS("testdata/recorded/isolate")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(path, os.DirFS("testdata/recorded/isolate")))
 	events, err := os.ReadFile(filepath.Join(path, "events.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	const text = `"detail":"struck: 30 probes`
 	if strings.Count(string(events), text) != 1 {
 		t.Fatal("the record says nothing of probes")
 	}
 	lied := strings.Replace(string(events), text, `"detail":"30 probes`, 1)
-	if err := os.WriteFile(filepath.Join(path, "events.jsonl"), []byte(lied), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(path, "events.jsonl"), []byte(lied), 0o666))
 	dir, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, err := testJudge.Conclude(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if s.Verdict != results.StatusInconclusive || s.Injections[0].Verified {
 		t.Errorf("%s, verified %v: nobody saw the injection", s.Verdict, s.Injections[0].Verified)
 	}
@@ -98,25 +83,17 @@ func TestOldRecordsAreNotReadInto(t *testing.T) {
 func copied(t *testing.T, from string) *results.Dir {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "run")
-	if err := os.CopyFS(path, os.DirFS(from)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(path, os.DirFS(from)))
 	dir, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return dir
 }
 
 func readAny(t *testing.T, path string) (v any) {
 	t.Helper()
 	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal(b, &v); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(b, &v))
 	return v
 }
 
@@ -171,21 +148,15 @@ func TestPlanThatDoesNotFollowFromItsArguments(t *testing.T) {
 		{"another fault", func(s *results.PlannedInjection) { s.Fault = "leader" }, true},
 	} {
 		file, err := dir.ReadPlan()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		file.PlanVersion = results.PlanVersion // or it is the run of another version
 		was := file.Injections[0]
 		c.change(&file.Injections[0])
-		if err := dir.WritePlan(file); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WritePlan(file))
 		if _, _, err := dir.Plan(); (err != nil) != c.refused {
 			t.Errorf("%s: %v", c.what, err)
 		}
 		file.Injections[0] = was
-		if err := dir.WritePlan(file); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WritePlan(file))
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -28,9 +30,7 @@ func recordings(t *testing.T, do func(t *testing.T, dir *results.Dir, h *history
 	var all []string
 	for _, pattern := range []string{"testdata/*/*/ops.jsonl", "../*/testdata/*/ops.jsonl"} {
 		found, err := filepath.Glob(pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		all = append(all, found...)
 	}
 	if len(all) < 5 {
@@ -39,13 +39,9 @@ func recordings(t *testing.T, do func(t *testing.T, dir *results.Dir, h *history
 	for _, path := range all {
 		t.Run(filepath.Base(filepath.Dir(path)), func(t *testing.T) {
 			dir, err := results.Open(filepath.Dir(path))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			h, _, err := dir.History()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			do(t, dir, h)
 		})
 	}
@@ -97,9 +93,7 @@ func porcupines(t *testing.T, h *history.History) check.Verdict {
 		})
 	}
 	v, err := all.Judge(foreign.Promise{Model: "register"}, 30*time.Second)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return v.Verdict
 }
 
@@ -152,13 +146,9 @@ func TestStreamed(t *testing.T) {
 			for i := range told.Ops {
 				lines = append(told.Ops[i].AppendJSON(lines), '\n')
 			}
-			if err := dir.WriteFile(results.OpsFile, lines); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, dir.WriteFile(results.OpsFile, lines))
 			rec, err := results.OpenRecording(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			want := check.Revisions(&told)
 			if got, _ := check.RevisionsOf(rec); !reflect.DeepEqual(got, want) {
 				t.Errorf("seed %d: streamed %v\nin memory %v", seed, got, want)
@@ -198,13 +188,9 @@ func disturb(ops []history.Op, rng *rand.Rand) {
 func sameChecks(t *testing.T, dir *results.Dir, h *history.History) {
 	t.Helper()
 	p, _, err := dir.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_, streamed, err := stream(dir, 1<<17) // so that keys are judged in several parts
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	decided := 0
 	for _, c := range p.Checks() {
 		i := slices.IndexFunc(streamed, func(r check.Result) bool { return r.Name == c.Name })
@@ -228,13 +214,9 @@ func TestStreamedSummary(t *testing.T) {
 	recordings(t, func(t *testing.T, from *results.Dir, _ *history.History) {
 		dir := copied(t, from.Path())
 		want, err := testJudge.Conclude(dir)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got, err := testJudge.Stream(dir)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if same(t, want, got) {
 			decided++
 		}
@@ -249,9 +231,7 @@ func TestStreamedLocks(t *testing.T) {
 	const waits = 2 * time.Second
 	dir := judgetest.Record(t, 5000)
 	h, info, err := summary.Read(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var lines []byte
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.Stage == history.Load {
@@ -261,13 +241,9 @@ func TestStreamedLocks(t *testing.T) {
 		}
 		lines = append(h.Ops[i].AppendJSON(lines), '\n')
 	}
-	if err := dir.WriteFile(results.OpsFile, lines); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WriteFile(results.OpsFile, lines))
 	s, err := testJudge.Stream(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, wrong := range resultstest.Recount(h, info, s) {
 		t.Error(wrong)
 	}
@@ -281,9 +257,7 @@ func TestStreamedLocks(t *testing.T) {
 func TestStreamedByKey(t *testing.T) {
 	dir := judgetest.Record(t, 20_000)
 	h, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, want := range []check.Verdict{check.Valid, check.Invalid} {
 		if want == check.Invalid {
 			if !stale(h) {
@@ -293,15 +267,11 @@ func TestStreamedByKey(t *testing.T) {
 			for _, o := range h.Ops {
 				lines = append(o.AppendJSON(lines), '\n')
 			}
-			if err := dir.WriteFile(results.OpsFile, lines); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, dir.WriteFile(results.OpsFile, lines))
 		}
 		for _, size := range []int64{partSize, 1 << 20} {
 			_, all, err := stream(dir, size)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			i := slices.IndexFunc(all, func(r check.Result) bool { return r.Name == "linearizable" })
 			if r := all[i]; r.Verdict != want || strings.Contains(r.Detail, "parts") != (size < partSize) || (len(r.Evidence) > 0) != (want == check.Invalid) {
 				t.Errorf("in parts of %d bytes, want %s: %v", size, want, r)
@@ -320,9 +290,7 @@ func TestStreamedDefects(t *testing.T) {
 	testenv.Long(t)
 	dir := copied(t, "testdata/kinds/etcd")
 	honest, err := dir.Events()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	tried := 0
 	for _, c := range planted {
 		if !slices.Contains([]validity.Name{validity.Injections, validity.Observed, validity.Probes, validity.Traffic, validity.Leaders}, c.want) {
@@ -339,28 +307,20 @@ func TestStreamedDefects(t *testing.T) {
 		var lines []byte
 		for _, e := range h.Events {
 			b, err := json.Marshal(e)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			lines = append(append(lines, b...), '\n')
 		}
-		if err := dir.WriteFile(results.EventsFile, lines); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WriteFile(results.EventsFile, lines))
 		if s, err := testJudge.Stream(dir); err != nil || len(s.Inconclusive) == 0 {
 			t.Errorf("%s: no defect, %v", c.name, err)
 		}
-		if err := os.Remove(dir.Path(results.SummaryFile)); err != nil { // it would be kept for the next record
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Remove(dir.Path(results.SummaryFile))) // it would be kept for the next record
 		tried++
 	}
 	if tried < 8 {
 		t.Errorf("%d defects were planted", tried)
 	}
-	if err := os.Remove(dir.Path(results.ChangesFile)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(dir.Path(results.ChangesFile)))
 	s, err := testJudge.Stream(dir)
 	if err != nil || !strings.Contains(strings.Join(s.Inconclusive, "\n"), results.ChangesFile+" is not what was recorded: it holds 0 lines") {
 		t.Errorf("without the store's own account: %v, %v", s.Inconclusive, err)
@@ -370,38 +330,26 @@ func TestStreamedDefects(t *testing.T) {
 // TestFollow: a violation is found while the run is still being recorded.
 func TestFollow(t *testing.T) {
 	from, err := results.Open("testdata/kinds/etcd")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := from.History()
 	if err != nil || !stale(h) {
 		t.Fatal("no read can be stale", err)
 	}
 	file, err := from.ReadPlan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := dir.WritePlan(file); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, dir.WritePlan(file))
 	found := make(chan check.Result, 1)
 	go Follow(t.Context(), dir, func(r check.Result) { found <- r })
 	shift := h.Ops[len(h.Ops)-1].Return
 	for _, o := range h.Ops {
-		if err := dir.Op(o); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.Op(o))
 	}
 	// The run goes on, and nobody closes its record.
 	for n := 1; n <= 2; n++ {
 		at := shift + time.Duration(n)*time.Minute
-		if err := dir.Op(history.Op{Client: "c1", Process: 1<<20 + n, Key: history.ServingKey, Stage: history.Probing, Call: at, Return: at, Outcome: history.OK, Store: 1<<20 + int64(n)}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.Op(history.Op{Client: "c1", Process: 1<<20 + n, Key: history.ServingKey, Stage: history.Probing, Call: at, Return: at, Outcome: history.OK, Store: 1<<20 + int64(n)}))
 	}
 	select {
 	case r := <-found:

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -25,9 +26,7 @@ func releasedRun(t *testing.T, name string) (*results.Dir, results.Summary) {
 	t.Helper()
 	fail := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	archive, err := zip.OpenReader("testdata/efff503f/runs.zip")
 	fail(err)
@@ -48,9 +47,7 @@ func TestRunsWhoseFlagsChangedTheirMeaningKeepTheirResults(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir, stored := releasedRun(t, name)
 			got, err := testJudge.Conclude(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			resultsOf := func(s results.Summary) []any {
 				return []any{s.Verdict, s.Inconclusive, verdictsOf(s.Checks), s.Ops, s.Latency, s.Throughput, s.Setup, s.Injections}
 			}
@@ -58,9 +55,7 @@ func TestRunsWhoseFlagsChangedTheirMeaningKeepTheirResults(t *testing.T) {
 				t.Errorf("(-stored, +judged again):\n%s", diff)
 			}
 			p, file, err := dir.Plan()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for path, shape := range p.Links {
 				if want := file.Links[path.String()]; shape.String() != want {
 					t.Errorf("%s: got %s, want the stored %s", path, shape, want)
@@ -78,13 +73,9 @@ func TestChecksOfChangedFaultsKeepTheirResultsOrAreUnknown(t *testing.T) {
 		if s != nil && err == nil {
 			err = dir.WithDraft("").WriteSummary(*s)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got, err := testJudge.Conclude(dir)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return got
 	}
 	saysSo := func(note string) bool { return strings.HasSuffix(note, "the faults did keep their stored results") }
@@ -109,9 +100,7 @@ func TestOtherValidityChecksStillRunIfTheFaultsHaveChanged(t *testing.T) {
 	if err == nil {
 		err = os.WriteFile(path, []byte(strings.Replace(string(events), `"subject":"drain"`, `"subject":"load"`, 1)), 0o666)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	got, err := testJudge.Conclude(dir)
 	isOfPhases := func(d results.Defect) bool { return d.Check == "phases" }
 	if err != nil || !slices.ContainsFunc(got.Defects, isOfPhases) {
@@ -139,9 +128,7 @@ func TestAStoredViolationStandsUntilItsCheckRunsAgain(t *testing.T) {
 			if err == nil {
 				stored, err = way(dir)
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if stored.Verdict != tc.want {
 				t.Errorf("%+v: got %s (%s), want %s", tc.stored, stored.Verdict, stored.Reason, tc.want)
 			}

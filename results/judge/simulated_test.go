@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -77,13 +79,9 @@ func TestClockThatIsOff(t *testing.T) {
 func TestRedrawOldVerdicts(t *testing.T) {
 	dir := copied(t, "testdata/kinds/etcd")
 	p, _, err := dir.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var now *check.Kept
 	var old []check.Result
 	for i, r := range runChecks(t.Context(), p.Checks(), h) {
@@ -92,9 +90,7 @@ func TestRedrawOldVerdicts(t *testing.T) {
 			old[i].Kept = nil
 		}
 	}
-	if err := testJudge.Redraw(dir, old); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, testJudge.Redraw(dir, old))
 	s, err := dir.ReadSummary()
 	i := slices.IndexFunc(s.Checks, func(r check.Result) bool { return r.Name == "revisions" })
 	if err != nil || now == nil || s.Checks[i].Kept == nil || *s.Checks[i].Kept != *now {

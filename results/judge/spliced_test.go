@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -29,9 +31,7 @@ func TestASplicedHistoryAccusesOnlyTheNodeThatDiffers(t *testing.T) {
 	inMemory := summariseDir(t, dir, nil)
 	r, checks, err := stream(dir, partSize)
 	streamed, err := r.store(checks, err)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	const want = "INVALID  Agreement of replicas violated: the data of n2 differs from that of n1 and n3"
 	for way, s := range map[string]results.Summary{"in memory": inMemory, "streamed": streamed} {
 		if !strings.HasPrefix(s.Answer, want) || len(s.Inconclusive) > 0 {
@@ -68,13 +68,9 @@ func TestFinalReadsShowALossBesideASplicedHistory(t *testing.T) {
 	// Streaming decides neither check, and an earlier release's loss may rest on the history.
 	for definitions, durable := range map[int]check.Verdict{s.Definitions: check.Invalid, 15: check.Unknown} {
 		s.Definitions = definitions
-		if err := dir.WriteSummary(s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WriteSummary(s))
 		_, checks, err := stream(dir, partSize)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for name, want := range map[string]check.Verdict{"durable": durable, "linearizable": check.Invalid} {
 			if c := checkNamed(t, checks, name); c.Verdict != want {
 				t.Errorf("streamed after definitions %d: got %v, want %s", definitions, c, want)
@@ -102,13 +98,9 @@ func TestAFalseChangeLogCountsOnlyIfTheNodesAgree(t *testing.T) {
 
 func TestACheckWithoutTimeKeepsItsStoredViolation(t *testing.T) {
 	dir := copied(t, bugRecords+"reads-locally")
-	if err := dir.WriteSummary(summariseDir(t, dir, nil)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WriteSummary(summariseDir(t, dir, nil)))
 	r, err := readRecord(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	fresh := slices.Collect(planResults(ended, r.Plan, r.History))
@@ -143,9 +135,7 @@ func TestAWorkloadsCheckIsNotStreamedAfterARebuild(t *testing.T) {
 	}
 	for name, want := range map[string]check.Verdict{"none": check.Invalid, "restore": check.Unknown} {
 		s, err := newSkimmer(copied(t, bugRecords+name))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := s.streamedResult(c, check.Result{}, false, nil); got.Verdict != want {
 			t.Errorf("%s: got %v, want %s", name, got, want)
 		}

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -104,9 +106,7 @@ func TestSummarisingAgainKeepsTheStoresFindings(t *testing.T) {
 	dir := copied(t, bugRecords+"commits-with-a-minority")
 	s := subjectAt(t, dir.Path())
 	want := s.judgeInMemory(t, s.honest)
-	if err := dir.WriteSummary(want); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WriteSummary(want))
 	got, err := summary.Again(dir)
 	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
 		!slices.Equal(got.Inconclusive, want.Inconclusive) {
@@ -118,9 +118,7 @@ func TestStreamingKeepsTheStoresFindings(t *testing.T) {
 	dir := copied(t, bugRecords+"commits-with-a-minority")
 	s := subjectAt(t, dir.Path())
 	want := s.judgeInMemory(t, s.honest)
-	if err := dir.WriteSummary(want); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WriteSummary(want))
 	got, err := testJudge.Stream(dir)
 	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
 		!slices.Equal(got.Inconclusive, want.Inconclusive) || !strings.HasPrefix(got.Answer, "UNKNOWN") {
@@ -159,9 +157,7 @@ func judgeFourWays(t *testing.T, dir *results.Dir) map[string]check.Verdict {
 		return v
 	}
 	skimmed, err := newSkimmer(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	live := check.Unknown
 	if canJudgeLive(s.p) {
 		l := check.NewLive(skimmed.Recording, time.Second) // a short window, as the records are short
@@ -170,13 +166,9 @@ func judgeFourWays(t *testing.T, dir *results.Dir) map[string]check.Verdict {
 		}
 	}
 	_, streamed, err := stream(dir, partSize)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	certified, _, err := Certify(s.p, s.honest)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return map[string]check.Verdict{
 		"in memory": worst(s.judgeInMemory(t, s.honest).Checks), "streamed": worst(streamed), "live": live,
 		"by certificate": certified.Verdict,
@@ -222,9 +214,7 @@ func withOps(t *testing.T, record string, ops []history.Op) *results.Dir {
 	for i := range ops {
 		lines = append(ops[i].AppendJSON(lines), '\n')
 	}
-	if err := dir.WriteFile(results.OpsFile, lines); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WriteFile(results.OpsFile, lines))
 	return dir
 }
 

@@ -3,6 +3,8 @@ package judge
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -12,13 +14,9 @@ import (
 // its page; an event that comes later is noticed.
 func TestWatchersAreRecounted(t *testing.T) {
 	dir, err := results.Open("testdata/kinds/etcd")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, info, err := summary.Read(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := summary.Of(h, info, nil)
 	if s.Watch == nil || s.Watch.Late.All.N < 100 {
 		t.Fatalf("%+v", s.Watch)

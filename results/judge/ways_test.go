@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
@@ -79,9 +80,7 @@ func replaceIn(file, pattern, with string) func(*testing.T, *results.Dir) {
 		if err != nil || !regexp.MustCompile(pattern).Match(b) {
 			t.Fatalf("%s lacks %s: %v", file, pattern, err)
 		}
-		if err := dir.WriteFile(file, regexp.MustCompile(pattern).ReplaceAll(b, []byte(with))); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WriteFile(file, regexp.MustCompile(pattern).ReplaceAll(b, []byte(with))))
 	}
 }
 
@@ -118,18 +117,14 @@ func TestEveryWayGivesTheSameResult(t *testing.T) {
 			rand.New(rand.NewPCG(uint64(i), 0)).Shuffle(len(order), reflect.Swapper(order))
 			for n, name := range order {
 				stored, err := dir.ReadSummary()
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				s, err := ways[name](dir, stored)
 				if diff := cmp.Diff(resultOf(first), resultOf(s)); diff != "" || err != nil {
 					t.Fatalf("after %q: %v (-first, +last):\n%s", order[:n+1], err, diff)
 				}
 			}
 			r, err := readRecord(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			first.Thresholds = nil // Of has none
 			if diff := cmp.Diff(resultOf(first), resultOf(Of(r.Plan, r.File, r.History, first.Checks))); diff != "" {
 				t.Errorf("Of (-first, +last):\n%s", diff)
@@ -154,9 +149,7 @@ func TestStreamingKeepsWhatWatchesShowed(t *testing.T) {
 		first := summariseDir(t, dir, nil)
 		i := slices.IndexFunc(first.Checks, func(c check.Result) bool { return check.KindOf(c) == check.KindWatch })
 		first.Checks[i].Verdict = stored
-		if err := dir.WriteSummary(first); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WriteSummary(first))
 		r, checks, err := stream(dir, partSize)
 		s, err := r.store(checks, err)
 		if err != nil || s.Checks[i].Verdict != want {
@@ -175,9 +168,7 @@ func TestThresholdsAreJudgedByTheNumbersBesideThem(t *testing.T) {
 		{Name: "p50 < 1us", Verdict: check.Valid}, {Name: "p50 < 1m", Verdict: check.Invalid},
 		{Name: "a program's own limit", Verdict: check.Invalid},
 	}
-	if err := dir.WriteSummary(old); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WriteSummary(old))
 	s, err := summary.Again(dir)
 	const want = "p50 < 1us invalid, p50 < 1m valid, a program's own limit invalid"
 	if got := verdictsOf(s.Thresholds); got != want {
@@ -198,9 +189,7 @@ func TestThresholdsThatAnEarlierReleaseReplacedStayInTheReport(t *testing.T) {
 	dir := copied(t, simulated)
 	old := summariseDir(t, dir, nil)
 	old.ReplacedThresholds = []check.Result{{Name: "p50 < 1us", Verdict: check.Invalid}}
-	if err := dir.WriteSummary(old); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WriteSummary(old))
 	s, err := testJudge.Conclude(dir, thresholdsOf("p50 < 1m"))
 	if got, want := verdictsOf(s.ReplacedThresholds), "p50 < 1us invalid"; err != nil || got != want {
 		t.Fatalf("got %q and %v, want %q", got, err, want)
@@ -228,9 +217,7 @@ func TestTheWorkersAnswersArePartOfTheRecord(t *testing.T) {
 			replaceIn(results.EventsFile, `("subject":"done","data":\{)`, count)(t, dir)
 		}
 		if tc.removed {
-			if err := os.RemoveAll(dir.Path(answers.File)); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.RemoveAll(dir.Path(answers.File)))
 		}
 		r, checks, err := stream(dir, partSize)
 		inMemory := summariseDir(t, dir, nil)

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -29,20 +31,14 @@ func checkAPI(c *systemtest.Cluster, sent []string, rounds int, kinds ...etcdapi
 		Now:    func() time.Duration { return time.Since(start) },
 		Record: func(line []byte) { record = append(append(record, line...), '\n') },
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for n := range rounds * len(kinds) {
 		c.OK(client.Do(c.Ctx(), kinds[n%len(kinds)].Op(n)))
 	}
-	if err := client.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, client.Close())
 	var changes []*history.Change
 	for change, err := range c.System.(reckon.Historian).Changes(c.Ctx(), c.Members[0], systemtest.Direct) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		changes = append(changes, &change)
 	}
 	result, _ := model.Check(model.Input{
@@ -81,9 +77,7 @@ func TestTheBuiltInEtcdStillHasItsKnownDeviations(t *testing.T) {
 			c := startForAPI(t)
 			// Only a store that has been compacted refuses a negative revision.
 			err := c.System.(admin.Compactor).Compact(c.Ctx(), c.Members[0], reckon.FirstRevision, systemtest.Direct)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			got := checkAPI(c, []string{name}, 200, etcdapi.Grant, etcdapi.Put, etcdapi.Range, etcdapi.ReadTxn)
 			if got.Verdict != check.Invalid {
 				t.Fatalf("got %v, want invalid", got)

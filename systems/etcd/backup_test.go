@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -77,27 +78,27 @@ func TestASnapshotEqualsTheHistoryUnlessItIsDamaged(t *testing.T) {
 	last := c.OK(client.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "deleted", Delete: true})).Revision
 	var want history.KeyState
 	for change, err := range e.Changes(c.Ctx(), m, systemtest.Direct) {
-		must(t, err)
+		require.NoError(t, err)
 		want.Apply(&change)
 	}
 	file := filepath.Join(t.TempDir(), "db")
 	for _, compaction := range []int64{last - 2, last} {
 		conn, err := e.conn(m, systemtest.Direct)
-		must(t, err)
-		must(t, compact(c.Ctx(), conn, compaction))
+		require.NoError(t, err)
+		require.NoError(t, compact(c.Ctx(), conn, compaction))
 		backup, err := e.BackUp(c.Ctx(), m, file, systemtest.Direct, func() {})
-		must(t, err)
+		require.NoError(t, err)
 		revision, keys, err := e.InspectSnapshot(c.Ctx(), file)
-		must(t, err)
+		require.NoError(t, err)
 		if got, want := fmt.Sprint(backup.MinRevision, revision, keys), fmt.Sprint(last, last, want.Sum()); got != want {
 			t.Errorf("compacted to %d: got the revisions and keys %s, want %s", compaction, got, want)
 		}
 	}
 
 	data, err := os.ReadFile(file)
-	must(t, err)
+	require.NoError(t, err)
 	for name, from := range map[string]int{"all pages": 0, "all but the first two": 2 * os.Getpagesize()} {
-		must(t, os.WriteFile(file, append(data[:from:from], make([]byte, len(data)-from)...), 0o600))
+		require.NoError(t, os.WriteFile(file, append(data[:from:from], make([]byte, len(data)-from)...), 0o600))
 		_, _, err := e.InspectSnapshot(c.Ctx(), file)
 		if !errors.As(err, new(admin.DamagedSnapshotError)) {
 			t.Errorf("%s zeroed: got %v, want a damaged snapshot", name, err)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -37,9 +38,7 @@ func logOfStart(t *testing.T, arguments, environment []string) string {
 	if err == nil {
 		err = cmd.Start()
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })
 	defer cmd.Wait()
@@ -81,23 +80,17 @@ func TestTheLogOfARealEtcdGivesItsSettings(t *testing.T) {
 		environment = append(environment, "ETCD_"+strings.ToUpper(strings.ReplaceAll(name, "-", "_"))+"="+value)
 	}
 	file := filepath.Join(t.TempDir(), "etcd.yaml")
-	if err := os.WriteFile(file, []byte(etcdFile(settings)), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(etcdFile(settings)), 0o600))
 	for source, log := range map[string]string{
 		"flags":     logOfStart(t, arguments, nil),
 		"variables": logOfStart(t, []string{"--log-format", "console", "--discovery-password", secret}, environment),
 		"file":      logOfStart(t, []string{"--config-file", file, "--max-wals", "99"}, nil),
 	} {
 		e := &etcd{preVote: true, configFile: filepath.Join(t.TempDir(), "etcd.log")}
-		if err := os.WriteFile(e.configFile, []byte(log), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(e.configFile, []byte(log), 0o600))
 		given := plan.Flags{configFlag: {e.configFile}}
 		system, flags, imported, err := e.ImportFlags(given, plan.ImportTarget{Nodes: 3})
-		if err != nil {
-			t.Fatalf("%s: %v", source, err)
-		}
+		require.NoError(t, err, source)
 		want := plan.Flags{"failure-timeout": {"3s"}, nodesFlag: {"1"}}
 		for name, value := range shownSettings {
 			if name != electionSetting && name != preVoteSetting {
@@ -137,13 +130,9 @@ func TestANoteExplainsTheSizeOfARunOfOneMembersFile(t *testing.T) {
 		"max-wals: 3":                           "",
 	} {
 		e := &etcd{preVote: true, configFile: filepath.Join(t.TempDir(), "config")}
-		if err := os.WriteFile(e.configFile, []byte(file), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(e.configFile, []byte(file), 0o600))
 		_, _, imported, err := e.ImportFlags(plan.Flags{configFlag: {e.configFile}}, plan.ImportTarget{Nodes: 3})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		notes := slices.DeleteFunc(imported.Notes, func(n string) bool { return !strings.Contains(n, "the run has") })
 		if got := strings.Join(notes, ""); !strings.Contains(got, want) {
 			t.Errorf("%q: got %q, want %q", file, got, want)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -15,9 +17,7 @@ func TestConfigErrorsShowNoInterpolatedValue(t *testing.T) {
 		e := &etcd{preVote: true}
 		e.configFile = filepath.Join(t.TempDir(), "compose.yaml")
 		text := "services: {etcd: {image: etcd, command: 'etcd --" + name + "=${SECRET}'}}"
-		if err := os.WriteFile(e.configFile, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(e.configFile, []byte(text), 0o600))
 		_, _, _, err := e.ImportFlags(plan.Flags{configFlag: {e.configFile}}, plan.ImportTarget{Nodes: 3})
 		if err == nil || !strings.Contains(err.Error(), name) || strings.Contains(err.Error(), "hunter") {
 			t.Errorf("%s: got %v", name, err)

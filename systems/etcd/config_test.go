@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -21,9 +22,7 @@ func importArguments(t *testing.T, arguments []string, into plan.ImportTarget) (
 	e := newEtcd(fs, "etcd", true, edition{})
 	fs.IntVar(&into.Nodes, nodesFlag, 3, "")
 	fs.String("wan-regions", "", "")
-	if err := fs.Parse(arguments); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(arguments))
 	given := plan.Flags{}
 	fs.Visit(func(f *pflag.Flag) { given[f.Name] = plan.FlagValues(f) })
 	system, flags, _, err := e.ImportFlags(given, into)
@@ -45,9 +44,7 @@ func checkImports(t *testing.T, into plan.ImportTarget, cases []importCase) {
 	t.Helper()
 	for _, tc := range cases {
 		path := filepath.Join(t.TempDir(), "config")
-		if err := os.WriteFile(path, []byte(tc.file), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(tc.file), 0o600))
 		all, err := importArguments(t, append(strings.Fields(tc.arguments), "--etcd-config="+path), into)
 		got := strings.ReplaceAll(strings.Join(all, " "), "--etcd-flag=", "")
 		if cause, wantsError := strings.CutPrefix(tc.want, "error: "); wantsError {
@@ -158,13 +155,9 @@ func TestAChartDoesNotLoseWhatCannotBeRead(t *testing.T) {
 func TestReplicasAloneGiveAWarning(t *testing.T) {
 	for file, want := range map[string]bool{"etcd: {replicas: 3}": true, "etcd: {replicas: 3, maxWals: 3}": false} {
 		e := &etcd{preVote: true, configFile: filepath.Join(t.TempDir(), "values.yaml")}
-		if err := os.WriteFile(e.configFile, []byte(file), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(e.configFile, []byte(file), 0o600))
 		_, _, imported, err := e.ImportFlags(plan.Flags{configFlag: {e.configFile}}, plan.ImportTarget{Nodes: 3})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := strings.Join(imported.Warnings, "; ")
 		if warns := strings.Contains(got, "found no tuning") && strings.Contains(got, "kubectl logs"); warns != want {
 			t.Errorf("%q: got the warnings %q, want one that offers the log: %v", file, got, want)

@@ -12,18 +12,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"google.golang.org/protobuf/proto"
 )
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // An entry is a key and its value in a bucket.
 type entry struct{ bucket, key, value string }
@@ -31,17 +25,17 @@ type entry struct{ bucket, key, value string }
 // database returns a filled database that also has the entries.
 func database(t *testing.T, size int64, entries ...entry) string {
 	path := filepath.Join(t.TempDir(), "db")
-	must(t, fillDatabase(t.Context(), path, size, func(int64) {}))
+	require.NoError(t, fillDatabase(t.Context(), path, size, func(int64) {}))
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{NoSync: true})
-	must(t, err)
+	require.NoError(t, err)
 	for _, e := range entries {
-		must(t, db.Update(func(tx *bbolt.Tx) error {
+		require.NoError(t, db.Update(func(tx *bbolt.Tx) error {
 			b, err := tx.CreateBucketIfNotExists([]byte(e.bucket))
-			must(t, err)
+			require.NoError(t, err)
 			return b.Put([]byte(e.key), []byte(e.value))
 		}))
 	}
-	must(t, db.Close())
+	require.NoError(t, db.Close())
 	return path
 }
 
@@ -51,14 +45,14 @@ func revisionKey(revision uint64) string {
 
 func encoded(t *testing.T, m proto.Message) string {
 	b, err := proto.Marshal(m)
-	must(t, err)
+	require.NoError(t, err)
 	return string(b)
 }
 
 func TestFillMakesTheSizeAndRevisionThatItAnnounces(t *testing.T) {
 	const size = 20 << 20
 	s, err := inspectDatabase(t.Context(), database(t, size))
-	must(t, err)
+	require.NoError(t, err)
 	if s.Revision != summaryOfFilled(size).Revision || s.Bytes < size || s.Bytes > size*103/100 {
 		t.Errorf("%+v, announced %+v", s, summaryOfFilled(size))
 	}
@@ -78,20 +72,20 @@ func TestInspect(t *testing.T) {
 func TestDamageIsRefusedWithoutQuotingData(t *testing.T) {
 	path := database(t, 1<<18)
 	s, err := inspectDatabase(t.Context(), path)
-	must(t, err)
+	require.NoError(t, err)
 	whole, err := os.ReadFile(path)
-	must(t, err)
+	require.NoError(t, err)
 	whole = whole[:s.Bytes]
 	sum := sha256.Sum256(whole)
 	inspect := func(file []byte) error {
-		must(t, os.WriteFile(path, file, 0o600))
+		require.NoError(t, os.WriteFile(path, file, 0o600))
 		_, err := inspectDatabase(t.Context(), path)
 		if err != nil && strings.Contains(err.Error(), "filler") {
 			t.Errorf("the error has a key: %v", err)
 		}
 		return err
 	}
-	must(t, inspect(slices.Concat(whole, sum[:])))
+	require.NoError(t, inspect(slices.Concat(whole, sum[:])))
 
 	flipped := slices.Concat(whole, sum[:])
 	flipped[len(whole)/2] ^= 1
@@ -118,7 +112,7 @@ func TestDamageIsRefusedWithoutQuotingData(t *testing.T) {
 func TestFileOfARunningMemberIsRefused(t *testing.T) {
 	path := database(t, 1<<16)
 	db, err := bbolt.Open(path, 0o600, nil)
-	must(t, err)
+	require.NoError(t, err)
 	defer db.Close()
 	if _, err := inspectDatabase(t.Context(), path); err == nil || !strings.Contains(err.Error(), "a running etcd") {
 		t.Error(err)
@@ -130,9 +124,9 @@ func TestCopy(t *testing.T) {
 		entry{"lease", "1", encoded(t, &leasepb.Lease{ID: 1, TTL: 5, RemainingTTL: 2})},
 		entry{"lease", "2", encoded(t, &leasepb.Lease{ID: 2, TTL: 5})})
 	before, err := inspectDatabase(t.Context(), from)
-	must(t, err)
+	require.NoError(t, err)
 	to := filepath.Join(t.TempDir(), "copy")
-	must(t, copySnapshot(t.Context(), to, from, before.SHA256, func(int64) {}))
+	require.NoError(t, copySnapshot(t.Context(), to, from, before.SHA256, func(int64) {}))
 	if after, err := inspectDatabase(t.Context(), from); err != nil || after != before {
 		t.Errorf("the original has changed: %+v, %v", after, err)
 	}
@@ -141,9 +135,9 @@ func TestCopy(t *testing.T) {
 	}
 
 	db, err := bbolt.Open(to, 0o600, nil)
-	must(t, err)
+	require.NoError(t, err)
 	defer db.Close()
-	must(t, db.View(func(tx *bbolt.Tx) error {
+	require.NoError(t, db.View(func(tx *bbolt.Tx) error {
 		if tx.Bucket([]byte("auth")) != nil || tx.Bucket([]byte("alarm")) != nil {
 			return errors.New("users or alarms are left")
 		}
@@ -161,14 +155,14 @@ func BenchmarkFill(b *testing.B) {
 	b.SetBytes(size)
 	for b.Loop() {
 		path := filepath.Join(b.TempDir(), "db")
-		must(b, fillDatabase(b.Context(), path, size, func(int64) {}))
-		must(b, os.Remove(path))
+		require.NoError(b, fillDatabase(b.Context(), path, size, func(int64) {}))
+		require.NoError(b, os.Remove(path))
 	}
 }
 
 func TestAnotherFileIsRefusedBeforeItIsHashed(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "backup.tar")
-	must(t, os.WriteFile(path, make([]byte, 1<<20), 0o600))
+	require.NoError(t, os.WriteFile(path, make([]byte, 1<<20), 0o600))
 	var hashed bytes.Buffer
 	if _, err := copyDatabase(t.Context(), &hashed, path); err == nil || hashed.Len() > 0 {
 		t.Errorf("%d bytes were hashed, and then %v", hashed.Len(), err)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/grpc"
@@ -46,7 +47,7 @@ func TestAMemberIsComparedWithTheDataset(t *testing.T) {
 			intact = append(intact, proto.CloneOf(c.kv))
 		}
 	})
-	must(t, err)
+	require.NoError(t, err)
 	otherValue := proto.CloneOf(intact[0])
 	otherValue.Value[0]++
 	const keys = fillers + 2
@@ -66,14 +67,14 @@ func TestAMemberIsComparedWithTheDataset(t *testing.T) {
 		e := systemtest.New(t, "etcd").(*etcd)
 		e.Use(reckon.Prepared{Data: &reckon.Dataset{Revision: revision, Prefix: "/reckon/"}})
 		index, err := e.IndexDataset(t.Context(), file)
-		must(t, err)
+		require.NoError(t, err)
 		l := listenLocally(t)
 		serveOn(t, l, func(g *grpc.Server) { pb.RegisterKVServer(g, &fixedStore{entries: tc.entries}) })
 		dial := func(ctx context.Context, network, _ string) (net.Conn, error) {
 			return systemtest.Direct(ctx, network, l.Addr().String())
 		}
 		got, err := index.Compare(t.Context(), reckon.Member{Name: "n1", Addr: netip.MustParseAddr("127.0.0.1")}, dial)
-		must(t, err)
+		require.NoError(t, err)
 		if got != tc.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, tc.want)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/bbolt"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -15,19 +16,14 @@ import (
 // filledDatabase returns a database of 1 MiB that says it is of that version.
 func filledDatabase(t *testing.T, version string) string {
 	path := filepath.Join(t.TempDir(), "db")
-	if err := fillDatabase(t.Context(), path, 1<<20, func(int64) {}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fillDatabase(t.Context(), path, 1<<20, func(int64) {}))
 	db, err := bbolt.Open(path, 0o600, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer db.Close()
-	if err := db.Update(func(tx *bbolt.Tx) error {
+	err = db.Update(func(tx *bbolt.Tx) error {
 		return tx.Bucket([]byte("meta")).Put([]byte("storageVersion"), []byte(version))
-	}); err != nil {
-		t.Fatal(err)
-	}
+	})
+	require.NoError(t, err)
 	return path
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 
@@ -30,9 +31,7 @@ func TestReadsAreAsAsked(t *testing.T) {
 			return invoke(ctx, method, req, reply, cc, options...)
 		})
 		client, err := s.client(c.Members, systemtest.Direct, watched)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer client.Close()
 		for _, op := range []reckon.Op{
 			{Key: "k"}, {Key: "k", Via: "n1"},

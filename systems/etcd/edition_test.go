@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/systems/internal/systemtest"
@@ -45,9 +46,7 @@ func fakeEtcd(t *testing.T, version string, unknown ...string) string {
 func script(t *testing.T, body string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "etcd")
-	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+body), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte("#!/bin/sh\n"+body), 0o755))
 	return path
 }
 
@@ -56,9 +55,7 @@ func script(t *testing.T, body string) string {
 func TestPrepareTakesABinary(t *testing.T) {
 	for _, try := range []struct{ system, flag string }{{"etcd@" + reexec.Self(), "--failure-timeout=1"}, {"etcd", "--etcd-binary=" + reexec.Self()}} {
 		p, s, err := prepare(t, try.system, try.flag)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if p.Arg != try.system || p.Path != reexec.Self() || !strings.HasPrefix(p.Version, "3.") || len(p.SHA256) != 64 || len(p.Renamed) != 0 {
 			t.Errorf("%s: prepared %+v", try.system, p)
 		}
@@ -86,9 +83,7 @@ func TestPrepareForgetsTheEarlierRun(t *testing.T) {
 
 func TestPrepareRefusesWhatIsNoEtcd(t *testing.T) {
 	plain := filepath.Join(t.TempDir(), "plain")
-	if err := os.WriteFile(plain, []byte("words"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(plain, []byte("words"), 0o644))
 	for path, want := range map[string]string{
 		"/nowhere/etcd":                    "no such file or directory",
 		plain:                              "permission denied",
@@ -171,13 +166,9 @@ func proxy(t *testing.T, broken string, versions ...string) {
 	t.Helper()
 	dir := t.TempDir()
 	at := filepath.Join(dir, filepath.FromSlash(etcdModule), "@v")
-	if err := os.MkdirAll(at, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(at, 0o755))
 	write := func(name string, content []byte) {
-		if err := os.WriteFile(filepath.Join(at, name), content, 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(at, name), content, 0o644))
 	}
 	write("list", []byte(strings.Join(versions, "\n")+"\n"))
 	for _, v := range versions {
@@ -190,14 +181,10 @@ func proxy(t *testing.T, broken string, versions ...string) {
 		z := zip.NewWriter(&b)
 		for name, content := range map[string]string{"go.mod": gomod, "etcdmain/main.go": source} {
 			w, err := z.Create(etcdModule + "@" + v + "/" + name)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			fmt.Fprint(w, content)
 		}
-		if err := z.Close(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, z.Close())
 		write(v+".zip", b.Bytes())
 		write(v+".mod", []byte(gomod))
 		write(v+".info", fmt.Appendf(nil, `{"Version":%q}`, v))
@@ -249,9 +236,7 @@ func TestBuildOnce(t *testing.T) {
 		t.Errorf("built %d times, want once", built)
 	}
 	p, _, err := prepare(t, "etcd@v3.5")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if p.Arg != "etcd@v3.5.2" || p.Version != "3.5.2" || p.Path != paths[0] {
 		t.Errorf("prepared %+v", p)
 	}
@@ -266,17 +251,11 @@ func TestAReleaseIsBuiltWithTheDefaultsOfItsOwnGo(t *testing.T) {
 	proxy(t, "", "v3.5.1")
 	name := strings.Join([]string{"v3.5.1", runtime.Version(), runtime.GOOS, runtime.GOARCH}, "-")
 	former := filepath.Join(os.Getenv("XDG_CACHE_HOME"), "reckon", "etcd", name)
-	if err := errors.Join(os.MkdirAll(former, 0o755), os.WriteFile(former+"/etcd", nil, 0o755)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.MkdirAll(former, 0o755), os.WriteFile(former+"/etcd", nil, 0o755)))
 	_, path, err := buildEtcd(t.Context(), "v3.5.1", new(bytes.Buffer))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	info, err := buildinfo.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, want := range []string{"-tags=http2legacy", "multipathtcp=0", "tlsmlkem=0", "containermaxprocs=0"} {
 		if !strings.Contains(info.String(), want) {
 			t.Errorf("got the build\n%s\nwant %s", info, want)
@@ -289,9 +268,8 @@ func TestAReleaseIsBuiltWithTheDefaultsOfItsOwnGo(t *testing.T) {
 func TestBuildWithoutProxy(t *testing.T) {
 	proxy(t, "", "v3.5.1", "v3.5.2", "v3.6.0")
 	for _, v := range []string{"v3.5.2", "v3.5.1", "v3.6.0"} {
-		if _, _, err := buildEtcd(t.Context(), v, new(bytes.Buffer)); err != nil {
-			t.Fatal(err)
-		}
+		_, _, err := buildEtcd(t.Context(), v, new(bytes.Buffer))
+		require.NoError(t, err)
 	}
 	t.Setenv("GOPROXY", "off")
 	var said bytes.Buffer
@@ -337,9 +315,7 @@ func TestBuildEndsWithItsContext(t *testing.T) {
 	begun := filepath.Join(t.TempDir(), "begun")
 	slow := "#!/bin/sh\ncase $1 in env) echo go1.99;; list) echo /dev/null;; " +
 		"build) echo half >etcd; sleep 1000 & touch " + begun + "; wait;; esac\n"
-	if err := os.WriteFile(filepath.Join(bin, "go"), []byte(slow), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(bin, "go"), []byte(slow), 0o755))
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	ctx, cancel := context.WithCancel(t.Context())

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -74,9 +76,7 @@ func TestPreVoteDiffers(t *testing.T) {
 	for _, name := range []string{"etcd", "etcd-no-pre-vote"} {
 		c := systemtest.Start(t, systemtest.New(t, name), 1)
 		log, err := os.ReadFile(c.Log(c.Members[0]))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if want := fmt.Sprintf(`"pre-vote":%v`, name == "etcd"); !strings.Contains(string(log), want) {
 			t.Errorf("%s: no %s in its log", name, want)
 		}
@@ -132,9 +132,7 @@ func tellsItsPast(c *systemtest.Cluster, last int64) {
 	for _, m := range c.Members {
 		want := int64(2)
 		for change, err := range c.System.(reckon.Historian).Changes(c.Ctx(), m, systemtest.Direct) {
-			if err != nil {
-				c.T.Fatal(err)
-			}
+			require.NoError(c.T, err)
 			if change.Revision != want || change.Version != want-1 || change.Key != "k" || change.Member != m.Name {
 				c.T.Fatalf("%s tells %+v, want revision %d", m.Name, change, want)
 			}
@@ -156,9 +154,7 @@ func measures(c *systemtest.Cluster) {
 	leaders := 0.0
 	for _, m := range c.Members {
 		sample, err := c.System.(reckon.MetricsReader).Metrics(c.Ctx(), m, systemtest.Direct)
-		if err != nil {
-			c.T.Fatal(err)
-		}
+		require.NoError(c.T, err)
 		for name := range recordedMetrics {
 			_, plain := sample[name]
 			_, histogram := sample[name+"_count"]
@@ -167,9 +163,7 @@ func measures(c *systemtest.Cluster) {
 			}
 		}
 		all, err := scrape(c.Ctx(), connection.ClientURL(m)+"/metrics", nil, systemtest.Direct, func(f []byte) bool { return bytes.HasPrefix(f, []byte("etcd_")) })
-		if err != nil {
-			c.T.Fatal(err)
-		}
+		require.NoError(c.T, err)
 		for name := range all {
 			if !strings.Contains(metricNames, name+"\n") && !strings.Contains(metricNames, name+"_count\n") {
 				c.T.Errorf("%s has a metric %s, which a fault cannot wait for", m.Name, name)
@@ -217,18 +211,16 @@ func TestPatience(t *testing.T) {
 	for range c.System.(reckon.Historian).Changes(c.Ctx(), m, systemtest.Direct) {
 		break // the iterator bears being left
 	}
-	if _, err := client.kv.Delete(c.Ctx(), "k"); err != nil {
-		t.Fatal(err)
-	}
+	_, err := client.kv.Delete(c.Ctx(), "k")
+	require.NoError(t, err)
 	var last history.Change
 	for last = range c.System.(reckon.Historian).Changes(c.Ctx(), m, systemtest.Direct) {
 	}
 	if !last.Deleted || last.Revision != 5 || last.Key != "k" {
 		t.Errorf("the last change is %+v, want the deletion of k at revision 5", last)
 	}
-	if _, err := client.kv.Compact(c.Ctx(), 3); err != nil {
-		t.Fatal(err)
-	}
+	_, err = client.kv.Compact(c.Ctx(), 3)
+	require.NoError(t, err)
 	refusesItsPast(c, "compacted")
 }
 

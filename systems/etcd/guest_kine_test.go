@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/test/bufconn"
@@ -52,9 +53,7 @@ func (*partialServer) LeaseRevoke(context.Context, *pb.LeaseRevokeRequest) (*pb.
 
 func TestVisitWritesNothingThatItCannotRemove(t *testing.T) {
 	reg, err := external.Systems.Lookup("etcd")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, store := range []*partialServer{{}, {deletes: true}} {
 		server := grpc.NewServer()
 		listener := bufconn.Listen(1 << 16)
@@ -64,9 +63,7 @@ func TestVisitWritesNothingThatItCannotRemove(t *testing.T) {
 		t.Cleanup(server.Stop)
 
 		g := reg.New(pflag.NewFlagSet("", pflag.ContinueOnError))
-		if err := g.Enter(external.Access{Prefix: "/reckon/x/"}, func(error) {}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, g.Enter(external.Access{Prefix: "/reckon/x/"}, func(error) {}))
 		dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return listener.DialContext(ctx) }
 		_, err := g.Visit(t.Context(), []reckon.Member{{Name: "n1", Addr: netip.MustParseAddr("127.0.0.1")}}, dial)
 		if err == nil || !strings.Contains(err.Error(), "a part of etcd's API") || store.puts.Load() > 0 {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -15,9 +16,7 @@ import (
 func newGuest(t testing.TB) *guest {
 	t.Helper()
 	g := &guest{}
-	if err := g.enter(external.Access{Prefix: "/reckon/x/"}, func(error) {}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, g.enter(external.Access{Prefix: "/reckon/x/"}, func(error) {}))
 	g.leases.all = []int64{77} // so that none has to be granted
 	g.leases.ids.Store(int64(77), true)
 	return g

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -15,9 +16,7 @@ import (
 // of 0, and then closes a connection on which nothing is acknowledged.
 func TestNoKeepaliveIsNone(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	server := grpc.NewServer()
 	go func() { _ = server.Serve(l) }()
 	defer server.Stop()
@@ -34,14 +33,10 @@ func TestNoKeepaliveIsNone(t *testing.T) {
 				}
 				return conn, err
 			}))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		_ = c.Invoke(t.Context(), "/nothing", nil, nil) // refused, once there is a connection
 		raw, err := (<-conns).SyscallConn()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var got int
 		if err := raw.Control(func(fd uintptr) { got, err = unix.GetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT) }); err != nil || got != tc.want {
 			t.Errorf("--client-keepalive %v: unacknowledged bytes close the connection after %d ms, want %d (%v)", tc.every, got, tc.want, err)

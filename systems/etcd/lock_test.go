@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 
@@ -42,9 +43,7 @@ func TestLockedEndsInTime(t *testing.T) {
 					return err
 				})
 			}
-			if err := c.Running["n1"].Process.Signal(syscall.SIGSTOP); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, c.Running["n1"].Process.Signal(syscall.SIGSTOP))
 			for i := range ends {
 				ends[len(ends)-1-i]()
 				select {
@@ -81,16 +80,13 @@ func TestOnlyATakenLockIsWaitedFor(t *testing.T) {
 			return open(ctx, d, cc, method, options...)
 		})
 		client, err := s.client(c.Members, systemtest.Direct, watches)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer client.Close()
 		if op := client.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "v", Lock: name + "-free"}); op.Waited != 0 {
 			t.Errorf("%s is free, and was waited for: %v", name, op.Waited)
 		}
-		if _, err := kv.Put(c.Ctx(), holder, ""); err != nil {
-			t.Fatal(err)
-		}
+		_, err = kv.Put(c.Ctx(), holder, "")
+		require.NoError(t, err)
 		op := client.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "w", Lock: name})
 		if c.OK(op); op.Waited == 0 || op.Queued == 0 {
 			t.Errorf("%s was taken, and was not waited for", name)
@@ -121,9 +117,7 @@ func TestLockedEndsBeforeItsRelease(t *testing.T) {
 		return invoke(ctx, method, req, reply, cc, options...)
 	})
 	client, err := s.client(c.Members, systemtest.Direct, unlocks)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer client.Close()
 	c.OK(client.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "v", Lock: history.LockPrefix + "m"}))
 	close(ended)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
@@ -57,9 +58,7 @@ func dialScripted(t *testing.T, policy reckon.ClientPolicy, scripts ...func(cont
 	}
 	e := newEtcd(pflag.NewFlagSet("", pflag.ContinueOnError), "etcd", true, edition{})
 	c, err := e.DialWithPolicy(t.Context(), members, dial, policy)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }

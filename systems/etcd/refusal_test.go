@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -45,7 +46,7 @@ func TestAddingANewMemberAgainIsNoRefusal(t *testing.T) {
 	n1 := c.Members[0]
 	n2 := reckon.Member{Name: "n2", Addr: n1.Addr.Next()}
 	for range 2 {
-		must(t, e.Add(c.Ctx(), n2, n1, true, systemtest.Direct))
+		require.NoError(t, e.Add(c.Ctx(), n2, n1, true, systemtest.Direct))
 	}
 	if err := e.Add(c.Ctx(), n1, n1, true, systemtest.Direct); e.Refusal(err) == "" {
 		t.Errorf("adding a member that runs: got %v, want a refusal", err)

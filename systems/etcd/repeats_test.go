@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -63,9 +64,7 @@ func serve(t *testing.T, register func(*grpc.Server)) reckon.Client {
 func listenLocally(t *testing.T) net.Listener {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return l
 }
 
@@ -79,9 +78,7 @@ func serveOn(t *testing.T, l net.Listener, register func(*grpc.Server)) reckon.C
 	c, err := e.Dial(t.Context(), []reckon.Member{{Name: "n1", Addr: netip.MustParseAddr("127.0.0.1")}}, func(ctx context.Context, network, _ string) (net.Conn, error) {
 		return systemtest.Direct(ctx, network, l.Addr().String())
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -20,9 +21,7 @@ func reconfigured(t *testing.T, initial, settings string) *etcd {
 	e := newEtcd(pflag.NewFlagSet("", pflag.ContinueOnError), "etcd", true, edition{})
 	var later flags.Assignments
 	for list, values := range map[*flags.Assignments]string{&e.flags: initial, &later: settings} {
-		if err := list.Replace(strings.Fields(values)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, list.Replace(strings.Fields(values)))
 	}
 	e.SetNewSettings(later)
 	return e

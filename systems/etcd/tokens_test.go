@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
@@ -23,9 +24,7 @@ func answering(t *testing.T, answer func(context.Context) (string, error)) *grpc
 			reply.(*pb.AuthenticateResponse).Token, err = answer(ctx)
 			return err
 		}))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { cc.Close() })
 	return cc
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
@@ -17,9 +18,7 @@ func TestUsers(t *testing.T) {
 	s := systemtest.New(t, "etcd", "--auth").(*etcd)
 	c := systemtest.Start(t, s, 1)
 	m := c.Members[0]
-	if err := s.Initialize(c.Ctx(), m, systemtest.Direct); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Initialize(c.Ctx(), m, systemtest.Direct))
 	client := c.Dial(m)
 	c.OK(c.Write(client, "k", "v"))
 	if got := c.OK(c.Read(client, "k")); got.Value != "v" {
@@ -30,9 +29,7 @@ func TestUsers(t *testing.T) {
 	}
 	changes := 0
 	for _, err := range s.Changes(c.Ctx(), m, systemtest.Direct) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		changes++
 	}
 	if changes != 1 {
@@ -40,17 +37,13 @@ func TestUsers(t *testing.T) {
 	}
 	_, token, _ := strings.Cut(strings.Join(s.Tools(c.Members).Env, "\n"), "ETCDCTL_AUTH_JWT_TOKEN=")
 	program, err := clientv3.New(clientv3.Config{Endpoints: s.endpoints(c.Members), Token: token, Logger: zap.NewNop()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer program.Close()
 	if got, err := program.Get(c.Ctx(), "k"); err != nil || got.Count != 1 {
 		t.Errorf("a client program with the token of its environment: %v, %v", got, err)
 	}
 	nobody, err := systemtest.New(t, "etcd").Dial(c.Ctx(), []reckon.Member{m}, systemtest.Direct)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer nobody.Close()
 	if op := nobody.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "w"}); op.Outcome != history.Failed || !strings.Contains(op.Error, "user name is empty") {
 		t.Errorf("a write of nobody's: %s, %q", op.Outcome, op.Error)

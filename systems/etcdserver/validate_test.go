@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
@@ -70,9 +71,7 @@ func TestEachNodeIsValidatedWithAllItsSettings(t *testing.T) {
 
 func TestARefusedSettingOfAFileNamesTheFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "etcd.yaml")
-	if err := os.WriteFile(file, []byte("auto-compaction-retention: 1d\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte("auto-compaction-retention: 1d\n"), 0o600))
 	want := "etcd.yaml: auto-compaction-retention=1d: etcd would not start"
 	if got := planError("etcd-config=" + file); !strings.Contains(got, want) {
 		t.Errorf("got %s, want %s", got, want)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/systems/gossip/internal/core"
@@ -33,9 +35,7 @@ func TestGossip(t *testing.T) {
 	reads(1, "v")
 	reads(2, "v")
 	leader, err := c.Leads()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.Kill(leader)
 	if next, err := c.Leads(); err != nil || next.Name == leader.Name {
 		t.Errorf("with %s dead leads %s, %v", leader.Name, next.Name, err)

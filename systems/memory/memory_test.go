@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/systems/internal/connection"
@@ -81,9 +83,7 @@ func askLiar(t *testing.T, flags ...string) (l lied) {
 		read = append(read, c.Read(client, "k"))
 	}
 	for change, err := range c.System.(reckon.Historian).Changes(c.Ctx(), c.Members[0], systemtest.Direct) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		truth = append(truth, change.Value)
 	}
 	stored := "" // the newest value that was stored when the i-th read was asked

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -43,25 +45,17 @@ func TestExampleClientWaitsForOneMember(t *testing.T) {
 		t.Skip("the client is a Python program")
 	}
 	silent, err := net.Listen("tcp", "127.0.0.1:0") // the kernel accepts connections, and nobody answers
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer silent.Close()
 	serving := httptest.NewServer(http.NotFoundHandler())
 	defer serving.Close()
 	cmd := exec.Command("python3", testenv.Path("examples/program/client.py"), silent.Addr().String()+","+serving.Listener.Addr().String())
 	cmd.Stderr = os.Stderr
 	in, err := cmd.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
 	defer func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
@@ -71,9 +65,8 @@ func TestExampleClientWaitsForOneMember(t *testing.T) {
 	for id := range 2 * each {
 		fmt.Fprintf(&requests, "{\"id\":%d,\"kind\":\"read\",\"key\":\"k\"}\n", id+1)
 	}
-	if _, err := io.WriteString(in, requests.String()); err != nil {
-		t.Fatal(err)
-	}
+	_, err = io.WriteString(in, requests.String())
+	require.NoError(t, err)
 	answers := bufio.NewScanner(out)
 	for n := range each {
 		var a programAnswer

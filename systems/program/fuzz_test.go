@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -20,9 +22,7 @@ func FuzzProgram(f *testing.F) {
 	f.Add([]byte(`{"id":1,"outcome":"ok","value":"x"}` + "\n" + `{"id":-1}`))
 	path := filepath.Join(f.TempDir(), "store.yaml")
 	f.Fuzz(func(t *testing.T, text []byte) {
-		if err := os.WriteFile(path, text, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, text, 0o600))
 		var d, again description
 		if d.Set(path) == nil {
 			if err := again.Set(d.String()); err != nil || again.String() != d.String() {

@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/systems/internal/systemtest"
 )
@@ -33,13 +35,9 @@ target: "{addr}:8000"
 // A description is recorded by its content, and read again from that it is the same.
 func TestProgramIsRecorded(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "kv.yaml")
-	if err := os.WriteFile(file, []byte(described), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(described), 0o666))
 	var first, again description
-	if err := first.Set(file); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, first.Set(file))
 	if err := again.Set(first.String()); err != nil || again.String() != first.String() {
 		t.Errorf("%v: %s, then %s", err, first.String(), again.String())
 	}
@@ -112,9 +110,7 @@ func TestProgramTermsBeginAtOne(t *testing.T) {
 		var got []uint64
 		for _, epoch := range c.epochs {
 			s, err := p.parseStatus(fmt.Appendf(nil, `{"leader": true, "epoch": %d}`, epoch), reckon.Member{Name: "n1"})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			got = append(got, s.Term)
 		}
 		if !slices.Equal(got, c.want) {
@@ -126,9 +122,7 @@ func TestProgramTermsBeginAtOne(t *testing.T) {
 // A member is asked by HTTP, by a command, by a line over TCP, or only for a connection.
 func TestProgramAsks(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer listener.Close()
 	go func() {
 		for {
@@ -191,9 +185,7 @@ func TestProgramAsks(t *testing.T) {
 func TestProgramSettings(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "kv.yaml")
 	text := "settings: {sync_interval: 2m, reads: 5}\n" + strings.Replace(described, "--id={name}", "{sync_interval}-{reads}", 1)
-	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o666))
 	p := systemtest.New(t, "program", "--program="+file, "--program-set=sync_interval=always=").(*program)
 	if got := p.Command(reckon.Member{Name: "n1"}, nil).Args[1]; got != "always=-5" {
 		t.Errorf("got %q", got)
@@ -231,12 +223,8 @@ func TestProgramBuilds(t *testing.T) {
 	write := func(name, text string) {
 		t.Helper()
 		path := filepath.Join(here, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o777))
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 	}
 	const program = "package main\n\nimport \"example.com/lib/words\"\n\nfunc main() { println(`first`, words.Last()) }\n"
 	const args = "package words\n\nimport \"embed\"\n\n//go:embed all:text\nvar files embed.FS\n\nfunc Last() string { b, _ := files.ReadFile(`text/last`); return string(b) }\n"
@@ -248,13 +236,9 @@ func TestProgramBuilds(t *testing.T) {
 	built := func() string {
 		t.Helper()
 		dir, err := buildPrograms(t.Context(), map[string]string{"client": here + "/client"}, io.Discard)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		out, err := exec.Command(filepath.Join(dir, "client")).CombinedOutput()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return dir + " " + string(out)
 	}
 	first := built()
@@ -300,12 +284,8 @@ func TestReadyStores(t *testing.T) {
 	} {
 		root := t.TempDir()
 		for _, path := range []string{file, filepath.Dir(file) + "/other.yaml"} {
-			if err := os.MkdirAll(filepath.Join(root, filepath.Dir(path)), 0o777); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(filepath.Join(root, path), nil, 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.MkdirAll(filepath.Join(root, filepath.Dir(path)), 0o777))
+			require.NoError(t, os.WriteFile(filepath.Join(root, path), nil, 0o666))
 		}
 		if all := bundledStores(filepath.Join(root, binary)); len(all) != 1 || all["kv"] != filepath.Join(root, file) {
 			t.Errorf("%s: %v", binary, all)
@@ -337,9 +317,7 @@ func TestProgramIsRefused(t *testing.T) {
 	} {
 		from, to, _ := strings.Cut(change, ">")
 		file := filepath.Join(t.TempDir(), "kv.yaml")
-		if err := os.WriteFile(file, []byte(strings.Replace(described, from, to, 1)), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(file, []byte(strings.Replace(described, from, to, 1)), 0o666))
 		if err := new(description).Set(file); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: %v, want %q", change, err, want)
 		}
@@ -368,14 +346,10 @@ func TestUserCommandsNameScriptsAndSources(t *testing.T) {
 	for name, text := range map[string]string{
 		"kv.yaml": described + `build: {tool: "{here}"}`, "go.mod": "module tool", "main.go": "package main",
 	} {
-		if err := os.WriteFile(filepath.Join(here, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(here, name), []byte(text), 0o666))
 	}
 	var p program
-	if err := p.description.Set(filepath.Join(here, "kv.yaml")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.description.Set(filepath.Join(here, "kv.yaml")))
 	got := slices.Concat(p.UserCommands([]reckon.Member{{Name: "n1"}, {Name: "n2"}})...)
 	for _, want := range []string{here + "/kv", here + "/client.py", here + "/main.go", "--id=n2", "node-2"} {
 		if !slices.Contains(got, want) {

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
 	"github.com/reckon-bench/reckon/systems/internal/systemtest"
@@ -31,9 +33,7 @@ func elfFor(m elf.Machine) string {
 func rootedStore(t *testing.T, keys string) (file, root string) {
 	t.Helper()
 	dir, err := filepath.EvalSymlinks(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	native := elf.EM_X86_64
 	if runtime.GOARCH == "arm64" {
 		native = elf.EM_AARCH64
@@ -45,16 +45,10 @@ func rootedStore(t *testing.T, keys string) (file, root string) {
 		"root/usr/bin/keep": "", "root/etc/passwd": "store:x:77:77::/:/bin/sh\n",
 	} {
 		path := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o755); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o755))
 	}
-	if err := os.Symlink("/opt/kv", dir+"/root/usr/bin/kv"); err != nil { // which leads nowhere on the machine
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink("/opt/kv", dir+"/root/usr/bin/kv")) // which leads nowhere on the machine
 	return dir + "/kv.yaml", dir + "/root"
 }
 
@@ -64,9 +58,7 @@ func TestProgramRunsInItsRoot(t *testing.T) {
 		"command: [kv, '--script={here}/member.sh']\nenvironment: {HOME: '{dir}'}")
 	first := systemtest.New(t, "program", "--program="+file).(*program)
 	found, err := first.Prepare(t.Context(), io.Discard)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p := systemtest.New(t, "program", "--program="+first.description.String()).(*program)
 	p.Use(*found)
 	m := reckon.Member{Name: "n2", Addr: netip.MustParseAddr("10.1.0.2"), Dir: "/data"}

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/systems/internal/systemtest"
 )
@@ -51,9 +53,7 @@ func TestProgramTry(t *testing.T) {
 	t.Cleanup(member.Close) // after the parallel tests
 	address := member.Listener.Addr().String()
 	script := filepath.Join(t.TempDir(), "client.sh")
-	if err := os.WriteFile(script, []byte(toyClient), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(script, []byte(toyClient), 0o666))
 	right := statusFields{URL: member.URL, Ready: "ready", Leader: "leader"}
 	with := func(change func(*statusFields)) statusFields {
 		s := right

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/worker"
 )
@@ -32,9 +34,7 @@ func TestCommandIsSplitAsByAShell(t *testing.T) {
 		`"^\d+\.\d+\sready" 'a\b' c\d`, `"a\"b" "\\" "\$" '' a\ b`, "a \\\n b", `'a|b' "(c)" d#e # a comment`,
 	} {
 		out, err := exec.Command("sh", "-c", `printf '%s\n' `+line).Output()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		want := strings.Split("program\n"+strings.TrimSuffix(string(out), "\n"), "\n")
 		if c, err := ParseCommand("program " + line); err != nil || !slices.Equal(c.Args, want) {
 			t.Errorf("%s: got %q and %v, want %q", line, c.Args, err, want)
@@ -97,9 +97,7 @@ func TestLogKeepsBeginningAndEnd(t *testing.T) {
 			t.Fatal(n, err)
 		}
 	}
-	if err := log.finish(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, log.finish())
 	if got := file.String(); !strings.HasPrefix(got, "first\nfloo\n[reckon: cut") || len(got) > 2*tailBytes {
 		t.Errorf("the log has %d bytes, and begins %.40q", len(got), got)
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
@@ -25,9 +27,7 @@ func TestALeadingReferenceTakesItsValueFromTheEnvironment(t *testing.T) {
 		`A=$user/in-{host}`: "A=$user/in-c1",
 	} {
 		parsed, err := ParseCommand(variable + " ./server B=$user")
-		if err != nil {
-			t.Fatalf("%s: %v", variable, err)
-		}
+		require.NoError(t, err, variable)
 		c := resolveReferences(parametersOf(worker.Env{}, "c1").expandPlaceholders(parsed))
 		if !slices.Equal(c.Env, []string{want}) {
 			t.Errorf("%s: got the environment %q, want %q", variable, c.Env, want)

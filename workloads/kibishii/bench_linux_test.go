@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -246,9 +247,7 @@ func (t *table) run(m measured) time.Duration {
 
 func (t *table) must(err error) {
 	t.b.Helper()
-	if err != nil {
-		t.b.Fatal(err)
-	}
+	require.NoError(t.b, err)
 }
 
 // root is an empty directory; remove removes it and waits until the disk is done with that.
@@ -335,9 +334,7 @@ func (t *table) dd(bytes int64) float64 {
 	defer remove()
 	begin := time.Now()
 	out, err := exec.Command("dd", "if=/dev/zero", "of="+filepath.Join(root, "file"), "bs=1M", fmt.Sprintf("count=%d", bytes>>20), "conv=fdatasync").CombinedOutput()
-	if err != nil {
-		t.b.Fatalf("dd: %v: %s", err, out)
-	}
+	require.NoError(t.b, err, "dd: %v: %s", err, out)
 	return time.Since(begin).Seconds()
 }
 

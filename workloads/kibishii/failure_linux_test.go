@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/files"
@@ -183,22 +184,16 @@ func TestReadError(t *testing.T) {
 	tr := &tree{cmd: CmdVerify, spec: damageSpec, progress: new(Progress), cache: newBlockCache(damageSpec, 0, 1)}
 	f := &file{dir: &dir{path: "dir0/"}, name: "file1", fd: -1}
 	f.stat, _ = files.UncachedStat(f.fd, 0)
-	if err := tr.newWorker().processBlocks(t.Context(), f, 3, 5); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, tr.newWorker().processBlocks(t.Context(), f, 3, 5))
 	if got := f.describeDamage(); got != "unreadable: block 3: bad file descriptor" {
 		t.Error(got)
 	}
 	null, err := os.Open(os.DevNull) // ends at once
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer null.Close()
 	f = &file{dir: f.dir, name: f.name, fd: int(null.Fd())}
 	f.stat, _ = files.UncachedStat(f.fd, 0)
-	if err := tr.newWorker().processBlocks(t.Context(), f, 3, 5); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, tr.newWorker().processBlocks(t.Context(), f, 3, 5))
 	if got := f.describeDamage(); got != "corrupt: block 3: the file was cut while it was read" {
 		t.Error(got)
 	}

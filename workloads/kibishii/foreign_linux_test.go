@@ -5,15 +5,16 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestEveryGeneratedTreeIsReplaceable(t *testing.T) {
 	for size := int64(minBlockSize); size < 80; size++ {
 		root := t.TempDir()
 		old := Spec{Files: 1, Length: 2 * size, BlockSize: size, Pass: int32(size%3) - 1}
-		if _, err := Generate(t.Context(), root, old, Options{}); err != nil {
-			t.Fatal(err)
-		}
+		_, err := Generate(t.Context(), root, old, Options{})
+		require.NoError(t, err)
 		if err := CheckReplaceable(root, Spec{Files: 1, Length: 1024, BlockSize: 1024}); err != nil {
 			t.Errorf("blocks of %d bytes: %v", size, err)
 		}
@@ -38,12 +39,8 @@ func TestOnlyFilesOfKibishiiAreReplaceable(t *testing.T) {
 	} {
 		root := t.TempDir()
 		path := filepath.Join(root, tc.name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(tc.content), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o777))
+		require.NoError(t, os.WriteFile(path, []byte(tc.content), 0o666))
 		if err := CheckReplaceable(root, s); (err != nil) != tc.refused {
 			t.Errorf("%s with %d bytes: got %v, want a refusal: %t", tc.name, len(tc.content), err, tc.refused)
 		}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // Files of the original have these digests.
@@ -123,13 +125,9 @@ func TestResultJSON(t *testing.T) {
 			"bytes cmd completed completedTime corruptedFiles error errorStackTrace extraFiles missingDirs missingFiles verifiedDirs verifiedFiles"},
 	} {
 		b, err := json.Marshal(c.result)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		keys := map[string]any{}
-		if err := json.Unmarshal(b, &keys); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal(b, &keys))
 		if c.result.FromMemory != "" { // as on tmpfs
 			if keys["fromMemory"] != c.result.FromMemory {
 				t.Errorf("%s: want the fromMemory %q", b, c.result.FromMemory)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -181,9 +182,7 @@ func TestGivenFlagsReplaceOwn(t *testing.T) {
 	t.Parallel()
 	var given Flags
 	for _, s := range []string{"apiserver:authorization-mode=RBAC", "kube-scheduler:--v=2"} {
-		if err := given.Set(s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, given.Set(s))
 	}
 	args := strings.Join(configDir("/f").apiServerCommand(reckon.Member{Name: "n1"}, etcdAccess{endpoints: []string{"http://10.1.0.1:2379"}}, given), " ")
 	if strings.Count(args, "authorization-mode") != 1 || !strings.HasSuffix(args, "--authorization-mode=RBAC") || strings.Contains(args, "--v=2") {
@@ -194,9 +193,7 @@ func TestGivenFlagsReplaceOwn(t *testing.T) {
 func TestModuleBuildsKubernetesFromPublishedModules(t *testing.T) {
 	t.Parallel()
 	got, err := goMod([]byte("module k8s.io/kubernetes\n\ngo 1.26.0\n\ngodebug default=go1.26\n\nrequire k8s.io/api v0.0.0\n\nreplace k8s.io/api => ./staging/src/k8s.io/api\n"), "v1.37.2")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, want := range []string{"go 1.26.0\n", "require k8s.io/kubernetes v1.37.2\n", "replace k8s.io/api => k8s.io/api v0.37.2\n"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("go.mod lacks %q:\n%s", want, got)

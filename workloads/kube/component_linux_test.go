@@ -13,6 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/worker"
@@ -63,9 +65,7 @@ func live(t *testing.T, health string) *life {
 			l.said = append(l.said, fmt.Sprint(time.Since(l.begun), " ", e.Step))
 		},
 	}}
-	if err := l.withSupervisor().Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, l.withSupervisor().Start())
 	return l
 }
 
@@ -104,9 +104,7 @@ func TestComponentStaysDownWhileAnyFaultHoldsIt(t *testing.T) {
 		l := live(t, "")
 		must := func(_ string, err error) {
 			t.Helper()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 		}
 		l.at(1).crash()
 		l.at(3).crash()

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -37,9 +39,7 @@ func TestWhatCannotRunIsRefusedBeforehand(t *testing.T) {
 			testenv.WriteProgram(t, filepath.Join(dir, name), text)
 		}
 		var flags Flags
-		if err := flags.Set(c.flag); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, flags.Set(c.flag))
 		found, err := (&Edition{dir: dir}).Prepare(t.Context(), flags, io.Discard)
 		if c.want == "" && (err != nil || found.Version != "v1.37.2") {
 			t.Errorf("found %+v, %v", found, err)

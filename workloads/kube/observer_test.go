@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -43,9 +45,8 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 		t.Helper()
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
-		if err := o.waitUntil(ctx, holds); err != nil {
-			t.Fatalf("%s was never seen", what)
-		}
+		err := o.waitUntil(ctx, holds)
+		require.NoError(t, err, "%s was never seen", what)
 	}
 	seen("the node and the lease", func() bool { return o.nodes["node-1"] && o.leases[scheduler].Holder == "n1_abc" })
 	f.set(nodesPath+"/node-1", node("Unknown"))

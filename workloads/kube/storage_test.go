@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestEtcdPrefix(t *testing.T) {
@@ -25,9 +27,7 @@ func TestUnreadableStorageIsRefused(t *testing.T) {
 	t.Parallel()
 	encryption := func(entries string) string {
 		file := filepath.Join(t.TempDir(), "encryption.yaml")
-		if err := os.WriteFile(file, []byte("resources: ["+entries+"]"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(file, []byte("resources: ["+entries+"]"), 0o600))
 		return "encryption-provider-config=" + file
 	}
 	const all = `{resources: ["*.*"], providers: [{aescbc: {}}, {identity: {}}]}`
@@ -44,9 +44,7 @@ func TestUnreadableStorageIsRefused(t *testing.T) {
 		{"encryption-provider-config=" + filepath.Join(t.TempDir(), "missing"), "missing"},
 	} {
 		var flags Flags
-		if err := flags.Set("apiserver:" + c.flag); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, flags.Set("apiserver:"+c.flag))
 		err := flags.CheckStorage()
 		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%s: got %v, want %q", c.flag, err, c.want)

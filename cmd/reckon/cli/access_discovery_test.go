@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/net/dns/dnsmessage"
 )
 
@@ -14,9 +15,7 @@ import (
 func answer(t *testing.T) {
 	t.Helper()
 	server, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { server.Close() })
 	known := map[string][]string{
 		"_etcd-client-ssl._tcp.example.test.": {"b.example.test.", "a.example.test."},
@@ -73,9 +72,7 @@ func TestDiscovery(t *testing.T) {
 		var a AccessFlags
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		a.BindAll(fs)
-		if err := AccessFromEnviron(fs); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, AccessFromEnviron(fs))
 		got, err := a.Cluster()
 		if (err != nil) != (c.want == nil) || err == nil && !slices.Equal(got.Endpoints, c.want) {
 			t.Errorf("%s: %q, %v, want %q", c.domain, got.Endpoints, err, c.want)

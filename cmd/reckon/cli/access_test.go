@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 )
 
 // Endpoints mean what they mean to etcdctl: a scheme decides about TLS, and without one the certificates do.
@@ -43,12 +44,8 @@ func TestFromEnviron(t *testing.T) {
 	var a AccessFlags
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	a.BindAll(fs)
-	if err := fs.Parse([]string{"--user", "me:mine"}); err != nil {
-		t.Fatal(err)
-	}
-	if err := AccessFromEnviron(fs); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse([]string{"--user", "me:mine"}))
+	require.NoError(t, AccessFromEnviron(fs))
 	c, err := a.Cluster()
 	if err != nil || !slices.Equal(c.Endpoints, []string{"a:1", "b:2"}) || c.User != "me" || c.Password != "mine" || c.Patience.Seconds() != 11 {
 		t.Errorf("%+v, %v", c, err)

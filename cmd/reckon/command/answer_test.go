@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -33,9 +35,7 @@ import (
 func TestOneAnswer(t *testing.T) {
 	root := t.TempDir()
 	path := filepath.Join(root, "run")
-	if err := os.CopyFS(path, os.DirFS(testenv.Path("results/judge/testdata/recorded/isolate"))); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(path, os.DirFS(testenv.Path("results/judge/testdata/recorded/isolate"))))
 	dir, err := results.Open(path)
 	if err == nil {
 		err = launch.Judge.Redraw(dir, []check.Result{
@@ -43,9 +43,7 @@ func TestOneAnswer(t *testing.T) {
 			{Name: "linearizable", Verdict: check.Valid, Reads: &check.Reads{Answered: 700, Stale: 113, Oldest: 3400}},
 		})
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, err := dir.ReadSummary()
 	if err != nil || s.Findings.LongestOutage() == nil || s.Verdict != results.StatusValid {
 		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
@@ -79,9 +77,8 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 	shown := map[string]string{}
 	keep := func(place string) func([]byte, error) {
 		return func(b []byte, err error) {
-			if shown[place] = string(b); err != nil {
-				t.Fatalf("%s: %v", place, err)
-			}
+			shown[place] = string(b)
+			require.NoError(t, err, place)
 		}
 	}
 	var terminal, compared bytes.Buffer
@@ -101,9 +98,7 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 	keep("runs")(exec.Command(commandLink(t), "runs", root).Output())
 	keep("runs --json")(exec.Command(commandLink(t), "runs", root, "--json").Output())
 	pages, err := site.New(root)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	served := httptest.NewRecorder()
 	public := filepath.Join(t.TempDir(), "public")
 	pages.Handler().ServeHTTP(served, httptest.NewRequest("GET", "/", nil))
@@ -117,9 +112,7 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 	b := compare.Side{Runs: []compare.Run{a.Runs[0]}}
 	b.Runs[0].Dir = "elsewhere"
 	c, err := compare.Compare(a, b, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.Text(&compared)
 	keep("compare")(compared.Bytes(), nil)
 	return shown

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/judge/foreign"
 )
 
@@ -32,9 +34,7 @@ func TestCompressedHistories(t *testing.T) {
 		{"cut within its header", "h.gz", "h.gz", whole[:4], "damaged or cut short"},
 	} {
 		dir := t.TempDir()
-		if err := os.WriteFile(filepath.Join(dir, c.file), c.content, 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, c.file), c.content, 0o666))
 		check := historyCheck{
 			file: filepath.Join(dir, c.given), format: "jepsen-edn", promise: foreign.Promise{Model: "register"},
 			limit: time.Minute,

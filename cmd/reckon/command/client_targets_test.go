@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -19,9 +21,7 @@ func TestOnlyTargetedHostsGetDisks(t *testing.T) {
 		args := plan.Args{System: "etcd", Topology: "simple", Workload: "kibishii", Fault: "timeline"}
 		flags := plan.Flags{"faults": {timeline}, "number-clients": {"2"}}
 		p, err := plan.New(args, flags)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := [3]reckon.DiskKind{p.Disk(), p.ClientDisk("c1"), p.ClientDisk("c2")}; got != want {
 			t.Errorf("%s: %v, want %v", timeline, got, want)
 		}

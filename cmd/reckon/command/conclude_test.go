@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
 	"github.com/reckon-bench/reckon/results"
@@ -23,9 +25,7 @@ func TestInterruptWhileJudging(t *testing.T) {
 		defer signal.Stop(c)
 	}
 	interrupt := func() {
-		if err := syscall.Kill(os.Getpid(), syscall.SIGINT); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGINT))
 		<-heard
 		signal.Notify(heard, os.Interrupt) // which waits until everybody who listens has been given the signal
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -75,9 +77,7 @@ func TestOnlyWhatIsAskedForIsTried(t *testing.T) {
 	t.Parallel()
 	clitest.NeedHosts(t)
 	found, err := launch.ProbeCapabilities(reckon.KernelLinks)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var tried []string
 	for _, f := range found {
 		tried = append(tried, f.What)

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // exportedStudy has a warm-up, a failover, and an outage that holds up operations when the load ends.
@@ -41,13 +43,9 @@ func runIn(t *testing.T, dir string, args ...string) (status int, stderr string)
 func readNamedRows(t *testing.T, path string) (rows []map[string]string) {
 	t.Helper()
 	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	lines, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, line := range lines[1:] {
 		row := map[string]string{}
 		for i, name := range lines[0] {
@@ -92,9 +90,7 @@ func recountExported(ops []map[string]string) map[string]float64 {
 func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "study.yaml"), []byte(exportedStudy), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "study.yaml"), []byte(exportedStudy), 0o666))
 	expect := func(status int, message string, args ...string) {
 		t.Helper()
 		if got, stderr := runIn(t, dir, args...); got != status || !strings.Contains(stderr, message) {
@@ -132,13 +128,9 @@ func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 	}
 
 	expect(2, "edn holds only one run", "export", "m", "--format", "edn")
-	if err := os.RemoveAll(filepath.Join(dir, "m", cells[0]["dir"])); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.RemoveAll(filepath.Join(dir, "m", cells[0]["dir"])))
 	expect(0, "not finished: 1 of 3 cells", "export", "m", "-o", "rest.parquet")
-	if err := os.Remove(filepath.Join(dir, "m", cells[2]["dir"], "ops.jsonl")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(filepath.Join(dir, "m", cells[2]["dir"], "ops.jsonl")))
 	expect(3, cells[2]["name"], "export", "m", "-o", "damaged.csv")
 	if _, err := os.Stat(filepath.Join(dir, "damaged.csv")); err == nil {
 		t.Error("a failed export left its file")

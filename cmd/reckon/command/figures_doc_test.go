@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -30,15 +32,11 @@ func TestFigureWalkThrough(t *testing.T) {
 		cmd := exec.Command("sh", "-c", line)
 		cmd.Dir = dir
 		out, err := cmd.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s: %v: %s", line, err, out)
-		}
+		require.NoError(t, err, "%s: %v: %s", line, err, out)
 		printed = append(printed, out...)
 	}
 	example, err := os.ReadFile(testenv.Path("examples/outage.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	blocks := regexp.MustCompile("(?s)```(yaml|text)\n(.*?)```").FindAllStringSubmatch(walk, -1)
 	if len(commands) != 4 || len(blocks) != 3 {
 		t.Fatalf("got %d commands and %d quotations, want 4 and 3", len(commands), len(blocks))
@@ -52,9 +50,7 @@ func TestFigureWalkThrough(t *testing.T) {
 		}
 	}
 	svg, err := os.ReadFile(filepath.Join(dir, "runs/draft/plots/outage.svg"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, want := range []string{`(?s)>leader<.*>kill-n:.*follower<.*>isolate<`, `>Outage \(s\)<`, `>[1-9]<`} {
 		if !regexp.MustCompile(want).Match(svg) {
 			t.Errorf("the figure has no text that matches %s", want)

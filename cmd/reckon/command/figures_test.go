@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -25,9 +27,7 @@ type figureRow map[string]string
 func (r figureRow) number(t *testing.T, column string) float64 {
 	t.Helper()
 	v, err := strconv.ParseFloat(r[column], 64)
-	if err != nil {
-		t.Fatalf("%s of %v: %v", column, r, err)
-	}
+	require.NoError(t, err, "%s of %v", column, r)
 	return v
 }
 
@@ -74,9 +74,7 @@ func TestFiguresOfRandomMatrices(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 0))
 			delays := filepath.Join(t.TempDir(), "rtt.txt")
 			text := fmt.Appendf(nil, "a b 10ms\na c 20ms\nb c %dms\n", 10+rng.IntN(20))
-			if err := os.WriteFile(delays, text, 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(delays, text, 0o666))
 			lengths := []string{"410ms", "520ms", "630ms"}[:2+rng.IntN(2)]
 			dir := simulateStudy(t, fmt.Sprintf("system: [etcd, etcd-no-pre-vote], topology: wan, fault: timeline, "+
 				"seed: %d, repeats: %d, flags: {duration: 14s, rate: 10, max-key: 5, wan-matrix: %q, faults: [%s]}, "+

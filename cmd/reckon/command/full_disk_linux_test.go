@@ -7,21 +7,19 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 )
 
 func TestOutputOnAFullDiskIsAnError(t *testing.T) {
 	t.Parallel()
 	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer full.Close()
 	dir := t.TempDir()
 	const matrix = "{system: etcd, topology: simple, workload: uniform, fault: none}"
-	if err := os.WriteFile(filepath.Join(dir, "m.yaml"), []byte(matrix), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "m.yaml"), []byte(matrix), 0o666))
 	for _, line := range []string{"list", "plan etcd simple uniform none", "runs .", "matrix m.yaml --dry-run", "help"} {
 		var stderr strings.Builder
 		cmd := exec.Command("reckon", strings.Fields(line)...)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
@@ -31,9 +33,8 @@ func TestHalfFinishedMatricesGoOn(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			tar := exec.Command("tar", "--no-same-owner", "-xzf", archive, "-C", dir)
-			if out, err := tar.CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, out)
-			}
+			out, err := tar.CombinedOutput()
+			require.NoError(t, err, "%s", out)
 			continueMatrices(t, dir)
 		})
 	}
@@ -83,9 +84,7 @@ func continueMatrices(t *testing.T, dir string) {
 		reckon(unfinished, "matrix", "--resume", "all", "--within", "1ns")
 		second := wantCells("all", all.Cells, 2).InOrder()[1]
 		run, err := results.Open(filepath.Join(dir, "all", index.CellsDir, second.Name))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if plan, err := run.ReadPlan(); err != nil || !slices.Equal(plan.Flags["congestion-control"], []string{"cubic"}) {
 			t.Errorf("got --congestion-control %q and %v, want cubic", plan.Flags["congestion-control"], err)
 		}
@@ -109,8 +108,6 @@ func readIndex(t *testing.T, dir, name string) *index.Index {
 	if err == nil {
 		err = json.Unmarshal(b, x)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return x
 }

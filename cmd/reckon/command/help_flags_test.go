@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // The commands that take a run's arguments inherit all its flags. The others declare only those that they use.
@@ -17,9 +19,7 @@ func TestHelpOffersNoRefusedFlag(t *testing.T) {
 		t.Skip("make test-real tries these hundreds of command lines")
 	}
 	occupied := filepath.Join(t.TempDir(), "file") // as the location, it ends each command before any run
-	if err := os.WriteFile(occupied, nil, 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(occupied, nil, 0o666))
 	errorOf := func(command string, flags ...string) string {
 		root := newRoot()
 		root.SetOut(io.Discard)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 )
@@ -19,14 +20,10 @@ var ownInput = regexp.MustCompile(`(?m)^(\[.*\] )?(env|stdin) `)
 // splitScripts returns the scripts of TestScripts whose commands can run in this process, and the others.
 func splitScripts(t *testing.T) (inProcess, others []string) {
 	files, err := filepath.Glob("testdata/script/*.txtar")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, file := range files {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if ownInput.Match(text) {
 			others = append(others, file)
 		} else {

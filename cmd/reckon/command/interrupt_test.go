@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
@@ -33,21 +34,15 @@ func init() {
 // ctrlC signals the command's process group, as a terminal does.
 func ctrlC(t *testing.T, cmd *exec.Cmd) {
 	t.Helper()
-	if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGINT); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Kill(-cmd.Process.Pid, syscall.SIGINT))
 }
 
 // startInGroup starts the command in a process group of its own, and waits until the file has text.
 func startInGroup(t *testing.T, cmd *exec.Cmd, file string) {
 	t.Helper()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	if err := clitest.AwaitMatch(file, `(?s).`); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
+	require.NoError(t, clitest.AwaitMatch(file, `(?s).`))
 }
 
 // An interrupted look at the machine says nothing about it, and leaves nothing behind.
@@ -59,9 +54,7 @@ func TestInterruptedDoctor(t *testing.T) {
 		hold := t.TempDir()
 		work := t.TempDir()
 		release := filepath.Join(hold, "release")
-		if err := unix.Mkfifo(release, 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, unix.Mkfifo(release, 0o666))
 		var out strings.Builder
 		cmd := exec.CommandContext(t.Context(), commandLink(t), args...)
 		cmd.Dir = work
@@ -70,9 +63,7 @@ func TestInterruptedDoctor(t *testing.T) {
 		cmd.Env = append(os.Environ(), "TMPDIR="+work, holdVariable+"="+hold)
 		startInGroup(t, cmd, filepath.Join(hold, "held"))
 		ctrlC(t, cmd)
-		if err := os.WriteFile(release, nil, 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(release, nil, 0o666))
 		wantInterrupted(t, cmd, &out)
 		if left, err := os.ReadDir(work); err != nil || len(left) > 0 {
 			t.Errorf("%s: got the files %v and %v, want none", args[0], left, err)
@@ -91,9 +82,7 @@ func TestInterruptWhileTheStoreIsPrepared(t *testing.T) {
 	cmd.Stdout = &out
 	cmd.Stderr = &out
 	startInGroup(t, cmd, etcd+".asked")
-	if err := cmd.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Process.Signal(os.Interrupt))
 	wantInterrupted(t, cmd, &out)
 }
 
@@ -110,9 +99,7 @@ func TestInterruptBeforeTheRunnerStarts(t *testing.T) {
 	t.Parallel()
 	clitest.NeedHosts(t)
 	output, full, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer output.Close()
 	size, err := unix.FcntlInt(full.Fd(), unix.F_GETPIPE_SZ, 0)
 	if _, werr := full.Write(make([]byte, max(size, 0))); err != nil || werr != nil {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -52,9 +54,8 @@ func TestPlotRedrawsTheNumbersOfAMatrix(t *testing.T) {
 	listed := studyFile(t, dir, slower+".csv")
 	cmd := exec.Command("reckon", "plot", dir.Path(),
 		"--name=f", "--x=number-nodes", "--color=fault", "--panel=missed SLO")
-	if printed, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, printed)
-	}
+	printed, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", printed)
 	if got := studyFile(t, dir, slower+".csv"); got != listed {
 		t.Errorf("plot wrote\n%s, and the matrix\n%s", got, listed)
 	}
@@ -69,15 +70,12 @@ func TestPlotRedrawsTheNumbersOfAMatrix(t *testing.T) {
 
 	// Without their operations, the slower runs can only be shown by their own SLO.
 	for _, c := range dir.Index.Cells {
-		if err := os.Remove(dir.Path("cells", c.Name, "ops.jsonl")); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Remove(dir.Path("cells", c.Name, "ops.jsonl")))
 	}
 	cmd = exec.Command("reckon", "plot", dir.Path(),
 		"--name=g", "--x=number-nodes", "--color=fault", "--panel=missed SLO")
-	if printed, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, printed)
-	}
+	printed, err = cmd.CombinedOutput()
+	require.NoError(t, err, "%s", printed)
 	got := studyFile(t, dir, "plots/g-link-latency-100ms.svg")
 	if !strings.Contains(got, "missed SLO of ") || strings.Contains(got, "missed SLO of 1.00 s") {
 		t.Error("the sheet of runs without operations does not name its own SLO")
@@ -108,9 +106,7 @@ func TestTablesMarkALatencyByItsOwnOperations(t *testing.T) {
 func cellOutcome(t *testing.T, dir *campaign.Dir, c *index.Cell) measure.Outcome {
 	t.Helper()
 	var s results.Summary
-	if err := json.Unmarshal([]byte(studyFile(t, dir, "cells/"+c.Name+"/summary.json")), &s); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal([]byte(studyFile(t, dir, "cells/"+c.Name+"/summary.json")), &s))
 	return measure.From(s)
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 )
 
@@ -39,19 +41,14 @@ func TestServerAndSiteHaveNoDeadLinks(t *testing.T) {
 			t.Parallel()
 			root := t.TempDir()
 			runs := filepath.Join(root, "runs")
-			if err := os.Mkdir(runs, 0o777); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(filepath.Join(root, "m.yaml"), []byte(file), 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.Mkdir(runs, 0o777))
+			require.NoError(t, os.WriteFile(filepath.Join(root, "m.yaml"), []byte(file), 0o666))
 			for _, args := range tc.commands {
 				cmd := exec.Command("reckon", args...)
 				cmd.Dir = root
 				cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg", "XDG_CACHE_HOME="+t.TempDir())
-				if out, err := cmd.CombinedOutput(); err != nil {
-					t.Fatalf("%q: %v: %s", args, err, out)
-				}
+				out, err := cmd.CombinedOutput()
+				require.NoError(t, err, "%q: %v: %s", args, err, out)
 			}
 			clitest.CrawlResults(t, "reckon", runs, tc.reached...)
 		})

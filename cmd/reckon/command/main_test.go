@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
@@ -53,12 +54,8 @@ func scriptParams(t *testing.T) testscript.Params {
 func commandLink(t *testing.T) string {
 	t.Helper()
 	exe, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	name := filepath.Join(t.TempDir(), "reckon")
-	if err := os.Symlink(exe, name); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink(exe, name))
 	return name
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -60,9 +61,7 @@ func TestTheManualsMakeTargetsExist(t *testing.T) {
 	var makefile []byte
 	for _, path := range append(included, testenv.Path("Makefile")) {
 		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		makefile = append(makefile, text...)
 	}
 	for path, text := range manual(t) {
@@ -132,14 +131,10 @@ func manual(t *testing.T) map[string]string {
 		"examples/*/*/*.md", "scripts/*.md",
 	} {
 		found, err := filepath.Glob(testenv.Path(pattern))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, path := range found {
 			text, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			pages[strings.TrimPrefix(path, testenv.Path()+"/")] = string(text)
 		}
 	}

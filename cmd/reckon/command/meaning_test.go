@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -39,9 +41,7 @@ func newEarlierMatrix(t *testing.T) earlierMatrix {
 		if err == nil {
 			err = json.Unmarshal(text, &f)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f.Versions["reckon"] = "another"
 		switch i {
 		case 0:
@@ -60,16 +60,12 @@ func newEarlierMatrix(t *testing.T) earlierMatrix {
 
 func (m earlierMatrix) write(name, text string) {
 	m.t.Helper()
-	if err := os.WriteFile(filepath.Join(m.root, name), []byte(text), 0o666); err != nil {
-		m.t.Fatal(err)
-	}
+	require.NoError(m.t, os.WriteFile(filepath.Join(m.root, name), []byte(text), 0o666))
 }
 
 func (m earlierMatrix) remove(name string) {
 	m.t.Helper()
-	if err := os.RemoveAll(filepath.Join(m.root, name)); err != nil {
-		m.t.Fatal(err)
-	}
+	require.NoError(m.t, os.RemoveAll(filepath.Join(m.root, name)))
 }
 
 // matrix runs that command, which must pass, and returns its output.
@@ -78,9 +74,7 @@ func (m earlierMatrix) matrix(args ...string) string {
 	cmd := exec.Command("reckon", append([]string{"matrix"}, args...)...)
 	cmd.Dir = m.root
 	out, err := cmd.CombinedOutput()
-	if err != nil {
-		m.t.Fatalf("%v: %v\n%s", args, err, out)
-	}
+	require.NoError(m.t, err, "%v: %v\n%s", args, err, out)
 	return string(out)
 }
 
@@ -108,9 +102,7 @@ func TestOnlyAMatrixThatContinuesGetsTodaysMeaning(t *testing.T) {
 	m.want("edited", out, append(why, "keeps 2 runs, adds 3, sets aside 3")...)
 
 	pairs, err := os.ReadFile(filepath.Join(m.root, "pairs.csv"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	m.write("pairs.csv", "no plan can be made of this")
 	m.want("redrawn", m.matrix("--resume", "out"), "pairs.csv has changed, and the matrix keeps 5 runs")
 	m.write("pairs.csv", strings.Replace(string(pairs), "10", "12", 1))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -53,9 +54,7 @@ func TestChosenLinksInAListBelongToCut(t *testing.T) {
 	} {
 		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: list}
 		p, err := plan.New(args, plan.Flags{"fault-from": {"n3"}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := p.Injections[0].Name; got != want {
 			t.Errorf("%s: %s, want %s", list, got, want)
 		}
@@ -86,13 +85,10 @@ func TestEtcdsAssertionsAreRepeatedFromTheRecord(t *testing.T) {
 			flags = plan.WithEtcdVerifyAll(c.system, flags)
 		}
 		p, err := plan.New(plan.Args{System: c.system, Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Setenv(plan.EtcdVerifyVariable, "")
-		if p, err = plan.Again(p.Args, p.Flags, p.Given, false); err != nil {
-			t.Fatal(err)
-		}
+		p, err = plan.Again(p.Args, p.Flags, p.Given, false)
+		require.NoError(t, err)
 		if got := strings.Join(p.System.Command(p.Members[0], p.Members).Env, " "); got != c.want {
 			t.Errorf("%+v: the environment is %q", c, got)
 		}
@@ -130,9 +126,7 @@ func TestABackupLeavesItsRegion(t *testing.T) {
 	for node, want := range map[string]string{"n1": "backed up n1 to c2", "n2": "backed up n2 to c1"} {
 		args := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "backup"}
 		p, err := plan.New(args, plan.Flags{"fault-target": {node}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := preview.Of(p)[0].Title(); !strings.Contains(got, want) {
 			t.Errorf("got %s, want %s", got, want)
 		}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/version"
 	"golang.org/x/mod/semver"
 
@@ -28,9 +29,7 @@ var nightlyFile, olderFile = testenv.Path("scripts/nightly.yaml"), testenv.Path(
 func nightlyCells(t *testing.T) []*matrix.Cell {
 	t.Helper()
 	cells, err := plannedNightly()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return cells
 }
 
@@ -146,9 +145,7 @@ func TestNightlyIsPairwise(t *testing.T) {
 	for _, fault := range faults {
 		topology := "simple"
 		w, err := reckon.Faults.Lookup(fault)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if f, ok := w.New(pflag.NewFlagSet(fault, pflag.ContinueOnError)).(reckon.Trialer); ok {
 			topology = cmp.Or(f.Trial().Topology, topology) // which it needs
 		}
@@ -215,9 +212,8 @@ func TestNightlyHasTwoOlderMinors(t *testing.T) {
 	}
 	slices.Sort(have)
 	var major, minor int
-	if _, err := fmt.Sscanf(version.Version, "%d.%d.", &major, &minor); err != nil {
-		t.Fatal(err)
-	}
+	_, err := fmt.Sscanf(version.Version, "%d.%d.", &major, &minor)
+	require.NoError(t, err)
 	for i := range 2 {
 		want = append(want, fmt.Sprintf("v%d.%d", major, minor-2+i))
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
@@ -69,17 +70,11 @@ func TestNumbersOfEveryFault(t *testing.T) {
 func simulated(t *testing.T, topology, fault string, flags plan.Flags) (*history.History, summary.Info, results.Summary) {
 	t.Helper()
 	p, err := plan.New(plan.Args{System: "etcd", Topology: topology, Workload: "uniform", Fault: fault}, flags)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	run, err := sim.New(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer run.Close()
-	if err := run.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, run.RunPlan())
 	file := results.PlanFile{Backend: results.Simulated}
 	s := judge.Of(p, file, &run.History, run.Verdicts(t.Context()))
 	return &run.History, summary.InfoOfPlan(p, file, nil), s
@@ -91,9 +86,7 @@ func matrixRow(t *testing.T, s results.Summary) map[string]string {
 	c := &index.Cell{Cell: &matrix.Cell{Name: "1", Flags: plan.Flags{}}}
 	c.Outcome = index.Judge(c, s)
 	table, err := report.CSV(&index.Index{Cells: []*index.Cell{c}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	rows, err := csv.NewReader(bytes.NewReader(table)).ReadAll()
 	if err != nil || len(rows) != 2 {
 		t.Fatalf("%v: %s", err, table)

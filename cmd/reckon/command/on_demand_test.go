@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -24,12 +26,9 @@ func TestOnDemandPagesHaveNoDeadLinks(t *testing.T) {
 	}
 	const file = "{system: etcd, topology: simple, workload: uniform, fault: none, reports: on-demand, " +
 		"flags: {duration: 1s}}"
-	if err := os.WriteFile(filepath.Join(root, "m.yaml"), []byte(file), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := command("matrix", "m.yaml", "--simulate", "--resume", "m").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(root, "m.yaml"), []byte(file), 0o666))
+	out, err := command("matrix", "m.yaml", "--simulate", "--resume", "m").CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	const run = "m/cells/1-etcd-simple-uniform-none-r1/"
 	files := clitest.CrawlFiles(t, root, "m/index.html")
 	if page := files["/"+run+results.ReportFile]; !strings.Contains(page, "reckon report") {
@@ -57,14 +56,11 @@ include: [{fault: leader, flags: {number-nodes: 5}}, {topology: wan, flags: {lin
 	root := t.TempDir()
 	for _, reports := range []string{"all", "on-demand"} {
 		path := filepath.Join(root, reports)
-		if err := os.WriteFile(path+".yaml", []byte(file+", reports: "+reports+"}"), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path+".yaml", []byte(file+", reports: "+reports+"}"), 0o666))
 		cmd := exec.Command("reckon", "matrix", path+".yaml", "--simulate", "--seed=1", "--jobs=1", "--resume", path)
 		cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, "%s", out)
 	}
 	cells := readIndex(t, root, "all").Cells
 	if len(cells) != 5 {

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
@@ -27,26 +29,19 @@ func simulateStudy(t *testing.T, keys string) *campaign.Dir {
 	root := t.TempDir()
 	file := filepath.Join(root, "m.yaml")
 	out := filepath.Join(root, "out")
-	if err := os.WriteFile(file, []byte("{workload: uniform, reports: on-demand, "+keys+"}"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte("{workload: uniform, reports: on-demand, "+keys+"}"), 0o666))
 	cmd := exec.Command("reckon", "matrix", file, "--simulate", "--jobs=1", "--result-location", out)
-	if printed, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, printed)
-	}
+	printed, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", printed)
 	dir, err := campaign.Open(out)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return dir
 }
 
 func studyFile(t *testing.T, dir *campaign.Dir, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(dir.Path(name))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(text)
 }
 
@@ -55,20 +50,15 @@ func TestTableOverviewAndHeadlinesAgree(t *testing.T) {
 	dir := simulateStudy(t, "system: etcd, topology: wan, fault: [none, leader, isolate, restart-all], "+
 		"flags: {duration: 9s, rate: 40, max-key: 5}")
 	rows, err := csv.NewReader(strings.NewReader(studyFile(t, dir, "plots/overview.csv"))).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	drawn := map[string]float64{}
 	for _, row := range rows[1:] {
-		if drawn[row[0]+" "+row[1]], err = strconv.ParseFloat(row[3], 64); err != nil {
-			t.Fatal(err)
-		}
+		drawn[row[0]+" "+row[1]], err = strconv.ParseFloat(row[3], 64)
+		require.NoError(t, err)
 	}
 	for _, c := range dir.Index.Cells {
 		var s results.Summary
-		if err := json.Unmarshal([]byte(studyFile(t, dir, "cells/"+c.Name+"/summary.json")), &s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal([]byte(studyFile(t, dir, "cells/"+c.Name+"/summary.json")), &s))
 		fault := c.Args.Fault
 		outage := human.Length(drawn[fault+" longest outage"])
 		headline := "Longest outage " + outage
@@ -130,13 +120,9 @@ func TestFiguresOfRepeatedFaults(t *testing.T) {
 func countWithin(t *testing.T, path string, limit time.Duration) (within, all float64) {
 	t.Helper()
 	run, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := run.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, op := range h.Ops {
 		if op.Stage == history.Load {
 			all++

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/export"
@@ -31,9 +33,7 @@ func earlier() []string {
 func recordingsOf(t *testing.T, release string) (dir string, reckon func(status int, args ...string) string) {
 	t.Helper()
 	dir = t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata/recorded", release))); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata/recorded", release))))
 	return dir, func(status int, args ...string) string {
 		t.Helper()
 		cmd := exec.Command("reckon", args...)
@@ -131,9 +131,7 @@ func TestNewerRunsAreRefused(t *testing.T) {
 	dir, reckon := recordingsOf(t, "50e335c")
 	edit(t, filepath.Join(dir, "leader", results.PlanName), "{", fmt.Sprintf(`{"format": %d,`, results.CurrentFormat+1))
 	before, err := os.ReadFile(filepath.Join(dir, "leader", results.SummaryFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, args := range [][]string{{"check", "leader"}, {"report", "leader"}, {"rerun", "leader"}, {"export", "leader", "--format", "csv"}} {
 		out := reckon(2, args...)
 		if !strings.Contains(out, fmt.Sprintf("its format is %d", results.CurrentFormat+1)) || !strings.Contains(out, fmt.Sprintf("reads formats up to %d", results.CurrentFormat)) || strings.Count(out, "\n") != 1 {
@@ -149,9 +147,7 @@ func TestNewerRunsAreRefused(t *testing.T) {
 func TestRerunOfTheLab(t *testing.T) {
 	t.Parallel()
 	dir, reckon := recordingsOf(t, "50e335c")
-	if err := os.WriteFile(filepath.Join(dir, "leader", results.LabName), []byte("{}"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "leader", results.LabName), []byte("{}"), 0o666))
 	out := reckon(2, "rerun", "leader", "--result-location", "leader") // which exists, so nothing is started
 	if !strings.Contains(out, "reckon lab replay ") || !strings.Contains(out, "it exists") {
 		t.Error(out)
@@ -161,15 +157,11 @@ func TestRerunOfTheLab(t *testing.T) {
 func edit(t *testing.T, path, old, new string) {
 	t.Helper()
 	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if !bytes.Contains(b, []byte(old)) {
 		t.Fatalf("%s has no %s", path, old)
 	}
-	if err := os.WriteFile(path, bytes.Replace(b, []byte(old), []byte(new), 1), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, bytes.Replace(b, []byte(old), []byte(new), 1), 0o666))
 }
 
 // A tree of an earlier release verifies.
@@ -178,9 +170,8 @@ func TestEarlierTreesVerify(t *testing.T) {
 	dir, reckon := recordingsOf(t, "50e335c")
 	cmd := exec.Command("tar", "--no-same-owner", "-xpzf", "tree.tar.gz") // whose files have holes and times
 	cmd.Dir = dir
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	if out := reckon(0, "data", "verify", "tree"); !strings.Contains(out, "6 of 6 names") {
 		t.Error(out)
 	}
@@ -193,9 +184,7 @@ func TestEarlierGossipDataIsServed(t *testing.T) {
 	serve := exec.Command("reckon", "gossip", "serve", "--name", "m1", "--data-dir", "gossip", "--listen-client", "127.0.0.1:0", "--listen-peer", "127.0.0.1:0")
 	serve.Dir = dir
 	log, err := serve.StderrPipe()
-	if err := errors.Join(err, serve.Start()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, serve.Start()))
 	defer func() { _ = serve.Wait() }() // it was killed
 	defer func() { _ = serve.Process.Kill() }()
 	address := ""

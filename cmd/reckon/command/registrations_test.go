@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
-
-	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/reckon/plan/preview"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -51,9 +51,7 @@ func TestRegistrationsAreDocumented(t *testing.T) {
 func TestCommandLineMakesTheSamePlan(t *testing.T) {
 	args := plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"}
 	p, err := plan.New(args, plan.Flags{"link-loss": {"0.5"}, "etcd-flag": {"snapshot-count=100", "max-wals=3"}, "duration": {"90s"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := "reckon etcd wan uniform leader --duration=1m30s --etcd-flag=snapshot-count=100 --etcd-flag=max-wals=3 --link-loss=0.5 --seed=1"
 	if got := results.CommandLine(p); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
@@ -72,9 +70,7 @@ func TestCrowdedLinks(t *testing.T) {
 			flags["link-rate"] = []string{c.rate}
 		}
 		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if notes := strings.Join(preview.Notes(p), "; "); (notes == "") != (c.want == "") || !strings.Contains(notes, c.want) {
 			t.Errorf("%+v: %q", c, notes)
 		}
@@ -86,9 +82,7 @@ func TestCrowdedLinks(t *testing.T) {
 func TestOperationsGetTheTimeThatTheyNeed(t *testing.T) {
 	args := plan.Args{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}
 	p, err := plan.New(args, plan.Flags{"failure-timeout": {"3s"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if want := 19500 * time.Millisecond; p.Options.OpTimeout != want || p.Setting.OpTimeout != want || p.Flags["op-timeout"][0] != "19.5s" {
 		t.Errorf("%v, %v and %v, want %v", p.Options.OpTimeout, p.Setting.OpTimeout, p.Flags["op-timeout"], want)
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -20,9 +22,7 @@ func TestRetried(t *testing.T) {
 	made := 0
 	run := func() error {
 		made++
-		if err := os.Mkdir(dir, 0o777); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Mkdir(dir, 0o777))
 		if made < 3 {
 			return cli.ExitStatus(cli.HarnessStatus)
 		}

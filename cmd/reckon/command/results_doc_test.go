@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/show/export"
@@ -20,9 +22,7 @@ import (
 // has. The keys of summary.json are in its schema, which scripts/ci/schema tests.
 func TestResultsAreDocumented(t *testing.T) {
 	b, err := os.ReadFile(testenv.Path("docs/reference/files.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	sections := map[string]string{}
 	for _, s := range strings.Split(string(b), "\n## ")[1:] {
 		title, text, _ := strings.Cut(s, "\n")
@@ -30,17 +30,13 @@ func TestResultsAreDocumented(t *testing.T) {
 	}
 	var op map[string]any // its encoding is written by hand
 	full := history.Op{Error: "e", Revision: 1, Version: 1, Member: "n1", Via: "n1", Unobserved: true, LockMissed: true}
-	if err := json.Unmarshal(full.AppendJSON(nil), &op); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(full.AppendJSON(nil), &op))
 	var ops []string
 	for k := range op {
 		ops = append(ops, k)
 	}
 	source, err := os.ReadFile(testenv.Path("reckon/history/event.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	events := keysOf(reflect.TypeFor[history.Event]())
 	kinds := len(events)
 	for _, m := range regexp.MustCompile(`EventKind = "(\w+)"`).FindAllStringSubmatch(string(source), -1) {
@@ -51,13 +47,9 @@ func TestResultsAreDocumented(t *testing.T) {
 	}
 	var table bytes.Buffer
 	none := export.Run{Each: func(func(*history.Op) error) error { return nil }}
-	if err := export.Write(&table, "csv", none); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, export.Write(&table, "csv", none))
 	columns, err := csv.NewReader(&table).Read()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for title, names := range map[string][]string{
 		"ops.jsonl":     ops,
 		"events.jsonl":  events,

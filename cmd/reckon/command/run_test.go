@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -49,12 +51,8 @@ func TestRecordOnlySaysHowTheRunEnded(t *testing.T) {
 		{nil, history.NewInterrupted("by a signal"), 4},
 	} {
 		dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := errors.Join(dir.Event(c.event), dir.Close()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, errors.Join(dir.Event(c.event), dir.Close()))
 		if status, _ := cli.ExitCode(localFlags{record: true}.finishRecordOnly(dir, c.runErr)); status != c.status {
 			t.Errorf("%v, %v: exit status %d, want %d", c.runErr, c.event, status, c.status)
 		}
@@ -68,21 +66,13 @@ func TestRefusedRunGivesTheLinkBack(t *testing.T) {
 		latest := filepath.Join(runs, "latest")
 		if before != "" {
 			first := filepath.Join(runs, before)
-			if err := errors.Join(os.Mkdir(first, 0o777), results.PointLatest(first)); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, errors.Join(os.Mkdir(first, 0o777), results.PointLatest(first)))
 		}
 		dir, err := results.Create(filepath.Join(runs, "second"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		back := results.KeepLatest(dir.Path())
-		if err := errors.Join(dir.WritePlan(results.PlanFile{}), results.PointLatest(dir.Path())); err != nil {
-			t.Fatal(err)
-		}
-		if err := errors.Join(removeEmpty(dir), back()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(dir.WritePlan(results.PlanFile{}), results.PointLatest(dir.Path())))
+		require.NoError(t, errors.Join(removeEmpty(dir), back()))
 		if _, err := os.Lstat(dir.Path()); err == nil {
 			t.Error("the run's directory is left")
 		}
@@ -96,19 +86,12 @@ func TestRefusedRunGivesTheLinkBack(t *testing.T) {
 func TestSizeOfHoles(t *testing.T) {
 	dir := t.TempDir()
 	image, err := os.Create(filepath.Join(dir, "n1.img"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer image.Close()
-	if err := image.Truncate(8 << 30); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := image.WriteAt(make([]byte, 1<<20), 1<<30); err != nil {
-		t.Fatal(err)
-	}
-	if err := image.Sync(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, image.Truncate(8<<30))
+	_, err = image.WriteAt(make([]byte, 1<<20), 1<<30)
+	require.NoError(t, err)
+	require.NoError(t, image.Sync())
 	if size := diskUsage(dir); size < 1<<20 || size > 2<<20 {
 		t.Errorf("1 MiB in 8 GiB of holes is %d bytes", size)
 	}

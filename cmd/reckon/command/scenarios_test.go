@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -22,9 +24,7 @@ func TestScenariosAreComplete(t *testing.T) {
 	t.Parallel()
 	measured := map[string]bool{}
 	cells, err := planned(studies + "scenarios/scenarios.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, c := range cells {
 		measured[fmt.Sprint(c.Args.System, " ", c.Args.Fault, " ", c.Flags["number-nodes"][0])] = true
 	}
@@ -75,9 +75,7 @@ func plans(fault, nodes string) bool {
 
 func literature(t *testing.T) (rows [][]string) {
 	text, err := os.ReadFile(studies + "scenarios/literature.tsv")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for line := range strings.Lines(string(text)) {
 		if strings.HasPrefix(line, "#") {
 			continue
@@ -97,9 +95,7 @@ func TestScenariosTable(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		return path
 	}
 	says := write("says.tsv", "# a comment\nnone\t3\tnothing\nleader\t3 5\tone election\nconstrained\t5\tdown until the heal\n")
@@ -119,9 +115,7 @@ func TestScenariosTable(t *testing.T) {
 		`constrained,5,etcd,valid,fine,,true,0.6,1,4000,true,1000,1,false,1,5000,6000,0.5,1000`+"\n"+
 		`constrained,5,etcd,valid,fine,2000,false,0.7,1,2000,false,40,0,false,1,5000,6000,0.5,`+"\n")
 	out, err := exec.Command("awk", "-v", "full="+filepath.Join(dir, "full.tsv"), "-f", studies+"csv.awk", "-f", studies+"scenarios/table.awk", says, a, b).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	require.NoError(t, err, "%s", out)
 	_, got, _ := strings.Cut(string(out), "| --- |\n")
 	want := strings.Join([]string{
 		"| `leader` | 3 | 4, 1 without a result; none | 1000 (900 to 1200) |  | one election |",
@@ -132,9 +126,7 @@ func TestScenariosTable(t *testing.T) {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 	full, err := os.ReadFile(filepath.Join(dir, "full.tsv"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_, got, _ = strings.Cut(string(full), "\n")
 	want = strings.ReplaceAll(strings.Join([]string{
 		"none|3|on|1|0|13|||20|30|100.0%|nothing",
@@ -159,13 +151,9 @@ func TestDiskTables(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "matrix.csv")
 	table := func(rows ...string) string {
 		t.Helper()
-		if err := os.WriteFile(path, []byte(strings.Join(rows, "\n")+"\n"), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(strings.Join(rows, "\n")+"\n"), 0o666))
 		out, err := exec.Command("awk", "-f", studies+"csv.awk", "-f", studies+"disks/table.awk", path).CombinedOutput()
-		if err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
+		require.NoError(t, err, "%s", out)
 		return string(out)
 	}
 	got := table("system,fault,fault-target,number-nodes,power-cuts,ok,run_verdict,reason",

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -131,9 +133,7 @@ func TestAMatrixKilledAtItsStartResumesAndItsRerunFails(t *testing.T) {
 	t.Parallel()
 	r := newMatrixRoot(t, oneShortRun+"thresholds: [outage<1ms]")
 	for _, name := range []string{index.CellsDir, index.LogsDir} {
-		if err := os.MkdirAll(filepath.Join(r.path, "m", name), 0o777); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Join(r.path, "m", name), 0o777))
 	}
 	r.run(1, "matrix m.yaml --simulate --resume m")
 	rerun := regexp.MustCompile(`rerun: reckon (.*)]]>`).FindStringSubmatch(r.files("m")[index.JUnitFile])
@@ -161,9 +161,7 @@ func TestResumeJudgesARecordThatLacksItsSummary(t *testing.T) {
 		run := dir.Path(index.CellsDir, c.Name)
 		err := errors.Join(dir.Write(),
 			os.Remove(filepath.Join(run, results.SummaryFile)), os.Remove(filepath.Join(run, results.ReportFile)))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		const resume = "matrix --resume m --retry-harness 1"
 		full := scriptIn(r.path, "trap '' XFSZ; ulimit -f 4; exec reckon "+resume)
 		if out, _ := full.CombinedOutput(); full.ProcessState.ExitCode() != 3 {
@@ -187,13 +185,9 @@ func TestARunThatCannotBeRedrawnKeepsItsThresholds(t *testing.T) {
 	r.run(0, "matrix m.yaml --simulate --result-location m")
 	dir := r.open("m")
 	run, err := results.Open(dir.Path(index.CellsDir, dir.Index.Cells[0].Name))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	plots := run.Path(results.PlotsDir) // a file in its place fails the figures
-	if err := errors.Join(os.RemoveAll(plots), os.WriteFile(plots, nil, 0o666)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.RemoveAll(plots), os.WriteFile(plots, nil, 0o666)))
 	r.writeFile(oneShortRun + "thresholds: [outage<8s]")
 	if printed := r.run(0, "matrix m.yaml --resume m"); !strings.Contains(printed, "keeps its former thresholds") {
 		t.Fatalf("got no warning:\n%s", printed)

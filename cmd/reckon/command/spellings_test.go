@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
@@ -23,9 +25,7 @@ func TestEveryFlagFindsARegionByAnySpelling(t *testing.T) {
 				"wan-regions": {"madrid", "london", "washington-dc"}, "client-regions": {"tokyo", "madrid"},
 				c.flag: {name},
 			})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			return preview.Of(p)[0].Reachability.String()
 		}
 		if got, want := effect(c.typed), effect(c.region); got != want {

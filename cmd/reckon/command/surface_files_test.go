@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/export"
@@ -60,9 +61,7 @@ func surfaceOfFiles(t *testing.T) surface {
 			s.addJSON(t, file, filepath.Join(dir, name, file))
 		}
 	}
-	if err := os.CopyFS(filepath.Join(dir, "recorded"), os.DirFS("testdata/recorded/50e335c")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "recorded"), os.DirFS("testdata/recorded/50e335c")))
 	for name, status := range map[string]int{"kibishii": 1, "leader": 0} { // what only real runs have
 		reckon(status, "check", "recorded/"+name)
 		for _, file := range []string{results.PassesFile, results.SummaryFile, results.EventsFile} {
@@ -92,9 +91,7 @@ func surfaceOfFiles(t *testing.T) surface {
 			s.columns(t, "export csv", bytes.NewReader(out))
 		case "parquet":
 			f, err := parquet.OpenFile(bytes.NewReader(out), int64(len(out)))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for _, field := range f.Schema().Fields() {
 				s.add("export parquet", field.Name())
 			}
@@ -127,9 +124,7 @@ func (s surface) addJSON(t *testing.T, name, path string) {
 	if os.IsNotExist(err) {
 		return // not every run has every file; one that none has is missed by its lines
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	s.decode(t, name, f)
 }
@@ -143,9 +138,7 @@ func (s surface) decode(t *testing.T, name string, r io.Reader) {
 		if err == io.EOF {
 			return
 		}
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
+		require.NoError(t, err, name)
 		if e, ok := v.(map[string]any); ok && name == results.EventsFile { // whose data depends on its kind
 			e[fmt.Sprint("data.", e["kind"])] = e["data"]
 			delete(e, "data")
@@ -179,30 +172,22 @@ func (s surface) addOutcome(t *testing.T, path string) {
 	if err == nil {
 		err = json.Unmarshal(b, &run)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	b, err = json.Marshal(map[string]any{"cells": []any{map[string]any{"outcome": index.Judge(&index.Cell{Cell: &matrix.Cell{}}, run)}}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s.decode(t, "index.json", bytes.NewReader(b))
 }
 
 func (s surface) addColumns(t *testing.T, name, path string) {
 	f, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	s.columns(t, name, f)
 }
 
 func (s surface) columns(t *testing.T, name string, r io.Reader) {
 	header, err := csv.NewReader(r).Read()
-	if err != nil {
-		t.Fatalf("%s: %v", name, err)
-	}
+	require.NoError(t, err, name)
 	for _, column := range header {
 		s.add(name, column)
 	}
@@ -217,7 +202,5 @@ func (s surface) addNames(t *testing.T, name, dir string) {
 		}
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -33,9 +35,7 @@ func (i inputPlans) add(name, plan string) { i[name] = plan }
 // of the flag or command that reads its files. A file that plans another run needs a step in the changelog.
 func TestInputFilesKeepTheirPlans(t *testing.T) {
 	paths, err := filepath.Glob(filepath.Join(surfaceDir, "inputs", "*", "*"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := inputPlans{}
 	for _, path := range paths {
 		reader := filepath.Base(filepath.Dir(path))
@@ -55,14 +55,10 @@ func TestInputFilesKeepTheirPlans(t *testing.T) {
 	}
 	path := filepath.Join(surfaceDir, "inputs.txt")
 	if golden.Updating() {
-		if err := os.WriteFile(path, []byte(strings.Join(got, "")), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(strings.Join(got, "")), 0o666))
 	}
 	recorded, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for want := range strings.Lines(string(recorded)) {
 		if !slices.Contains(got, want) {
 			name, plan, _ := strings.Cut(want, "\t")

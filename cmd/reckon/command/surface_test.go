@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -37,14 +38,10 @@ func TestSurface(t *testing.T) {
 			path := filepath.Join(surfaceDir, file)
 			now := offered(t)
 			if golden.Updating() {
-				if err := os.WriteFile(path, []byte(now.shownIn(shown)), 0o666); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, os.WriteFile(path, []byte(now.shownIn(shown)), 0o666))
 			}
 			promised, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for _, line := range now.lacks(string(promised)) {
 				t.Errorf("%s is gone; if users gain from that, delete its line in %s and add a step to CHANGELOG.md", line, path)
 			}
@@ -125,9 +122,7 @@ func codeOfTheManual(t *testing.T) map[string]bool {
 	examples, _ := filepath.Glob(testenv.Path("examples/*/*.go")) // the pattern is well-formed
 	for _, path := range examples {
 		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		maps.Copy(words, wordsOfCode("```\n"+string(text)+"```"))
 	}
 	return words

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix/campaign"
 	"github.com/reckon-bench/reckon/results/study/matrix/report"
@@ -55,13 +57,10 @@ func TestFiguresAgreeWithTheTable(t *testing.T) {
 			file := filepath.Join(root, "m.yaml")
 			out := filepath.Join(root, "out")
 			text := "{" + common + ", flags: {duration: 3s, rate: 30, max-key: 5, " + tc.flags + "}, " + tc.keys + "}"
-			if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(file, []byte(text), 0o666))
 			cmd := exec.Command("reckon", "matrix", file, "--simulate", "--jobs=1", "--result-location", out)
-			if printed, err := cmd.CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, printed)
-			}
+			printed, err := cmd.CombinedOutput()
+			require.NoError(t, err, "%s", printed)
 			data, err := os.ReadFile(filepath.Join(out, "plots", "f.csv"))
 			if err != nil || !strings.Contains(string(data), tc.want) {
 				t.Fatalf("got %v and the table\n%s\nwant %q in it", err, data, tc.want)
@@ -81,16 +80,12 @@ func TestFiguresAgreeWithTheTable(t *testing.T) {
 func figureValues(t *testing.T, table string) (values []float64) {
 	t.Helper()
 	rows, err := csv.NewReader(strings.NewReader(table)).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	column := slices.IndexFunc(rows[0], func(h string) bool { return h == "numbers" || strings.HasSuffix(h, "outage_ms") })
 	for _, row := range rows[1:] {
 		for text := range strings.FieldsSeq(row[column]) {
 			v, err := strconv.ParseFloat(text, 64)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			values = append(values, v)
 		}
 	}
@@ -102,9 +97,7 @@ func figureValues(t *testing.T, table string) (values []float64) {
 func tableValues(t *testing.T, path, leftOut string) (values []float64) {
 	t.Helper()
 	dir, err := campaign.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	figures := dir.File().Figures()
 	m := report.NewTable(dir.Index, figures, path).ColumnOf(figures[0].Measures()[0].Called()).Measure
 	for _, c := range dir.Index.Cells {

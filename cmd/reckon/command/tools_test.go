@@ -6,18 +6,16 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // Scripts call etcdctl by its path too, such as /usr/local/bin/etcdctl in the images.
 func TestToolsAreCalledByPath(t *testing.T) {
 	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	tool := filepath.Join(t.TempDir(), "etcdctl")
-	if err := os.Symlink(self, tool); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink(self, tool))
 	out, err := exec.Command(tool, "--help").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "Gets the key or a range of keys") {
 		t.Errorf("%s --help: %v\n%s", tool, err, out)

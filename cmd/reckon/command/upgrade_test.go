@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/compare"
@@ -31,9 +33,8 @@ func newUpgrade(t *testing.T) upgrade {
 	t.Parallel()
 	u := upgrade{t, t.TempDir()}
 	tar := exec.Command("tar", "--no-same-owner", "-xzf", "testdata/efff503f.tar.gz", "-C", u.root)
-	if out, err := tar.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	out, err := tar.CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	return u
 }
 
@@ -66,9 +67,7 @@ func (u upgrade) wantUncountedViolation(name string) {
 		u.t.Errorf("%s: got the verdict %s, want invalid", name, got)
 	}
 	side, err := compare.Load([]string{filepath.Join(u.root, name, index.CellsDir, x.Cells[i].Name)})
-	if err != nil {
-		u.t.Fatal(err)
-	}
+	require.NoError(u.t, err)
 	if len(side.Runs) > 0 {
 		u.t.Errorf("%s: figures and comparisons read the run's numbers, want them left out", name)
 	}
@@ -93,18 +92,12 @@ func TestARunOfAnotherMeaningIsRepeatedOnceItsViolationIsCleared(t *testing.T) {
 	u := newUpgrade(t)
 	cell := readIndex(t, u.root, "valid").Cells[0].Name
 	run, err := results.Open(filepath.Join(u.root, "valid", index.CellsDir, cell))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, err := run.ReadSummary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s.Verdict = results.StatusInvalid // wrongly, so that today's check clears it
 	s.Checks[0].Verdict = check.Invalid
-	if err := run.WriteSummary(s); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, run.WriteSummary(s))
 	u.reckon(0, "matrix valid.yaml --simulate --shard 2/2 --result-location new")
 	u.reckon(1, "merge valid new --output all", "stands, but its numbers are left out")
 	u.reckon(0, "check "+filepath.Join("all", index.CellsDir, cell))
@@ -137,9 +130,7 @@ func TestMergingLeavesOutTheRunsOfAnotherMeaning(t *testing.T) {
 			u := newUpgrade(t)
 			u.reckon(0, "matrix "+tc.file+" --simulate --shard 2/2 --result-location new")
 			for _, input := range []string{"losses.csv", "plain.csv"} { // a merge may run on another machine
-				if err := os.Remove(filepath.Join(u.root, input)); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, os.Remove(filepath.Join(u.root, input)))
 			}
 			u.reckon(tc.status, "merge "+shard+" new --output all", tc.note)
 		})

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
@@ -29,9 +30,8 @@ func scriptIn(dir, script string) *exec.Cmd {
 
 func mustRunScript(t *testing.T, dir, script string) {
 	t.Helper()
-	if out, err := scriptIn(dir, script).CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v\n%s", script, err, out)
-	}
+	out, err := scriptIn(dir, script).CombinedOutput()
+	require.NoError(t, err, "%s: %v\n%s", script, err, out)
 }
 
 // checksums returns a checksum of each file below dir, and 0 for each directory.
@@ -45,9 +45,7 @@ func checksums(t *testing.T, dir string) map[string]uint32 {
 		sums[name] = crc32.ChecksumIEEE(content)
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return sums
 }
 
@@ -118,9 +116,7 @@ func TestStoppedCommandsLeaveAllOrNothing(t *testing.T) {
 
 // stopAfter starts the command, sends it the signal after the delay, and waits for its end.
 func stopAfter(t *testing.T, cmd *exec.Cmd, delay time.Duration, signal syscall.Signal) {
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	defer time.AfterFunc(delay, func() { _ = cmd.Process.Signal(signal) }).Stop() // it may have ended
 	_ = cmd.Wait()                                                                // any status will do
 }

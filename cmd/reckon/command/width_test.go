@@ -9,6 +9,7 @@ import (
 
 	"github.com/mattn/go-runewidth"
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -89,9 +90,7 @@ func TestFindingsFitTheTerminal(t *testing.T) {
 	long := strings.Repeat("the kernel has no such queue; ", 9)
 	found := []launch.Finding{{What: reckon.KernelLinks, Detail: long, Cost: long, Mend: long}}
 	var out strings.Builder
-	if err := printFindings(cli.Sized{Writer: &out, Columns: 80}, found); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, printFindings(cli.Sized{Writer: &out, Columns: 80}, found))
 	expectFit(t, "doctor", out.String())
 	expectFit(t, "plan", "--links auto takes "+autoLinks(found, false, false))
 }

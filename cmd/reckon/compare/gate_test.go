@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -110,9 +112,7 @@ func TestGateThatCouldHaveMissedIt(t *testing.T) {
 		want   int
 	}{{noisy, "", 0}, {noisy, "20ms", 4}, {noisy, "2%", 4}, {noisy, "2s", 0}, {quiet, "20ms", 0}, {quiet, "2%", 0}} {
 		gate := compareOptions{failOn: "regression", detect: c.detect, out: filepath.Join(t.TempDir(), "out"), measures: []string{"ttr"}}
-		if err := gate.validate(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, gate.validate())
 		if got, _ := cli.ExitCode(gate.compare(c.runs[:1], c.runs[1:])); got != c.want {
 			t.Errorf("%s, --detect %q: exit status %d, want %d", filepath.Base(c.runs[0]), c.detect, got, c.want)
 		}

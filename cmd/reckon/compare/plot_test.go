@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
@@ -22,9 +24,7 @@ func TestPlotCountsWhatItLeavesOut(t *testing.T) {
 		}
 	}
 	said, err := os.Create(filepath.Join(root, "stderr"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer said.Close()
 	stderr := os.Stderr
 	os.Stderr = said

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -62,9 +64,7 @@ func TestBothSidesTakeTheSameLeadersInTurn(t *testing.T) {
 			Args:  plan.Args{Topology: "wan", Workload: "uniform", Fault: "none"},
 			Flags: plan.Flags{"seed": {"2"}, "wan-regions": {"b,a,a"}, "link-latency": {"160ms"}},
 		}
-		if err := errors.Join(r.prepare(0), r.prepare(1)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(r.prepare(0), r.prepare(1)))
 		var leaders []string
 		_, all := r.plans()
 		for _, p := range all {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -44,9 +46,7 @@ func TestSimulatedSidesMustDifferInWhatIsSimulated(t *testing.T) {
 				continue
 			}
 			path := filepath.Join(t.TempDir(), "etcd.yaml")
-			if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
 			r.Sides[i].Flags = plan.Flags{"etcd-config": {path}}
 		}
 		err := new(compareOptions).checkBeforeRuns(&r)

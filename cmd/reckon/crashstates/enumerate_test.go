@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/volume"
 )
 
@@ -28,9 +30,7 @@ func recorded() (all []volume.DeviceRequest, begun time.Time) {
 func TestImagesAreLegal(t *testing.T) {
 	all, begun := recorded()
 	images, err := enumerate(all, begun.Add(2*time.Second), begun.Add(time.Minute), 600, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	seen := map[class]map[string]bool{inOrder: {}, reordered: {}, torn: {}}
 	for _, x := range images {
 		if x.Flush != 1 || x.Next != 5 || x.Of != 6 || !x.Cut.Equal(begun.Add(5*time.Second)) {
@@ -38,9 +38,7 @@ func TestImagesAreLegal(t *testing.T) {
 		}
 		m := make(medium, 4*volume.DeviceSector)
 		copy(m, all[0].Data)
-		if err := x.put(all, m); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, x.put(all, m))
 		state := ""
 		for s := 0; s < len(m); s += volume.DeviceSector {
 			if bytes.Count(m[s:s+volume.DeviceSector], m[s:s+1]) != volume.DeviceSector {

@@ -6,10 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/reckon-bench/reckon/reckon/plan"
-	"github.com/reckon-bench/reckon/results"
+	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
+	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/results"
 	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -28,17 +29,11 @@ func TestAgain(t *testing.T) {
 func TestCompactedRun(t *testing.T) {
 	p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
 		plan.Flags{"number-nodes": {"1"}, "record-disks": {"true"}, "compact-every": {"1s"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer dir.Close()
-	if err := dir.WritePlan(results.NewPlanFile(p, dir.Path())); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.WritePlan(results.NewPlanFile(p, dir.Path())))
 	if _, _, _, err := loadSubject(dir); !errors.As(err, new(usageError)) || !strings.Contains(err.Error(), "discarded old revisions") {
 		t.Error(err)
 	}

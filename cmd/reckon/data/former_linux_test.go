@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/config"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
@@ -25,9 +26,9 @@ func TestTreesOfEarlierReleasesMatchTheirFlags(t *testing.T) {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	selection.bind(flags)
 	bindExpect(flags, new(expect.Options))
-	must(t, flags.Parse(ambiguousFlags))
+	require.NoError(t, flags.Parse(ambiguousFlags))
 	served, _, err := selection.trees()
-	must(t, err)
+	require.NoError(t, err)
 	current := served[0].tree.Spec
 	former := served[0].former.Spec
 	other := current
@@ -35,8 +36,8 @@ func TestTreesOfEarlierReleasesMatchTheirFlags(t *testing.T) {
 	write := func(s tree.Spec, generation int) string {
 		dir := t.TempDir()
 		v, err := viewAt(s, generation)
-		must(t, err)
-		must(t, disk.Generate(t.Context(), dir, v, disk.Options{NoOwners: true}))
+		require.NoError(t, err)
+		require.NoError(t, disk.Generate(t.Context(), dir, v, disk.Options{NoOwners: true}))
 		return dir
 	}
 	run := func(want error, args ...string) { output(t, want, slices.Concat(args, ambiguousFlags)...) }
@@ -50,11 +51,11 @@ func TestTreesOfEarlierReleasesMatchTheirFlags(t *testing.T) {
 	donor := write(current, 1)
 	flipped := write(former, 1)
 	names, err := fs.Glob(os.DirFS(mixed), "[a-z]*")
-	must(t, err)
+	require.NoError(t, err)
 	for _, name := range names[:len(names)/2] {
-		must(t, os.Rename(filepath.Join(donor, name), filepath.Join(mixed, name)))
+		require.NoError(t, os.Rename(filepath.Join(donor, name), filepath.Join(mixed, name)))
 	}
-	must(t, flipByte(filepath.Join(flipped, names[0])))
+	require.NoError(t, flipByte(filepath.Join(flipped, names[0])))
 	for name, tc := range map[string]struct {
 		dir  string
 		want error
@@ -62,11 +63,11 @@ func TestTreesOfEarlierReleasesMatchTheirFlags(t *testing.T) {
 		"former": {advanced, nil}, "current": {write(current, 1), nil}, "another ratio": {write(other, 1), exitDamaged},
 		"mixed": {mixed, exitDamaged}, "one wrong byte": {flipped, exitDamaged},
 	} {
-		must(t, os.Remove(filepath.Join(tc.dir, disk.LabelName)))
+		require.NoError(t, os.Remove(filepath.Join(tc.dir, disk.LabelName)))
 		run(tc.want, "verify", tc.dir, "--generation=1")
 		e := config.Expectation{Host: "host1", Generation: 1, Source: "."}
 		r, err := newRestore(served, e, expect.Options{RecordOnly: true, Spool: t.TempDir()})
-		must(t, err)
+		require.NoError(t, err)
 		for _, name := range names {
 			restoreFile(t, r, filepath.Join(tc.dir, name))
 		}
@@ -79,11 +80,11 @@ func TestTreesOfEarlierReleasesMatchTheirFlags(t *testing.T) {
 // restoreFile writes the file's content into the root of the restore, in small blocks.
 func restoreFile(t *testing.T, r *expect.Restore, path string) {
 	content, err := os.ReadFile(path)
-	must(t, err)
+	require.NoError(t, err)
 	node, err := r.Root().Create(filepath.Base(path), 0o600)
-	must(t, err)
+	require.NoError(t, err)
 	for block := range slices.Chunk(content, 4096) {
 		_, err := node.WriteAt(block, node.Size())
-		must(t, err)
+		require.NoError(t, err)
 	}
 }

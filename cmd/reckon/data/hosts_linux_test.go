@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
 )
@@ -16,9 +18,9 @@ func TestRestoresOfSeveralHosts(t *testing.T) {
 	source := t.TempDir()
 	t.Chdir(source)
 	const hosts = "hosts: [{count: 3, parameters: {size: 20KiB, files: 5, directories: 0, hole_probability: 0}}]"
-	must(t, os.WriteFile("hosts.yaml", []byte(hosts), 0o600))
+	require.NoError(t, os.WriteFile("hosts.yaml", []byte(hosts), 0o600))
 	output(t, nil, "generate", "old", "--config=hosts.yaml", "--no-owners")
-	must(t, exec.Command("cp", "-a", "old", "new").Run())
+	require.NoError(t, exec.Command("cp", "-a", "old", "new").Run())
 	output(t, nil, "advance", "new")
 	const (
 		swap      = "mv host1 x; mv host2 host1; mv x host2;"
@@ -59,7 +61,7 @@ func TestRestoresOfSeveralHosts(t *testing.T) {
 		dir := filepath.Join(t.TempDir(), `restore [2] \*`)
 		restore := exec.Command("sh", "-ec", `cp -a new "$0"; cd "$0";`+tc.restore, dir)
 		restore.Env = append(os.Environ(), "L="+disk.LabelName, "S="+source)
-		must(t, restore.Run())
+		require.NoError(t, restore.Run())
 		var out strings.Builder
 		cmd := command(append([]string{"verify", dir, "--cached", "--no-owners"}, strings.Fields(tc.flags)...)...)
 		cmd.SetOut(&out)

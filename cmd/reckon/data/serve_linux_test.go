@@ -17,6 +17,7 @@ import (
 	"github.com/apache/thrift/lib/go/thrift"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
@@ -97,9 +98,7 @@ func TestServesUntilItIsInterrupted(t *testing.T) {
 	r := start(t, "serve", "--listen", "127.0.0.1:0", "--size", "1MiB", "--files", "20", "--directories", "2", "--generations", "1")
 	url := strings.TrimSpace(strings.TrimPrefix(r.first, "serving at "))
 	resp, err := http.Get(url + "gen1/")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	text, err := io.ReadAll(resp.Body)
 	resp.Body.Close()
 	if err != nil || resp.StatusCode != http.StatusOK || strings.Count(string(text), "href") < 5 {
@@ -117,21 +116,15 @@ func TestServesCalls(t *testing.T) {
 	r := start(t, "serve", "--listen", "127.0.0.1:0", "--grpc", "127.0.0.1:0", "--thrift", "127.0.0.1:0", "--restore", "1", "--size", "1MiB", "--files", "20", "--directories", "2", "--generations", "1")
 	url := strings.TrimPrefix(r.first, "serving at ")
 	conn, err := grpc.NewClient(strings.TrimPrefix(<-r.lines, "serving gRPC at "), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer conn.Close()
 	transport := thrift.NewTFramedTransportConf(thrift.NewTSocketConf(strings.TrimPrefix(<-r.lines, "serving Thrift at "), nil), nil)
-	if err := transport.Open(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, transport.Open())
 	defer transport.Close()
 	calls := datapb.NewDataClient(conn)
 	thrifty := datathrift.NewDataClientFactory(transport, thrift.NewTBinaryProtocolFactoryConf(nil))
 	list, err := calls.List(t.Context(), &datapb.ListRequest{Path: "/gen1"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var file *datapb.Entry // the largest
 	for _, e := range list.Entries {
 		if e.Kind == datapb.Kind_FILE && e.Size > file.GetSize() {
@@ -139,9 +132,7 @@ func TestServesCalls(t *testing.T) {
 		}
 	}
 	resp, err := http.Get(url + file.Path[1:])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want, err := io.ReadAll(resp.Body)
 	resp.Body.Close()
 	if err != nil || len(want) != int(file.Size) {
@@ -189,9 +180,7 @@ hosts:
 expectations:
  - {generation: 1, restore_path: restored}
 `
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
 	for what, args := range map[string]string{
 		"HTTP, by which nobody restores":    "",
 		"a tree of which nothing is wanted": " --host host2 --grpc 127.0.0.1:0",
@@ -207,9 +196,7 @@ func TestExpectsWhatTheTreeHas(t *testing.T) {
 	dir := t.TempDir()
 	generate := command("generate", dir, "--no-owners", "--size", "1MiB", "--files", "20", "--directories", "2")
 	generate.SetOut(io.Discard)
-	if err := generate.Execute(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, generate.Execute())
 	for _, c := range []struct {
 		args []string
 		want []string
@@ -222,17 +209,11 @@ func TestExpectsWhatTheTreeHas(t *testing.T) {
 		fs := pflag.NewFlagSet("serve", pflag.ContinueOnError)
 		s.bind(fs)
 		bindExpect(fs, &o)
-		if err := fs.Parse(append([]string{"--tree", dir}, c.args...)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, fs.Parse(append([]string{"--tree", dir}, c.args...)))
 		trees, _, err := s.trees()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		r, err := newRestore(trees, config.Expectation{Host: trees[0].name}, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if skipped := r.Report().Skipped; !slices.Equal(skipped, c.want) {
 			t.Errorf("with %q, not expected are %q, want %q", c.args, skipped, c.want)
 		}

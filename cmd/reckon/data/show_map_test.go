@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 )
 
@@ -24,13 +26,9 @@ func TestMapCoversTheFile(t *testing.T) {
 		{Off: 3 * length / 4, Len: length / 4, Kind: damage.Generated, Origin: origin("other")},
 	}
 	to := filepath.Join(t.TempDir(), "map.svg")
-	if err := drawMap(to, "file", length, all, []string{"."}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, drawMap(to, "file", length, all, []string{"."}))
 	f, err := os.Open(to)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	area := map[string]int{}
 	text := ""
@@ -39,9 +37,7 @@ func TestMapCoversTheFile(t *testing.T) {
 		if errors.Is(err, io.EOF) {
 			break
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		switch x := token.(type) {
 		case xml.CharData:
 			text += string(x) + "\n"

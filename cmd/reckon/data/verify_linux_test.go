@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 )
 
@@ -28,18 +30,11 @@ func output(t *testing.T, want error, args ...string) string {
 	return out.String()
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // generateHosts generates three trees of so many regular files, and returns their parent.
 func generateHosts(t *testing.T, files int) string {
 	config := filepath.Join(t.TempDir(), "hosts.yaml")
 	dir := t.TempDir()
-	must(t, os.WriteFile(config, []byte("hosts: [{count: 3}]"), 0o600))
+	require.NoError(t, os.WriteFile(config, []byte("hosts: [{count: 3}]"), 0o600))
 	output(t, nil, "generate", dir, "--config", config, "--module=HugeDirectory", "--size=200KiB", "--no-owners",
 		"--symlink-probability=0", "--hole-probability=0", fmt.Sprint("--files=", files))
 	return dir
@@ -59,7 +54,7 @@ func countedKinds(t *testing.T, dir string) map[damage.Kind]int64 {
 	all := map[damage.Kind]int64{}
 	for line := range strings.Lines(output(t, exitDamaged, "verify", dir, "--cached", "--json")) {
 		var r damage.Report
-		must(t, json.Unmarshal([]byte(line), &r))
+		require.NoError(t, json.Unmarshal([]byte(line), &r))
 		var sum int64
 		for kind, n := range r.Kinds {
 			all[kind] += n
@@ -89,17 +84,17 @@ func TestTheWorstDamageIsNamedFirst(t *testing.T) {
 		rng := rand.New(rand.NewPCG(uint64(seed), 0))
 		dir := generateHosts(t, perHost)
 		files, err := filepath.Glob(filepath.Join(dir, "host*", "[a-z]*.*"))
-		must(t, err)
+		require.NoError(t, err)
 		rng.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
 		spoilAttributes := func(file string) {
-			must(t, errors.Join(os.Chmod(file, 0o607), os.Chtimes(file, time.Time{}, time.Unix(1, 0))))
+			require.NoError(t, errors.Join(os.Chmod(file, 0o607), os.Chtimes(file, time.Time{}, time.Unix(1, 0))))
 		}
 		for _, file := range files {
 			spoilAttributes(file)
 		}
 		plot := filepath.Join(t.TempDir(), "wrong.svg")
 		for i, step := range steps {
-			must(t, step.plant(files[i]))
+			require.NoError(t, step.plant(files[i]))
 			out := output(t, exitDamaged, "verify", dir, "--cached", "--plot", plot)
 			want := fmt.Sprintf(`^%s~?: %s: `, regexp.QuoteMeta(strings.TrimPrefix(files[i], dir+"/")), step.kind)
 			if !regexp.MustCompile(want).MatchString(out) {
@@ -116,16 +111,16 @@ func TestTheWorstDamageIsNamedFirst(t *testing.T) {
 			t.Errorf("seed %d: got %v, want %v", seed, got, want)
 		}
 		svg, err := os.ReadFile(plot)
-		must(t, err)
+		require.NoError(t, err)
 		for _, want := range []string{filepath.Base(files[1]), "1 missing, 1 content, 1 extra"} {
 			if !strings.Contains(string(svg), want) {
 				t.Errorf("seed %d: the plot lacks %q", seed, want)
 			}
 		}
 		host := filepath.Join(dir, fmt.Sprint("host", 1+seed%3))
-		must(t, os.RemoveAll(host))
+		require.NoError(t, os.RemoveAll(host))
 		if seed%2 == 0 {
-			must(t, os.Mkdir(host, 0o700))
+			require.NoError(t, os.Mkdir(host, 0o700))
 		}
 		for format, want := range map[string]string{
 			"--json=false": host + ": missing: ", "--json": fmt.Sprintf(`{"directory":%q,"ok":false`, host),

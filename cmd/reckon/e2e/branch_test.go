@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -30,26 +32,20 @@ var branchControls = map[string][]string{
 func branchFile(t *testing.T, server string) string {
 	t.Helper()
 	text, err := os.ReadFile(testenv.Path("examples/branch.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	before, after, found := strings.Cut(string(text), "\nsystem: etcd\n")
 	if !found {
 		t.Fatal("examples/branch.yaml has no line with its system")
 	}
 	path := filepath.Join(t.TempDir(), "branch.yaml")
-	if err := os.WriteFile(path, []byte(before+"\nsystem: etcd@"+server+"\n"+after), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte(before+"\nsystem: etcd@"+server+"\n"+after), 0o666))
 	return path
 }
 
 // runCell runs the bug's cell of examples/branch.yaml, and returns its verdict.
 func (b storeBug) runCell(t *testing.T, server string) results.Status {
 	f, err := matrix.Read(branchFile(t, server))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cells, err := f.Cells()
 	if err == nil {
 		err = f.Plan(cells)
@@ -105,15 +101,11 @@ func checkBranchIsValid(t *testing.T, server string, changes []string) {
 func readAll(t *testing.T, pattern string) string {
 	t.Helper()
 	paths, err := filepath.Glob(pattern)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var all strings.Builder
 	for _, path := range paths {
 		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		all.Write(text)
 	}
 	return all.String()

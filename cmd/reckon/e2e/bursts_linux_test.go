@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -91,9 +93,7 @@ func runBeside(t *testing.T, event string, work func(), args ...string) (int, ma
 		}
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return cmd.ProcessState.ExitCode(), attempts
 }
 
@@ -164,16 +164,12 @@ func TestAloneASteadyWriterDoesNotExcuseARegression(t *testing.T) {
 func TestAloneAnOrdinaryUserKnowsWhoseWritesReachTheDisk(t *testing.T) {
 	needWholeMachine(t)
 	home, err := os.MkdirTemp("", "reckon-user-") // the parent of t.TempDir is private
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { os.RemoveAll(home) })
 	binary, err := os.ReadFile(commandLink(t))
 	program := filepath.Join(home, "reckon")
 	dir := filepath.Join(home, "run")
-	if err := errors.Join(err, os.Chmod(home, 0o777), os.WriteFile(program, binary, 0o777)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, os.Chmod(home, 0o777), os.WriteFile(program, binary, 0o777)))
 	cmd := exec.CommandContext(t.Context(), program,
 		"etcd", "simple", "uniform", "none", "--duration=3s", "--result-location", dir)
 	cmd.Dir = home
@@ -181,9 +177,8 @@ func TestAloneAnOrdinaryUserKnowsWhoseWritesReachTheDisk(t *testing.T) {
 	if os.Geteuid() == 0 {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 	}
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	if host := clitest.SummaryIn(t, dir).Host; host[resources.OwnWritesKey].Max == 0 {
 		t.Errorf("got the levels %v, want the command's writes among them", host)
 	}

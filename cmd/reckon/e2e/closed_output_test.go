@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -22,15 +24,15 @@ func TestInterruptWithClosedOutput(t *testing.T) {
 	run := exec.CommandContext(t.Context(), commandLink(t), "etcd", "simple", "uniform", "none", "--number-nodes", "1",
 		"--rate", "10", "--from-snapshot", snapshot, "--result-location", dir)
 	output, err := run.StdoutPipe()
-	noError(t, err)
+	require.NoError(t, err)
 	run.Stderr = run.Stdout
-	noError(t, run.Start())
+	require.NoError(t, run.Start())
 	for lines := bufio.NewScanner(output); lines.Scan() && !strings.HasPrefix(lines.Text(), "load"); {
 		t.Log(lines.Text())
 	}
-	noError(t, output.Close())
-	noError(t, run.Process.Signal(os.Interrupt))
-	noError(t, run.Process.Signal(syscall.SIGTERM)) // the kernel would merge two of a kind
+	require.NoError(t, output.Close())
+	require.NoError(t, run.Process.Signal(os.Interrupt))
+	require.NoError(t, run.Process.Signal(syscall.SIGTERM)) // the kernel would merge two of a kind
 	err = run.Wait()
 	if status := run.ProcessState.ExitCode(); status != 3 && status != 4 { // inconclusive on a busy machine
 		t.Errorf("the run ended with %v", err)

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -63,9 +65,7 @@ func newStack(t *testing.T, image, account string) stack {
 	s := stack{t, image, account, t.TempDir()}
 	err := errors.Join(os.Chmod(filepath.Dir(s.home), 0o755), os.CopyFS(s.home+"/project", os.DirFS("testdata/compose")),
 		s.command("chown", "-R", "4321:4321", s.home+"/project").Run())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
@@ -31,9 +33,8 @@ func importImage(t *testing.T, script string, defaults ...string) (name string) 
 	for _, line := range defaults {
 		args = append(args, "--change", line)
 	}
-	if out, err := exec.Command("sh", args...).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	out, err := exec.Command("sh", args...).CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	t.Cleanup(func() { _ = exec.Command("docker", "rmi", name).Run() })
 	return name
 }
@@ -45,9 +46,7 @@ func importComposeImage(t *testing.T, defaults ...string) string {
 		mkdir -m 1777 "$1/tmp"
 		cp -L --parents /bin/sh $(ldd /bin/sh | grep -o '/[^ ]*') "$1"`, defaults...)
 	image, err := rootfs.OpenImage(t.Context(), name, io.Discard)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { // the unpacked copy in the cache
 		_ = os.RemoveAll(filepath.Dir(image.Root))
 		_ = os.Remove(filepath.Dir(image.Root) + ".lock")
@@ -109,12 +108,8 @@ func TestComposeFile(t *testing.T) {
 		".env": "IMAGE=" + image, "bad.yaml": "services: {seed: {pid: host, image: reckon-none}}",
 	} {
 		path := filepath.Join(project, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
 	}
 	reckon := func(args ...string) (output string, status int) {
 		cmd := exec.Command(commandLink(t), args...)
@@ -150,9 +145,7 @@ func TestComposeFile(t *testing.T) {
 		}
 		return nil
 	})
-	if err := os.Remove(project + "/compose.yaml"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(project+"/compose.yaml"))
 	if out, status := reckon("check", dir); status != 0 {
 		t.Errorf("without the Compose file, the record is checked with status %d: %s", status, out)
 	}

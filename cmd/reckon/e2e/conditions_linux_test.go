@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/cgroup"
@@ -60,9 +62,7 @@ func TestDoctorNamesTheCPUQuota(t *testing.T) {
 		testenv.Skip(t, err)
 	}
 	group, err := cgroup.New(reckon.Limits{CPU: 0.34}, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer group.Remove()
 	const script = `for procs; do echo $$ >"$procs"; done; exec reckon doctor`
 	out, err := exec.Command("sh", append([]string{"-ec", script, "sh"}, group.Files()...)...).CombinedOutput()

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -25,18 +27,12 @@ func TestControlCharactersAreShown(t *testing.T) {
 	file := func(name, text string) string {
 		t.Helper()
 		path := filepath.Join(home, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o777))
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		return path
 	}
 	run := filepath.Join(home, "run")
-	if err := os.CopyFS(run, os.DirFS(testenv.Path("results/judge/testdata/kinds/etcd"))); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(run, os.DirFS(testenv.Path("results/judge/testdata/kinds/etcd"))))
 	answerHostile(t, run)
 	history := file("history.edn", `{:type :invoke, :f :read, :value ["k" nil], :process 0, :time 1, :index 0}
 {:type :ok, :f :read, :value ["k" "`+hostile+`"], :process 0, :time 2, :index 1}
@@ -77,16 +73,12 @@ func answerHostile(t *testing.T, run string) {
 	t.Helper()
 	path := filepath.Join(run, results.OpsFile)
 	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	read := regexp.MustCompile(`("stage":"load",[^\n]*"kind":"read",[^\n]*"value":")[^"]+"`)
 	at := read.FindSubmatchIndex(b)
 	if at == nil {
 		t.Fatalf("no read returned a value: %.300s", b)
 	}
 	edited := append(append(bytes.Clone(b[:at[3]]), `\u001b[2J"`...), b[at[1]:]...)
-	if err := os.WriteFile(path, edited, 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, edited, 0o666))
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -108,9 +109,7 @@ func startAtTerminal(t *testing.T, home string, args ...string) *typist {
 	p.cmd.Stdout = p.own
 	p.cmd.Stderr = p.own
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
-	if err := p.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.cmd.Start())
 	t.Cleanup(func() { p.cmd.Process.Kill() })
 	go p.listen()
 	return p
@@ -125,19 +124,11 @@ func openPseudoTerminal(t *testing.T) (terminal, own *os.File) {
 	t.Cleanup(func() { terminal.Close() })
 	fd := int(terminal.Fd())
 	n, err := unix.IoctlGetInt(fd, unix.TIOCGPTN)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0); err != nil {
-		t.Fatal(err)
-	}
-	if err := unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: 200}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0))
+	require.NoError(t, unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: 200}))
 	own, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", n), os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { own.Close() })
 	return terminal, own
 }
@@ -145,9 +136,7 @@ func openPseudoTerminal(t *testing.T) (terminal, own *os.File) {
 func (ty *typist) modes(t *testing.T) unix.Termios {
 	t.Helper()
 	m, err := unix.IoctlGetTermios(int(ty.own.Fd()), unix.TCGETS)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return *m
 }
 
@@ -205,7 +194,6 @@ func (ty *typist) prints(what string, within time.Duration) bool {
 
 func (ty *typist) write(s string) {
 	ty.t.Helper()
-	if _, err := ty.terminal.WriteString(s); err != nil {
-		ty.t.Fatal(err)
-	}
+	_, err := ty.terminal.WriteString(s)
+	require.NoError(ty.t, err)
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -20,9 +22,7 @@ func TestDiskDistributionMatchesEtcdsMetric(t *testing.T) {
 	needHosts(t)
 	const metric, share = "etcd_disk_wal_fsync_duration_seconds", 0.1
 	file := filepath.Join(t.TempDir(), "fsyncs.txt")
-	if err := os.WriteFile(file, []byte(strings.Repeat("4ms\n", 9)+"260ms\n"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(strings.Repeat("4ms\n", 9)+"260ms\n"), 0o666))
 	dir := filepath.Join(t.TempDir(), "run")
 	s := recordedIn(t, dir, func(int) []string {
 		return append(strings.Fields(`etcd simple uniform slow-disk --fault-target all --fault-at 1s --fault-for 10s
@@ -49,16 +49,12 @@ func TestDiskDistributionMatchesEtcdsMetric(t *testing.T) {
 // metricsDuringFault returns each node's samples between the injection and the end of the run's only fault.
 func metricsDuringFault(t *testing.T, dir string) map[string][]map[string]float64 {
 	events, err := os.ReadFile(filepath.Join(dir, "events.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	samples := map[string][]map[string]float64{}
 	during := false
 	for line := range bytes.Lines(events) {
 		var e history.Event
-		if err := json.Unmarshal(line, &e); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal(line, &e))
 		switch {
 		case e.Kind == history.Injected || e.Kind == history.Healed:
 			during = e.Kind == history.Injected

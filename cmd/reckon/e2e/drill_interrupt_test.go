@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -18,13 +20,13 @@ func TestNightlyDrillResumesAfterAnInterrupt(t *testing.T) {
 	args := append([]string{"drill", "--only", "cut-off", "--result-location", dir}, serviceFlags(t, "--ttl 6")...)
 	run := exec.CommandContext(t.Context(), commandLink(t), args...)
 	progress, err := run.StderrPipe()
-	noError(t, err)
-	noError(t, run.Start())
+	require.NoError(t, err)
+	require.NoError(t, run.Start())
 	announced := false
 	for lines := bufio.NewScanner(progress); lines.Scan(); {
 		t.Log(lines.Text())
 		if strings.HasPrefix(lines.Text(), "scenarios to run") {
-			noError(t, run.Process.Signal(os.Interrupt))
+			require.NoError(t, run.Process.Signal(os.Interrupt))
 		}
 		announced = announced || strings.Contains(lines.Text(), "press Ctrl-C again")
 	}

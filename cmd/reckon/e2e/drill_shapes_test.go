@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -75,9 +77,7 @@ func onlyRun(t *testing.T, drill string) string {
 func appRecord(t *testing.T, run string) []byte {
 	t.Helper()
 	record, err := os.ReadFile(filepath.Join(run, apprecord.RecordFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return record
 }
 
@@ -85,13 +85,9 @@ func appRecord(t *testing.T, run string) []byte {
 func wantReplayAgrees(t *testing.T, run string) {
 	t.Helper()
 	dir, err := results.Open(run)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	live, err := dir.Events()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	live = slices.DeleteFunc(live, func(e history.Event) bool { return !rules.IsDerived(e) })
 	record := appRecord(t, run)
 	if _, replayed, err := rules.Replay(bytes.NewReader(record)); err != nil || !reflect.DeepEqual(replayed, live) {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/results/study/series"
 )
@@ -70,9 +72,7 @@ func twoServices(t *testing.T) (file string, flags []string) {
 	needHosts(t)
 	file = filepath.Join(t.TempDir(), "compose.yaml")
 	text := strings.ReplaceAll(twoServicesCompose, "IMAGE", importComposeImage(t))
-	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o644))
 	return file, []string{"--compose", file, "--app-leader", "http://localhost:8080/leader", "--only", "cut-off"}
 }
 
@@ -92,9 +92,7 @@ func TestNightlyDrillProbesAGroup(t *testing.T) {
 	_, flags := twoServices(t)
 	run := onlyRun(t, wantDrill(t, append(flags, "--compose-probed", "backup+main"), 0, "PASSED"))
 	s, err := series.Summary(run)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	group := s.App.Services[0]
 	if group.Name != "backup+main" || group.Instances[0].Name != "main on c2" || !s.App.Observed.Rule("leader").IsKept() {
 		t.Fatalf("want one group with one leader, which main begins: %+v", s.App)

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -33,18 +35,16 @@ var buildService, buildServices = builder("service", "drilled"), builder("servic
 func needServices(t *testing.T) string {
 	t.Helper()
 	needHosts(t)
-	if out, err := buildServices(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	out, err := buildServices()
+	require.NoError(t, err, "%s", out)
 	return "svc -etcd {endpoints} "
 }
 
 func needService(t *testing.T) {
 	t.Helper()
 	needHosts(t)
-	if out, err := buildService(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	out, err := buildService()
+	require.NoError(t, err, "%s", out)
 }
 
 // serviceFlags returns the flags that run testdata/service with the arguments.
@@ -160,13 +160,9 @@ func TestCorrectApplicationKeepsAllRules(t *testing.T) {
 
 func wantNoValues(t *testing.T, dir string) {
 	d, err := results.Open(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := summary.Read(d)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	values := map[string]bool{}
 	for _, c := range h.Changes {
 		if strings.HasPrefix(c.Key, "svc/") {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
@@ -24,15 +26,11 @@ func TestElectionRoundsMatchTheLogs(t *testing.T) {
 	dir, s := validRun(t, nil, strings.Fields("etcd-no-pre-vote simple uniform isolate-follower --duration 8s "+
 		"--fault-at 1s --fault-for 4s --failure-timeout 500ms --link-latency 1ms --rate 20 --op-timeout 1s"))
 	logs, err := filepath.Glob(filepath.Join(dir, "logs", "n?.log"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var terms []int
 	for _, path := range logs {
 		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, match := range loggedCampaign.FindAllSubmatch(text, -1) {
 			if term, _ := strconv.Atoi(string(match[1])); uint64(term) > s.Leaders.List[0].Term {
 				terms = append(terms, term)
@@ -42,9 +40,7 @@ func TestElectionRoundsMatchTheLogs(t *testing.T) {
 	slices.Sort(terms)
 	want := len(slices.Compact(terms))
 	m, err := measure.Find("elections")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got := m.Read(measure.From(s)).Value; got != float64(want) || want <= s.Leaders.Changes {
 		t.Errorf("got %v rounds and %d leader changes, want the %d terms of the logs, and fewer changes",
 			got, s.Leaders.Changes, want)

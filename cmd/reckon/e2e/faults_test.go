@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon"
@@ -450,9 +451,7 @@ func recordedIn(t *testing.T, dir string, commandOn func(slow int) []string) (s 
 			t.Fatalf("%v: %v, %v\n%s%s", command, err, rerr, progress.String(), out.String())
 		}
 		s = results.Summary{}
-		if err := json.Unmarshal(text, &s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal(text, &s))
 		recount(t, dir, s, out.String()) // which must be right whatever the machine did
 		// So slow a machine shows nothing of a fault's effect.
 		if before := s.Latency.Before; before != nil && before.P90 > timeout {
@@ -481,17 +480,11 @@ func needRoot(t *testing.T, refused *exec.Cmd, why string) {
 // what the terminal showed, of the page, and of the run's row in a matrix.
 func recount(t *testing.T, dir string, s results.Summary, terminal string) {
 	d, err := results.Open(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, info, err := summary.Read(d)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	wrong := append(resultstest.Recount(h, info, s), resultstest.Flushes(h, info, string(page))...)
 	for _, w := range wrong {
 		t.Errorf("recounted: %s", w)

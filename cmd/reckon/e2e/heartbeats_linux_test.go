@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // A heartbeat is late after two intervals, which are 600 ms here. The leader sends it from the loop that writes its log.
@@ -14,9 +16,7 @@ func TestASlowDiskMakesHeartbeatsLate(t *testing.T) {
 	dir, s := validRun(t, nil, strings.Fields("etcd simple uniform slow-disk --duration 8s --fault-at 2s --fault-for 4s "+
 		"--rate 20 --max-key 9 --failure-timeout 3s --leader n1 --fault-target n1 --disk-delay 700ms"))
 	log, err := os.ReadFile(filepath.Join(dir, "logs", "n1.log"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	warnings := strings.Count(string(log), "leader failed to send out heartbeat on time")
 	if got := *s.Resources.LateHeartbeats; got == 0 || got > float64(warnings) {
 		t.Errorf("got %v late heartbeats, want from 1 to the %d warnings in the leader's log", got, warnings)

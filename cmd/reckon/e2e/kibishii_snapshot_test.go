@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -48,9 +49,7 @@ func (f *kibishiiFleet) startWorker(node string) {
 
 func (f *kibishiiFleet) must(err error) {
 	f.t.Helper()
-	if err != nil {
-		f.t.Fatal(err)
-	}
+	require.NoError(f.t, err)
 }
 
 func (f *kibishiiFleet) start(cmd *exec.Cmd) *exec.Cmd {

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 )
@@ -63,9 +65,7 @@ func controlGroups(t *testing.T) (left []string) {
 	t.Helper()
 	for _, pattern := range []string{"/sys/fs/cgroup/reckon-*", "/sys/fs/cgroup/*/reckon-*"} {
 		all, err := filepath.Glob(pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, dir := range all {
 			if f, err := os.Open(dir); err == nil {
 				if syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) == nil {
@@ -88,9 +88,7 @@ func killRun(t *testing.T, mark string, after time.Duration, fault string) (dir 
 	var out bytes.Buffer
 	cmd.Stdout = &out
 	cmd.Stderr = &out
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	time.Sleep(after)      // the moment is the point of the test, not a condition
 	_ = cmd.Process.Kill() // it may have ended
 	if err := cmd.Wait(); !cmd.ProcessState.Sys().(syscall.WaitStatus).Signaled() {
@@ -120,9 +118,7 @@ func awaitNoDisks(t *testing.T, dir string) {
 func loopDevices(t *testing.T, dir string) (left []string) {
 	t.Helper()
 	files, err := filepath.Glob("/sys/block/loop*/loop/backing_file")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, f := range files {
 		if image, _ := os.ReadFile(f); strings.HasPrefix(string(image), dir) || string(image) == "/disk\n" { // it may have been released
 			left = append(left, strings.TrimSpace(string(image)))
@@ -178,9 +174,7 @@ func mountsOfRun(t *testing.T, dir string) (lines []string) {
 func interfacesOfRuns(t *testing.T) (names []string) {
 	t.Helper()
 	all, err := net.Interfaces()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, i := range all {
 		if slices.Contains([]string{"n1", "n2", "n3", "c1"}, i.Name) {
 			names = append(names, i.Name)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest/newfault"
@@ -95,9 +96,7 @@ func openSources() error {
 // commandLink returns the path of reckon, which the first call builds.
 func commandLink(t *testing.T) string {
 	t.Helper()
-	if err := buildCommand(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, buildCommand())
 	return filepath.Join(binDir, "reckon")
 }
 

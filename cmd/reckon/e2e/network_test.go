@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -57,12 +59,8 @@ func validRun(t *testing.T, env, command []string) (dir string, s results.Summar
 		return run.ProcessState.ExitCode()
 	})
 	text, readErr := os.ReadFile(filepath.Join(dir, "summary.json"))
-	if err != nil {
-		t.Fatalf("%v: %v\n%s", command, err, out)
-	}
-	if readErr != nil {
-		t.Fatalf("%v: %v\n%s", command, readErr, out)
-	}
+	require.NoError(t, err, "%v: %v\n%s", command, err, out)
+	require.NoError(t, readErr, "%v: %v\n%s", command, readErr, out)
 	if err := json.Unmarshal(text, &s); err != nil {
 		t.Fatalf("%v: %v\n%s", command, err, out)
 	}
@@ -86,9 +84,7 @@ sleep 600
 func idleClientFlags(t *testing.T) (flags []string, log string) {
 	script := filepath.Join(t.TempDir(), "client")
 	log = filepath.Join(t.TempDir(), "ended")
-	if err := os.WriteFile(script, []byte(idleClient), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(script, []byte(idleClient), 0o666))
 	return []string{"--app", "bash " + script + " " + log, "--app-rules=false"}, log
 }
 
@@ -165,9 +161,7 @@ type segment struct {
 func readSegments(t *testing.T, pcapng string) (all []segment) {
 	const packetBlock, lengthAt, frameAt, ethernet, protocolTCP = 6, 20, 28, 14, 6
 	file, err := os.ReadFile(pcapng)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for comments := ""; len(file) > 0; {
 		block := file[:binary.LittleEndian.Uint32(file[4:])]
 		if file = file[len(block):]; binary.LittleEndian.Uint32(block) != packetBlock {
@@ -241,13 +235,9 @@ func TestHostRateLimitsTheLeader(t *testing.T) {
 			path, _ := networkRun(t, "uniform none --duration 6s --failure-timeout 3s --balance sticky --rate 50 "+
 				"--write-ratio 1 --payload-size 8000 --max-key 3 "+limit, "")
 			dir, err := results.Open(path)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			h, _, err := dir.History()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			sent := sentBy(h, "n1")
 			shared := strings.HasPrefix(limit, "--host-rate")
 			t.Logf("the leader sent %.3f Mbit/s", sent/1e6)
@@ -255,9 +245,7 @@ func TestHostRateLimitsTheLeader(t *testing.T) {
 				t.Errorf("within 5 %% of the rate: %v", within)
 			}
 			p, _, err := dir.PlanAgain()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			p.Options.HostRate = rate
 			if found := fmt.Sprint(validity.Violated(p, h)); strings.Contains(found, "--host-rate allows") == shared {
 				t.Errorf("as a record of --host-rate, it violates %s", found)

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -26,9 +28,7 @@ func (s *staging) before(endpoint, program string, args ...string) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	var log strings.Builder
 	cmd.Stderr = &log
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	own := s.endpoints
 	s.endpoints = []string{endpoint}
 	t.Cleanup(func() {
@@ -45,9 +45,7 @@ func (s *staging) before(endpoint, program string, args ...string) {
 			conn.Close()
 			return
 		}
-		if clock.Sleep(ctx, 10*time.Millisecond) != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, clock.Sleep(ctx, 10*time.Millisecond), "%v", err)
 	}
 }
 
@@ -60,9 +58,7 @@ func (c *containers) haproxy(lines ...string) {
 		"global", "maxconn 200", "listen etcd", "bind " + address, "mode tcp", "option redispatch",
 		"timeout connect 5s", "timeout client 5m", "timeout server 5m",
 	}, lines...)
-	if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o644))
 	c.before("https://"+address, installed(c.t, "haproxy", "haproxy"), "-db", "-f", file)
 }
 
@@ -165,9 +161,7 @@ func TestObserveDiscovers(t *testing.T) {
 	}
 	names := c.start(append([]string{"--network", c.network, "--ip", c.subnet + "53"}, server...)...)
 	for ctx := c.soon(); !strings.Contains(docker(t, "logs", names), "started"); {
-		if err := clock.Sleep(ctx, 100*time.Millisecond); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, clock.Sleep(ctx, 100*time.Millisecond))
 	}
 	runs := t.TempDir()
 	observe := func(domain string) int {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
@@ -22,9 +23,7 @@ func (c *containers) authenticate() {
 	c.secrets = []string{rootsPassword, guestsPassword}
 	do := func(err error) {
 		c.t.Helper()
-		if err != nil {
-			c.t.Fatal(err)
-		}
+		require.NoError(c.t, err)
 	}
 	for user, password := range map[string]string{"root": rootsPassword, "visitor": guestsPassword, "stranger": guestsPassword} {
 		_, err := c.owner.UserAdd(ctx, user, password)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -31,9 +32,7 @@ func (c *containers) comesBack() {
 	run, cmd, out := c.begin("load", append(c.as(visitor), "--duration", "10m")...)
 	time.Sleep(2 * time.Second) // for so long it is away at least
 	docker(c.t, "start", c.names[i])
-	if err := clitest.AwaitMatch(filepath.Join(run, results.EventsFile), `"kind":"up","subject":"`+member); err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, clitest.AwaitMatch(filepath.Join(run, results.EventsFile), `"kind":"up","subject":"`+member))
 	time.Sleep(10 * time.Second)         // of load with it, which is longer than clients may take to connect
 	_ = cmd.Process.Signal(os.Interrupt) // it runs
 	_ = cmd.Wait()                       // its record is below
@@ -74,9 +73,7 @@ func (c *containers) staysDown() {
 	defer docker(c.t, "start", c.names[i])
 	grant := func() clientv3.LeaseID {
 		lease, err := c.owner.Grant(c.soon(), 3600)
-		if err != nil {
-			c.t.Fatal(err)
-		}
+		require.NoError(c.t, err)
 		return lease.ID
 	}
 	tenants := clientv3.LeaseID(c.tenants[0].Lease)
@@ -105,9 +102,7 @@ func (c *containers) staysDown() {
 func (c *containers) leaves(run string, ago int64, keys, listed clientv3.LeaseID) {
 	c.t.Helper()
 	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	for key, value := range map[string]string{
 		"/reckon/" + run + "/1": "x", "/reckon/" + run + "/2": "x",
 		"/reckon/.running/" + run: strings.TrimSpace(string(boot)) + " " + uptime(c.t, ago),
@@ -116,9 +111,8 @@ func (c *containers) leaves(run string, ago int64, keys, listed clientv3.LeaseID
 		if strings.Contains(key, ".running") {
 			lease = listed
 		}
-		if _, err := c.owner.Put(c.soon(), key, value, clientv3.WithLease(lease)); err != nil {
-			c.t.Fatal(err)
-		}
+		_, err := c.owner.Put(c.soon(), key, value, clientv3.WithLease(lease))
+		require.NoError(c.t, err)
 	}
 }
 
@@ -126,9 +120,7 @@ func (c *containers) leaves(run string, ago int64, keys, listed clientv3.LeaseID
 func uptime(t *testing.T, ago int64) string {
 	t.Helper()
 	var now unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &now); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unix.ClockGettime(unix.CLOCK_MONOTONIC, &now))
 	return strconv.FormatInt(now.Sec-ago, 10)
 }
 
@@ -160,9 +152,7 @@ func (c *containers) notOver() {
 	c.mark(0, run, "pulled the plug")
 	docker(c.t, "kill", c.names[i])
 	defer docker(c.t, "start", c.names[i])
-	if err := clitest.AwaitMatch(filepath.Join(run, results.EventsFile), `"kind":"down","subject":"`+member); err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, clitest.AwaitMatch(filepath.Join(run, results.EventsFile), `"kind":"down","subject":"`+member))
 	c.mark(0, run, "--end")
 	c.alarm(leader, pb.AlarmRequest_ACTIVATE)
 	_ = cmd.Wait() // what it says is below
@@ -246,9 +236,7 @@ func TestObservedClusterIsGone(t *testing.T) {
 // What depends on the load has one default in the help, and that in words.
 func TestObserveHelpHasOneDefault(t *testing.T) {
 	out, err := exec.Command(commandLink(t), "observe", "--help").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, flag := range []string{"fault-at", "fault-for"} {
 		entry := regexp.MustCompile(`(?s)\n +--` + flag + ` .*?\n +--[a-z-]+ `).Find(out)
 		if strings.Count(string(entry), "default") != 1 {

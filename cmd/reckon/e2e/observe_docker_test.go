@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -108,15 +109,9 @@ func (c *containers) build() {
 	dir := c.t.TempDir()
 	t.Helper()
 	bin := filepath.Join(dir, "root/bin")
-	if err := os.MkdirAll(bin, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(bin+"/reckon", nil, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink("reckon", filepath.Join(bin, systems.EtcdRole)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(bin, 0o755))
+	require.NoError(t, os.WriteFile(bin+"/reckon", nil, 0o755))
+	require.NoError(t, os.Symlink("reckon", filepath.Join(bin, systems.EtcdRole)))
 	docker(t, "build", "-q", "-f", testenv.Path("Dockerfile"), "--target", "ready",
 		"--build-arg", "ROOT=root", "-t", c.image, dir)
 	t.Cleanup(func() { docker(t, "rmi", "--no-prune", c.image) }) // the next test finds the layers
@@ -156,9 +151,8 @@ func (c *containers) wait(container string) int {
 	c.said = docker(c.t, "logs", container)
 	c.t.Log(c.said)
 	status, wrong := strconv.Atoi(strings.TrimSpace(string(out)))
-	if err = cmp.Or(err, wrong); err != nil {
-		c.t.Fatal(err)
-	}
+	err = cmp.Or(err, wrong)
+	require.NoError(c.t, err)
 	return status
 }
 
@@ -172,9 +166,7 @@ func (c *containers) whole() {
 			if err == nil && st.Leader != 0 {
 				break
 			}
-			if clock.Sleep(ctx, 100*time.Millisecond) != nil {
-				c.t.Fatalf("%s knows no leader: %v", e, err)
-			}
+			require.NoError(c.t, clock.Sleep(ctx, 100*time.Millisecond), "%s knows no leader: %v", e, err)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
@@ -64,9 +65,8 @@ func perZone(t *testing.T) []job {
 	cmd := exec.Command("sh", "-c", strings.ReplaceAll(string(loop), "\n#", "\n"))
 	cmd.Dir = testenv.Path()
 	out, failed := cmd.Output()
-	if err = cmp.Or(err, failed); err != nil {
-		t.Fatal(err)
-	}
+	err = cmp.Or(err, failed)
+	require.NoError(t, err)
 	jobs := make([]job, 2)
 	documents := yaml.NewDecoder(bytes.NewReader(out))
 	for i, zone := range []string{"a", "b"} {
@@ -117,12 +117,8 @@ func (j job) options(node string) (options, args []string) {
 func (j job) start(c *containers, member int, node string, slow int) (container string) {
 	c.t.Helper()
 	err := os.CopyFS(filepath.Join(node, "etc/kubernetes/pki/etcd"), os.DirFS(c.pki.dir))
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	if err := os.MkdirAll(filepath.Join(node, "var/lib/reckon"), 0o755); err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
+	require.NoError(c.t, os.MkdirAll(filepath.Join(node, "var/lib/reckon"), 0o755))
 	options, args := j.options(node)
 	shorter := []string{
 		fmt.Sprintf("--duration=%ds", 20*slow), fmt.Sprintf("--failure-timeout=%ds", slowMachine), "--command-timeout=30s",
@@ -195,9 +191,7 @@ func (c *containers) cutsOff(jobs []job, zones []string, slow int) (from, to tim
 	docker(c.t, "network", "connect", "--ip", c.addresses[b], c.network, c.names[b])
 	for i, zone := range zones {
 		status = max(status, c.wait(pods[i]))
-		if err := os.CopyFS(zone, os.DirFS(latest(zone))); err != nil {
-			c.t.Fatal(err)
-		}
+		require.NoError(c.t, os.CopyFS(zone, os.DirFS(latest(zone))))
 		if sum, h := c.recorded(zone); inLoad(h, to) > sum.Duration { // Docker was too slow for the load
 			status = results.StatusInconclusive.Exit()
 		}
@@ -216,12 +210,8 @@ func setClock(t *testing.T, run string, ahead time.Duration) {
 	}
 	was, err := strconv.ParseFloat(string(epoch[1]), 64)
 	moved := strings.Replace(string(text), string(epoch[0]), fmt.Sprintf(`"unix_s":%f`, was+ahead.Seconds()), 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, []byte(moved), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, []byte(moved), 0o644))
 }
 
 // merge joins the runs, all of which are valid.
@@ -230,13 +220,9 @@ func (s *staging) merge(runs ...string) (j matrix.Joint) {
 	both := filepath.Join(s.t.TempDir(), "both")
 	out, err := s.reckon(append([]string{"merge", "--output", both}, runs...)...).CombinedOutput()
 	s.t.Logf("%s", out)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	text, err := os.ReadFile(filepath.Join(both, matrix.JointFile))
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	if err := json.Unmarshal(text, &j); err != nil || len(j.Parts) != len(runs) {
 		s.t.Fatalf("%v: %s", err, text)
 	}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 )
 
@@ -49,9 +50,7 @@ func (a *authority) config(name string) *tls.Config {
 		TrustedCAFile: a.file("ca.crt"), CertFile: a.file(name + ".crt"), KeyFile: a.file(name + ".key"),
 	}
 	c, err := info.ClientConfig()
-	if err != nil {
-		a.t.Fatal(err)
-	}
+	require.NoError(a.t, err)
 	return c
 }
 
@@ -80,17 +79,13 @@ func (a *authority) issue(name, common string, valid time.Duration, hosts ...str
 func (a *authority) sign(name string, c *x509.Certificate) {
 	if a.keys[name] == nil {
 		key, err := rsa.GenerateKey(rand.Reader, 2048)
-		if err != nil {
-			a.t.Fatal(err)
-		}
+		require.NoError(a.t, err)
 		a.keys[name] = key
 		a.write(name+".key", "RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(key))
 	}
 	c.NotBefore = time.Now().Add(-time.Hour)
 	signed, err := x509.CreateCertificate(rand.Reader, c, a.cert, a.keys[name].Public(), a.keys["ca"])
-	if err != nil {
-		a.t.Fatal(err)
-	}
+	require.NoError(a.t, err)
 	a.write(name+".crt", "CERTIFICATE", signed)
 }
 
@@ -98,7 +93,5 @@ func (a *authority) sign(name string, c *x509.Certificate) {
 func (a *authority) write(name, kind string, der []byte) {
 	next := a.file("next")
 	text := pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
-	if err := errors.Join(os.WriteFile(next, text, 0o600), os.Rename(next, a.file(name))); err != nil {
-		a.t.Fatal(err)
-	}
+	require.NoError(a.t, errors.Join(os.WriteFile(next, text, 0o600), os.Rename(next, a.file(name))))
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -117,17 +118,13 @@ func TestObserveSafeguardsHoldInEveryPhase(t *testing.T) {
 // await waits until a file of the run matches the expression.
 func (s *staging) await(run, file, expression string) {
 	s.t.Helper()
-	if err := clitest.AwaitMatch(filepath.Join(run, file), expression); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, clitest.AwaitMatch(filepath.Join(run, file), expression))
 }
 
 func (n *singleNode) status() *clientv3.StatusResponse {
 	n.t.Helper()
 	st, err := n.owner.Status(n.soon(), n.owner.Endpoints()[0])
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	require.NoError(n.t, err)
 	return st
 }
 
@@ -136,9 +133,8 @@ func (n *singleNode) raiseAlarm() {
 	alarm := &pb.AlarmRequest{
 		Action: pb.AlarmRequest_ACTIVATE, MemberID: n.status().Header.MemberId, Alarm: pb.AlarmType_NOSPACE,
 	}
-	if _, err := pb.NewMaintenanceClient(n.owner.ActiveConnection()).Alarm(n.soon(), alarm); err != nil {
-		n.t.Fatal(err)
-	}
+	_, err := pb.NewMaintenanceClient(n.owner.ActiveConnection()).Alarm(n.soon(), alarm)
+	require.NoError(n.t, err)
 }
 
 const fillerKey = "/filler"
@@ -148,17 +144,15 @@ func (n *singleNode) fill() {
 	n.t.Helper()
 	value := strings.Repeat("x", 256<<10)
 	for ctx := n.soon(); n.status().DbSize <= smallQuota*8/10; _ = clock.Sleep(ctx, 10*time.Millisecond) {
-		if _, err := n.owner.Put(ctx, fillerKey, value); err != nil {
-			n.t.Fatal(err)
-		}
+		_, err := n.owner.Put(ctx, fillerKey, value)
+		require.NoError(n.t, err)
 	}
 }
 
 func (n *singleNode) removeFiller() {
 	n.t.Helper()
-	if _, err := n.owner.Delete(n.soon(), fillerKey); err != nil {
-		n.t.Fatal(err)
-	}
+	_, err := n.owner.Delete(n.soon(), fillerKey)
+	require.NoError(n.t, err)
 }
 
 // checkKeysExpire checks that a run has left keys, and that each has a short lease.

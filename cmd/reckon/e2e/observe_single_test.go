@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -53,9 +54,7 @@ func (n *singleNode) start(dataDir string) {
 	member.Args = append(member.Args, "--unsafe-no-fsync", "--listen-peer-urls", "http://"+n.host+":23800",
 		"--listen-client-urls", n.endpoints[0], "--advertise-client-urls", n.endpoints[0])
 	member.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := member.Start(); err != nil {
-		n.t.Fatal(err)
-	}
+	require.NoError(n.t, member.Start())
 	n.member = member
 	n.t.Cleanup(func() { killProcess(member) })
 }
@@ -71,24 +70,19 @@ func (n *singleNode) backup() (dataDir string) {
 	n.t.Helper()
 	dir := n.t.TempDir()
 	stream, err := n.owner.Snapshot(n.soon())
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	require.NoError(n.t, err)
 	defer stream.Close()
 	snapshot, err := io.ReadAll(stream)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(dir, "db"), snapshot, 0o600)
 	}
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	require.NoError(n.t, err)
 	dataDir = filepath.Join(dir, "data")
 	restore := exec.Command(commandLink(n.t), "snapshot", "restore", filepath.Join(dir, "db"))
 	restore.Args[0] = "etcdutl"
 	restore.Args = append(restore.Args, n.identity(dataDir)...)
-	if out, err := restore.CombinedOutput(); err != nil {
-		n.t.Fatalf("restore: %v\n%s", err, out)
-	}
+	out, err := restore.CombinedOutput()
+	require.NoError(n.t, err, "restore: %v\n%s", err, out)
 	return dataDir
 }
 
@@ -111,14 +105,10 @@ func (n *singleNode) behindRelay(pki *authority, delay time.Duration) *relay {
 	n.t.Helper()
 	pki.issue("relay", "", time.Hour, n.host)
 	certificate, err := tls.LoadX509KeyPair(pki.file("relay.crt"), pki.file("relay.key"))
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	require.NoError(n.t, err)
 	secure := &tls.Config{Certificates: []tls.Certificate{certificate}, NextProtos: []string{"h2", "http/1.1"}}
 	listener, err := tls.Listen("tcp", n.host+":23791", secure)
-	if err != nil {
-		n.t.Fatal(err)
-	}
+	require.NoError(n.t, err)
 	r := &relay{release: make(chan struct{})}
 	r.delay.Store(int64(delay))
 	member := strings.TrimPrefix(n.endpoints[0], "http://")

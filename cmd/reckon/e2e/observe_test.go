@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -72,12 +73,9 @@ func (s *staging) begin(phase string, args ...string) (run string, cmd *exec.Cmd
 	cmd = s.reckon(append([]string{"observe", "--command-timeout", "30s", "--failure-timeout", "10s"}, args...)...)
 	cmd.Stdout = out
 	cmd.Stderr = out
-	if err := cmd.Start(); err != nil {
-		s.t.Fatal(err)
-	}
-	if err := clitest.AwaitMatch(filepath.Join(run, results.EventsFile), `"`+phase+`"`); err != nil {
-		s.t.Fatal(err, out)
-	}
+	require.NoError(s.t, cmd.Start())
+	err := clitest.AwaitMatch(filepath.Join(run, results.EventsFile), `"`+phase+`"`)
+	require.NoError(s.t, err, "%v", out)
 	return run, cmd, out
 }
 
@@ -99,26 +97,18 @@ func (s *staging) alarm(member int, action pb.AlarmRequest_AlarmAction) {
 		request := &pb.AlarmRequest{Action: action, MemberID: st.Header.MemberId, Alarm: pb.AlarmType_NOSPACE}
 		_, err = pb.NewMaintenanceClient(s.owner.ActiveConnection()).Alarm(s.soon(), request)
 	}
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 }
 
 // recorded returns what is in the directory of a run.
 func (s *staging) recorded(run string) (results.Summary, *history.History) {
 	s.t.Helper()
 	dir, err := results.Open(run)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	h, info, err := summary.Read(dir)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	sum, err := dir.ReadSummary()
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	if sum.Verdict == results.StatusValid {
 		for _, w := range resultstest.Recount(h, info, sum) {
 			s.t.Errorf("recounted: %s", w)
@@ -133,22 +123,18 @@ func (s *staging) settle(c clientv3.Config) {
 	c.Endpoints = s.endpoints
 	c.Logger = zap.NewNop()
 	var err error
-	if s.owner, err = clientv3.New(c); err != nil {
-		s.t.Fatal(err)
-	}
+	s.owner, err = clientv3.New(c)
+	require.NoError(s.t, err)
 	s.t.Cleanup(func() { s.owner.Close() })
 	ctx := s.soon()
 	lease, err := s.owner.Grant(ctx, 3600)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	for key, value := range map[string]string{
 		"/registry/pods/default/web-0": "k8s\x00\n\x03v1\x12\x03Pod", "/registry/leases/kube-node-lease/n1": "k8s\x00", "/registry/health": "",
 		"0": "a key as the load has them", "reckon/serves": "another", "/reckon": "above the prefix", "/reckon0": "behind it",
 	} {
-		if _, err := s.owner.Put(ctx, key, value, clientv3.WithLease(lease.ID)); err != nil {
-			s.t.Fatal(err)
-		}
+		_, err := s.owner.Put(ctx, key, value, clientv3.WithLease(lease.ID))
+		require.NoError(s.t, err)
 	}
 	s.tenants = s.all()
 }
@@ -158,9 +144,7 @@ func (s *staging) all() []*mvccpb.KeyValue {
 	s.t.Helper()
 	ctx := s.soon()
 	got, err := s.owner.Get(ctx, "", clientv3.WithPrefix())
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	return got.Kvs
 }
 
@@ -168,17 +152,12 @@ func (s *staging) all() []*mvccpb.KeyValue {
 func (s *staging) leases() []*pb.LeaseStatus {
 	s.t.Helper()
 	member, err := s.owner.Dial(s.owner.Endpoints()[s.leader()])
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	defer member.Close()
-	if _, err := pb.NewKVClient(member).Range(s.soon(), &pb.RangeRequest{Key: []byte("/")}); err != nil {
-		s.t.Fatal(err)
-	}
+	_, err = pb.NewKVClient(member).Range(s.soon(), &pb.RangeRequest{Key: []byte("/")})
+	require.NoError(s.t, err)
 	got, err := pb.NewLeaseClient(member).LeaseLeases(s.soon(), &pb.LeaseLeasesRequest{})
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	return got.Leases
 }
 
@@ -224,9 +203,7 @@ func (s *staging) observes(words bool, args func() []string) (results.Summary, *
 	}
 	sum, h := s.recorded(path)
 	page, err := os.ReadFile(filepath.Join(path, results.ReportFile))
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	if words && (!strings.Contains(string(out), sum.Answer) || !strings.Contains(string(page), html.EscapeString(scorecard.Of(sum).Headline))) {
 		s.t.Errorf("the terminal or the report lacks the answer: %s", sum.Answer)
 	}
@@ -334,9 +311,7 @@ func onLoopback(t *testing.T) (*staging, []*exec.Cmd) {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		var log bytes.Buffer
 		cmd.Stderr = &log
-		if err := cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, cmd.Start())
 		var waiting sync.WaitGroup
 		waiting.Go(func() {
 			if err := cmd.Wait(); t.Context().Err() == nil {
@@ -439,9 +414,7 @@ func (s *staging) readOnly(name, password string) {
 	owner, e8 := clientv3.New(clientv3.Config{
 		Endpoints: s.endpoints, Logger: zap.NewNop(), Username: "root", Password: password, DialTimeout: time.Minute,
 	})
-	if err := errors.Join(e1, e2, e3, e4, e5, e6, e7, e8); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, errors.Join(e1, e2, e3, e4, e5, e6, e7, e8))
 	s.t.Cleanup(func() { owner.Close() })
 	s.owner = owner
 	s.secrets = append(s.secrets, password)
@@ -482,14 +455,12 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 	run, cmd, out = s.begin("preload", "--duration", "6s", "--prefix", "/reckon/run/")
 	s.mark(0, run, "revoked the lease of its keys")
 	const stranger = "/reckon/run/stranger"
-	if _, err := s.owner.Put(s.soon(), stranger, "who moved in below the prefix"); err != nil {
-		t.Fatal(err)
-	}
+	_, err = s.owner.Put(s.soon(), stranger, "who moved in below the prefix")
+	require.NoError(t, err)
 	for _, kv := range s.all() {
 		if strings.HasPrefix(string(kv.Key), "/reckon/run/") {
-			if _, err := s.owner.Revoke(s.soon(), clientv3.LeaseID(kv.Lease)); err != nil {
-				t.Fatal(err)
-			}
+			_, err := s.owner.Revoke(s.soon(), clientv3.LeaseID(kv.Lease))
+			require.NoError(t, err)
 			break
 		}
 	}

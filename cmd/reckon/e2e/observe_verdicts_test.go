@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"golang.org/x/sys/unix"
@@ -46,16 +47,13 @@ func (s *staging) checkHealthy(run string, out fmt.Stringer) {
 func TestObserveCollectsThroughAnotherNode(t *testing.T) {
 	s, members := onLoopback(t)
 	others, err := clientv3.New(clientv3.Config{Endpoints: s.endpoints[1:], Logger: zap.NewNop()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer others.Close()
 	run, cmd, out := s.begin("load", "--duration", "20s", "--failure-timeout", "2s", "--settle-timeout", "1m")
 	_ = members[0].Process.Signal(syscall.SIGSTOP)
 	s.await(run, results.EventsFile, `"down"`)
-	if _, err := others.Compact(s.soon(), s.awaitWrites(others, 15)-5); err != nil {
-		t.Fatal(err)
-	}
+	_, err = others.Compact(s.soon(), s.awaitWrites(others, 15)-5)
+	require.NoError(t, err)
 	s.awaitWrites(others, 5)
 	_ = members[0].Process.Signal(syscall.SIGCONT)
 	_ = cmd.Wait() // its record is below
@@ -126,9 +124,7 @@ func TestObserversNeverShareKeys(t *testing.T) {
 				}, tc.flags...)...)
 				cmd.Stdout = new(bytes.Buffer)
 				cmd.Stderr = cmd.Stdout
-				if err := cmd.Start(); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, cmd.Start())
 				cmds = append(cmds, cmd)
 			}
 			refused := 0
@@ -154,16 +150,13 @@ func TestObserveSweepsOnlyTheDeadRun(t *testing.T) {
 	var leases [3]clientv3.LeaseID
 	for i := range leases {
 		granted, err := n.owner.Grant(n.soon(), 3600)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		leases[i] = granted.ID
 	}
 	(&containers{staging: n.staging}).leaves("out", 300, leases[0], leases[1])
 	const live = "/reckon/out/0123abcd/7"
-	if _, err := n.owner.Put(n.soon(), live, "x", clientv3.WithLease(leases[2])); err != nil {
-		t.Fatal(err)
-	}
+	_, err := n.owner.Put(n.soon(), live, "x", clientv3.WithLease(leases[2]))
+	require.NoError(t, err)
 	_, cmd, out := n.begin("load", "--duration", "16s", "--failure-timeout", "2s")
 	_ = cmd.Wait() // what it says is below
 	n.says(out.String(), "removed 2 keys below /reckon/out/")
@@ -176,21 +169,15 @@ func TestObserveSweepsOnlyTheDeadRun(t *testing.T) {
 func newTerminal(t *testing.T) *os.File {
 	t.Helper()
 	control, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { control.Close() })
 	number, err := unix.IoctlGetInt(int(control.Fd()), unix.TIOCGPTN)
 	if err == nil {
 		err = unix.IoctlSetPointerInt(int(control.Fd()), unix.TIOCSPTLCK, 0)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { terminal.Close() })
 	return terminal
 }

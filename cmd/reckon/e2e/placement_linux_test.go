@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -68,9 +70,7 @@ func runWatched(t *testing.T, args string, watch func(pid string)) *results.Dir 
 	var out bytes.Buffer
 	cmd.Stdout = &out
 	cmd.Stderr = &out
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
 	for ; len(ended) == 0; time.Sleep(100 * time.Millisecond) {
@@ -80,9 +80,7 @@ func runWatched(t *testing.T, args string, watch func(pid string)) *results.Dir 
 		t.Fatalf("%v\n%s", err, &out)
 	}
 	dir, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, err := dir.ReadSummary()
 	unverified := func(k results.Injection) bool { return !k.Verified }
 	if err != nil || len(s.Injections) == 0 || slices.ContainsFunc(s.Injections, unverified) {
@@ -135,9 +133,7 @@ func TestNodeDirsHoldTheDataAndKeepOtherFiles(t *testing.T) {
 			dirs := []string{t.TempDir(), t.TempDir(), t.TempDir()}
 			used := map[int]bool{}
 			for _, dir := range dirs {
-				if err := os.WriteFile(filepath.Join(dir, "n1"), nil, 0o666); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, os.WriteFile(filepath.Join(dir, "n1"), nil, 0o666))
 			}
 			args := "etcd simple uniform " + fault + lightLoad + " --node-dirs " + strings.Join(dirs, ",")
 			if fault == "replace-member" {

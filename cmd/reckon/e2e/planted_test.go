@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/txtar"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
@@ -76,9 +77,7 @@ func (p plantedBug) search(t *testing.T, server string) {
 		to = "\nflags:\n  gossip-defect: " + p.name + "\n"
 	}
 	space, err := os.ReadFile(testenv.Path("scripts/studies/search/search.yaml"))
-	if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(strings.Replace(string(space), from, to, 1)), 0o666)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, os.WriteFile(filepath.Join(dir, "s.yaml"), []byte(strings.Replace(string(space), from, to, 1)), 0o666)))
 	ofKind := regexp.MustCompile(`(--faults='|; )(` + p.faults + `) `)
 	for begun := uint64(0); begun < plantedBudget; {
 		cmd := exec.Command(commandLink(t), "search", "s.yaml", "--area", area, "--runs", fmt.Sprint(plantedBudget-begun),
@@ -144,16 +143,12 @@ func plantedEtcd(t *testing.T) string {
 	const module = "go.etcd.io/etcd/server/v3"
 	must := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	tool := func(args ...string) string {
 		t.Helper()
 		out, err := exec.Command("go", args...).CombinedOutput()
-		if err != nil {
-			t.Fatalf("go %v: %v\n%s", args, err, out)
-		}
+		require.NoError(t, err, "go %v: %v\n%s", args, err, out)
 		return strings.TrimSpace(string(out))
 	}
 	dir := t.TempDir()

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -31,23 +33,20 @@ func readRawRecord(t *testing.T, path string) (r rawRecord) {
 	if err == nil {
 		r.events, err = dir.Events()
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	start, _ := (&history.History{Events: r.events}).PhaseStart("load")
 	for i := range r.events {
 		r.events[i].At -= start
 	}
-	if _, err := dir.EachOp(func(o *history.Op) error {
+	_, err = dir.EachOp(func(o *history.Op) error {
 		if o.Stage == history.Load && o.Outcome == history.OK {
 			r.ops = append(r.ops, history.Op{Due: o.Due - start, Return: o.Return - start})
 		} else if o.Stage == history.Load {
 			r.unanswered = append(r.unanswered, o.Due-start)
 		}
 		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
+	})
+	require.NoError(t, err)
 	return r
 }
 
@@ -86,9 +85,8 @@ func TestFiguresMatchTheRecords(t *testing.T) {
 	reckon := func(args string) {
 		cmd := exec.Command(commandLink(t), strings.Fields(args)...)
 		cmd.Dir = root
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("reckon %s: %v\n%s", args, err, out)
-		}
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, "reckon %s: %v\n%s", args, err, out)
 	}
 	var runs []rawRecord
 	for i, rate := range []int{200, 100, 100} {
@@ -151,9 +149,7 @@ func TestSimulatedCutPathCarriesNoTraffic(t *testing.T) {
 func checkCutTraffic(t *testing.T, dir *results.Dir) {
 	line := link.ReadTraffic(&history.History{Events: readRawRecord(t, dir.Path()).events})
 	s, err := dir.ReadSummary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	kilobytes := func(node string, from, to float64) (sum float64) {
 		for i, rate := range line.Rates[link.Path{From: "c1", To: node}] {
 			if line.From[i] >= from && line.To[i] <= to {

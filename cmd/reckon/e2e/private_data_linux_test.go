@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -54,7 +55,7 @@ func TestPrivateDataIsRemovedHoweverARunEnds(t *testing.T) {
 			t.Parallel()
 			root := t.TempDir()
 			for _, dir := range []string{"results", "nodes", "work"} {
-				noError(t, os.Mkdir(filepath.Join(root, dir), 0o777))
+				require.NoError(t, os.Mkdir(filepath.Join(root, dir), 0o777))
 			}
 			output := c.run(t, root, c.arguments(t, root, sources[c.source]))
 			if files := filesWith(t, root, encodings(secret)...); len(files) > 0 || strings.Contains(output, secret) {
@@ -68,7 +69,7 @@ func TestPrivateDataIsRemovedHoweverARunEnds(t *testing.T) {
 func secretApp(t *testing.T) string {
 	dir := t.TempDir()
 	script := dir + `/etcdctl --endpoints "$1" --command-timeout 1m put key ` + secret + " && exec sleep 600\n"
-	noError(t, errors.Join(os.Symlink(commandLink(t), dir+"/etcdctl"), os.WriteFile(dir+"/app", []byte(script), 0o666)))
+	require.NoError(t, errors.Join(os.Symlink(commandLink(t), dir+"/etcdctl"), os.WriteFile(dir+"/app", []byte(script), 0o666)))
 	return "sh " + dir + "/app {endpoints}"
 }
 
@@ -96,7 +97,7 @@ func (c privateCase) arguments(t *testing.T, root string, source [2]string) []st
 	case "repeats":
 		args = append(args, "--repeats=1")
 	case "matrix":
-		noError(t, os.WriteFile(filepath.Join(root, "m.yaml"), []byte(file), 0o666))
+		require.NoError(t, os.WriteFile(filepath.Join(root, "m.yaml"), []byte(file), 0o666))
 		args = []string{"matrix", "m.yaml", location}
 	}
 	if strings.Contains(c.place, "work-dir") {
@@ -120,9 +121,9 @@ func (c privateCase) run(t *testing.T, root string, args []string) string {
 	}
 	switch c.ending {
 	case "interrupt", "two-interrupts":
-		noError(t, process.Signal(os.Interrupt))
+		require.NoError(t, process.Signal(os.Interrupt))
 	case "kill":
-		noError(t, process.Kill())
+		require.NoError(t, process.Kill())
 	}
 	for isRunning() {
 		if c.ending == "two-interrupts" { // those that follow at once count as the first
@@ -148,7 +149,7 @@ func startIn(t *testing.T, dir string, args []string, output *bytes.Buffer) (_ *
 	cmd.Dir = dir
 	cmd.Stdout = output
 	cmd.Stderr = output
-	noError(t, cmd.Start())
+	require.NoError(t, cmd.Start())
 	exited := make(chan error, 1)
 	go func() { exited <- cmd.Wait() }()
 	return cmd.Process, func() bool {
@@ -179,8 +180,8 @@ func mountSmallDisk(t *testing.T, dir string) (fill func()) {
 		testenv.Skip(t, "a full disk needs the right to mount")
 	}
 	filler, err := os.Create(filepath.Join(dir, "filler"))
-	t.Cleanup(func() { noError(t, errors.Join(filler.Close(), unix.Unmount(dir, unix.MNT_DETACH))) })
-	noError(t, errors.Join(err, os.Remove(filepath.Join(dir, "filler")))) // so that it is not searched
+	t.Cleanup(func() { require.NoError(t, errors.Join(filler.Close(), unix.Unmount(dir, unix.MNT_DETACH))) })
+	require.NoError(t, errors.Join(err, os.Remove(filepath.Join(dir, "filler")))) // so that it is not searched
 	zeros := make([]byte, 1<<20)
 	return func() {
 		for err := error(nil); err == nil; {

@@ -7,15 +7,15 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
 func TestTheCommandOfEachPartInTheReadmeWorks(t *testing.T) {
 	page, err := os.ReadFile(testenv.Path("README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	rows := regexp.MustCompile("(?m)^\\| \\[(.+)\\]\\S+ \\| .+ \\| `(.+)` \\|$").FindAllStringSubmatch(string(page), -1)
 	if len(rows) != 4 {
 		t.Fatalf("got %d parts with a command, want 4", len(rows))

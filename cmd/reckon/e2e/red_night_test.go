@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -29,9 +30,7 @@ thresholds: ["outage < 300ms"]
 func TestRedNight(t *testing.T) {
 	needHosts(t)
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "m.yaml"), []byte(redNight), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "m.yaml"), []byte(redNight), 0o666))
 	cmd := exec.Command(commandLink(t), "matrix", "m.yaml", "--result-location=night", "--retry-harness=4")
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 1 {
@@ -83,9 +82,7 @@ func importIntoPrometheus(t *testing.T, run string, s results.Summary) {
 		promtool tsdb create-blocks-from openmetrics run.om data >&2; promtool tsdb dump data`, run)
 	cmd.Dir, cmd.Stderr = t.TempDir(), t.Output()
 	dump, err := cmd.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	last := map[string]float64{}
 	for _, m := range regexp.MustCompile(`(?m)^(\{.*\}) (\S+) \d+$`).FindAllStringSubmatch(string(dump), -1) {
 		last[m[1]], _ = strconv.ParseFloat(m[2], 64)

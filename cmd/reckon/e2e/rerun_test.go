@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -17,9 +19,7 @@ func TestEarlierRunsRunAgain(t *testing.T) {
 	needHosts(t)
 	for _, release := range []string{"a9537b3", "50e335c"} {
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS("../command/testdata/recorded/"+release)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.CopyFS(dir, os.DirFS("../command/testdata/recorded/"+release)))
 		again := filepath.Join(dir, "again")
 		var out []byte
 		resultstest.Real(t.Logf, again, func() int {
@@ -28,9 +28,8 @@ func TestEarlierRunsRunAgain(t *testing.T) {
 			out, _ = cmd.CombinedOutput() // its verdict is in the summary
 			return cmd.ProcessState.ExitCode()
 		})
-		if _, err := os.Stat(filepath.Join(again, results.SummaryFile)); err != nil {
-			t.Fatalf("%s: %v\n%s", release, err, out)
-		}
+		_, err := os.Stat(filepath.Join(again, results.SummaryFile))
+		require.NoError(t, err, "%s: %v\n%s", release, err, out)
 		if s := clitest.SummaryIn(t, again); s.Verdict != results.StatusValid {
 			t.Errorf("%s: %s: %q\n%s", release, s.Verdict, s.Inconclusive, out)
 		}

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -19,13 +21,9 @@ const reportEvery = 250 * time.Millisecond
 func servedAsRecorded(t *testing.T, path string, s results.Summary) {
 	t.Helper()
 	dir, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	load0, _ := h.PhaseStart("load")
 	// answers calls do with the operations that were answered through the member from then on.
 	answers := func(member string, from time.Duration, do func(o *history.Op)) {

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
@@ -44,14 +45,14 @@ func TestRunFromSnapshot(t *testing.T) {
 	}
 	t.Log(output)
 	d, err := results.Open(dir)
-	noError(t, err)
+	require.NoError(t, err)
 	s, err := d.ReadSummary()
-	noError(t, err)
+	require.NoError(t, err)
 	if s.Verdict != results.StatusValid || len(s.Injections) == 0 || !s.Injections[0].Verified {
 		t.Errorf("verdict %v, faults %+v", s.Verdict, s.Injections)
 	}
 	p, err := d.ReadPlan()
-	noError(t, err)
+	require.NoError(t, err)
 	if data := p.Prepared.Data; data.Revision < revision || data.Bytes < int64(megabytes)*1e6 {
 		t.Errorf("the members started with %+v; the snapshot has %d MB at revision %d", data, megabytes, revision)
 	}
@@ -91,13 +92,6 @@ func TestSnapshotDataIsKeptOnlyOnRequest(t *testing.T) {
 	}
 }
 
-func noError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func runFromSnapshot(t *testing.T, snapshot string, args ...string) (dir, output string, status int) {
 	dir = filepath.Join(t.TempDir(), "run")
 	slow := slowness(t)
@@ -121,18 +115,18 @@ func secretSnapshot(t *testing.T, megabytes int) (path string, revision int64) {
 		"--listen-client-urls", host+":2379", "--advertise-client-urls", host+":2379", "--listen-peer-urls", host+":2380",
 		"--initial-advertise-peer-urls", host+":2380", "--initial-cluster", "default="+host+":2380")
 	server.Args[0] = systems.EtcdRole
-	noError(t, server.Start())
+	require.NoError(t, server.Start())
 	defer func() {
 		_ = server.Process.Kill()
 		_ = server.Wait()
 	}()
 	config := clientv3.Config{Endpoints: []string{host + ":2379"}, Logger: zap.NewNop()}
 	c, err := clientv3.New(config)
-	noError(t, err)
+	require.NoError(t, err)
 	defer c.Close()
 	put := func(key, value string, options ...clientv3.OpOption) {
 		answer, err := c.Put(ctx, key, value, options...)
-		noError(t, err)
+		require.NoError(t, err)
 		revision = answer.Header.Revision
 	}
 	for i := range megabytes * 20 {
@@ -143,25 +137,25 @@ func secretSnapshot(t *testing.T, megabytes int) (path string, revision int64) {
 	}
 	const ttl = 5 // seconds
 	lease, err := c.Grant(ctx, ttl)
-	noError(t, err)
+	require.NoError(t, err)
 	put(secret+"/leased", secret, clientv3.WithLease(lease.ID))
 	_, compactErr := c.Compact(ctx, revision)
 	_, userErr := c.UserAdd(ctx, "root", secret)
 	_, roleErr := c.UserGrantRole(ctx, "root", "root")
 	_, authErr := c.AuthEnable(ctx)
-	noError(t, errors.Join(compactErr, userErr, roleErr, authErr))
+	require.NoError(t, errors.Join(compactErr, userErr, roleErr, authErr))
 
 	config.Username = "root"
 	config.Password = secret
 	root, err := clientv3.New(config)
-	noError(t, err)
+	require.NoError(t, err)
 	defer root.Close()
 	stream, err := root.SnapshotWithVersion(ctx)
-	noError(t, err)
+	require.NoError(t, err)
 	f, err := os.Create(filepath.Join(t.TempDir(), "snapshot.db"))
-	noError(t, err)
+	require.NoError(t, err)
 	_, err = io.Copy(f, stream.Snapshot)
-	noError(t, errors.Join(err, f.Close()))
+	require.NoError(t, errors.Join(err, f.Close()))
 	return f.Name(), revision
 }
 
@@ -177,7 +171,7 @@ func encodings(text string) []string {
 
 // filesWith returns the files below dir that contain one of the texts.
 func filesWith(t *testing.T, dir string, texts ...string) (paths []string) {
-	noError(t, filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+	require.NoError(t, filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || !e.Type().IsRegular() {
 			return err
 		}
@@ -192,10 +186,10 @@ func filesWith(t *testing.T, dir string, texts ...string) (paths []string) {
 
 func fileHash(t *testing.T, path string) string {
 	f, err := os.Open(path)
-	noError(t, err)
+	require.NoError(t, err)
 	defer f.Close()
 	hash := sha256.New()
 	_, err = io.Copy(hash, f)
-	noError(t, err)
+	require.NoError(t, err)
 	return string(hash.Sum(nil))
 }

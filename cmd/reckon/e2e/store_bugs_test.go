@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -214,9 +216,7 @@ func (b storeBug) run(t *testing.T, args []string) (s results.Summary, acted boo
 		return cmd.ProcessState.ExitCode()
 	})
 	s, err := series.Summary(dir)
-	if err != nil {
-		t.Fatalf("%s: %v\n%s", args, err, out)
-	}
+	require.NoError(t, err, "%s: %v\n%s", args, err, out)
 	notes, _ := os.ReadFile(filepath.Join(notesDir, "notes")) // missing if the bug never acted
 	return s, len(notes) > 0
 }

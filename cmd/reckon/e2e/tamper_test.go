@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
@@ -60,14 +62,10 @@ func TestTampering(t *testing.T) {
 			var out bytes.Buffer
 			cmd.Stdout = &out
 			cmd.Stderr = &out
-			if err := cmd.Start(); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, cmd.Start())
 			awaitRecord(t, dir, "ops.jsonl", `"stage":"load"`)
 			pid := processOf(t, c.role, mark)
-			if err := syscall.Kill(pid, c.signal); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, syscall.Kill(pid, c.signal))
 			if c.then != 0 {
 				time.Sleep(c.after) // how long it is stopped is the point
 				_ = syscall.Kill(pid, c.then)
@@ -85,9 +83,7 @@ func TestTampering(t *testing.T) {
 				t.Fatalf("%v\n%s", err, out.String())
 			}
 			var s results.Summary
-			if err := json.Unmarshal(b, &s); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, json.Unmarshal(b, &s))
 			why := strings.Join(s.Inconclusive, "; ")
 			if c.broken {
 				why = fmt.Sprint(s.Checks)
@@ -111,38 +107,24 @@ func TestDriverDiesDuringAFault(t *testing.T) {
 	cmd := exec.Command(commandLink(t), "etcd", "simple", "uniform", "leader", "--number-clients", "2", "--duration", "30s", "--fault-at", "1s", "--fault-for", "25s", "--result-location", path)
 	cmd.Env = append(os.Environ(), mark)
 	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cmd.Stderr = cmd.Stdout
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	awaitRecord(t, path, "events.jsonl", `"kind":"struck"`)
-	if err := syscall.Kill(processOf(t, "reckon-load", mark), syscall.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Kill(processOf(t, "reckon-load", mark), syscall.SIGKILL))
 	said, _ := io.ReadAll(out) // until it ends
 	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != results.StatusInconclusive.Exit() {
 		t.Errorf("%v\n%s", err, said)
 	}
 	dir, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer dir.Close()
 	h, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	b, err := os.ReadFile(dir.Path("summary.json"))
-	if err != nil {
-		t.Fatalf("%v\n%s", err, said)
-	}
+	require.NoError(t, err, "%s", said)
 	var s results.Summary
-	if err := json.Unmarshal(b, &s); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(b, &s))
 	if why := strings.Join(s.Inconclusive, "; "); s.Verdict != results.StatusInconclusive || !strings.Contains(why, "ended by itself (signal: killed)") {
 		t.Errorf("%s: %q", s.Verdict, why)
 	}
@@ -186,9 +168,7 @@ func processOf(t *testing.T, role, mark string) int {
 		pid, name, _ := strings.Cut(p, " ")
 		if strings.HasPrefix(name, role+" ") || name == role {
 			n, err := strconv.Atoi(pid)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			return n
 		}
 	}
@@ -202,14 +182,10 @@ func TestEditedRecords(t *testing.T) {
 	edit := func(file string, f func([]string) []string) func(*testing.T, *results.Dir) {
 		return func(t *testing.T, d *results.Dir) {
 			b, err := os.ReadFile(d.Path(file))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			lines := strings.SplitAfter(string(b), "\n")
 			lines = f(lines[:len(lines)-1]) // what follows the last newline is nothing
-			if err := os.WriteFile(d.Path(file), []byte(strings.Join(lines, "")), 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(d.Path(file), []byte(strings.Join(lines, "")), 0o666))
 		}
 	}
 	dropLast := func(l []string) []string { return l[:len(l)-1] }
@@ -229,9 +205,7 @@ func TestEditedRecords(t *testing.T) {
 			dir := judgetest.Record(t, 1000)
 			c.edit(t, dir)
 			s, err := launch.Judge.Conclude(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if why := strings.Join(s.Inconclusive, "; "); s.Verdict != results.StatusInconclusive || !strings.Contains(why, c.want) {
 				t.Errorf("%s: %q; want harness: %q", s.Verdict, why, c.want)
 			}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -34,9 +35,9 @@ func tuningOf(t *testing.T, pid int) (p processTuning) {
 	}
 	status, statusErr := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	attr, attrErr := unix.SchedGetAttr(pid, 0)
-	noError(t, errors.Join(slackErr, statusErr, attrErr, unix.SchedGetaffinity(pid, &p.cpus)))
+	require.NoError(t, errors.Join(slackErr, statusErr, attrErr, unix.SchedGetaffinity(pid, &p.cpus)))
 	ignored, err := strconv.ParseUint(string(regexp.MustCompile(`SigIgn:\s*(\w+)`).FindSubmatch(status)[1]), 16, 64)
-	noError(t, err)
+	require.NoError(t, err)
 	p.slack = strings.TrimSpace(string(slack))
 	p.niceness = attr.Nice
 	p.policy = attr.Policy
@@ -69,7 +70,7 @@ func TestProgramsInheritNoTuning(t *testing.T) {
 	needHosts(t)
 	t.Parallel()
 	plain := exec.CommandContext(t.Context(), "sleep", "600")
-	noError(t, plain.Start())
+	require.NoError(t, plain.Start())
 	t.Cleanup(func() { _ = plain.Wait() }) // it has been killed
 	want := tuningOf(t, plain.Process.Pid)
 
@@ -95,7 +96,7 @@ func TestProgramsInheritNoTuning(t *testing.T) {
 			}
 		}
 	}
-	noError(t, run.Signal(os.Interrupt))
+	require.NoError(t, run.Signal(os.Interrupt))
 	for isRunning() {
 	}
 }

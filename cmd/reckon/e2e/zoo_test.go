@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -54,28 +56,17 @@ func TestBlind(t *testing.T) {
 // unlabelled returns a copy of the server whose path says nothing.
 func unlabelled(t *testing.T, b zoo.Bug, system string, number int) string {
 	p, err := plan.New(b.Args(system), b.Given())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := launch.Prepare(p); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, launch.Prepare(p))
 	from, err := os.Open(p.Prepared.Path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer from.Close()
 	path := filepath.Join(t.TempDir(), fmt.Sprintf("server-%d", number))
 	to, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o755)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := io.Copy(to, from); err != nil {
-		t.Fatal(err)
-	}
-	if err := to.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	_, err = io.Copy(to, from)
+	require.NoError(t, err)
+	require.NoError(t, to.Close())
 	return path
 }
 
@@ -96,13 +87,9 @@ func shows(t *testing.T, b zoo.Bug, server string) bool {
 			return cmd.ProcessState.ExitCode()
 		})
 		text, err := os.ReadFile(filepath.Join(dir, results.SummaryFile))
-		if err != nil {
-			t.Fatalf("%v: %v\n%s", args, err, out)
-		}
+		require.NoError(t, err, "%v: %v\n%s", args, err, out)
 		var s results.Summary
-		if err := json.Unmarshal(text, &s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal(text, &s))
 		verdict, evidence := b.Judge(s)
 		t.Logf("%s: %v: %s", filepath.Base(server), verdict, evidence)
 		switch verdict {

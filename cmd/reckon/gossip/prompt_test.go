@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/systems/gossip/server"
 )
@@ -19,9 +21,7 @@ func member(t *testing.T, i int) server.Options {
 	o := server.Options{Name: fmt.Sprint("m", i), Dir: filepath.Join(t.TempDir(), "data"), Interval: 50 * time.Millisecond,
 		ListenPeer: fmt.Sprintf("%s%d:2380", host, i), ListenClient: fmt.Sprintf("%s%d:2379", host, i)}
 	s, err := server.Start(o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := s.Close(); err != nil {
 			t.Error(err)
@@ -35,9 +35,7 @@ func at(t *testing.T, o server.Options, lines ...string) string {
 	t.Helper()
 	var out strings.Builder
 	c, err := newClient([]string{o.ListenClient}, &out)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer c.close()
 	for _, line := range lines {
 		ctx, cancel := context.WithTimeout(t.Context(), 4*commandTimeout)

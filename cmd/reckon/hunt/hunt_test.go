@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -42,14 +44,10 @@ func TestTriesFor(t *testing.T) {
 func recorded(t *testing.T, path string, s results.Summary) series.Exit {
 	t.Helper()
 	dir, err := results.Create(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer dir.Close()
 	file := results.PlanFile{Format: results.CurrentFormat}
-	if err := errors.Join(dir.WritePlan(file), dir.WriteSummary(s), dir.WriteFile(results.ReportFile, nil)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(dir.WritePlan(file), dir.WriteSummary(s), dir.WriteFile(results.ReportFile, nil)))
 	return series.Exit{}
 }
 
@@ -113,9 +111,7 @@ func TestShrinkRefuses(t *testing.T) {
 	seed := plan.Flags{"seed": {"1"}}
 	simulated, e1 := plan.Simulated(args, seed)
 	real, e2 := plan.New(args, seed)
-	if err := errors.Join(e1, e2); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(e1, e2))
 	taken := t.TempDir() // so that nothing is run in any case
 	session := results.NewPlanFile(real, taken)
 	session.Session = true
@@ -124,13 +120,9 @@ func TestShrinkRefuses(t *testing.T) {
 		"was a session at the prompt": session,
 	} {
 		dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		violated := results.Summary{Checks: []check.Result{{Name: "durable", Verdict: check.Invalid}}}
-		if err := errors.Join(dir.WritePlan(file), dir.WriteSummary(violated), dir.Close()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(dir.WritePlan(file), dir.WriteSummary(violated), dir.Close()))
 		if err := shrink(dir.Path(), taken, "", time.Hour); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
@@ -144,9 +136,7 @@ func TestGoTest(t *testing.T) {
 		Flags: plan.Flags{"lie-rate": {"50%"}, "duration": {"1s"}, "faults": {`[{"fault":"leader"}]`}},
 	}
 	got, err := goTest(c, "durable", "3 of 4 runs", 4)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	golden.Check(t, "testdata/repro/repro_test.go", string(got))
 	if out, err := exec.Command("go", "list", "-test", "-export", "./testdata/repro").CombinedOutput(); err != nil {
 		t.Errorf("%v: %s", err, out)
@@ -157,15 +147,11 @@ func TestGoTest(t *testing.T) {
 // line that was cut off.
 func TestGoingOn(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, seedsName), []byte("3\tvalid\n6\tinv"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, seedsName), []byte("3\tvalid\n6\tinv"), 0o666))
 	runs := []outcome{{4, "invalid", hunt.NovelTry{Seed: 4}}, {5, "valid", hunt.NovelTry{Seed: 4, At: 2 * time.Second, For: 1500 * time.Millisecond}}}
 	for range 2 {
 		c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, o := range runs {
 			if got, ok := readOutcome(o.line()); !ok || got != o {
 				t.Errorf("%+v is read as %+v", o, got)
@@ -187,22 +173,16 @@ func TestGoingOn(t *testing.T) {
 func TestHuntBelongsToTheOwner(t *testing.T) {
 	location := filepath.Join(testenv.ForeignHome(t), "runs", "one")
 	c, err := openHunt(location, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.close()
-	if err := launch.Series(&series.Series{Location: location}, func(context.Context) error { return nil }); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, launch.Series(&series.Series{Location: location}, func(context.Context) error { return nil }))
 }
 
 // A hunt does not go on with another's runs.
 func TestAnotherHunt(t *testing.T) {
 	dir := t.TempDir()
 	c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.close()
 	_, err = openHunt(dir, strings.Fields("memory simple uniform none"), results.PlanFile{})
 	if err == nil || !strings.Contains(err.Error(), "has another hunt, of reckon etcd simple uniform churn") {
@@ -234,21 +214,15 @@ func TestHuntBeginsAgainWithAnotherProgram(t *testing.T) {
 	dir := t.TempDir()
 	program := filepath.Join(t.TempDir(), "client")
 	for i, build := range []string{"first", "first", "second", "second"} {
-		if err := os.WriteFile(program, []byte(build), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(program, []byte(build), 0o666))
 		var run results.PlanFile
 		run.Origin.Inputs = conditions.NamedInputs(map[string][]string{"client-cmd": {program}})
 		c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), run)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got, want := c.hasRun(1), i%2 == 1; got != want {
 			t.Errorf("call %d has the earlier run: got %t, want %t", i+1, got, want)
 		}
-		if err := c.add(outcome{number: 1, verdict: "valid"}, nil, filepath.Join(dir, "seed-1"), "", ""); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, c.add(outcome{number: 1, verdict: "valid"}, nil, filepath.Join(dir, "seed-1"), "", ""))
 		c.close()
 	}
 	for _, name := range []string{seedsName, filepath.Join("aside", seedsName, "1")} {
@@ -262,14 +236,10 @@ func TestHuntRemembersTheFilesOfRemovedRuns(t *testing.T) {
 	dir := t.TempDir()
 	script := filepath.Join(t.TempDir(), "store.py")
 	for i, text := range []string{"first", "first", "second", "second"} {
-		if err := os.WriteFile(script, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(script, []byte(text), 0o666))
 		begun := results.PlanFile{Started: time.Unix(int64(i), 0)}
 		c, err := openHunt(dir, strings.Fields("program simple uniform none"), begun)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer c.close()
 		if got, want := c.madeWith.Started.Unix(), int64(i-i%2); got != want {
 			t.Errorf("call %d: got runs since call %d, want %d", i, got, want)
@@ -283,8 +253,6 @@ func TestHuntRemembersTheFilesOfRemovedRuns(t *testing.T) {
 		if err == nil {
 			err = errors.Join(run.WritePlan(file), c.add(outcome{number: 1, verdict: "valid"}, nil, run.Path(), "", ""))
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 }

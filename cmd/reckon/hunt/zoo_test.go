@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	_ "github.com/reckon-bench/reckon/faults"
@@ -35,9 +36,7 @@ func TestPrepare(t *testing.T) {
 		testenv.Skip(t, err)
 	}
 	b, err := zoo.Find("17780")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ready, _, refused, err := prepare(b, b.Args("etcd"))
 	if err != nil || refused != "" || strings.Contains(strings.Join(ready.Arguments(), " "), "experimental-") {
 		t.Errorf("%v, %q, %v", ready.Arguments(), refused, err)
@@ -54,9 +53,7 @@ func TestPrepare(t *testing.T) {
 // An earlier call's runs count where the same program made them, and inconclusive ones are made again.
 func TestContinue(t *testing.T) {
 	b, err := zoo.Find("13766")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	found := reckon.Prepared{Arg: "etcd@/built/etcd", SHA256: "aa"}
 	now := server{b.Args(found.Arg), programOf(&found, "")}
 	verdicts := []check.Verdict{check.Unknown, check.Invalid} // of the runs that are made
@@ -64,21 +61,13 @@ func TestContinue(t *testing.T) {
 	k := bugRunner{Series: &series.Series{Location: t.TempDir()}, ctx: t.Context()}
 	k.start = func(_ context.Context, path string) series.Exit {
 		dir, err := results.Create(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer dir.Close()
 		f := results.PlanFile{Format: results.CurrentFormat, Args: now.args, Prepared: &found}
 		s := results.Summary{Verdict: results.StatusInconclusive, Args: now.args.List(), Checks: []check.Result{{Name: b.Check, Verdict: verdicts[made]}}}
-		if err := dir.WritePlan(f); err != nil {
-			t.Fatal(err)
-		}
-		if err := dir.WriteSummary(s); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(path, results.ReportFile), nil, 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, dir.WritePlan(f))
+		require.NoError(t, dir.WriteSummary(s))
+		require.NoError(t, os.WriteFile(filepath.Join(path, results.ReportFile), nil, 0o666))
 		made++
 		return series.Exit{}
 	}
@@ -103,9 +92,7 @@ func TestExactArgument(t *testing.T) {
 		testenv.Skip(t, err)
 	}
 	b, err := zoo.Find("22214")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_, s, refused, err := prepare(b, b.Args("etcd"))
 	if err != nil || refused != "" || s.args.System != "etcd" || !strings.Contains(s.program, "built in") {
 		t.Errorf("%+v, %q, %v", s, refused, err)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -31,9 +32,7 @@ func TestDeployedWorkersWriteTheirIdentity(t *testing.T) {
 // give a namespace too. They are as patient: volumes are attached late, and large ones take hours.
 func TestScriptsTakeTheOriginalsArguments(t *testing.T) {
 	bin := t.TempDir()
-	if err := os.WriteFile(filepath.Join(bin, "reckon"), []byte("#!/bin/sh\necho \"$@\"\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(bin, "reckon"), []byte("#!/bin/sh\necho \"$@\"\n"), 0o755))
 	want := fleet.Command{Spec: kibishii.Spec{Levels: 2, Dirs: 10, Files: 11, Length: 2048, BlockSize: 1024, Pass: 7}, Timeout: 24 * time.Hour}
 	for _, word := range []string{"generate", "verify"} {
 		cmd := exec.Command(testenv.Path("deploy/kibishii", word+".sh"), "2", "10", "11", "2048", "1024", "7", "3", "kibishii")

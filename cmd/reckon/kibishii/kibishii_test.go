@@ -7,15 +7,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
 func TestGenerateLeavesAUsersFileAlone(t *testing.T) {
 	root := t.TempDir()
 	path := filepath.Join(root, "file0")
-	if err := os.WriteFile(path, []byte("my thesis"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte("my thesis"), 0o644))
 	cmd := newTreeCommand(kibishii.CmdGenerate)
 	cmd.SetArgs([]string{root, "--levels=1", "--files=1"})
 	cmd.SetOut(io.Discard)

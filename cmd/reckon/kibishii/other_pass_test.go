@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
@@ -37,9 +39,7 @@ func TestVerifyNamesThePassThatTheFilesHold(t *testing.T) {
 			if err == nil && c.zeroed != "" {
 				err = os.WriteFile(filepath.Join(root, c.zeroed), make([]byte, s.Length), 0o600)
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			s.Pass = 0
 			o.Identity.Node = "a"
 			r, err := kibishii.Verify(t.Context(), root, s, o)

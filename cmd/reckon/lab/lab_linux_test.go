@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -26,9 +28,8 @@ func run(t *testing.T, seed string) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "run")
 	cmd := exec.Command(binary(t), "lab", "etcd", "simple", "uniform", "leader", "--duration=3s", "--rate=20", "--seed="+seed, "--result-location="+dir)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	return dir
 }
 
@@ -46,9 +47,8 @@ func TestFailoverHasLittleExcess(t *testing.T) {
 		},
 	} {
 		out, err := exec.Command(binary(t), args...).CombinedOutput()
-		if t.Logf("%s", out); err != nil {
-			t.Fatal(err)
-		}
+		t.Logf("%s", out)
+		require.NoError(t, err)
 	}
 }
 
@@ -58,14 +58,11 @@ func differing(t *testing.T, a, b string) (names []string) {
 	t.Helper()
 	read := func(dir string) map[string][]byte {
 		_, files, err := digest(dir)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		contents := map[string][]byte{}
 		for name := range files {
-			if contents[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
-				t.Fatal(err)
-			}
+			contents[name], err = os.ReadFile(filepath.Join(dir, name))
+			require.NoError(t, err)
 		}
 		return contents
 	}

@@ -5,11 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/plan"
-
-	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -19,9 +20,7 @@ import (
 func TestArguments(t *testing.T) {
 	p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "none"},
 		plan.Flags{"wan-regions": {"frankfurt,london,madrid"}, "seed": {"7"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []string{
 		lab.GuestProgram, "run", "etcd", "wan", "uniform", "none", "--wan-regions=frankfurt", "--wan-regions=london", "--wan-regions=madrid",
 		"--keep-data", "--record-only", "--result-location=" + guestRunDir, "--seed=7",

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/lab"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -14,9 +16,7 @@ import (
 // Only a program that needs nothing else comes into the machine: no dynamic linker, and no interpreter.
 func TestOnlyStaticPrograms(t *testing.T) {
 	script := filepath.Join(t.TempDir(), "etcd")
-	if err := os.WriteFile(script, []byte("#!/bin/sh\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(script, []byte("#!/bin/sh\n"), 0o755))
 	for _, path := range []string{"/bin/sh", script} {
 		var m lab.Machine
 		if err := addSystemPrograms(&m, &reckon.Prepared{Path: path}); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "CGO_ENABLED=0") {

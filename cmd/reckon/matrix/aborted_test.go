@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestOnlyAStartWithoutRunsIsAborted(t *testing.T) {
@@ -25,9 +27,7 @@ func TestOnlyAStartWithoutRunsIsAborted(t *testing.T) {
 			if strings.HasSuffix(name, "/") {
 				create = func(path string) error { return os.Mkdir(path, 0o777) }
 			}
-			if err := create(filepath.Join(dir, name)); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, create(filepath.Join(dir, name)))
 		}
 		if got := !(&matrixCall{resume: dir}).isResuming([]string{"m.yaml"}); got != want {
 			t.Errorf("%q: got a new start: %t, want %t", entries, got, want)

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -18,7 +20,7 @@ func TestAJobEmbedsTheConfigurationButNotItsEnvironmentFile(t *testing.T) {
 		"compose.yaml": "services: {etcd: {image: etcd, env_file: etcd.env}}",
 		"etcd.env":     "ETCD_SNAPSHOT_COUNT=5000",
 	} {
-		must(t, os.WriteFile(name, []byte(text), 0o666))
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o666))
 	}
 	f, cells := plannedMatrix(t, "m.yaml")
 	in := findJobInputs(f, cells)

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
@@ -22,19 +23,13 @@ import (
 func TestDeployedMatrix(t *testing.T) {
 	t.Parallel()
 	f, err := matrix.Read(testenv.Path("examples/matrix.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	f.Name = "examples/matrix.yaml"
 	cells, err := planCells(f, simulate.Plans{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for scheduler, file := range map[string]string{"slurm": testenv.Path("deploy/slurm/matrix.sh"), "kubernetes": testenv.Path("deploy/kubernetes/matrix.yaml")} {
 		var got bytes.Buffer
-		if err := (submission{Scheduler: scheduler, Shards: 4}).write(&got, f, len(cells)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, (submission{Scheduler: scheduler, Shards: 4}).write(&got, f, len(cells)))
 		golden.Check(t, file, got.String())
 	}
 	if err := (submission{Scheduler: "slrum", Shards: 4}).write(new(bytes.Buffer), f, len(cells)); err == nil || err.Error() != `--submit: unknown scheduler "slrum", did you mean "slurm"?; known: kubernetes, slurm` {
@@ -47,15 +42,11 @@ func TestFilesOfPods(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const latencies = "rtt,a,b,c\na,0,10,20\nb,10,0,30\nc,20,30,0\n"
 	text := "system: memory\ntopology: wan\nworkload: uniform\nfault: none\nflags:\n  wan-matrix: [public-cloud, ./sites/ours.csv]\n"
-	if err := errors.Join(os.Mkdir("sites", 0o777), os.WriteFile("sites/ours.csv", []byte(latencies), 0o666), os.WriteFile("m.yaml", []byte(text), 0o666)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.Mkdir("sites", 0o777), os.WriteFile("sites/ours.csv", []byte(latencies), 0o666), os.WriteFile("m.yaml", []byte(text), 0o666)))
 	f, cells := plannedMatrix(t, "m.yaml")
 	var out bytes.Buffer
 	pods := submission{Scheduler: "kubernetes", Shards: 1, Files: jobInputs{required: matrix.Files(cells)}}
-	if err := pods.write(&out, f, len(cells)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, pods.write(&out, f, len(cells)))
 	type item struct{ Key, Path string }
 	var files struct {
 		BinaryData map[string][]byte
@@ -79,13 +70,9 @@ func TestFilesOfPods(t *testing.T) {
 	for i, text := range bytes.Split(out.Bytes(), []byte("\n---\n")) {
 		if into := map[int]any{0: &files, 2: &job}[i]; into != nil {
 			var object any
-			if err := yaml.Unmarshal(text, &object); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, yaml.Unmarshal(text, &object))
 			inJSON, err := json.Marshal(object) // as kubectl sends it
-			if err := errors.Join(err, json.Unmarshal(inJSON, into)); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, errors.Join(err, json.Unmarshal(inJSON, into)))
 		}
 	}
 	pod := job.Spec.Template.Spec
@@ -103,9 +90,7 @@ func TestFilesOfPods(t *testing.T) {
 		t.Errorf("the pod finds %q in\n%s", found, out.String())
 	}
 	for _, name := range []string{"../ours.csv", "large.csv"} {
-		if err := os.WriteFile("large.csv", make([]byte, 1<<20), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile("large.csv", make([]byte, 1<<20), 0o666))
 		pods.Files.required = []string{name}
 		if err := pods.write(new(bytes.Buffer), f, len(cells)); err == nil {
 			t.Errorf("%s is carried", name)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results"
@@ -22,9 +24,7 @@ func finishedDrill(t *testing.T, verdict results.Status, unsupported []string) *
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	f, err := matrix.Parse("drill", []byte(`{system: etcd, topology: simple, workload: app, fault: none,
 name: baseline, flags: {app: sleep 9, app-drill: within 0s, app-rules: "true", number-clients: 2}}`))
@@ -81,9 +81,7 @@ func TestADrillIsGatedOnlyOnRequest(t *testing.T) {
 	for failOn, want := range map[string]bool{"": false, "warning": false, "regression": true} {
 		dir := finishedDrill(t, results.StatusValid, nil)
 		request, err := (&baselineFlags{dir: t.TempDir(), failOn: failOn}).request()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		dir.Index.Baseline = request
 		if err := (nightly{}).compareWithBaseline(dir); err != nil || dir.Index.Baseline.Gate != want {
 			t.Errorf("--fail-on %q: got a gate: %t (%v), want %t", failOn, dir.Index.Baseline.Gate, err, want)

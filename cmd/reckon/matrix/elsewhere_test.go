@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -17,15 +19,11 @@ func TestKilledCellLeavesNothing(t *testing.T) {
 	home := filepath.Join(t.TempDir(), "cells", "a")
 	for range 2 {
 		e, err := newScratchRun(work, "a", home)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if _, err := os.Stat(e.run); err == nil {
 			t.Errorf("%s is there already", e.run)
 		}
-		if err := os.MkdirAll(e.run, 0o777); err != nil { // and then it is killed
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(e.run, 0o777)) // and then it is killed
 	}
 	if other, err := newScratchRun(work, "b", home+"b"); err != nil || other.moveTo(home+"b", nil) != nil {
 		t.Errorf("another cell: %v", err)
@@ -40,32 +38,23 @@ func TestRunThatCannotBeCopiedIsKept(t *testing.T) {
 	t.Parallel()
 	work := t.TempDir()
 	full := filepath.Join(t.TempDir(), "full")
-	if err := os.WriteFile(full, nil, 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(full, nil, 0o666))
 	home := filepath.Join(full, "a")
 	e, err := newScratchRun(work, "a", home)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	files := []string{results.PlanName, results.SummaryFile, filepath.Join(results.ScratchDir, "n1", "wal")}
 	for _, name := range files {
 		path := filepath.Join(e.run, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(name), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o777))
+		require.NoError(t, os.WriteFile(path, []byte(name), 0o666))
 	}
 	err = e.moveTo(home, func(error) {})
 	if err == nil {
 		t.Fatal("copied into a file")
 	}
 	_, kept, _ := strings.Cut(err.Error(), "the whole run is in ")
-	if _, err := newScratchRun(work, "a", home); err != nil { // the next attempt
-		t.Fatal(err)
-	}
+	_, err = newScratchRun(work, "a", home)
+	require.NoError(t, err) // the next attempt
 	for _, name := range files {
 		if b, err := os.ReadFile(filepath.Join(kept, name)); err != nil || string(b) != name {
 			t.Errorf("%s: %q, %v", name, b, err)
@@ -78,9 +67,7 @@ func TestDataThatCannotBeCopiedIsKept(t *testing.T) {
 	t.Parallel()
 	home := filepath.Join(t.TempDir(), "a")
 	e, err := newScratchRun(t.TempDir(), "a", home)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	wal := filepath.Join(results.ScratchDir, "wal")
 	err = errors.Join(
 		os.MkdirAll(filepath.Join(e.run, results.ScratchDir), 0o777),
@@ -88,9 +75,7 @@ func TestDataThatCannotBeCopiedIsKept(t *testing.T) {
 		os.WriteFile(filepath.Join(e.run, wal), []byte("ours"), 0o666),
 		os.MkdirAll(filepath.Join(home, wal), 0o777), // in the way
 	)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	kept := ""
 	err = e.moveTo(home, func(err error) { _, kept, _ = strings.Cut(err.Error(), "the whole run is in ") })
 	if _, missing := os.Stat(filepath.Join(home, results.SummaryFile)); err != nil || missing != nil {

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -46,17 +48,13 @@ func TestJudge(t *testing.T) {
 	for _, ahead := range []time.Duration{0, 3 * time.Hour, -700 * time.Millisecond} {
 		a := place("zone-a", rng, 0, 0, 0)
 		b := place("zone-b", rng, ahead, 4*time.Second, 7*time.Second)
-		if err := b.align(a); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, b.align(a))
 		if wrong := (b.ahead.By - ahead).Abs(); wrong > b.ahead.Uncertainty ||
 			b.ahead.Uncertainty > 20*time.Millisecond {
 			t.Errorf("a clock that is ahead by %v is said to be by %+v", ahead, b.ahead)
 		}
 		j, err := judgeJoint([]*run{a, b})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if n := len(j.Parts[0].Outages) + len(j.All.Outages); n != 0 {
 			t.Errorf("%d outages of zone-a, or of all clients together: %+v", n, j)
 		}

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
@@ -31,10 +33,10 @@ func indexOfDay(day int, needs ...int) *index.Index {
 func writeNight(t *testing.T, path string, x *index.Index) {
 	t.Helper()
 	text, err := json.Marshal(x)
-	must(t, err)
-	must(t, os.MkdirAll(path, 0o777))
-	must(t, os.WriteFile(filepath.Join(path, index.IndexFile), text, 0o666))
-	must(t, os.WriteFile(filepath.Join(path, index.MatrixFile), nil, 0o666))
+	require.NoError(t, err)
+	require.NoError(t, os.MkdirAll(path, 0o777))
+	require.NoError(t, os.WriteFile(filepath.Join(path, index.IndexFile), text, 0o666))
+	require.NoError(t, os.WriteFile(filepath.Join(path, index.MatrixFile), nil, 0o666))
 }
 
 // daysIn returns the days from 1 to 9 that have a night in the history.
@@ -86,7 +88,7 @@ func TestKeepDeletesOnlyOwnNightsThatNoGateNeeds(t *testing.T) {
 		for day, x := range all {
 			writeNight(t, filepath.Join(history, nameOfDay(day)), x)
 		}
-		must(t, deleteOldNights(history, all[tc.tonight], 2))
+		require.NoError(t, deleteOldNights(history, all[tc.tonight], 2))
 		if got := daysIn(history); got != tc.want {
 			t.Errorf("%s: got the days %s, want %s", tc.name, got, tc.want)
 		}
@@ -108,18 +110,18 @@ func TestKeepSparesFilesLinksAndLockedNights(t *testing.T) {
 	for _, day := range []int{2, 3, 4, 9} {
 		writeNight(t, in(nameOfDay(day)), indexOfDay(day))
 	}
-	must(t, os.Symlink(outside, in(nameOfDay(1))))
-	must(t, os.Symlink(outside, in(nameOfDay(2), "link")))
-	must(t, os.Symlink(outside, in(deletedPrefix+"LINK")))
-	must(t, os.WriteFile(in(nameOfDay(4), index.IndexFile), []byte("damaged"), 0o666))
+	require.NoError(t, os.Symlink(outside, in(nameOfDay(1))))
+	require.NoError(t, os.Symlink(outside, in(nameOfDay(2), "link")))
+	require.NoError(t, os.Symlink(outside, in(deletedPrefix+"LINK")))
+	require.NoError(t, os.WriteFile(in(nameOfDay(4), index.IndexFile), []byte("damaged"), 0o666))
 	writeNight(t, in(deletedPrefix+"KILLED"), indexOfDay(1))
 	unlock, err := Lock(in(nameOfDay(3)))
-	must(t, err)
+	require.NoError(t, err)
 	defer unlock()
 
 	link := filepath.Join(root, "link")
-	must(t, os.Symlink(history, link))
-	must(t, deleteOldNights(link, indexOfDay(9), 1))
+	require.NoError(t, os.Symlink(history, link))
+	require.NoError(t, deleteOldNights(link, indexOfDay(9), 1))
 	if got, want := daysIn(history), "1349"; got != want {
 		t.Errorf("got the days %s, want %s", got, want)
 	}
@@ -129,7 +131,7 @@ func TestKeepSparesFilesLinksAndLockedNights(t *testing.T) {
 		}
 	}
 	hidden, err := filepath.Glob(in(deletedPrefix + "*"))
-	must(t, err)
+	require.NoError(t, err)
 	if got, want := strings.Join(hidden, " "), in(deletedPrefix+"LINK")+" "+in(deletedPrefix+"mine"); got != want {
 		t.Errorf("got the hidden files %s, want %s", got, want)
 	}
@@ -147,7 +149,7 @@ func TestAWholeNightIsNeverTakenForACopy(t *testing.T) {
 	if got := findCopy(history, indexOfDay(2)); got != "" {
 		t.Errorf("got the copy %q of another night, want none", got)
 	}
-	must(t, os.Mkdir(filepath.Join(path, index.LogsDir), 0o777))
+	require.NoError(t, os.Mkdir(filepath.Join(path, index.LogsDir), 0o777))
 	if got := findCopy(history, x); got != "" {
 		t.Errorf("got the copy %q, want none beside a whole night", got)
 	}

@@ -3,6 +3,8 @@ package matrix
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
@@ -25,13 +27,9 @@ func TestRegionalLatencyWithoutALeaderGetsANote(t *testing.T) {
 	} {
 		f, err := matrix.Parse("m.yaml", []byte("{system: "+tc.system+", topology: wan, workload: uniform, fault: none, "+
 			`flags: {wan-regions: "a,b,c", `+tc.flags+"}, "+tc.rest+"}"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		cells, err := planCells(f, simulate.Plans{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := leaderNotes(f, cells); (got != nil) != tc.want {
 			t.Errorf("%+v: got %q", tc, got)
 		}

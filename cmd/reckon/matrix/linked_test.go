@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
@@ -32,9 +34,7 @@ func TestOnlyWorseAndUndecidedRunsLoseTheirStubs(t *testing.T) {
 		if err == nil {
 			err = drawLinkedRun(path, tc.change)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		page, err := os.ReadFile(run.Path(results.ReportFile))
 		if got := bytes.Contains(page, []byte(`aria-label="Scorecard"`)); got != tc.want || err != nil {
 			t.Errorf("%s: got a scorecard: %t and the error %v, want %t", tc.change.Cell, got, err, tc.want)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -21,32 +23,32 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 	var args []string
 	for i := 1; i <= 2; i++ {
 		f, err := matrix.Parse("m.yaml", []byte("{system: [memory, memory-liar], topology: simple, workload: uniform, fault: leader, repeats: 4}"))
-		must(t, err)
+		require.NoError(t, err)
 		cells, err := planCells(f, simulate.Plans{})
-		must(t, err)
+		require.NoError(t, err)
 		d, err := campaign.Create(filepath.Join(root, string(rune('0'+i))), f, cells, matrix.Shard{Index: i, Of: 2}, "test")
-		must(t, err)
+		require.NoError(t, err)
 		for _, c := range d.Index.Cells {
 			run := resultstest.ComparedRun{System: c.Args.System, TTR: []float64{1000 + float64(c.Number)}, Gap: 1000, Edit: func(s *results.Summary) {
 				s.Args = c.Args.List()
 				s.Seed = c.Seed
 			}}
 			run.Write(t, d.Path(index.CellsDir, c.Name))
-			must(t, os.WriteFile(d.Path(index.CellsDir, c.Name, results.ReportFile), []byte("a report"), 0o666))
+			require.NoError(t, os.WriteFile(d.Path(index.CellsDir, c.Name, results.ReportFile), []byte("a report"), 0o666))
 		}
 		d, err = campaign.Resume(d.Path())
-		must(t, err)
+		require.NoError(t, err)
 		d.Index.Figures = []string{results.PlotsDir + "/of-this-shard.svg"}
-		must(t, d.Write())
+		require.NoError(t, d.Write())
 		args = append(args, d.Path())
 	}
 	merge := NewMerge("", simulate.Plans{})
 	merge.SetArgs(append(args, "--output", filepath.Join(root, "whole")))
-	must(t, merge.Execute())
+	require.NoError(t, merge.Execute())
 	whole, err := campaign.Open(filepath.Join(root, "whole"))
-	must(t, err)
+	require.NoError(t, err)
 	page, err := os.ReadFile(whole.Report())
-	must(t, err)
+	require.NoError(t, err)
 	for _, name := range whole.Index.Figures {
 		if _, err := os.Stat(whole.Path(name)); err != nil || !strings.Contains(string(page), `href="`+name+`"`) {
 			t.Errorf("figure %s: %v; on the page: %v", name, err, strings.Contains(string(page), name))
@@ -55,12 +57,5 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 	table, err := os.ReadFile(whole.Path(results.PlotsDir, "ttr-by-system.csv"))
 	if !slices.Contains(whole.Index.Figures, results.PlotsDir+"/ttr-by-system.svg") || strings.Count(string(table), ",4,0,") != 2 {
 		t.Errorf("figures %v, of which one has the numbers %s (%v)", whole.Index.Figures, table, err)
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }

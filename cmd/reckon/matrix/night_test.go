@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -24,7 +26,7 @@ const nightText = "{system: memory, topology: simple, workload: uniform, fault: 
 
 func newNightRequest(t *testing.T, text string) nightRequest {
 	f, err := matrix.Parse("m.yaml", []byte(text))
-	must(t, err)
+	require.NoError(t, err)
 	return nightRequest{file: f, shards: 2}
 }
 
@@ -32,9 +34,9 @@ func newNightRequest(t *testing.T, text string) nightRequest {
 func plantShard(t *testing.T, dir string, shard matrix.Shard, runs int, program string) {
 	f := newNightRequest(t, nightText).file
 	cells, err := planCells(f, simulate.Plans{})
-	must(t, err)
+	require.NoError(t, err)
 	d, err := campaign.Create(dir, f, cells, shard, results.ThisVersions()["reckon"])
-	must(t, err)
+	require.NoError(t, err)
 	for _, c := range d.Index.Cells[:runs] {
 		path := d.Path(index.CellsDir, c.Name)
 		ofCell := func(s *results.Summary) {
@@ -42,17 +44,17 @@ func plantShard(t *testing.T, dir string, shard matrix.Shard, runs int, program 
 			s.Seed = c.Seed
 		}
 		resultstest.ComparedRun{System: c.Args.System, Edit: ofCell}.Write(t, path)
-		must(t, os.WriteFile(filepath.Join(path, results.ReportFile), []byte("a report"), 0o666))
+		require.NoError(t, os.WriteFile(filepath.Join(path, results.ReportFile), []byte("a report"), 0o666))
 		run, err := results.Open(path)
-		must(t, err)
+		require.NoError(t, err)
 		file, err := run.ReadPlan()
-		must(t, err)
+		require.NoError(t, err)
 		file.Versions = results.ThisVersions()
 		file.Origin = plan.Origin{Inputs: conditions.NamedInputs(plan.Flags{"app": {program}})}
-		must(t, run.WritePlan(file))
+		require.NoError(t, run.WritePlan(file))
 	}
 	_, err = campaign.Resume(dir)
-	must(t, err)
+	require.NoError(t, err)
 }
 
 // namesIn returns the base names of the paths that match the pattern.
@@ -86,12 +88,12 @@ func TestASubmissionResumesOnlyTheSameUnfinishedNight(t *testing.T) {
 		{"more shards", 2, missing, func(r *nightRequest, _ string) { r.shards = 3 }, "--shards"},
 		{"another file", 1, 3, func(r *nightRequest, _ string) { *r = newNightRequest(t, nightText+" # x") }, "file"},
 		{"another program", missing, 2, func(_ *nightRequest, program string) {
-			must(t, os.WriteFile(program, []byte("second"), 0o666))
+			require.NoError(t, os.WriteFile(program, []byte("second"), 0o666))
 		}, "etcd.bin"},
 	} {
 		root := t.TempDir()
 		program := filepath.Join(t.TempDir(), "etcd.bin")
-		must(t, os.WriteFile(program, []byte("first"), 0o666))
+		require.NoError(t, os.WriteFile(program, []byte("first"), 0o666))
 		plantShard(t, filepath.Join(root, "shard-1"), matrix.Shard{Index: 1, Of: 2}, 2, program)
 		if tc.secondShard != missing {
 			plantShard(t, filepath.Join(root, "shard-2"), matrix.Shard{Index: 2, Of: 2}, tc.secondShard, program)
@@ -114,7 +116,7 @@ func TestASubmissionResumesOnlyTheSameUnfinishedNight(t *testing.T) {
 			wantLeft = nil
 			wantEarlier = append(shards, namesIn(root, wholeDir)...)
 		}
-		must(t, r.begin(root, "id"))
+		require.NoError(t, r.begin(root, "id"))
 		left := append(namesIn(root, "shard-*"), namesIn(root, wholeDir)...)
 		earlier := namesIn(root, earlierDir, "*", "*")
 		if !slices.Equal(left, wantLeft) || !slices.Equal(earlier, wantEarlier) {
@@ -144,7 +146,7 @@ func TestShardsOfASubmissionNeverMoveEachOther(t *testing.T) {
 			})
 		}
 		all.Wait()
-		must(t, r.begin(root, id)) // as a shard that is started again
+		require.NoError(t, r.begin(root, id)) // as a shard that is started again
 		if got, want := namesIn(root, "shard-*", "*"), slices.Repeat([]string{id}, shards); !slices.Equal(got, want) {
 			t.Fatalf("got %q in the shards, want %q", got, want)
 		}
@@ -158,11 +160,11 @@ func TestTheNextShardCompletesTheMovesOfAKilledOne(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	for _, dir := range []string{"earlier/monday/shard-1/old", "shard-2/old"} {
-		must(t, os.MkdirAll(filepath.Join(root, dir), 0o777))
+		require.NoError(t, os.MkdirAll(filepath.Join(root, dir), 0o777))
 	}
 	moves := rotation{Names: []string{"shard-1", "shard-2"}, To: "earlier/monday"}
-	must(t, moves.record(filepath.Join(root, submissionsDir, "id")))
-	must(t, newNightRequest(t, nightText).begin(root, "id"))
+	require.NoError(t, moves.record(filepath.Join(root, submissionsDir, "id")))
+	require.NoError(t, newNightRequest(t, nightText).begin(root, "id"))
 	if got := namesIn(root, moves.To, "*"); !slices.Equal(got, moves.Names) {
 		t.Errorf("got %q in the earlier night, want %q", got, moves.Names)
 	}
@@ -171,7 +173,7 @@ func TestTheNextShardCompletesTheMovesOfAKilledOne(t *testing.T) {
 func TestAMergeNeedsAShardOfItsSubmission(t *testing.T) {
 	root := t.TempDir()
 	whole := filepath.Join(root, wholeDir)
-	must(t, newNightRequest(t, nightText).begin(root, "monday-1"))
+	require.NoError(t, newNightRequest(t, nightText).begin(root, "monday-1"))
 	expect := func(id string, want int) {
 		t.Helper()
 		t.Setenv(submissionVariable, id)
@@ -184,6 +186,6 @@ func TestAMergeNeedsAShardOfItsSubmission(t *testing.T) {
 	expect("monday-", 0)
 	expect("monday-2", 4)
 	expect("../monday-1", 2)
-	must(t, os.Mkdir(whole, 0o777))
+	require.NoError(t, os.Mkdir(whole, 0o777))
 	expect("monday-", 4)
 }

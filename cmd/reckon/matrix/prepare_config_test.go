@@ -4,6 +4,8 @@ import (
 	"os"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -16,14 +18,14 @@ func TestConfigurationFileChangesOnlyItsOwnCells(t *testing.T) {
 		testenv.Skip(t, err)
 	}
 	t.Chdir(t.TempDir())
-	must(t, os.WriteFile("a.yaml", []byte("pre-vote: false"), 0o666))
-	must(t, os.WriteFile("b.yaml", []byte("snapshot-count: 5000"), 0o666))
+	require.NoError(t, os.WriteFile("a.yaml", []byte("pre-vote: false"), 0o666))
+	require.NoError(t, os.WriteFile("b.yaml", []byte("snapshot-count: 5000"), 0o666))
 	f, err := matrix.Parse("m.yaml", []byte("{system: etcd, topology: simple, workload: uniform, fault: none, "+
 		"flags: {etcd-config: [a.yaml, b.yaml]}}"))
-	must(t, err)
+	require.NoError(t, err)
 	cells, err := planCells(f, simulate.Plans{})
-	must(t, err)
-	must(t, Prepare(index.Cells(cells), 1))
+	require.NoError(t, err)
+	require.NoError(t, Prepare(index.Cells(cells), 1))
 	if a, b := cells[0].Plan().Args.System, cells[1].Plan().Args.System; a != "etcd-no-pre-vote" || b != "etcd" {
 		t.Errorf("the cells run %s and %s", a, b)
 	}

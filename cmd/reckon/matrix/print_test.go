@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -22,9 +24,7 @@ func TestCommandThatGoesOn(t *testing.T) {
 	f, cells := exampleMatrix(t)
 	location := filepath.Join(t.TempDir(), "two words")
 	dir, err := campaign.Create(location, f, cells, matrix.Shard{}, "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir.Index.Unfinished = 1
 	var out strings.Builder
 	if Print(&out, dir); !strings.Contains(out.String(), "reckon matrix --resume '"+location+"'\n") {
@@ -57,14 +57,10 @@ func TestDiskSpace(t *testing.T) {
 		"flags: {duration: 6s, arrival-process: closed}}": "more than 11.5 MB",
 	} {
 		f, err := matrix.Parse("m.yaml", []byte(file+rest))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f.Simulated = !strings.Contains(rest, "closed")
 		cells, err := planCells(f, simulate.Plans{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := diskSpace(cells); got != want {
 			t.Errorf("%s: got %q, want %q", rest, got, want)
 		}
@@ -81,13 +77,9 @@ func exampleMatrix(t *testing.T) (*matrix.File, []*matrix.Cell) {
 func plannedMatrix(t *testing.T, path string) (*matrix.File, []*matrix.Cell) {
 	t.Helper()
 	f, err := matrix.Read(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cells, err := planCells(f, simulate.Plans{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return f, cells
 }
 

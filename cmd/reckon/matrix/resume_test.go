@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -23,20 +25,13 @@ import (
 func TestResumeFromElsewhere(t *testing.T) {
 	began := t.TempDir()
 	t.Chdir(began)
-	if err := os.WriteFile("regions.csv", []byte(",a,b\na,0,20\nb,20,0\n"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile("regions.csv", []byte(",a,b\na,0,20\nb,20,0\n"), 0o666))
 	f, err := matrix.Parse("m.yaml", []byte("{system: memory, topology: wan, workload: uniform, fault: none, flags: {number-nodes: 2, wan-matrix: regions.csv}}"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cells, err := planCells(f, simulate.Plans{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := campaign.Create("m", f, cells, matrix.Shard{}, "test"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	_, err = campaign.Create("m", f, cells, matrix.Shard{}, "test")
+	require.NoError(t, err)
 	t.Chdir("m") // as its page says
 	resume := func() error {
 		return (&matrixCall{resume: ".", dryRun: true, Options: campaign.Options{Jobs: 1}}).run(nil)
@@ -49,13 +44,9 @@ func TestResumeFromElsewhere(t *testing.T) {
 	}
 	// Where that directory is gone, the file that lacks is named.
 	moved := filepath.Join(t.TempDir(), "moved")
-	if err := os.Rename(filepath.Join(began, "m"), moved); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Rename(filepath.Join(began, "m"), moved))
 	t.Chdir(moved)
-	if err := os.RemoveAll(began); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.RemoveAll(began))
 	if err := resume(); err == nil || !strings.Contains(err.Error(), "regions.csv") {
 		t.Errorf("without its file: %v", err)
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results"
@@ -31,17 +33,11 @@ func TestLineOfACell(t *testing.T) {
 	} {
 		text := "{system: etcd, topology: simple, workload: uniform, fault: leader, " + keys + "}"
 		f, err := matrix.Parse("m.yaml", []byte(text))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		cells, err := planCells(f, simulate.Plans{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		dir, err := campaign.Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		c := dir.Index.Cells[0]
 		c.State, c.Outcome = index.Finished, index.Judge(c, down)
 		if got := (&screen{dir: dir}).cellLine(c); !strings.Contains(got, want) {
@@ -53,9 +49,7 @@ func TestLineOfACell(t *testing.T) {
 // Inconclusive cells of an earlier call are run again, and counted once.
 func TestCellsRunAgainAreCountedOnce(t *testing.T) {
 	out, err := os.Create(filepath.Join(t.TempDir(), "screen"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer out.Close()
 	dir := &campaign.Dir{Index: &index.Index{}}
 	for i := range 6 {
@@ -69,9 +63,7 @@ func TestCellsRunAgainAreCountedOnce(t *testing.T) {
 		s.Turn(c)
 	}
 	text, err := os.ReadFile(out.Name())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if n := strings.Count(string(text), "6/6 "); n != 6 || !strings.Contains(s.totalsLine(), "6 of 6 cells  6 valid  about 0s") {
 		t.Errorf("%s%s", text, s.totalsLine())
 	}
@@ -80,9 +72,7 @@ func TestCellsRunAgainAreCountedOnce(t *testing.T) {
 func TestProgressFitsTheTerminal(t *testing.T) {
 	f, cells := exampleMatrix(t)
 	dir, err := campaign.Create(filepath.Join(t.TempDir(), "m"), f, cells[:1], matrix.Shard{}, "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c := dir.Index.Cells[0]
 	var out strings.Builder
 	s := newScreen(cli.Sized{Writer: &out, Columns: 80}, dir, 1)

@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestSecretSettingOfAComposeFile(t *testing.T) {
@@ -25,9 +27,7 @@ func TestSecretSettingOfAComposeFile(t *testing.T) {
 		`environment: {AUTH_TOKEN: simple1, DB_PASSWORD: made}`: "AUTH_TOKEN=REDACTED",
 	} {
 		name := filepath.Join(t.TempDir(), "compose.yaml")
-		if err := os.WriteFile(name, []byte("services:\n  db:\n    "+service), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(name, []byte("services:\n  db:\n    "+service), 0o666))
 		if got := secretSetting(name); got != want {
 			t.Errorf("%s: got %q, want %q", service, got, want)
 		}

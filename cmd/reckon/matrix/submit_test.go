@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -50,19 +51,14 @@ func submitted(t *testing.T, file, runs string, shards int) string {
 		testenv.WriteProgram(t, filepath.Join(bin, name), script)
 	}
 	var script bytes.Buffer
-	if err := (submission{Scheduler: "slurm", Shards: shards}).write(&script, &matrix.File{Name: file, Text: []byte("x")}, 5000); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, (submission{Scheduler: "slurm", Shards: shards}).write(&script, &matrix.File{Name: file, Text: []byte("x")}, 5000))
 	cmd := exec.Command("/bin/sh")
 	cmd.Stdin, cmd.Dir = &script, t.TempDir()
 	cmd.Env = []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "RUNS=" + runs, "ASKED=" + asked, "TMPDIR=/local disk"}
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	b, err := os.ReadFile(asked)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return string(b)
 }
 
@@ -70,9 +66,7 @@ func submitted(t *testing.T, file, runs string, shards int) string {
 func TestPathsPassTwoShells(t *testing.T) {
 	t.Parallel()
 	beside := t.TempDir()
-	if err := os.MkdirAll(filepath.Join(beside, "a", "whole"), 0o777); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(filepath.Join(beside, "a", "whole"), 0o777))
 	for _, name := range []string{"plain", "ann's", "a' " + beside + "/a 'b", "$(touch " + beside + "/ran)", "`x` \"y\" \\ 100%a", "two\nlines; touch " + beside + "/ran"} {
 		runs := filepath.Join(t.TempDir(), strings.ReplaceAll(name, "/", "\u2215"))
 		if strings.Contains(name, "/a '") { // as it is: its shell would see the directory beside
@@ -161,9 +155,7 @@ func TestTextInManifest(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"a: 1\nb:\n  - c\n", "  a: 1\n  b: 2\n", "a: 1\r\nb: \"\u0085\"\r\n", "\n\n# x\n\ta: '1'\n"} {
 		var out bytes.Buffer
-		if err := (submission{Scheduler: "kubernetes", Shards: 1}).write(&out, &matrix.File{Name: "m\n---\n.yaml", Text: []byte(text)}, 5); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, (submission{Scheduler: "kubernetes", Shards: 1}).write(&out, &matrix.File{Name: "m\n---\n.yaml", Text: []byte(text)}, 5))
 		var first struct {
 			Kind string
 			Data map[string]string

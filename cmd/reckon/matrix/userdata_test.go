@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -24,32 +26,32 @@ const imageBytes = 16 << 20
 // killedRun makes the directory of a run that has left a sparse disk image, and returns the image's path.
 func killedRun(t *testing.T, path string, flags plan.Flags) string {
 	run, err := results.Create(path)
-	must(t, err)
-	must(t, run.WritePlan(results.PlanFile{Flags: flags}))
-	must(t, os.MkdirAll(run.Path(results.ScratchDir), 0o777))
+	require.NoError(t, err)
+	require.NoError(t, run.WritePlan(results.PlanFile{Flags: flags}))
+	require.NoError(t, os.MkdirAll(run.Path(results.ScratchDir), 0o777))
 	image, err := os.Create(run.Path(results.ScratchDir, "n1.img"))
-	must(t, err)
+	require.NoError(t, err)
 	defer image.Close()
 	for _, at := range []int64{5000, imageBytes / 2} {
 		_, err = image.WriteAt(bytes.Repeat([]byte("data"), 20_000), at)
-		must(t, err)
+		require.NoError(t, err)
 	}
-	must(t, image.Truncate(imageBytes))
+	require.NoError(t, image.Truncate(imageBytes))
 	return image.Name()
 }
 
 // killedMatrix returns a matrix whose only cell was killed twice, and the images of both attempts.
 func killedMatrix(t *testing.T, flags plan.Flags) (dir *campaign.Dir, images []string) {
 	f, err := matrix.Parse("m.yaml", []byte("{system: memory, topology: simple, workload: uniform, fault: none}"))
-	must(t, err)
+	require.NoError(t, err)
 	cells, err := planCells(f, simulate.Plans{})
-	must(t, err)
+	require.NoError(t, err)
 	dir, err = campaign.Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	c := dir.Index.Cells[0]
 	c.State = index.Finished
 	c.Outcome = index.Crashed("The run was killed.", nil)
-	must(t, dir.Write())
+	require.NoError(t, dir.Write())
 	return dir, []string{
 		killedRun(t, dir.Path(index.CellsDir, c.Name), flags),
 		killedRun(t, dir.Path(index.AsideDir, c.Name, "1"), flags),
@@ -82,8 +84,8 @@ func TestResumeRemovesSnapshotData(t *testing.T) {
 
 func modificationTimes(t *testing.T, dir string) map[string]time.Time {
 	times := map[string]time.Time{}
-	must(t, filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error {
-		must(t, err)
+	require.NoError(t, filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error {
+		require.NoError(t, err)
 		times[path] = info.ModTime()
 		return nil
 	}))
@@ -94,7 +96,7 @@ func TestMergeLeavesOutSnapshotData(t *testing.T) {
 	dir, images := killedMatrix(t, fromSnapshot)
 	before := modificationTimes(t, dir.Path())
 	merged, err := campaign.Merge(filepath.Join(t.TempDir(), "all"), []string{dir.Path()})
-	must(t, err)
+	require.NoError(t, err)
 	for _, image := range images {
 		data := merged.Path(strings.TrimPrefix(filepath.Dir(image), dir.Path()))
 		if isDirectory(data) || !isDirectory(filepath.Dir(data)) {
@@ -109,21 +111,21 @@ func TestMergeLeavesOutSnapshotData(t *testing.T) {
 func TestCopiesStaySparse(t *testing.T) {
 	dir, images := killedMatrix(t, nil)
 	merged, err := campaign.Merge(filepath.Join(t.TempDir(), "all"), []string{dir.Path()})
-	must(t, err)
+	require.NoError(t, err)
 
 	home := filepath.Join(t.TempDir(), "a")
 	scratch, err := newScratchRun(t.TempDir(), "a", home)
-	must(t, err)
+	require.NoError(t, err)
 	moved := strings.Replace(killedRun(t, scratch.run, nil), scratch.run, home, 1)
-	must(t, scratch.moveTo(home, func(err error) { t.Error(err) }))
+	require.NoError(t, scratch.moveTo(home, func(err error) { t.Error(err) }))
 
 	want, err := os.ReadFile(images[0])
-	must(t, err)
+	require.NoError(t, err)
 	for _, image := range []string{merged.Path(strings.TrimPrefix(images[0], dir.Path())), moved} {
 		got, err := os.ReadFile(image)
-		must(t, err)
+		require.NoError(t, err)
 		var stat syscall.Stat_t
-		must(t, syscall.Stat(image, &stat))
+		require.NoError(t, syscall.Stat(image, &stat))
 		if same, used := bytes.Equal(got, want), 512*stat.Blocks; !same || used > imageBytes/4 {
 			t.Errorf("%s takes %d bytes; its content is the same: %v", image, used, same)
 		}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim/scenario"
@@ -14,13 +16,9 @@ import (
 func TestOutcomeByGuarantees(t *testing.T) {
 	p := planned{planOf(t, "gossip simple uniform majority", plan.Flags{"duration": {"15s"}, "seed": {"1"}})}
 	c, play, err := p.begin()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer c.Close()
-	if err := play(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, play())
 	controls := 0
 	for _, r := range p.checks(c) {
 		if r.Verdict == check.Invalid {
@@ -54,9 +52,7 @@ func TestPlayFile(t *testing.T) {
 		{text: usual + ", system: gossip, options: {durability: interval}}}", err: "cannot be simulated: --durability interval"},
 	} {
 		s, err := scenario.Read(strings.NewReader(c.text))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var out bytes.Buffer
 		met, err := playFile(&out, "f", s)
 		first, more, _ := strings.Cut(out.String(), "\n")

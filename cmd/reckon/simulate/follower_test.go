@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -26,9 +28,7 @@ func pauseAfterElection(t *testing.T, balance string, seed int) *plan.Plan {
 func pausedNode(t *testing.T, p *plan.Plan) (string, *history.History) {
 	t.Helper()
 	s, err := sim.NewOn(p, sim.Machine{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
 	_ = s.RunPlan() // what it found is in the record
 	i := slices.IndexFunc(s.History.Events, func(e history.Event) bool { return e.State == history.Paused })

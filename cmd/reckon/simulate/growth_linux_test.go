@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/sim"
 )
@@ -29,9 +31,8 @@ func BenchmarkGrowth(b *testing.B) {
 			b.Run(fmt.Sprintf("%s/%dx", w.Name, times), func(b *testing.B) {
 				began := cpuTime(b)
 				for b.Loop() {
-					if _, _, _, err := Seed(b.Context(), p, 1, sim.Machine{}); err != nil {
-						b.Fatal(err)
-					}
+					_, _, _, err := Seed(b.Context(), p, 1, sim.Machine{})
+					require.NoError(b, err)
 				}
 				b.ReportMetric((cpuTime(b)-began).Seconds()/float64(b.N), "cpu-s/op")
 			})
@@ -41,8 +42,6 @@ func BenchmarkGrowth(b *testing.B) {
 
 func cpuTime(b *testing.B) time.Duration {
 	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

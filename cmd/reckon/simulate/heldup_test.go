@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
@@ -36,9 +38,7 @@ func TestHeldUpOperationsDoNotImproveLatency(t *testing.T) {
 			t.Parallel()
 			_, _, s := simulated(t, "etcd simple uniform "+c.fault, 1, strings.Fields(c.flags+" duration=10s")...)
 			threshold, err := measure.ParseThreshold(c.threshold)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if got, why := threshold.Apply(measure.From(s), time.Second); got != c.want {
 				t.Errorf("got %v (%s), want %v", got, why, c.want)
 			}

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -43,9 +45,7 @@ func simulateLine(t *testing.T, seed int, format string, args ...any) (*history.
 func measureValue(t *testing.T, s results.Summary, name string) float64 {
 	t.Helper()
 	m, err := measure.Find(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	v := m.Read(measure.From(s)).Value
 	return v
 }

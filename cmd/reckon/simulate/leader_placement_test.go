@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -22,17 +24,13 @@ import (
 // its results, it checks those instead.
 func TestLeaderPlacementMatchesTheRoundTrips(t *testing.T) {
 	f, err := matrix.Read(testenv.Path("examples/leader-placement.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	f.Simulated = true
 	cells, err := f.Cells()
 	if err == nil {
 		err = f.Plan(cells)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, c := range cells {
 		o := measure.From(summaryOfCell(t, c))
 		setting := c.Plan().Setting
@@ -75,12 +73,8 @@ func summaryOfCell(t *testing.T, c *matrix.Cell) results.Summary {
 		return s
 	}
 	dir, err := results.Open(filepath.Join(study, index.CellsDir, c.Name))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, err := dir.ReadSummary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }

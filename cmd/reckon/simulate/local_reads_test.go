@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -51,21 +53,15 @@ func withSerializableReads(t *testing.T, line string) (*history.History, summary
 			given[name] = []string{value}
 		}
 		p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return p
 	}
 	p := planWith("linearizable")
 	p.Workloads[0].Value = serializableLoad{p.Workloads[0].Value.(keyedWorkload)}
 	s, err := sim.NewOn(p, sim.Machine{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
-	if err := s.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.RunPlan())
 	h := s.History.Unpacked()
 	for i := range h.Ops {
 		h.Ops[i].Serializable = false

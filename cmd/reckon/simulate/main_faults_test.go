@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
@@ -155,9 +157,7 @@ func TestAMissedThresholdNamesItsOutage(t *testing.T) {
 		_, _, s := simulated(t, "etcd wan uniform "+fault, 1, "duration=18s", "balance=pinned")
 		for _, name := range []string{"part outage", "outage of all clients", "client outage", "reads outage", "writes outage"} {
 			m, err := measure.Find(name)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			s.Thresholds = []check.Result{measure.ApplyText(name+" < 1ms", s, time.Second)}
 			value := m.Read(measure.From(s)).Value
 			headline := headline.Answer(s)

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -307,9 +309,7 @@ func checkNoOutage(t *testing.T, s results.Summary) {
 func mustFind(t *testing.T, name string) measure.Measure {
 	t.Helper()
 	m, err := measure.Find(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return m
 }
 
@@ -351,9 +351,7 @@ func TestKillOfAllNodesSparesThoseThatAreDead(t *testing.T) {
 		timeline := fmt.Sprintf(faults, length)
 		p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"},
 			plan.Flags{"faults": {timeline}, "duration": {"30s"}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := strings.Join(preview.Warnings(p), " ")
 		if warns := until < 23; (got != "") != warns || strings.Contains(got, "does not affect n1, n2") != warns {
 			t.Errorf("%s: got the warnings %q, want one about n1 and n2: %v", timeline, got, warns)

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -74,9 +76,7 @@ func TestAPinnedClientIsDownAsLongAsItsNode(t *testing.T) {
 		h, info, s := simulated(t, tc.args, 1, flags...)
 		value := func(name string) float64 {
 			m, err := measure.Find(name)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			v := m.Read(measure.From(s)).Value
 			return v
 		}

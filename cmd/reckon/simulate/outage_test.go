@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -38,18 +40,14 @@ func simulated(t *testing.T, args string, seed int, flags ...string) (*history.H
 	}
 	delete(given, leasesInWaves)
 	p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, given)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, w := range p.Workloads {
 		if load, ok := w.Value.(plan.VersionedLoad); ok && slices.Contains(flags, leasesInWaves) {
 			load.UseLoadVersion(reckon.SteadyLeasesVersion - 1)
 		}
 	}
 	s, err := sim.NewOn(p, sim.Machine{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
 	_ = s.RunPlan() // what it found is in the record
 	file := results.PlanFile{Backend: results.Simulated}

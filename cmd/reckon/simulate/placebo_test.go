@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -54,17 +56,11 @@ func simulateCell(t *testing.T, c *matrix.Cell) (leader string, latencies []time
 		flags[name] = append(flags[name], value)
 	}
 	p, err := plan.Simulated(c.Args, flags)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, err := sim.New(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
-	if err := s.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.RunPlan())
 	start, _ := s.History.PhaseStart("load")
 	fault := time.Duration(math.MaxInt64)
 	if len(p.Injections) > 0 {
@@ -93,17 +89,13 @@ func TestTheRowsOfAPlaceboStudyAgree(t *testing.T) {
 			t.Parallel()
 			text := placeboStudy(number)
 			f, err := matrix.Parse("placebo.yaml", []byte(text))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			f.Simulated = true
 			cells, err := f.Cells()
 			if err == nil {
 				err = f.Plan(cells)
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			var leaders [2][]string
 			var total [2]time.Duration
 			var writes [2]int

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
@@ -182,24 +184,16 @@ func TestNoBitRotsTwice(t *testing.T) {
 // with other definitions.
 func TestOutagesOfRecordedRuns(t *testing.T) {
 	runs, err := archive.Find(cmp.Or(os.Getenv("RECKON_OUTAGE_DIR"), "../command/testdata/recorded"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, path := range runs {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			t.Parallel()
 			dir, err := results.Open(path)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			s, err := summary.Again(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			h, info, err := summary.Read(dir)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			t.Log(s.Answer)
 			for _, w := range resultstest.Recount(h, info, s) {
 				t.Error(w)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -40,22 +42,15 @@ func (q ownQueues) Apply(ctx context.Context, m link.Matrix) error {
 func simulateSites(t *testing.T, line string, isBroken bool) (*history.History, results.Summary) {
 	t.Helper()
 	p, err := planLine("etcd wan uniform " + line)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, err := sim.NewOn(p, sim.Machine{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
 	if isBroken {
-		if s.World.Links, err = link.NewNet(t.Context(), ownQueues{s.Network}, p.Links); err != nil {
-			t.Fatal(err)
-		}
+		s.World.Links, err = link.NewNet(t.Context(), ownQueues{s.Network}, p.Links)
+		require.NoError(t, err)
 	}
-	if err := s.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.RunPlan())
 	if isBroken { // the simulator also compares the shapes of a fault, but only the bytes give a real fabric away
 		isMiss := func(e history.Event) bool { return e.Kind == history.Missed }
 		s.History.Events = slices.DeleteFunc(s.History.Events, isMiss)
@@ -78,9 +73,7 @@ func meanRateFromLeader(h *history.History) float64 {
 
 func TestRateBetweenRegionsIsOneVerifiedQueue(t *testing.T) {
 	trace := filepath.Join(t.TempDir(), "trace.csv")
-	if err := os.WriteFile(trace, []byte("time,rate\n0s,2mbit\n2s,1990kbit\n3s,2mbit\n"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(trace, []byte("time,rate\n0s,2mbit\n2s,1990kbit\n3s,2mbit\n"), 0o666))
 	for _, tc := range testenv.Few(3, []struct{ line, queue string }{
 		{"none" + twoFollowers + "link-rate=2mbit", "[core]>[far]"},
 		{fromCoreToFar + "fault-rate=2mbit", "[core]>[far]"},

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -86,19 +88,13 @@ func TestSpikeThatWasNotSentAsPlannedIsInconclusive(t *testing.T) {
 	} {
 		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "load-spike"}
 		p, err := plan.Simulated(args, plan.Flags{"rate": {"20"}, "duration": {"9s"}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		wrong := *p
 		wrong.Setting.Spikes = c.sent
 		run, err := sim.New(&wrong)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer run.Close()
-		if err := run.RunPlan(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, run.RunPlan())
 		s := judge.Of(p, results.PlanFile{Backend: results.Simulated}, &run.History, run.Verdicts(t.Context()))
 		differs := strings.Contains(strings.Join(s.Inconclusive, "\n"), "its plan has")
 		if s.Verdict != results.StatusInconclusive || !differs || s.Injections[0].Verified != c.observed {

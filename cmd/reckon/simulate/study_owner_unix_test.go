@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
@@ -16,10 +18,6 @@ import (
 func TestRecordBelongsToTheOwner(t *testing.T) {
 	dir := filepath.Join(testenv.ForeignHome(t), "runs", "one")
 	r, err := OpenStudy(dir, StudyForm{Title: "a study", Columns: "run\tcame to", Run: 1}, matrix.Shard{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(os.WriteFile(filepath.Join(dir, "figure.svg"), nil, 0o666), r.Close()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, errors.Join(os.WriteFile(filepath.Join(dir, "figure.svg"), nil, 0o666), r.Close()))
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -18,27 +20,17 @@ func TestRecord(t *testing.T) {
 	add := func(shard matrix.Shard, runs ...string) {
 		t.Helper()
 		r, err := OpenStudy(dir, form, shard)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, run := range runs {
-			if err := r.Add(run+"\t1", "came to\t"+run); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, r.Add(run+"\t1", "came to\t"+run))
 		}
-		if err := r.Close(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, r.Close())
 	}
 	add(matrix.Shard{}, "a", "b")
 	name := filepath.Join(dir, "runs-1-of-1.tsv")
 	b, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(name, b[:len(b)-3], 0o666); err != nil { // killed in the middle of b's line
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(name, b[:len(b)-3], 0o666)) // killed in the middle of b's line
 	add(matrix.Shard{}, "c")
 	add(matrix.Shard{Index: 2, Of: 3}, "d")
 	r, err := ReadStudy(dir, form)
@@ -65,15 +57,11 @@ func TestRunsOfEarlierSimulatorsAreSetAside(t *testing.T) {
 			t.Errorf("%+v: read %v and %v, want only the runs of this simulator", step, r, err)
 		}
 		r, err := OpenStudy(dir, form, matrix.Shard{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		aside, err := filepath.Glob(filepath.Join(dir, "aside", "*", "*"))
 		if len(r.Done) != step.wantDone || len(aside) != step.wantAside {
 			t.Errorf("got the runs %v, and %q aside; want %+v", r.Done, aside, step)
 		}
-		if err := errors.Join(err, r.Add("a", "1"), r.Close()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(err, r.Add("a", "1"), r.Close()))
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/reckon"
@@ -49,17 +50,11 @@ func planLine(line string) (*plan.Plan, error) {
 func judgeBothWays(t *testing.T, p *plan.Plan) {
 	t.Helper()
 	many, _, _, err := Seed(t.Context(), p, p.Options.Seed, sim.Machine{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir, _, err := recordOne(p, Options{Location: filepath.Join(t.TempDir(), "run")})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	one, err := launch.Judge.Conclude(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if one.Verdict != many.Verdict || one.Verdict == results.StatusInconclusive {
 		t.Errorf("one run is %s (%s); with --runs it is %s (%s)", one.Verdict, one.Reason, many.Verdict, many.Reason)
 	}
@@ -78,9 +73,7 @@ func TestBothWaysAgree(t *testing.T) {
 		t.Run(line, func(t *testing.T) {
 			t.Parallel()
 			p, err := planLine(line)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			judgeBothWays(t, p)
 		})
 	}
@@ -150,20 +143,14 @@ func TestBothWaysAgreeOnExampleMatrices(t *testing.T) {
 	plans := map[string]*plan.Plan{} // by command, so that repeats count once
 	for _, name := range []string{"matrix.yaml", "election-timeout.yaml"} {
 		f, err := matrix.Read(testenv.Path("examples", name))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		cells, err := f.Cells()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, c := range cells {
 			flags := maps.Clone(c.Flags)
 			flags["seed"] = []string{"1"}
 			p, err := plan.Simulated(c.Args, flags)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			plans[results.CommandLine(p)] = p
 		}
 	}
@@ -179,17 +166,11 @@ func TestBothWaysAgreeOnExampleMatrices(t *testing.T) {
 func TestUnrecordedReset(t *testing.T) {
 	t.Parallel()
 	p, err := planLine("etcd simple uniform isolate cut=reset duration=6s rate=10")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s, err := sim.New(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
-	if err := s.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.RunPlan())
 	h := &s.History
 	h.Events = slices.DeleteFunc(h.Events, func(e history.Event) bool {
 		return e.Kind == history.Verified && e.Subject == ""

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -50,13 +52,9 @@ func TestEveryTripleOfWorkloadsIsValid(t *testing.T) {
 		t.Run(strings.Join(triple, ","), func(t *testing.T) {
 			t.Parallel()
 			p, err := planWorkloads(triple...)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			s, _, _, err := Seed(t.Context(), p, p.Options.Seed, sim.Machine{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if s.Verdict != results.StatusValid {
 				t.Errorf("got %s (%s), want valid", s.Verdict, s.Reason)
 			}

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -17,20 +19,14 @@ func TestWarmup(t *testing.T) {
 	t.Parallel()
 	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"},
 		plan.Flags{"warmup": {"2s"}, "duration": {"9s"}, "rate": {"50"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if k := p.Injections[0]; k.From != 5*time.Second || k.To != 8*time.Second {
 		t.Errorf("the fault lasts from %v to %v, want the middle third of the 9 s after the warm-up", k.From, k.To)
 	}
 	s, err := sim.New(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
-	if err := s.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.RunPlan())
 	h := &s.History
 	summarise := func() results.Summary {
 		return judge.Of(p, results.PlanFile{Backend: results.Simulated}, h, s.Verdicts(t.Context()))

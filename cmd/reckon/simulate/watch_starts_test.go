@@ -3,6 +3,8 @@ package simulate
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -12,19 +14,13 @@ import (
 func TestOlderWatchRunsAreJudgedByTheirStreams(t *testing.T) {
 	args := plan.Args{System: "etcd", Topology: "wan", Workload: "watch", Fault: "none"}
 	p, err := plan.Simulated(args, plan.Flags{"duration": {"3s"}, "seed": {"1"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	load := p.Workloads[0].Value.(plan.VersionedLoad)
 	load.UseLoadVersion(1)
 	s, err := sim.NewOn(p, sim.Machine{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
-	if err := s.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.RunPlan())
 	for version, want := range map[int]bool{1: true, reckon.LoadVersion: false} {
 		load.UseLoadVersion(version)
 		defects := validity.Violated(p, &s.History)

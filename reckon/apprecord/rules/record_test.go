@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
@@ -38,9 +40,7 @@ func TestControlExcusesOnlyWhatItGivesUp(t *testing.T) {
 			t.Fatalf("without the control: %s", got)
 		}
 		var changed bytes.Buffer
-		if err := apprecord.CopyWithExpectations(&changed, &w.record, control.kept()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, apprecord.CopyWithExpectations(&changed, &w.record, control.kept()))
 		replayed, _, err := Replay(&changed)
 		if err != nil || string(replayed.Findings()[0].Outcome) != want {
 			t.Errorf("%d of 3 keys lost: %v, %v", len(lost), replayed.Findings()[0], err)

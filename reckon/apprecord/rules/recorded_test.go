@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -29,18 +31,14 @@ var recorded = append([]drillcases.Case{
 
 func readRecord(t *testing.T, c drillcases.Case) []byte {
 	record, err := os.ReadFile(filepath.Join("testdata", c.Name()+".jsonl.gz"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return record
 }
 
 // findingsOf returns the findings of a record.
 func findingsOf(t *testing.T, record []byte) (all []apprecord.Finding) {
 	_, events, err := Replay(bytes.NewReader(record))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, e := range events {
 		if e.Step == apprecord.Absent || e.Step == apprecord.Stalled || e.Step == apprecord.RecoveredLate {
 			t.Errorf("the run is inconclusive: %s %s", e.Step, e.Detail)

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
@@ -82,9 +84,7 @@ func TestStallDisturbsASurveyIfALossFollows(t *testing.T) {
 
 func expecting(t *testing.T, text string) apprecord.Config {
 	c := apprecord.Config{Mode: apprecord.Scenario}
-	if err := c.Expected.UnmarshalText([]byte(text)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Expected.UnmarshalText([]byte(text)))
 	return c
 }
 

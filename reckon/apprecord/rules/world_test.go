@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -215,9 +217,7 @@ func (w *world) judge(t testing.TB, rule apprecord.Rule, each func(w *world, sec
 		w.wait(1)
 	}
 	w.tell(apprecord.Input{Kind: apprecord.WaitEnded})
-	if err := w.recorder.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, w.recorder.Close())
 	if _, events, err := Replay(bytes.NewReader(w.record.Bytes())); err != nil || !reflect.DeepEqual(events, w.events) {
 		t.Errorf("the replay differs from the run: %v", err)
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -58,9 +60,7 @@ func (r *run) encode(t testing.TB) []byte {
 	for _, a := range r.answers {
 		recorder.Add(a.Line())
 	}
-	if err := recorder.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, recorder.Close())
 	return file.Bytes()
 }
 

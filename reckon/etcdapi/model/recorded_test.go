@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -30,26 +31,18 @@ type recording struct {
 func unzip(t testing.TB, name string) []byte {
 	t.Helper()
 	zipped, err := os.ReadFile("testdata/" + name + ".gz")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r, err := gzip.NewReader(bytes.NewReader(zipped))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	data, err := io.ReadAll(r)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return data
 }
 
 func readRecording(t testing.TB) recording {
 	t.Helper()
 	changes, _, err := history.ReadLines[history.Change](bytes.NewReader(unzip(t, "changes.jsonl")))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return recording{unzip(t, "api.jsonl"), changes}
 }
 
@@ -161,9 +154,7 @@ func (r recording) alterations(t *testing.T) ([]*etcdapi.Exchange, map[string]al
 		}
 		exchanges = append(exchanges, x)
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return exchanges, all
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
@@ -27,9 +28,8 @@ type run struct {
 
 func parse[M proto.Message](r *run, m M, text string) M {
 	r.t.Helper()
-	if err := prototext.Unmarshal([]byte(text), m); err != nil {
-		r.t.Fatalf("parse %s: %v", text, err)
-	}
+	err := prototext.Unmarshal([]byte(text), m)
+	require.NoError(r.t, err, "parse %s", text)
 	return m
 }
 

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
 )
 
@@ -21,9 +23,7 @@ func TestAnExpiredCertificateFailsTheNextHandshakeAndSparesTheOpenConnection(t *
 	address := serve(t, s, "n1")
 	open := dial(t, s, address, "c1")
 
-	if err := s.Expire("n1", true); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Expire("n1", true))
 	if err := talk(open); err != nil {
 		t.Errorf("the open connection failed: %v", err)
 	}
@@ -32,18 +32,14 @@ func TestAnExpiredCertificateFailsTheNextHandshakeAndSparesTheOpenConnection(t *
 		t.Errorf("a new connection ended with %v, want an expired certificate", err)
 	}
 
-	if err := s.Expire("n1", false); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Expire("n1", false))
 	dial(t, s, address, "c1")
 }
 
 func TestAServerRefusesAClientWhoseCertificateHasExpired(t *testing.T) {
 	s := made(t)
 	address := serve(t, s, "n1")
-	if err := s.Expire("c1", true); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Expire("c1", true))
 	conn, err := connect(t, s, address, "c1")
 	if err == nil { // with TLS 1.3 a client learns it by the first answer
 		err = talk(conn)
@@ -71,9 +67,7 @@ func TestNoCertificateNamesAUser(t *testing.T) {
 	s := made(t)
 	for _, host := range []string{"n1", "c1"} {
 		pair, err := tls.LoadX509KeyPair(s.Certificate(host), s.Key(host))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if name := pair.Leaf.Subject; name.CommonName != "" || !slices.Equal(name.OrganizationalUnit, []string{host}) {
 			t.Errorf("the certificate of %s names %s", host, name)
 		}
@@ -84,9 +78,7 @@ func made(t *testing.T) certificate.Store {
 	t.Helper()
 	here := netip.MustParseAddr("127.0.0.1")
 	s, err := certificate.Make(t.TempDir(), map[string]netip.Addr{"n1": here, "c1": here}, time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
@@ -94,15 +86,11 @@ func made(t *testing.T) certificate.Store {
 func serve(t *testing.T, s certificate.Store, host string) string {
 	t.Helper()
 	c, err := s.Config(host)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, c.RootCAs
 	c.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return c.GetClientCertificate(nil) }
 	l, err := tls.Listen("tcp", "127.0.0.1:0", c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { _ = l.Close() })
 	go func() {
 		for {
@@ -130,9 +118,7 @@ func serve(t *testing.T, s certificate.Store, host string) string {
 func connect(t *testing.T, s certificate.Store, address, host string) (net.Conn, error) {
 	t.Helper()
 	c, err := s.Config(host)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	conn, err := tls.Dial("tcp", address, c)
 	if err != nil {
 		return nil, err
@@ -147,9 +133,7 @@ func dial(t *testing.T, s certificate.Store, address, host string) net.Conn {
 	if err == nil {
 		err = talk(conn)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return conn
 }
 

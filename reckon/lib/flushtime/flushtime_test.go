@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // histogram returns lines of the metric for pairs of a bound and a cumulative count.
@@ -130,9 +132,7 @@ func TestOneTruncatedHistogramAmongSeveralIsRefused(t *testing.T) {
 func TestRareTimesKeepTheirShare(t *testing.T) {
 	const listed, draws = 10_000, 2_000_000
 	d, err := read([]byte(strings.Repeat("2\n3\n", (listed-2)/2) + "1900\n2000\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	rng := rand.New(rand.NewPCG(1, 2))
 	long := 0.
 	for range draws {

@@ -7,6 +7,7 @@ import (
 	"testing/iotest"
 	"unicode/utf8"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/simplifiedchinese"
@@ -16,9 +17,7 @@ import (
 func encoded(t *testing.T, e encoding.Encoding, s string) string {
 	t.Helper()
 	out, err := e.NewEncoder().String(s)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return out
 }
 
@@ -80,8 +79,7 @@ func BenchmarkDecode(b *testing.B) {
 	text := strings.Repeat("{:process 1, :type :ok, :f :read, :value 12}\n", 100_000)
 	b.SetBytes(int64(len(text)))
 	for b.Loop() {
-		if _, err := io.Copy(io.Discard, NewTextReader(strings.NewReader(text))); err != nil {
-			b.Fatal(err)
-		}
+		_, err := io.Copy(io.Discard, NewTextReader(strings.NewReader(text)))
+		require.NoError(b, err)
 	}
 }

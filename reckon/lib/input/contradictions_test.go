@@ -1,6 +1,10 @@
 package input
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
 
 func TestACommentOnBytesContradictsOnlyBareRates(t *testing.T) {
 	for _, tc := range []struct {
@@ -12,9 +16,7 @@ func TestACommentOnBytesContradictsOnlyBareRates(t *testing.T) {
 		{"# measured on Monday", "rate", "bit", false},
 	} {
 		table, err := Read([]byte(tc.comment + "\ntime," + tc.name + "\n0,5000\n"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		err = table.CheckUnit(table.Rows[0], tc.name, tc.name, tc.assumed)
 		if got := err != nil; got != tc.isRefused {
 			t.Errorf("%s below %q: got %v, want a refusal: %t", tc.name, tc.comment, err, tc.isRefused)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // shown returns the table with | between the cells.
@@ -142,9 +144,7 @@ func TestNamedUnits(t *testing.T) {
 
 func TestOneWayInAColumnNameContradictsRoundTrips(t *testing.T) {
 	table, err := Read([]byte("# OneWayDelay\n,a,b\na,0,9\nb,9,0\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if err := table.CheckDirection(table.Rows[0], false, ""); err == nil {
 		t.Error("got no error, want one that quotes the comment")
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 )
 
@@ -55,9 +56,7 @@ func TestSelectorsNeedQuotes(t *testing.T) {
 
 func TestUnknownKeysAreAllNamed(t *testing.T) {
 	var doc yaml.Node
-	if err := yaml.Unmarshal([]byte("nme: x\nwait: 1s\nwiat: 2s\n"), &doc); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, yaml.Unmarshal([]byte("nme: x\nwait: 1s\nwiat: 2s\n"), &doc))
 	const want = `unknown key "nme", did you mean "name"?; known: name, wait; line 3: unknown key "wiat", did you mean "wait"?`
 	if got := UnknownKeys("key", doc.Content[0].Content, []string{"name", "wait"}).Error(); got != want {
 		t.Errorf("got %s, want %s", got, want)

@@ -4,6 +4,8 @@ import (
 	"net/netip"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/link/internal/linktest"
 	"github.com/reckon-bench/reckon/reckon/link/netem"
@@ -31,14 +33,10 @@ func setup(t testing.TB) linktest.Setup {
 	t.Helper()
 	need(t)
 	hub, err := host.New("hub")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer hub.Close()
 	f, err := netem.Start(hub, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	t.Log(f.Describe())
 	return linktest.Setup{
@@ -55,9 +53,7 @@ func TestProbesAgreeWithTheFabric(t *testing.T) {
 	need(t)
 	must := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	hub, err := host.New("hub")
 	must(err)

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -139,9 +141,8 @@ func TestPartsMakeTheWhole(t *testing.T) {
 		sum := link.Shape{}
 		for _, part := range []link.Shape{lossPart(whole), delayPart(whole), detourPart(whole)} {
 			var err error
-			if sum, err = sum.Then(part); err != nil {
-				t.Fatal(err)
-			}
+			sum, err = sum.Then(part)
+			require.NoError(t, err)
 		}
 		if sum != whole {
 			t.Errorf("the parts make %+v, want %+v", sum, whole)

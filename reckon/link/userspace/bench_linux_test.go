@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -43,9 +44,7 @@ func BenchmarkTopology(b *testing.B) {
 			var start, up, down, gone []time.Duration
 			for b.Loop() {
 				must := func(err error) {
-					if err != nil {
-						b.Fatal(err)
-					}
+					require.NoError(b, err)
 				}
 				ctx := context.Background()
 				begin := time.Now()

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -39,22 +40,16 @@ func newLab(t testing.TB, seed uint64, n int) *lab {
 	hosttest.Need(t)
 	l := &lab{TB: t}
 	var err error
-	if l.hub, err = host.New("hub"); err != nil {
-		t.Fatal(err)
-	}
+	l.hub, err = host.New("hub")
+	require.NoError(t, err)
 	t.Cleanup(func() { l.hub.Close() })
-	if l.fabric, err = userspace.Start(l.hub, seed, os.Stderr); err != nil {
-		t.Fatal(err)
-	}
+	l.fabric, err = userspace.Start(l.hub, seed, os.Stderr)
+	require.NoError(t, err)
 	t.Cleanup(func() { l.fabric.Close() })
 	l.hosts, err = host.Star(l.hub, seats(n))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { host.CloseAll(l.hosts) })
-	if err := l.fabric.Attach(l.ctx(), ports(l.hosts)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, l.fabric.Attach(l.ctx(), ports(l.hosts)))
 	return l
 }
 
@@ -196,9 +191,8 @@ func TestFullQueueOverflows(t *testing.T) {
 	b := make([]byte, 1400)
 	const n = 50000 // 2 KiB each, of 96 MiB
 	for i := range n {
-		if _, err := a.WriteToUDPAddrPort(b, l.addr("n2")); err != nil {
-			t.Fatal(err)
-		}
+		_, err := a.WriteToUDPAddrPort(b, l.addr("n2"))
+		require.NoError(t, err)
 		if i%64 == 63 {
 			l.counters(there) // pacing: the switch has read everything
 		}
@@ -241,9 +235,7 @@ func TestBadRequests(t *testing.T) {
 
 func TestDeadSwitch(t *testing.T) {
 	l := newLab(t, 1, 2)
-	if err := unix.Kill(userspace.PID(l.fabric), unix.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unix.Kill(userspace.PID(l.fabric), unix.SIGKILL))
 	<-l.fabric.Done()
 	if err := l.fabric.Apply(l.ctx(), n12(link.Shape{})); err == nil {
 		t.Error("a dead switch applied shapes")
@@ -258,9 +250,7 @@ func TestDeadSwitch(t *testing.T) {
 func TestClose(t *testing.T) {
 	l := newLab(t, 1, 2)
 	for range 2 {
-		if err := l.fabric.Close(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, l.fabric.Close())
 	}
 	if _, err := l.fabric.Counters(l.ctx()); err == nil {
 		t.Error("a closed fabric counts")
@@ -276,17 +266,13 @@ func TestRequestEndsWithItsContext(t *testing.T) {
 	pid := userspace.PID(l.fabric)
 	var stopped unix.Siginfo
 	err := errors.Join(unix.Kill(pid, unix.SIGSTOP), unix.Waitid(unix.P_PID, pid, &stopped, unix.WSTOPPED|unix.WNOWAIT, nil))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := l.fabric.Lateness(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("while the switch is stopped: got %v, want %v", err, context.Canceled)
 	}
-	if err := unix.Kill(pid, unix.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unix.Kill(pid, unix.SIGCONT))
 	l.echo("n2")
 	l.rtt(l.udp("n1"), l.addr("n2"))
 	if got := l.counters(there).Packets; got != 1 {
@@ -300,18 +286,14 @@ func TestDescriptionHasThePriorityThatTheKernelReports(t *testing.T) {
 	l.echo("n2")
 	l.rtt(l.udp("n1"), l.addr("n2")) // the switch has taken the shape
 	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", userspace.PID(l.fabric)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	// The switch's goroutine may run on any thread.
 	priorities := map[unix.SchedAttr]bool{}
 	isRealTime := false
 	for _, thread := range threads {
 		id, _ := strconv.Atoi(thread.Name()) // all names are numbers
 		attr, err := unix.SchedGetAttr(id, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		priorities[unix.SchedAttr{Policy: attr.Policy, Priority: attr.Priority, Nice: attr.Nice}] = true
 		isRealTime = attr.Policy == unix.SCHED_FIFO
 	}

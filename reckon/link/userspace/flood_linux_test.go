@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -19,23 +20,17 @@ import (
 func pinToOneCPU(t *testing.T, pid int) {
 	t.Helper()
 	var allowed, one unix.CPUSet
-	if err := unix.SchedGetaffinity(pid, &allowed); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unix.SchedGetaffinity(pid, &allowed))
 	for cpu := 0; one.Count() == 0; cpu++ {
 		if allowed.IsSet(cpu) {
 			one.Set(cpu)
 		}
 	}
 	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, thread := range threads {
 		id, _ := strconv.Atoi(thread.Name()) // all names are numbers
-		if err := unix.SchedSetaffinity(id, &one); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, unix.SchedSetaffinity(id, &one))
 	}
 }
 
@@ -49,9 +44,7 @@ func TestAFloodedSwitchOnOneCPUTakesRequests(t *testing.T) {
 	l.udp("n2")
 	// The switch needs far longer for the segments of a datagram than the sender does for the whole.
 	raw, err := c.SyscallConn()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if failed := raw.Control(func(fd uintptr) {
 		err = unix.SetsockoptInt(int(fd), unix.SOL_UDP, unix.UDP_SEGMENT, 16)
 	}); failed != nil || err != nil {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -19,28 +21,21 @@ func FuzzProtocol(f *testing.F) {
 		reply{ID: 4, Drops: []link.Drop{{Path: path, Packet: 1 << 63, Lost: 1, Of: 45}}, Omitted: 9},
 	} {
 		b, err := json.Marshal(v)
-		if err != nil {
-			f.Fatal(err)
-		}
+		require.NoError(f, err)
 		f.Add(b)
 	}
 	f.Add([]byte(`{"id":5,"apply":{">":{}}}`))
 	f.Add([]byte(`{"id":6,"attach":[{"Name":"n1","Addr":"10.1.0.1","MAC":"AgBlY2tv"}]}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		if err := again[request](text); err != nil {
-			t.Fatal(err)
-		}
-		if err := again[reply](text); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, again[request](text))
+		require.NoError(t, again[reply](text))
 		var q request
 		if json.Unmarshal(text, &q) != nil || q.Apply.Validate() != nil {
 			return
 		}
 		for name, shape := range q.Apply {
-			if err := shape.Validate(); err != nil {
-				t.Fatalf("%s: %v", name, err)
-			}
+			err := shape.Validate()
+			require.NoError(t, err, "%s", name)
 			_ = shape.String()
 		}
 	})

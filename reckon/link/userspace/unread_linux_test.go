@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -23,9 +25,8 @@ func TestUnreadPacketsMeetTheShapeOfTheirArrival(t *testing.T) {
 		}
 		l.apply(link.Matrix{there: shape, {From: "n2", To: "n1"}: delayed})
 		for range burst {
-			if _, err := c.WriteToUDPAddrPort([]byte{0}, l.addr("n2")); err != nil {
-				t.Fatal(err)
-			}
+			_, err := c.WriteToUDPAddrPort([]byte{0}, l.addr("n2"))
+			require.NoError(t, err)
 		}
 	}
 	if got := l.counters(there); got.Packets != rounds*burst || got.Lost != rounds*burst/2 {

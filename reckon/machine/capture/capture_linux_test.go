@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
@@ -38,33 +39,24 @@ func newLab(t *testing.T) *lab {
 	t.Helper()
 	hosttest.Need(t)
 	hub, err := host.New("hub")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	l := &lab{hub: hub, dir: t.TempDir()}
 	t.Cleanup(func() { hub.Close() })
-	if l.fabric, err = userspace.Start(hub, 1, io.Discard); err != nil {
-		t.Fatal(err)
-	}
+	l.fabric, err = userspace.Start(hub, 1, io.Discard)
+	require.NoError(t, err)
 	t.Cleanup(func() { l.fabric.Close() })
-	if l.hosts, err = host.Star(hub, []host.StarHost{{Name: "n1", Addr: n1}, {Name: "n2", Addr: n2}}); err != nil {
-		t.Fatal(err)
-	}
+	l.hosts, err = host.Star(hub, []host.StarHost{{Name: "n1", Addr: n1}, {Name: "n2", Addr: n2}})
+	require.NoError(t, err)
 	t.Cleanup(func() { host.CloseAll(l.hosts) })
-	if err := l.fabric.Attach(t.Context(), []host.Port{l.hosts[0].Port(), l.hosts[1].Port()}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, l.fabric.Attach(t.Context(), []host.Port{l.hosts[0].Port(), l.hosts[1].Port()}))
 	err = l.hosts[1].Do(func() error {
 		l.in, err = net.ListenUDP("udp4", &net.UDPAddr{Port: 9})
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { l.in.Close() })
-	if l.out, err = l.hosts[0].Dial(t.Context(), "udp4", netip.AddrPortFrom(n2, 9).String()); err != nil {
-		t.Fatal(err)
-	}
+	l.out, err = l.hosts[0].Dial(t.Context(), "udp4", netip.AddrPortFrom(n2, 9).String())
+	require.NoError(t, err)
 	t.Cleanup(func() { l.out.Close() })
 	return l
 }
@@ -76,24 +68,19 @@ func (l *lab) capture(t *testing.T, limit int64) *capture.Capture {
 	var sources []capture.Source
 	for _, h := range l.hosts {
 		f, err := os.Create(filepath.Join(l.dir, h.Name()+".pcapng"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		sources = append(sources, capture.Source{Host: h, File: f})
 	}
 	c, err := capture.Start(l.hub, capture.Config{Head: head, Limit: limit, Drops: true}, sources)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return c
 }
 
 // send sends the text from n1 to n2, and waits for it there unless it will be lost.
 func (l *lab) send(t *testing.T, text string, arrives bool) {
 	t.Helper()
-	if _, err := l.out.Write([]byte(text)); err != nil {
-		t.Fatal(err)
-	}
+	_, err := l.out.Write([]byte(text))
+	require.NoError(t, err)
 	if !arrives {
 		return
 	}
@@ -108,9 +95,7 @@ func (l *lab) send(t *testing.T, text string, arrives bool) {
 func (l *lab) read(t *testing.T, name string) (packets []string) {
 	t.Helper()
 	file, err := os.ReadFile(filepath.Join(l.dir, name+".pcapng"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	blocks(t, file)
 	for ; len(file) > 0; file = file[binary.LittleEndian.Uint32(file[4:]):] {
 		if binary.LittleEndian.Uint32(file) != 6 {
@@ -148,9 +133,7 @@ func (l *lab) read(t *testing.T, name string) (packets []string) {
 func TestCapture(t *testing.T) {
 	l := newLab(t)
 	links, err := link.NewNet(t.Context(), l.fabric, link.Matrix{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c := l.capture(t, 1<<20)
 	l.send(t, "one", true)
 	c.Note(time.Now(), "struck leader: killed n2")
@@ -159,22 +142,16 @@ func TestCapture(t *testing.T) {
 
 	cut := []link.Path{{From: "n1", To: "n2"}}
 	heal, err := links.Degrade(t.Context(), link.Matrix{cut[0]: {Cut: true}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.Cut(time.Now(), cut)
 	l.send(t, "three", false)
 	c.Cut(time.Now(), nil)
-	if err := heal(context.Background()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, heal(context.Background()))
 	l.send(t, "four", true)
 	c.Note(time.Now(), "phase done")
 
 	accounts, err := c.Close()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	const noted = "; struck leader: killed n2; n1 leads term 3"
 	if d := cmp.Diff([]string{"out one", "out two" + noted, "out three; lost: n1>n2 is cut", "out four"}, l.read(t, "n1")); d != "" {
 		t.Errorf("n1: %s", d)
@@ -200,18 +177,14 @@ func TestDropsAreMarked(t *testing.T) {
 	there := link.Path{From: "n1", To: "n2"}
 	shape := func(s link.Shape) {
 		t.Helper()
-		if err := l.fabric.Apply(t.Context(), link.Matrix{there: s}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, l.fabric.Apply(t.Context(), link.Matrix{there: s}))
 	}
 	// counters returns them once so many packets have reached the fabric.
 	counters := func(packets uint64) link.Counters {
 		t.Helper()
 		for deadline := time.Now().Add(time.Minute); ; {
 			all, err := l.fabric.Counters(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if all[there].Packets >= packets {
 				return all[there]
 			}
@@ -221,9 +194,8 @@ func TestDropsAreMarked(t *testing.T) {
 		}
 	}
 	shape(link.Shape{Loss: 0.3})
-	if _, _, err := l.fabric.Drops(t.Context()); err != nil { // recording starts here
-		t.Fatal(err)
-	}
+	_, _, err := l.fabric.Drops(t.Context())
+	require.NoError(t, err)   // recording starts here
 	capture.HoldUntilClose(t) // a busy machine may report the drops late
 	c := l.capture(t, 1<<20)
 	// report passes the drops on. The fabric stops recording them a second after it was last asked.
@@ -255,9 +227,8 @@ func TestDropsAreMarked(t *testing.T) {
 	}
 	n := counters(sent + 2 + slow)
 	report()
-	if _, err := c.Close(); err != nil {
-		t.Fatal(err)
-	}
+	_, err = c.Close()
+	require.NoError(t, err)
 	arrived := map[string]bool{}
 	for _, p := range l.read(t, "n2") {
 		arrived[strings.TrimPrefix(p, "in ")] = true
@@ -290,9 +261,7 @@ func TestCaptureIsFull(t *testing.T) {
 		l.send(t, fmt.Sprintf("%d %s", i, strings.Repeat(".", 1200)), true)
 	}
 	accounts, err := c.Close()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, a := range accounts {
 		if a.Packets == 0 || a.Unwritten == 0 || a.Packets+a.Unwritten+a.Dropped != sent || a.Bytes > capture.LeastLimit {
 			t.Errorf("%+v", a)
@@ -304,9 +273,7 @@ func TestCaptureIsFull(t *testing.T) {
 func TestCaptureRefuses(t *testing.T) {
 	l := newLab(t)
 	f, err := os.Create(filepath.Join(l.dir, "x"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h := head
 	h.Interface = "eth7"
 	_, err = capture.Start(l.hub, capture.Config{Head: h, Limit: 1 << 20}, []capture.Source{{Host: l.hosts[0], File: f}})

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -38,14 +40,11 @@ func FuzzUpdates(f *testing.F) {
 			t.Fatalf("%d changes in %d lines", len(whole.changes), lines)
 		}
 		file, err := NewWriter(io.Discard, Head{Interface: "eth0", Names: names}, LeastLimit)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		h := &hostFile{host: "n1", names: names, file: file}
 		for at := int64(0); at < 10; at += 5 {
-			if h.write(Packet{At: at, Data: packet, Direction: Outbound}, &whole); h.err != nil {
-				t.Fatal(h.err)
-			}
+			h.write(Packet{At: at, Data: packet, Direction: Outbound}, &whole)
+			require.NoError(t, h.err)
 		}
 	})
 }

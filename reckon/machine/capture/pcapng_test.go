@@ -13,6 +13,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
@@ -40,17 +42,11 @@ func write(t *testing.T, limit int64, packets ...capture.Packet) []byte {
 	t.Helper()
 	var out bytes.Buffer
 	w, err := capture.NewWriter(&out, head, limit)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, p := range packets {
-		if err := w.Packet(p); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, w.Packet(p))
 	}
-	if err := w.Close(capture.Stats{Start: at, End: at + 2e9, Received: uint64(len(packets)) + 3, Dropped: 3, Comments: []string{"healed"}}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, w.Close(capture.Stats{Start: at, End: at + 2e9, Received: uint64(len(packets)) + 3, Dropped: 3, Comments: []string{"healed"}}))
 	return out.Bytes()
 }
 
@@ -132,9 +128,7 @@ func TestBrokenDisk(t *testing.T) {
 // What tshark and capinfos make of the file, if they are installed.
 func TestOthersReadIt(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "n1.pcapng")
-	if err := os.WriteFile(file, sample(t), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, sample(t), 0o666))
 	out := tool(t, "tshark", "-r", file, "-N", "n", "-W", "n", "-T", "fields", "-E", "separator=;",
 		"-e", "frame.time_epoch", "-e", "frame.len", "-e", "frame.cap_len", "-e", "frame.packet_flags_direction", "-e", "ip.src_host", "-e", "ip.dst_host", "-e", "frame.comment")
 	const want = "" +

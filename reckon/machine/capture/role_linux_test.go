@@ -7,6 +7,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 )
 
@@ -15,14 +16,10 @@ import (
 func TestWhatPassedBeforeTheEndIsWritten(t *testing.T) {
 	const before = 5
 	always, err := os.Open(os.DevNull) // which can always be read: no round waits
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer always.Close()
 	file, err := NewWriter(io.Discard, Head{Interface: "eth0"}, LeastLimit)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p := &hostFile{host: "n1", file: file, ring: &ring{fd: int(always.Fd()), memory: make([]byte, 8*blockSize)}}
 	end := time.Now().Add(-time.Hour)
 	for i := range before + 1 {

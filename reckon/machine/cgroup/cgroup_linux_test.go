@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -44,9 +45,7 @@ func busy(t *testing.T) *exec.Cmd {
 	t.Helper()
 	cmd := exec.Command("sh", "-c", "while :; do :; done")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
 	return cmd
 }
@@ -58,17 +57,13 @@ func TestLimit(t *testing.T) {
 	started := time.Now()
 	cmd := busy(t)
 	g, err := Limit(cmd.Process.Pid, reckon.Limits{CPU: 0.05, Memory: 64 << 20}, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	begun := time.Now()
 	time.Sleep(time.Second) // what it may use in that time is the point
 	if seen, err := g.Kept(); err != nil {
 		t.Errorf("%s: %v", seen, err)
 	}
-	if err := cmd.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Process.Kill())
 	_ = cmd.Wait() // it was killed
 	// Until it was limited, it may have had all of a core.
 	most := begun.Sub(started).Seconds() + 0.05*time.Since(begun).Seconds() + 0.1
@@ -76,9 +71,7 @@ func TestLimit(t *testing.T) {
 		t.Errorf("it used %v of a processor, and may have %.2f s", used, most)
 	}
 	parts := g.parts
-	if err := g.Remove(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, g.Remove())
 	if len(parts) != 1 && len(parts) != 2 {
 		t.Errorf("%d groups, want one for cpu and one for memory, or one for both", len(parts))
 	}
@@ -94,13 +87,9 @@ func TestSweep(t *testing.T) {
 	needGroups(t)
 	cmd := busy(t)
 	g, err := Limit(cmd.Process.Pid, reckon.Limits{CPU: 0.5}, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	left := filepath.Join(filepath.Dir(g.parts[0].dir), fmt.Sprintf("%stest-of-sweep-%d", mark, os.Getpid()))
-	if err := os.Mkdir(left, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Mkdir(left, 0o755))
 	Sweep()
 	if _, err := os.Stat(left); err == nil {
 		t.Errorf("%s was not swept", left)
@@ -123,17 +112,11 @@ func TestMemoryThatWasThere(t *testing.T) {
 	few := reckon.Limits{Memory: 16 << 20}
 	start := func(cmd *exec.Cmd) *bufio.Reader {
 		in, err := cmd.StdinPipe()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		out, err := cmd.StdoutPipe()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-		if err := cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, cmd.Start())
 		t.Cleanup(func() { in.Close(); _ = cmd.Process.Kill(); _ = cmd.Wait() })
 		return bufio.NewReader(out)
 	}
@@ -143,9 +126,7 @@ func TestMemoryThatWasThere(t *testing.T) {
 		t.Fatalf("%q, %v", line, err)
 	}
 	moved, err := Limit(before.Process.Pid, few, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if seen, err := moved.Kept(); err == nil {
 		t.Errorf("a process with 64 MB counts as limited to 16 MB: %s", seen)
 	}
@@ -154,17 +135,11 @@ func TestMemoryThatWasThere(t *testing.T) {
 	}
 
 	g, err := New(few, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	path, err := exec.LookPath(large[0])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	args, opened, err := Enter(g.Files(), path, large)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	within := &exec.Cmd{Path: "/proc/self/exe", Args: args, ExtraFiles: opened}
 	out := start(within)
 	Close(opened)
@@ -184,9 +159,7 @@ func TestMemoryThatWasThere(t *testing.T) {
 func TestLimitsAreLifted(t *testing.T) {
 	needGroups(t)
 	g, err := New(reckon.Limits{CPU: 0.5, Memory: 20 << 20}, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer g.Remove()
 	limited := map[string]string{
 		"cpu.max": "50000 100000", "memory.max": "20971520", swapV2: "0",

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 )
 
@@ -18,13 +19,9 @@ func TestReadsAnyRange(t *testing.T) {
 		content := make([]byte, size)
 		path := filepath.Join(t.TempDir(), "file")
 		source.Read(content)
-		if err := os.WriteFile(path, content, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, content, 0o600))
 		f, err := os.Open(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer f.Close()
 		r.Reset(int(f.Fd()), int64(size))
 		for range 30 {
@@ -46,9 +43,7 @@ func TestReadsAnyRange(t *testing.T) {
 
 func TestFileInMemoryIsReported(t *testing.T) {
 	fd, err := unix.MemfdCreate("file", unix.MFD_CLOEXEC)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer unix.Close(fd)
 	for _, cached := range []bool{false, true} {
 		r := UncachedReader{Cached: cached}

@@ -6,6 +6,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // A build that was killed leaves a module in the cache, and a later one removes it; one that may
@@ -15,13 +17,9 @@ func TestKilledBuildIsSwept(t *testing.T) {
 	cache := t.TempDir()
 	for name, age := range map[string]time.Duration{"build-1": 3 * time.Hour, "build-2": time.Minute, "v3.6.1": 3 * time.Hour} {
 		path := filepath.Join(cache, name)
-		if err := os.Mkdir(path, 0o700); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Mkdir(path, 0o700))
 		then := time.Now().Add(-age)
-		if err := os.Chtimes(path, then, then); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Chtimes(path, then, then))
 	}
 	sweep(cache)
 	left, err := filepath.Glob(filepath.Join(cache, "*"))
@@ -39,13 +37,9 @@ func TestOwnerCanReadWhatIsBuilt(t *testing.T) {
 		t.Skipf("only root can give files away: %v", err)
 	}
 	m := Module{Dir: dir, owner: &owner}
-	if err := m.Write("main.go", "package main"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, m.Write("main.go", "package main"))
 	info, err := os.Stat(filepath.Join(dir, "main.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if uid := info.Sys().(*syscall.Stat_t).Uid; uid != owner.Uid {
 		t.Errorf("main.go belongs to %d, want %d", uid, owner.Uid)
 	}

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -21,9 +22,7 @@ import (
 func configuration(t *testing.T, h *host.Host) string {
 	t.Helper()
 	eth0, err := h.Netlink().LinkByName(host.Interface)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var all []string
 	addrs, err := h.Netlink().AddrList(eth0, netlink.FAMILY_ALL)
 	for _, a := range addrs {
@@ -37,9 +36,7 @@ func configuration(t *testing.T, h *host.Host) string {
 	for _, n := range neighbours {
 		all = append(all, fmt.Sprintf("neighbour %s state %#x", n.String(), n.State))
 	}
-	if err := errors.Join(err, rerr, nerr); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, rerr, nerr))
 	slices.Sort(all)
 	return strings.Join(all, "\n")
 }
@@ -47,15 +44,11 @@ func configuration(t *testing.T, h *host.Host) string {
 func TestUnplugAndPlugAgain(t *testing.T) {
 	hub := newHost(t, "hub")
 	hosts, err := host.Star(hub, seats(2))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { host.CloseAll(hosts) })
 	n1 := hosts[0]
 	var local net.Listener
-	if err := n1.Do(func() (err error) { local, err = net.Listen("tcp4", addr(1).String()+":80"); return err }); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, n1.Do(func() (err error) { local, err = net.Listen("tcp4", addr(1).String()+":80"); return err }))
 	defer local.Close()
 	plugged := func(want bool) {
 		t.Helper()
@@ -66,21 +59,15 @@ func TestUnplugAndPlugAgain(t *testing.T) {
 	before := configuration(t, n1)
 	for range 3 {
 		plugged(true)
-		if err := n1.Unplug(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, n1.Unplug())
 		plugged(false)
 		if _, err := n1.Dial(t.Context(), "tcp", addr(2).String()+":80"); !errors.Is(err, syscall.ENETUNREACH) {
 			t.Errorf("sending fails with %v", err)
 		}
 		c, err := n1.Dial(t.Context(), "tcp", addr(1).String()+":80")
-		if err != nil {
-			t.Fatalf("a connection inside the host is gone: %v", err)
-		}
+		require.NoError(t, err, "a connection inside the host is gone")
 		c.Close()
-		if err := n1.Plug(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, n1.Plug())
 		if after := configuration(t, n1); after != before {
 			t.Fatalf("before:\n%s\nafter:\n%s", before, after)
 		}
@@ -109,9 +96,7 @@ func testReset(t *testing.T) {
 	var ends, kept []net.Conn
 	for network, at := range map[string]string{"tcp4": "127.0.0.1:81", "tcp": "127.0.0.1:82", "tcp ": "[::]:83", " tcp": "127.0.0.2:84"} {
 		var l net.Listener
-		if err := n1.Do(func() (err error) { l, err = net.Listen(strings.TrimSpace(network), at); return err }); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, n1.Do(func() (err error) { l, err = net.Listen(strings.TrimSpace(network), at); return err }))
 		defer l.Close()
 		to := strings.Replace(at, "[::]", "127.0.0.1", 1)
 		if at == "127.0.0.2:84" { // from 127.0.0.2 too, or the accepting end would be connected to 127.0.0.1
@@ -119,13 +104,9 @@ func testReset(t *testing.T) {
 			continue
 		}
 		a, err := n1.Dial(t.Context(), "tcp", to)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		b, err := l.Accept()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		ends = append(ends, a, b)
 		defer func() { // the listener must outlive the connections that it accepted
 			if c, err := n1.Dial(t.Context(), "tcp", to); err != nil {
@@ -163,13 +144,9 @@ func selfJoined(t *testing.T, h *host.Host, l net.Listener, from netip.Addr) []n
 		a, err = d.DialContext(t.Context(), "tcp", l.Addr().String())
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	b, err := l.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { a.Close(); b.Close() })
 	return []net.Conn{a, b}
 }

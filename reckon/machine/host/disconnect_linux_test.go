@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
@@ -22,9 +24,7 @@ func TestResetWithoutSockDestroyWakesAnotherProcess(t *testing.T) {
 	}
 	must := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	server := netip.MustParseAddrPort("127.0.0.2:80")
 	var l net.Listener

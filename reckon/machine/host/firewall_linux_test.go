@@ -11,37 +11,32 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/worker"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // newHosts returns a server that echoes TCP and UDP at its port 7, and two clients.
 func newHosts(t *testing.T) (server, a, b *host.Host) {
 	hosttest.Need(t)
 	hub, err := host.New("hub")
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { hub.Close() })
 	fabric, err := userspace.Start(hub, 1, os.Stderr)
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(func() { fabric.Close() })
 	var seats []host.StarHost
 	for i, name := range []string{"server", "a", "b"} {
 		seats = append(seats, host.StarHost{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})})
 	}
 	hosts, err := host.Star(hub, seats)
-	must(t, err)
+	require.NoError(t, err)
 	for _, h := range hosts {
 		t.Cleanup(func() { h.Close() })
-		must(t, fabric.Attach(t.Context(), []host.Port{h.Port()}))
+		require.NoError(t, fabric.Attach(t.Context(), []host.Port{h.Port()}))
 	}
 	serveEcho(t, hosts[0])
 	return hosts[0], hosts[1], hosts[2]
@@ -50,8 +45,8 @@ func newHosts(t *testing.T) (server, a, b *host.Host) {
 func serveEcho(t *testing.T, h *host.Host) {
 	var tcp net.Listener
 	var udp net.PacketConn
-	must(t, h.Do(func() (err error) { tcp, err = net.Listen("tcp4", ":7"); return err }))
-	must(t, h.Do(func() (err error) { udp, err = net.ListenPacket("udp4", ":7"); return err }))
+	require.NoError(t, h.Do(func() (err error) { tcp, err = net.Listen("tcp4", ":7"); return err }))
+	require.NoError(t, h.Do(func() (err error) { udp, err = net.ListenPacket("udp4", ":7"); return err }))
 	t.Cleanup(func() { tcp.Close(); udp.Close() })
 	go func() {
 		for c, err := tcp.Accept(); err == nil; c, err = tcp.Accept() {
@@ -133,13 +128,13 @@ func TestRefuseAffectsOnlyNewConnectionsOfItsSources(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			open := connect(t, a, "tcp", echoAddr, nil)
 			accept, err := c.refuse()
-			must(t, err)
+			require.NoError(t, err)
 			connect(t, a, "tcp", echoAddr, c.fromA)
 			connect(t, b, "tcp", echoAddr, c.fromB)
 			connect(t, server, "tcp", echoAddr, nil)
 			connect(t, a, "udp", echoAddr, nil)
 			expectEcho(t, open, nil)
-			must(t, accept())
+			require.NoError(t, accept())
 			connect(t, a, "tcp", echoAddr, nil)
 		})
 	}
@@ -149,15 +144,15 @@ func TestSilenceLastsUntilItsLastRuleIsRemoved(t *testing.T) {
 	server, a, _ := newHosts(t)
 	open := connect(t, a, "tcp", echoAddr, nil)
 	first, err := host.Silence(server)
-	must(t, err)
+	require.NoError(t, err)
 	second, err := host.Silence(server)
-	must(t, err)
-	must(t, first())
+	require.NoError(t, err)
+	require.NoError(t, first())
 	expectEcho(t, open, errSilence)
 	connect(t, a, "tcp", echoAddr, errSilence)
 	connect(t, a, "udp", echoAddr, nil)
 	connect(t, server, "tcp", echoAddr, nil)
-	must(t, second())
+	require.NoError(t, second())
 	connect(t, a, "tcp", echoAddr, nil)
 }
 
@@ -171,8 +166,8 @@ func TestDropFindsOneConnectionAmongThousands(t *testing.T) {
 		all = append(all, host.FilteredConnection{Local: echoAddr, Remote: netip.AddrPortFrom(a.Port().Addr, port+1)})
 	}
 	remote := netip.MustParseAddrPort(dropped.LocalAddr().String())
-	must(t, host.Drop(server, append(all, host.FilteredConnection{Local: echoAddr, Remote: remote})))
-	must(t, host.Drop(server, all[:1]))
+	require.NoError(t, host.Drop(server, append(all, host.FilteredConnection{Local: echoAddr, Remote: remote})))
+	require.NoError(t, host.Drop(server, all[:1]))
 	expectEcho(t, dropped, errSilence)
 	expectEcho(t, kept, nil)
 	connect(t, a, "tcp", echoAddr, nil)
@@ -182,7 +177,7 @@ func TestRedirectTranslatesOnlyItsProtocolAndPort(t *testing.T) {
 	_, a, b := newHosts(t)
 	tcp := netip.MustParseAddrPort("127.0.0.1:2379")
 	udp := netip.MustParseAddrPort("127.0.0.1:53")
-	must(t, host.Redirect(a, []worker.Redirect{{From: tcp, To: echoAddr}, {From: udp, To: echoAddr, UDP: true}}))
+	require.NoError(t, host.Redirect(a, []worker.Redirect{{From: tcp, To: echoAddr}, {From: udp, To: echoAddr, UDP: true}}))
 	connect(t, a, "tcp", tcp, nil)
 	connect(t, a, "udp", udp, nil)
 	connect(t, a, "tcp", udp, syscall.ECONNREFUSED)

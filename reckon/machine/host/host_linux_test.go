@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -26,9 +27,7 @@ func newHost(t testing.TB, name string) *host.Host {
 	t.Helper()
 	hosttest.Need(t)
 	h, err := host.New(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := h.Close(); err != nil {
 			t.Error(err)
@@ -69,26 +68,21 @@ func TestEveryGroupMayPing(t *testing.T) {
 func TestNewHostIsEmpty(t *testing.T) {
 	h := newHost(t, "n1")
 	links, err := h.Netlink().LinkList()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, l := range links {
 		if a := l.Attrs(); a.Flags&net.FlagUp != 0 && a.Name != "lo" {
 			t.Errorf("%s is up", a.Name)
 		}
 	}
 	var l net.Listener
-	if err := h.Do(func() (err error) {
+	err = h.Do(func() (err error) {
 		l, err = net.Listen("tcp4", "127.0.0.1:0")
 		return err
-	}); err != nil {
-		t.Fatal(err)
-	}
+	})
+	require.NoError(t, err)
 	defer l.Close()
 	c, err := h.Dial(context.Background(), "tcp", l.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c.Close()
 	if err := h.Do(func() error {
 		if l, err := net.Listen("tcp6", "[::1]:0"); err == nil {
@@ -116,9 +110,7 @@ func TestDialsAreConcurrent(t *testing.T) {
 	hub := newHost(t, "hub")
 	h := (*host.Host)(nil)
 	hosts, err := host.Star(hub, seats(1))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h = hosts[0]
 	defer h.Close()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -130,9 +122,7 @@ func TestDialsAreConcurrent(t *testing.T) {
 			ended <- err
 		}()
 	}
-	if err := h.Do(func() error { return nil }); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, h.Do(func() error { return nil }))
 	cancel()
 	for range 20 {
 		if err := <-ended; !errors.Is(err, context.Canceled) && !strings.Contains(err.Error(), "cancel") {
@@ -143,9 +133,7 @@ func TestDialsAreConcurrent(t *testing.T) {
 
 func TestClosedHost(t *testing.T) {
 	h := newHost(t, "n1")
-	if err := h.Close(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, h.Close())
 	if err := h.Do(func() error { return nil }); !errors.Is(err, host.ErrClosed) {
 		t.Errorf("Do: %v", err)
 	}
@@ -172,9 +160,7 @@ func TestStarIsAllOrNothing(t *testing.T) {
 	// The names are free again once the kernel has removed the cables.
 	awaitLinks(t, hub, 1)
 	hosts, err := host.Star(hub, seats(5))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	awaitLinks(t, hub, 6)
 	for i, h := range hosts {
 		want := host.Port{Name: h.Name(), Addr: addr(i + 1), Interface: h.Name(), MAC: h.Port().MAC}
@@ -182,9 +168,7 @@ func TestStarIsAllOrNothing(t *testing.T) {
 			t.Errorf("port %+v, want %+v", got, want)
 		}
 	}
-	if err := host.CloseAll(hosts); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, host.CloseAll(hosts))
 	awaitLinks(t, hub, 1)
 }
 
@@ -222,14 +206,10 @@ func BenchmarkTopology(b *testing.B) {
 			for b.Loop() {
 				begin := time.Now()
 				hosts, err := host.Star(hub, seats(n))
-				if err != nil {
-					b.Fatal(err)
-				}
+				require.NoError(b, err)
 				up += time.Since(begin)
 				begin = time.Now()
-				if err := host.CloseAll(hosts); err != nil {
-					b.Fatal(err)
-				}
+				require.NoError(b, host.CloseAll(hosts))
 				down += time.Since(begin)
 				awaitLinks(b, hub, 1)
 				gone += time.Since(begin)

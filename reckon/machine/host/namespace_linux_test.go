@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netns"
 	"golang.org/x/sys/unix"
 
@@ -21,12 +22,8 @@ func TestNoHostOnTheMainThread(t *testing.T) {
 	before := namespaceOf(t, os.Getpid()) // the main thread's
 	for range 20 {
 		hosts, err := host.Star(hub, seats(5))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := host.CloseAll(hosts); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, host.CloseAll(hosts))
 		awaitLinks(t, hub, 1)
 	}
 	if after := namespaceOf(t, os.Getpid()); after != before {
@@ -38,9 +35,7 @@ func TestNoHostOnTheMainThread(t *testing.T) {
 func namespaceOf(t testing.TB, pid int) string {
 	t.Helper()
 	handle, err := netns.GetFromPid(pid)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer handle.Close()
 	return handle.UniqueId()
 }
@@ -63,12 +58,11 @@ func namespaceOfThread(t testing.TB, tid int) string {
 // namespaceOfHost identifies the network namespace of the host's thread.
 func namespaceOfHost(t testing.TB, h *host.Host) (id string) {
 	t.Helper()
-	if err := h.Do(func() error {
+	err := h.Do(func() error {
 		id = namespaceOfThread(t, unix.Gettid())
 		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
+	})
+	require.NoError(t, err)
 	return id
 }
 
@@ -76,15 +70,11 @@ func namespaceOfHost(t testing.TB, h *host.Host) (id string) {
 func threadsIn(t testing.TB) map[string]int {
 	t.Helper()
 	tasks, err := os.ReadDir("/proc/self/task")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	n := map[string]int{}
 	for _, task := range tasks {
 		tid, err := strconv.Atoi(task.Name())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		n[namespaceOfThread(t, tid)]++
 	}
 	return n
@@ -134,9 +124,7 @@ func TestCloseWhileDialling(t *testing.T) {
 			})
 		}
 		<-begun
-		if err := h.Close(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, h.Close())
 		dials.Wait()
 	}
 }

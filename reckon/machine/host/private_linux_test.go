@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -92,12 +93,8 @@ func TestEarlySignal(t *testing.T) {
 	hosttest.Need(t)
 	cmd := reexec.Command("test-outermost", "test-slow")
 	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
 	if _, err := bufio.NewReader(out).ReadString('\n'); err != nil {
 		t.Error(err)
 	}
@@ -124,9 +121,7 @@ func TestNoFilesStay(t *testing.T) {
 	hosttest.Need(t)
 	open := func() int {
 		all, err := os.ReadDir("/proc/self/fd")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return len(all)
 	}
 	once := func(path string) {
@@ -150,19 +145,13 @@ func tree(t *testing.T) (cmd *exec.Cmd, out *bufio.Reader) {
 	hosttest.Need(t)
 	cmd = reexec.Command("test-outermost")
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cmd.Stdout = w
 	cmd.Stderr = os.Stderr
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	w.Close()
 	t.Cleanup(func() { r.Close(); cmd.Process.Kill(); cmd.Wait() })
-	if err := r.SetReadDeadline(time.Now().Add(30 * time.Second)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, r.SetReadDeadline(time.Now().Add(30*time.Second)))
 	out = bufio.NewReader(r)
 	line, err := out.ReadString('\n')
 	if err != nil || line != "up 1\n" {
@@ -176,9 +165,7 @@ func namespaces(t *testing.T) int {
 	t.Helper()
 	seen := map[string]bool{}
 	dirs, err := os.ReadDir("/proc")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, d := range dirs {
 		if ns, err := os.Readlink("/proc/" + d.Name() + "/ns/net"); err == nil {
 			seen[ns] = true
@@ -196,9 +183,7 @@ func TestKillOfTheOutermostEndsEverything(t *testing.T) {
 		if n := namespaces(t); n < before+4 {
 			t.Errorf("%d namespaces with the tree up, %d before", n, before)
 		}
-		if err := cmd.Process.Kill(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, cmd.Process.Kill())
 		// The pipe ends when the last process that could write to it has ended.
 		if rest, err := io.ReadAll(out); err != nil || len(rest) > 0 {
 			t.Fatalf("after the kill: %q, %v", rest, err)
@@ -221,9 +206,7 @@ func TestInterruptReachesTheRunner(t *testing.T) {
 	defer signal.Reset(unix.SIGHUP)
 	for _, s := range []syscall.Signal{unix.SIGINT, unix.SIGTERM, unix.SIGHUP} {
 		cmd, out := tree(t)
-		if err := cmd.Process.Signal(s); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, cmd.Process.Signal(s))
 		rest, err := io.ReadAll(out)
 		if err != nil || string(rest) != "interrupted\n" {
 			t.Errorf("%v: it said %q, %v", s, rest, err)
@@ -248,30 +231,23 @@ func TestLifeline(t *testing.T) {
 	hosttest.Need(t)
 	cmd := reexec.Command("test-runner")
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer r.Close()
 	cmd.Stdout = w
 	cmd.Stderr = os.Stderr
 	ours, theirs, err := host.Isolate(cmd)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer theirs.Close()
 	cmd.SysProcAttr.Pdeathsig = syscall.Signal(0)
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	w.Close()
 	out := bufio.NewReader(r)
 	if line, err := out.ReadString('\n'); err != nil || line != "up 1\n" {
 		t.Fatalf("the runner said %q, %v", line, err)
 	}
 	ours.Close() // as this process's death would
-	if _, err := io.ReadAll(out); err != nil {
-		t.Fatal(err)
-	}
+	_, err = io.ReadAll(out)
+	require.NoError(t, err)
 	if err := cmd.Wait(); err == nil || cmd.ProcessState.ExitCode() != 137 {
 		t.Errorf("%v, want status 137", cmd.ProcessState)
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
@@ -25,17 +26,11 @@ func init() {
 func start(t testing.TB, h *host.Host) (p *host.Process, in io.Writer, out *bufio.Reader) {
 	t.Helper()
 	stdin, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r, stdout, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p, err = h.Start(host.Command{Args: []string{"test-echo"}, Stdin: stdin, Stdout: stdout, Stderr: os.Stderr})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	stdin.Close()
 	stdout.Close()
 	t.Cleanup(func() { w.Close(); r.Close() })
@@ -73,9 +68,7 @@ func TestKill(t *testing.T) {
 	h := newHost(t, "n1")
 	p, _, _ := start(t, h)
 	for range 2 {
-		if err := p.Kill(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, p.Kill())
 	}
 	if s := state(t, p); s != 0 {
 		t.Errorf("killed, it is in state %c", s)
@@ -95,32 +88,22 @@ func TestPauseAndResume(t *testing.T) {
 	h := newHost(t, "n1")
 	p, in, out := start(t, h)
 	for i := range 20 {
-		if err := p.Pause(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, p.Pause())
 		if s := state(t, p); s != 'T' {
 			t.Fatalf("paused, it is in state %c", s)
 		}
-		if err := p.Pause(); err != nil { // it is already
-			t.Fatal(err)
-		}
+		require.NoError(t, p.Pause()) // it is already
 		fmt.Fprintln(in, i)
 		if s := state(t, p); s != 'T' {
 			t.Fatalf("written to, it is in state %c", s)
 		}
-		if err := p.Resume(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, p.Resume())
 		if line, err := out.ReadString('\n'); err != nil || line != fmt.Sprintln(i) {
 			t.Fatalf("resumed, it said %q, %v", line, err)
 		}
 	}
-	if err := p.Pause(); err != nil {
-		t.Fatal(err)
-	}
-	if err := p.Kill(); err != nil { // also from a pause
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Pause())
+	require.NoError(t, p.Kill()) // also from a pause
 }
 
 func TestExitStatus(t *testing.T) {
@@ -129,9 +112,7 @@ func TestExitStatus(t *testing.T) {
 	p, err := h.Start(host.Command{
 		Path: "sh", Args: []string{"sh", "-c", "echo $WORD; exit 3"}, Env: []string{"WORD=hello"}, Stdout: &out,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	<-p.Done()
 	if p.State().ExitCode() != 3 || p.Err() == nil || out.String() != "hello\n" {
 		t.Errorf("status %v, error %v, output %q", p.State(), p.Err(), out.String())
@@ -148,24 +129,17 @@ func TestCloseKills(t *testing.T) {
 	h := newHost(t, "n1")
 	p, _, _ := start(t, h)
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer r.Close()
-	if _, err := h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", "sleep 1000 & echo up; wait"}, Stdout: w}); err != nil {
-		t.Fatal(err)
-	}
+	_, err = h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", "sleep 1000 & echo up; wait"}, Stdout: w})
+	require.NoError(t, err)
 	w.Close()
-	if _, err := io.ReadFull(r, make([]byte, 3)); err != nil {
-		t.Fatal(err)
-	}
-	if err := h.Close(); err != nil {
-		t.Fatal(err)
-	}
+	_, err = io.ReadFull(r, make([]byte, 3))
+	require.NoError(t, err)
+	require.NoError(t, h.Close())
 	<-p.Done()
-	if _, err := io.ReadAll(r); err != nil { // ends with the last who could write
-		t.Fatal(err)
-	}
+	_, err = io.ReadAll(r)
+	require.NoError(t, err) // ends with the last who could write
 }
 
 // Once a process is frozen, none of its threads runs any more, and it goes on where it was.
@@ -173,21 +147,15 @@ func TestFreeze(t *testing.T) {
 	h := newHost(t, "n1")
 	for range 20 {
 		p, in, out := start(t, h)
-		if err := p.Freeze(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, p.Freeze())
 		if all, stopped, err := p.Threads(); err != nil || all == 0 || stopped != all {
 			t.Errorf("%d of %d threads are stopped, %v", stopped, all, err)
 		}
-		if err := p.Resume(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, p.Resume())
 		fmt.Fprintln(in, "on")
 		if line, err := out.ReadString('\n'); err != nil || line != "on\n" {
 			t.Errorf("it said %q, %v", line, err)
 		}
-		if err := p.Kill(); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, p.Kill())
 	}
 }

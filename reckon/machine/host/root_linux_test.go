@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -38,20 +39,14 @@ func newRoot(t *testing.T) (root string, libraries []string) {
 	for name, text := range files {
 		write(t, filepath.Join(root, name), text)
 	}
-	if err := os.Symlink("/run", filepath.Join(root, "var")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink("/run", filepath.Join(root, "var")))
 	return root, []string{"/lib", "/lib64"}
 }
 
 func write(t *testing.T, path, text string) {
 	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
 }
 
 // contents returns the names in the directory, each with its file's text.
@@ -86,9 +81,7 @@ func TestProcessInARootChangesOnlyWhatIsShared(t *testing.T) {
 			Root: root, Shared: append(libraries, shared, "/var/none"), Dir: data, User: "store", Env: []string{"A=b"},
 			Stdout: &said, Stderr: &said,
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if err := p.Err(); err != nil || strings.Join(strings.Fields(said.String()), " ") != want {
 			t.Errorf("it said %q, %v; want %q", said.String(), err, want)
 		}
@@ -116,9 +109,7 @@ func runScribe(t *testing.T, h *host.Host, c host.Command, paths ...string) stri
 	c.Stdout = &out
 	c.Stderr = &out
 	p, err := h.Start(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if err := p.Err(); err != nil {
 		t.Fatal(err, out.String())
 	}
@@ -153,22 +144,16 @@ func TestContainerKeepsItsWritesAndLeavesItsSourcesUnchanged(t *testing.T) {
 	source := filepath.Join(t.TempDir(), "a:b,c")
 	outside := t.TempDir()
 	write(t, source+"/data", "old")
-	if err := os.Symlink(outside, source+"/link"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink(outside, source+"/link"))
 	all := func() []string { return slices.Concat(contents(image), contents(source), contents(outside)) }
 	before := all()
 	layers, err := host.NewLayers(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer layers.Close()
 	root, rootErr := layers.CopyOnWrite(image)
 	dir, dirErr := layers.CopyOnWrite(source)
 	file, fileErr := layers.CopyOnWrite(source + "/data")
-	if err := errors.Join(rootErr, dirErr, fileErr); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(rootErr, dirErr, fileErr))
 	c := host.Command{Root: root, Shared: libraries, Container: &reckon.Container{
 		Hostname: "web", WorkDir: "/srv/new", Mounts: []reckon.Mount{
 			{Source: dir, Target: "/srv/dir"}, {Source: file, Target: "/srv/dir/link/file"},

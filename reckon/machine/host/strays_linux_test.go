@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -51,12 +52,9 @@ func TestStrays(t *testing.T) {
 	// One in the group, one in a session of its own, and one whose parent has ended.
 	script := strings.ReplaceAll(`sleep N & setsid sleep N & setsid sh -c 'sleep N &' & wait`, "N", own)
 	p, err := h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", script}, Main: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", "setsid sleep " + others + " & wait"}}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	_, err = h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", "setsid sleep " + others + " & wait"}})
+	require.NoError(t, err)
 	until := func(what, want string) {
 		t.Helper()
 		for deadline := time.Now().Add(20 * time.Second); sleepers(own) != want || sleepers(others) != "S"; time.Sleep(time.Millisecond) {
@@ -66,21 +64,13 @@ func TestStrays(t *testing.T) {
 		}
 	}
 	until("started", "SSS")
-	if err := p.Pause(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Pause())
 	until("paused", "TTT")
-	if err := p.Resume(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Resume())
 	until("resumed", "SSS")
-	if err := p.Freeze(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Freeze())
 	until("frozen", "TTT")
-	if err := p.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Kill())
 	until("killed", "")
 }
 
@@ -89,17 +79,13 @@ func TestTerminateKillsWhatIsLeft(t *testing.T) {
 	h := newHost(t, "n1")
 	seconds := fmt.Sprintf("3000.%d", time.Now().UnixNano())
 	p, err := h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", "sleep " + seconds + "; true"}, Main: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for deadline := time.Now().Add(20 * time.Second); sleepers(seconds) != "S"; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("the program is in state %q", sleepers(seconds))
 		}
 	}
-	if err := p.Terminate(20 * time.Second); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Terminate(20*time.Second))
 	if left := sleepers(seconds); left != "" {
 		t.Errorf("the script is terminated, and its program is in state %q", left)
 	}
@@ -132,16 +118,12 @@ func init() {
 func TestStraysThatWaitInTheKernel(t *testing.T) {
 	h := newHost(t, "n1")
 	r, w, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer r.Close()
 	id := strconv.Itoa(os.Getpid())
 	p, err := h.Start(host.Command{Args: []string{"test-flusher", id}, Main: true, Stdout: w, Stderr: os.Stderr})
 	w.Close()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	said := make(chan string, 1)
 	go func() {
 		line, _ := bufio.NewReader(r).ReadString('\n')
@@ -169,18 +151,12 @@ func TestStraysThatWaitInTheKernel(t *testing.T) {
 	}
 	daemon := until('D')
 	child := until('S')
-	if err := p.Freeze(); err != nil {
-		t.Fatal(err)
-	}
-	if err := unix.Kill(child, unix.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Freeze())
+	require.NoError(t, unix.Kill(child, unix.SIGKILL))
 	if stopped := until('T'); stopped != daemon {
 		t.Errorf("process %d is stopped, want the daemon, %d", stopped, daemon)
 	}
-	if err := p.Resume(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, p.Resume())
 	if line := <-said; line != "went on\n" {
 		t.Errorf("resumed, it said %q", line)
 	}
@@ -192,9 +168,7 @@ func TestUser(t *testing.T) {
 	dir := t.TempDir()
 	var out strings.Builder
 	p, err := h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", "id -un; stat -c %U .; touch made && stat -c %U made"}, User: "nobody", Dir: dir, Stdout: &out, Stderr: &out})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if err := p.Err(); err != nil || out.String() != "nobody\nnobody\nnobody\n" {
 		t.Errorf("%v: %s", err, out.String())
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // What a program complains of is quoted, however much follows it.
@@ -33,18 +35,14 @@ func TestNeglect(t *testing.T) {
 	log := NewLastWords(io.Discard)
 	cmd := exec.Command("sh", "-c", "while :; do echo line >&2; done")
 	cmd.Stderr = log
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	over, seen, err := log.StopReading(cmd.Process.Pid)
 	if err != nil || seen == "" {
 		t.Fatalf("%q: %v", seen, err)
 	}
 	for deadline := time.Now().Add(time.Minute); ; { // until it sleeps, as the pipe is full
 		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", cmd.Process.Pid))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if strings.Contains(string(stat), ") S ") {
 			break
 		}
@@ -55,9 +53,7 @@ func TestNeglect(t *testing.T) {
 	if seen, err := over(); err != nil || seen == "" {
 		t.Errorf("%q: %v", seen, err)
 	}
-	if err := cmd.Process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Process.Kill())
 	_ = cmd.Wait() // it was killed
 }
 

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestChildGetsTheInitialSettingsAndTheThreadKeepsItsOwn(t *testing.T) {
@@ -19,12 +21,8 @@ func TestChildGetsTheInitialSettingsAndTheThreadKeepsItsOwn(t *testing.T) {
 	var out strings.Builder
 	cmd := exec.Command("sh", "-c", "nice; cat /proc/self/timerslack_ns")
 	cmd.Stdout = &out
-	if err := StartUntuned(cmd); err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Wait(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, StartUntuned(cmd))
+	require.NoError(t, cmd.Wait())
 	if want := fmt.Sprintf("%d\n%d\n", initial.niceness, initial.slack); out.String() != want {
 		t.Errorf("the child's niceness and slack: got %q, want %q", out.String(), want)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -24,9 +25,7 @@ func entered() { calls++ }
 
 func TestFind(t *testing.T) {
 	own, err := ExecutablePath("")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if _, err := FindFunction(own, "github.com/reckon-bench/reckon/reckon/machine/proc.enterd"); err == nil || !strings.Contains(err.Error(), "no function") {
 		t.Errorf("a function that there is not: %v", err)
 	}
@@ -46,26 +45,19 @@ func TestFindBehindC(t *testing.T) {
 	dir := t.TempDir()
 	source := filepath.Join(dir, "main.go")
 	program := filepath.Join(dir, "program")
-	if err := os.WriteFile(source, []byte("package main\n\nfunc main() { f() }\n\n//go:noinline\nfunc f() { println() }\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(source, []byte("package main\n\nfunc main() { f() }\n\n//go:noinline\nfunc f() { println() }\n"), 0o644))
 	build := func(ldflags string) {
 		cmd := exec.Command("go", "build", "-ldflags=-linkmode=external "+ldflags, "-o", program, source)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=1")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, "%s", out)
 	}
 	build("")
 	file, err := elf.Open(program)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer file.Close()
 	symbols, err := file.Symbols()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	i := slices.IndexFunc(symbols, func(s elf.Symbol) bool { return s.Name == "main.f" })
 	section := file.Sections[symbols[i].Section]
 	want := symbols[i].Value - section.Addr + section.Offset
@@ -83,20 +75,14 @@ func TestProbe(t *testing.T) {
 		testenv.Skip(t, "root, or a kernel with uprobes: ", err)
 	}
 	own, err := ExecutablePath("")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	at, err := FindFunction(own, "github.com/reckon-bench/reckon/reckon/machine/proc.entered")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p, err := AttachUprobe(own, at)
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) {
 		testenv.Skip(t, "CAP_PERFMON: ", err)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer p.Close()
 	none, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()

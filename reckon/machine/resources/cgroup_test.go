@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -15,9 +17,7 @@ func groupWith(t *testing.T, all files) Cgroup {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range all {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o644))
 	}
 	return Cgroup{filepath.Join(dir, "cgroup.procs")}
 }

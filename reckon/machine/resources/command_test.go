@@ -9,15 +9,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // testTree returns the tree of root in a directory that has the form of /proc.
 func testTree(t *testing.T, dir string, root int) *tree {
 	t.Helper()
 	processes, err := openTree(dir, root)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { processes.dir.Close() })
 	return processes
 }
@@ -34,9 +34,7 @@ func TestTicksCountTheWholeTreeAndNothingElse(t *testing.T) {
 		stat := statLine(pid, parent, ticks)
 		folder := filepath.Join(dir, fmt.Sprint(pid))
 		err := errors.Join(os.MkdirAll(folder, 0o777), os.WriteFile(folder+"/stat", []byte(stat), 0o666))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	matrix := testTree(t, dir, 50)
 	for _, step := range []struct {

@@ -4,15 +4,15 @@ import (
 	"errors"
 	"os"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // With --node-cpus, the first process has left the CPUs of the nodes.
 func TestTheCommandHasTheCPUsOfItsNodes(t *testing.T) {
 	dir := t.TempDir()
 	status := []byte("Name:\treckon\nCpus_allowed:\t1\nCpus_allowed_list:\t0\n")
-	if err := errors.Join(os.Mkdir(dir+"/7", 0o777), os.WriteFile(dir+"/7/status", status, 0o666)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.Mkdir(dir+"/7", 0o777), os.WriteFile(dir+"/7/status", status, 0o666)))
 	defer func(former *tree) { command = former }(command)
 	command = testTree(t, dir, 7)
 	t.Setenv(PlacementVariable, "1,2")

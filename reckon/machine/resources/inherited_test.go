@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/fstest"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestEnvironment(t *testing.T) {
@@ -89,9 +91,7 @@ func TestPressureIsThatOfTheLimitedGroup(t *testing.T) {
 	}
 	q.dir = t.TempDir()
 	const text = "some avg10=0.00 avg60=0.00 avg300=0.00 total=7\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=1\n"
-	if err := os.WriteFile(q.dir+"/io.pressure", []byte(text), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(q.dir+"/io.pressure", []byte(text), 0o666))
 	if io, cpu := q.Pressure("io").Some, q.Pressure("cpu").Some; io == nil || io.Total != 7 || cpu != nil {
 		t.Errorf("got %+v for io and %+v for cpu, want a total of 7 and nothing", io, cpu)
 	}

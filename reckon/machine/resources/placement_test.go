@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestAllocate(t *testing.T) {
@@ -37,16 +39,10 @@ func TestFoldersIgnoresOtherLinks(t *testing.T) {
 	scratch := t.TempDir()
 	parent := t.TempDir()
 	links := filepath.Join(scratch, LinksDir)
-	if err := os.Mkdir(links, 0o777); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Mkdir(links, 0o777))
 	folder, err := CreateFolder(parent, "n1", links)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(parent, filepath.Join(links, "n2")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, os.Symlink(parent, filepath.Join(links, "n2")))
 	if got := Folders(scratch); !slices.Equal(got, []string{folder}) {
 		t.Errorf("got %v, want only %s", got, folder)
 	}

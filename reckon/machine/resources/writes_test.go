@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/prometheus/procfs/blockdevice"
+	"github.com/stretchr/testify/require"
 )
 
 func TestTheCommandsWritesAreNeverThoseOfOtherWork(t *testing.T) {
@@ -74,13 +75,9 @@ const diskStats = `   7       0 loop0 0 0 0 0 5 0 1000 0 0 0 0
 func TestOnlyTheNamedDisksCount(t *testing.T) {
 	dir := t.TempDir()
 	devices, err := blockdevice.NewFS(dir, dir)
-	if err := errors.Join(err, os.WriteFile(dir+"/diskstats", []byte(diskStats), 0o666)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, os.WriteFile(dir+"/diskstats", []byte(diskStats), 0o666)))
 	stats, err := devices.ProcDiskstats()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for disk, want := range map[string]string{"vda": "15360 false", "vda1": "10240 true", "sda": "0 false"} {
 		if got := fmt.Sprint(diskCounters(stats, []string{disk, disk})); got != want {
 			t.Errorf("%s: got %s, want %s", disk, got, want)
@@ -106,9 +103,7 @@ func TestWritesAreUnknownIfANodeKeepsThemSecret(t *testing.T) {
 			}
 		}
 		err = errors.Join(err, os.WriteFile(dir+"/62/cmdline", []byte("reckon-check\x00run\x00"), 0o666))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		command := testTree(t, dir, 50)
 		command.ticks()
 		if got := fmt.Sprint(command.writtenBytes()); got != want {

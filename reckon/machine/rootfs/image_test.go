@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 func inspectOutput(config string) []byte {
@@ -32,13 +34,9 @@ func TestImageForAnotherPlatformIsRefused(t *testing.T) {
 func TestUnpackedImageKeepsItsConfiguration(t *testing.T) {
 	found, err := decodeImage(inspectOutput(
 		`, "Config": {"Env": ["A=1\n2"], "Cmd": ["kv"], "Healthcheck": {"Interval": 2000000000}}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := t.TempDir()
-	if err := saveConfig(dir, found.Config); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, saveConfig(dir, found.Config))
 	want := ImageConfig{Env: []string{"A=1\n2"}, Cmd: []string{"kv"}, Healthcheck: &Healthcheck{Interval: 2 * time.Second}}
 	if got := Unpacked(filepath.Join(dir, "root")).Image; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)

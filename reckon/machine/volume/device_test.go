@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -28,17 +30,10 @@ func (m memory) WriteAt(b []byte, at int64) (int, error) { return copy(m[at:], b
 
 func (memory) Sync() error { return nil }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func contents(t *testing.T, d *device, at int64, n int) []byte {
 	t.Helper()
 	b := make([]byte, n)
-	must(t, d.read(b, at))
+	require.NoError(t, d.read(b, at))
 	return b
 }
 
@@ -49,12 +44,12 @@ func TestCache(t *testing.T) {
 	d := newDevice(m, 1)
 	old := bytes.Repeat([]byte("o"), 2*deviceBlock)
 	now := bytes.Repeat([]byte("n"), deviceBlock+700)
-	must(t, d.write(old, deviceBlock))
-	must(t, d.flush())
+	require.NoError(t, d.write(old, deviceBlock))
+	require.NoError(t, d.flush())
 	if !bytes.Equal(m[deviceBlock:3*deviceBlock], old) {
 		t.Error("what was flushed is not on the medium")
 	}
-	must(t, d.write(now, deviceBlock+300))
+	require.NoError(t, d.write(now, deviceBlock+300))
 	want := bytes.Clone(old)
 	copy(want[300:], now)
 	if got := contents(t, d, deviceBlock, 2*deviceBlock); !bytes.Equal(got, want) {
@@ -63,11 +58,11 @@ func TestCache(t *testing.T) {
 	if !bytes.Equal(m[deviceBlock:3*deviceBlock], old) {
 		t.Error("what was not flushed is on the medium")
 	}
-	must(t, d.apply(deviceOrders{Off: true}))
+	require.NoError(t, d.apply(deviceOrders{Off: true}))
 	if err := d.read(make([]byte, 1), 0); !errors.Is(err, syscall.EIO) {
 		t.Errorf("without power: %v", err)
 	}
-	must(t, d.apply(deviceOrders{}))
+	require.NoError(t, d.apply(deviceOrders{}))
 	if got := contents(t, d, deviceBlock, 2*deviceBlock); !bytes.Equal(got, old) {
 		t.Error("after the loss of power, not what was flushed is read")
 	}
@@ -77,9 +72,9 @@ func TestCache(t *testing.T) {
 func TestTornWrites(t *testing.T) {
 	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
-	must(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
-	must(t, d.write(bytes.Repeat([]byte{1}, len(m)), 0))
-	must(t, d.apply(deviceOrders{Off: true, Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	require.NoError(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	require.NoError(t, d.write(bytes.Repeat([]byte{1}, len(m)), 0))
+	require.NoError(t, d.apply(deviceOrders{Off: true, Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
 	kept := 0
 	for at := 0; at < len(m); at += DeviceSector {
 		switch bytes.Count(m[at:at+DeviceSector], []byte{1}) {
@@ -101,7 +96,7 @@ func TestFlaws(t *testing.T) {
 	d := newDevice(m, 1)
 	var slept []time.Duration
 	d.sleep = func(t time.Duration, _ <-chan struct{}) { slept = append(slept, t) }
-	with := func(f ...deviceFlaw) { t.Helper(); must(t, d.apply(deviceOrders{Flaws: f})) }
+	with := func(f ...deviceFlaw) { t.Helper(); require.NoError(t, d.apply(deviceOrders{Flaws: f})) }
 	ask := func() (read, write, flush error) {
 		return d.read(make([]byte, DeviceSector), deviceBlock), d.write([]byte{1}, 0), d.flush()
 	}
@@ -127,8 +122,8 @@ func TestFlaws(t *testing.T) {
 		t.Errorf("rot: %v", b)
 	}
 	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskLying}})
-	must(t, d.write([]byte{7}, 0))
-	must(t, d.flush())
+	require.NoError(t, d.write([]byte{7}, 0))
+	require.NoError(t, d.flush())
 	if m[0] == 7 {
 		t.Error("a disk that lies has flushed")
 	}
@@ -141,7 +136,7 @@ func TestFlaws(t *testing.T) {
 // A request to a disk that stalls returns once it does not any more.
 func TestStall(t *testing.T) {
 	d := newDevice(make(memory, deviceBlock), 1)
-	must(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
+	require.NoError(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
 	returned := make(chan error, 1)
 	go func() { returned <- d.flush() }()
 	select {
@@ -149,27 +144,27 @@ func TestStall(t *testing.T) {
 		t.Fatalf("a flush returned: %v", err)
 	case <-time.After(20 * time.Millisecond): // it may be too short to see it, and never fails for that
 	}
-	must(t, d.apply(deviceOrders{}))
-	must(t, <-returned)
+	require.NoError(t, d.apply(deviceOrders{}))
+	require.NoError(t, <-returned)
 }
 
 // A recording has every write and flush in order, and what it begins with is on the medium.
 func TestRecording(t *testing.T) {
 	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
-	must(t, d.write([]byte("before"), 0))
+	require.NoError(t, d.write([]byte("before"), 0))
 	path := filepath.Join(t.TempDir(), "requests")
-	must(t, d.apply(deviceOrders{Record: &path}))
+	require.NoError(t, d.apply(deviceOrders{Record: &path}))
 	if !bytes.HasPrefix(m, []byte("before")) {
 		t.Error("what was written before is not on the medium")
 	}
-	must(t, d.write([]byte("one"), 100))
-	must(t, d.flush())
-	must(t, d.write(bytes.Repeat([]byte("2"), 2*deviceBlock), deviceBlock))
-	must(t, d.apply(deviceOrders{Record: new(string)}))
-	must(t, d.write([]byte("after"), 0))
+	require.NoError(t, d.write([]byte("one"), 100))
+	require.NoError(t, d.flush())
+	require.NoError(t, d.write(bytes.Repeat([]byte("2"), 2*deviceBlock), deviceBlock))
+	require.NoError(t, d.apply(deviceOrders{Record: new(string)}))
+	require.NoError(t, d.write([]byte("after"), 0))
 	all, err := ReadDeviceRecording(path)
-	must(t, err)
+	require.NoError(t, err)
 	if len(all) != 3 || all[0].At != 100 || string(all[0].Data) != "one" || all[1].Data != nil || len(all[2].Data) != 2*deviceBlock || all[2].When.Before(all[0].When) {
 		t.Errorf("%+v", all)
 	}
@@ -178,17 +173,17 @@ func TestRecording(t *testing.T) {
 // Measured times are drawn once for each fsync of the log, however many flushes it takes, and not for other files.
 func TestMeasuredTimesFollowTheLog(t *testing.T) {
 	image, err := os.Create(filepath.Join(t.TempDir(), "image"))
-	must(t, err)
+	require.NoError(t, err)
 	defer image.Close()
 	d := newDevice(image, 1)
 	var slept []time.Duration
 	d.sleep = func(wait time.Duration, _ <-chan struct{}) { slept = append(slept, wait) }
 	slow := deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Times: "7ms-7ms:1"}}
-	must(t, d.apply(deviceOrders{Flaws: []deviceFlaw{slow}, Log: []deviceExtent{{From: deviceBlock, To: 3 * deviceBlock}}}))
+	require.NoError(t, d.apply(deviceOrders{Flaws: []deviceFlaw{slow}, Log: []deviceExtent{{From: deviceBlock, To: 3 * deviceBlock}}}))
 	for n, waits := range []int{0, 1, 2, 2} {
-		must(t, d.write(make([]byte, deviceBlock), int64(n)*deviceBlock))
-		must(t, d.flush())
-		must(t, d.flush())
+		require.NoError(t, d.write(make([]byte, deviceBlock), int64(n)*deviceBlock))
+		require.NoError(t, d.flush())
+		require.NoError(t, d.flush())
 		if !slices.Equal(slept, slices.Repeat([]time.Duration{7 * time.Millisecond}, waits)) {
 			t.Fatalf("after block %d the disk has waited for %v", n, slept)
 		}
@@ -204,11 +199,11 @@ func (fullMedium) WriteAt([]byte, int64) (int, error) { return 0, syscall.ENOSPC
 func TestFailedFlushKeepsCache(t *testing.T) {
 	d := newDevice(fullMedium{make(memory, 2*deviceBlock)}, 1)
 	first := bytes.Repeat([]byte("a"), deviceBlock)
-	must(t, d.write(first, 0))
+	require.NoError(t, d.write(first, 0))
 	if err := d.flush(); err == nil {
 		t.Fatal("the flush succeeded on a full medium")
 	}
-	must(t, d.write(bytes.Repeat([]byte("b"), deviceBlock), deviceBlock))
+	require.NoError(t, d.write(bytes.Repeat([]byte("b"), deviceBlock), deviceBlock))
 	if !bytes.Equal(contents(t, d, 0, deviceBlock), first) {
 		t.Error("a write to another block changed the first one")
 	}

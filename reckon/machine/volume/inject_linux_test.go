@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -20,12 +21,8 @@ func served(t testing.TB) (v *Volume, log string) {
 	t.Helper()
 	v = madeOn(t, "device")
 	log = filepath.Join(v.Dir(), "wal", "0.wal")
-	if err := os.Mkdir(filepath.Dir(log), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(log, bytes.Repeat([]byte("log"), 10_000), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Mkdir(filepath.Dir(log), 0o755))
+	require.NoError(t, os.WriteFile(log, bytes.Repeat([]byte("log"), 10_000), 0o644))
 	return v, log
 }
 
@@ -33,9 +30,7 @@ func served(t testing.TB) (v *Volume, log string) {
 func TestDiskFaults(t *testing.T) {
 	v, log := served(t)
 	before, err := os.ReadFile(log)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	const ifAborted = -1 // once if ext4 has aborted its journal, which is the kernel's choice
 	for _, c := range []struct {
 		t    reckon.DiskFault
@@ -68,9 +63,8 @@ func TestDiskFaults(t *testing.T) {
 		if after, err := os.ReadFile(log); err != nil || !bytes.Equal(before, after) {
 			t.Fatalf("%v: the log has changed: %v", c.t, err)
 		}
-		if err := errors.Join(v.probeWrite(), v.flushed.commitJournal()); err != nil {
-			t.Fatalf("%v: the process was ended %d times, and the file system is still aborted: %v", c.t, ended, err)
-		}
+		err = errors.Join(v.probeWrite(), v.flushed.commitJournal())
+		require.NoError(t, err, "%v: the process was ended %d times, and the file system is still aborted", c.t, ended)
 	}
 }
 
@@ -78,17 +72,12 @@ func TestDiskFaults(t *testing.T) {
 func TestMeasuredTimesFollowANewSegment(t *testing.T) {
 	v, log := served(t)
 	write(t, log, "first", true)
-	if _, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskSlow, Times: "300ms-300ms:1"}, nothing); err != nil {
-		t.Fatal(err)
-	}
+	_, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskSlow, Times: "300ms-300ms:1"}, nothing)
+	require.NoError(t, err)
 	next, err := os.Create(filepath.Join(filepath.Dir(log), "1.tmp"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer next.Close()
-	if err := unix.Fallocate(int(next.Fd()), 0, 0, 1<<20); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unix.Fallocate(int(next.Fd()), 0, 0, 1<<20))
 	at, err := extents(next)
 	if err != nil || len(at) == 0 {
 		t.Fatalf("the segment is at %v, %v", at, err)
@@ -115,13 +104,10 @@ func TestLyingDiskLosesPower(t *testing.T) {
 	v, log := served(t)
 	write(t, log, "true", true)
 	end, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskLying}, nothing)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	write(t, log+"2", "a lie", true)
-	if _, err := v.Cut(nil, nil); err != nil {
-		t.Fatal(err)
-	}
+	_, err = v.Cut(nil, nil)
+	require.NoError(t, err)
 	seen, err := v.On()
 	if err != nil || !strings.Contains(seen, "without some of what was flushed") {
 		t.Errorf("%q, %v", seen, err)
@@ -140,21 +126,18 @@ func TestLyingDiskLosesPower(t *testing.T) {
 // A disk that stalls can lose its power, and be closed.
 func TestStalledDiskEnds(t *testing.T) {
 	v, _ := served(t)
-	if _, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing); err != nil {
-		t.Fatal(err)
-	}
+	_, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
+	require.NoError(t, err)
 	if seen, err := v.Cut(nil, nil); err != nil {
 		t.Fatal(err)
 	} else {
 		t.Log(seen)
 	}
 	v.Release()
-	if _, err := v.On(); err != nil {
-		t.Fatal(err)
-	}
-	if _, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing); err != nil {
-		t.Fatal(err)
-	}
+	_, err = v.On()
+	require.NoError(t, err)
+	_, _, err = v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
+	require.NoError(t, err)
 }
 
 // The end of another fault does not wait for a disk that stalls.
@@ -162,13 +145,9 @@ func TestStalledDiskHasOtherFaults(t *testing.T) {
 	v, _ := served(t)
 	for _, other := range []reckon.DiskFault{{Kind: reckon.DiskSlow, Delay: 60 * time.Millisecond}, {Kind: reckon.DiskTearing}} {
 		over, _, err := v.Inject(other, nothing)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		responds, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if seen, err := over(); err != nil || !strings.Contains(seen, "another fault stalls the disk") {
 			t.Errorf("%v is over: %q, %v", other, seen, err)
 		}
@@ -182,12 +161,9 @@ func TestStalledDiskHasOtherFaults(t *testing.T) {
 func TestStalledDiskIsMounted(t *testing.T) {
 	v, _ := served(t)
 	responds, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := v.Cut(nil, nil); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	_, err = v.Cut(nil, nil)
+	require.NoError(t, err)
 	if _, err := v.On(); err == nil || !strings.Contains(err.Error(), "stalled") {
 		t.Errorf("a disk that stalls is mounted: %v", err)
 	}
@@ -208,15 +184,11 @@ func TestStalledDiskIsMounted(t *testing.T) {
 func TestLyingDiskIsWellBeforePowerReturns(t *testing.T) {
 	v, _ := served(t)
 	well, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskLying}, nothing)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := v.Cut(nil, nil); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := well(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	_, err = v.Cut(nil, nil)
+	require.NoError(t, err)
+	_, err = well()
+	require.NoError(t, err)
 	if seen, err := v.On(); err != nil || !strings.Contains(seen, "without some of what was flushed") {
 		t.Errorf("%q, %v", seen, err)
 	}

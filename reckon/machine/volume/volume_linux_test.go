@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -39,19 +40,13 @@ func madeOn(t testing.TB, device string) *Volume {
 	need(t)
 	dir := t.TempDir()
 	at := filepath.Join(dir, "disk")
-	if err := os.Mkdir(at, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Mkdir(at, 0o755))
 	if device != "" {
 		device = filepath.Join(dir, device)
-		if err := os.Mkdir(device, 0o755); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Mkdir(device, 0o755))
 	}
 	v, err := New(Config{Image: filepath.Join(dir, "disk.img"), At: at, Device: device, Seed: 1, Log: os.Stderr})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() {
 		if err := v.Close(); err != nil {
 			t.Error(err)
@@ -66,27 +61,18 @@ func nothing() error { return nil }
 func write(t *testing.T, path, text string, flush bool) {
 	t.Helper()
 	f, err := os.Create(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
-	if _, err := f.WriteString(text); err != nil {
-		t.Fatal(err)
-	}
+	_, err = f.WriteString(text)
+	require.NoError(t, err)
 	if !flush {
 		return
 	}
-	if err := f.Sync(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, f.Sync())
 	dir, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer dir.Close()
-	if err := dir.Sync(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, dir.Sync())
 }
 
 // A power cut loses what was not flushed, keeps what was, and fails all that is written until the
@@ -94,12 +80,10 @@ func write(t *testing.T, path, text string, flush bool) {
 // A member that never flushes anything finds its directory again, though its power was cut at once.
 func TestPowerCutAtOnce(t *testing.T) {
 	v := made(t)
-	if _, err := v.Cut(nil, nil); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := v.On(); err != nil {
-		t.Fatal(err)
-	}
+	_, err := v.Cut(nil, nil)
+	require.NoError(t, err)
+	_, err = v.On()
+	require.NoError(t, err)
 	if _, err := os.Stat(v.Dir()); err != nil {
 		t.Error(err)
 	}
@@ -113,9 +97,7 @@ func TestPowerCut(t *testing.T) {
 		write(t, kept, strings.Repeat("k", 10_000+i), true)
 		write(t, lost, "l", false)
 		open, err := os.OpenFile(kept, os.O_WRONLY, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		kill := func() error { // what a process sees that is still there
 			defer open.Close()
 			if _, err := open.WriteString("x"); err == nil {
@@ -124,16 +106,13 @@ func TestPowerCut(t *testing.T) {
 			return nil
 		}
 		seen, err := v.Cut(nothing, kill)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Log(seen)
 		if _, err := os.Stat(kept); err == nil {
 			t.Fatal("the disk is still mounted")
 		}
-		if seen, err = v.On(); err != nil {
-			t.Fatal(err)
-		}
+		seen, err = v.On()
+		require.NoError(t, err)
 		t.Log(seen)
 		if b, err := os.ReadFile(kept); err != nil || len(b) != 10_000+i {
 			t.Errorf("what was flushed: %d bytes, %v", len(b), err)
@@ -149,29 +128,23 @@ func TestPowerCut(t *testing.T) {
 func TestFullDiskLosesPower(t *testing.T) {
 	v := made(t)
 	hasRoom, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskFull}, nothing)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for range 2 {
-		if _, err := v.Cut(nil, nil); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := v.On(); err != nil {
-			t.Fatal(err)
-		}
+		_, err := v.Cut(nil, nil)
+		require.NoError(t, err)
+		_, err = v.On()
+		require.NoError(t, err)
 		if err := v.probeWrite(); !errors.Is(err, unix.ENOSPC) {
 			t.Errorf("the disk is not full any more: %v", err)
 		}
 	}
-	if _, err := v.Cut(nil, nil); err != nil {
-		t.Fatal(err)
-	}
+	_, err = v.Cut(nil, nil)
+	require.NoError(t, err)
 	if seen, err := hasRoom(); err != nil {
 		t.Errorf("%q, %v", seen, err)
 	}
-	if _, err := v.On(); err != nil {
-		t.Fatal(err)
-	}
+	_, err = v.On()
+	require.NoError(t, err)
 	if err := v.probeWrite(); err != nil {
 		t.Error(err)
 	}
@@ -181,23 +154,20 @@ func TestFullDiskLosesPower(t *testing.T) {
 func TestWitness(t *testing.T) {
 	v := made(t)
 	v.flushed.last += 10
-	if _, err := v.Cut(nothing, nothing); err != nil {
-		t.Fatal(err)
-	}
+	_, err := v.Cut(nothing, nothing)
+	require.NoError(t, err)
 	if _, err := v.On(); err == nil || !strings.Contains(err.Error(), "lost what was flushed") {
 		t.Errorf("a disk that lost what was flushed: %v", err)
 	}
 	w := made(t)
-	if _, err := w.Cut(func() error { return syncAll(w.At) }, nothing); err != nil {
-		t.Fatal(err)
-	}
+	_, err = w.Cut(func() error { return syncAll(w.At) }, nothing)
+	require.NoError(t, err)
 	if _, err := w.On(); err == nil || !strings.Contains(err.Error(), "still there") {
 		t.Errorf("a power cut that lost nothing: %v", err)
 	}
 	w.Syncfs = true
-	if _, err := w.Cut(func() error { return syncAll(w.At) }, nothing); err != nil {
-		t.Fatal(err)
-	}
+	_, err = w.Cut(func() error { return syncAll(w.At) }, nothing)
+	require.NoError(t, err)
 	if _, err := w.On(); err != nil {
 		t.Errorf("a power cut during a worker's sync: %v", err)
 	}
@@ -215,9 +185,7 @@ func syncAll(at string) error {
 // With -update, the empty file system is made again.
 func TestTemplate(t *testing.T) {
 	image := filepath.Join(t.TempDir(), "image")
-	if err := Format(image); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Format(image))
 	if info, err := os.Stat(image); err != nil || info.Size() != Size || info.Sys().(*syscall.Stat_t).Blocks*512 > 1<<20 {
 		t.Errorf("an empty disk: %v, %v", info, err)
 	}
@@ -232,9 +200,7 @@ func TestTemplate(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	f, err := os.Open(blank)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	var out bytes.Buffer
 	z, _ := gzip.NewWriterLevel(&out, gzip.BestCompression)
@@ -244,18 +210,13 @@ func TestTemplate(t *testing.T) {
 			break // there is no more
 		}
 		at -= at % block
-		if _, err := f.ReadAt(b, at); err != nil {
-			t.Fatal(err)
-		}
+		_, err := f.ReadAt(b, at)
+		require.NoError(t, err)
 		if bytes.Count(b, []byte{0}) < block {
 			z.Write(binary.BigEndian.AppendUint32(nil, uint32(at/block)))
 			z.Write(b)
 		}
 	}
-	if err := z.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile("ext4.gz", out.Bytes(), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, z.Close())
+	require.NoError(t, os.WriteFile("ext4.gz", out.Bytes(), 0o644))
 }

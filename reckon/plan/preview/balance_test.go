@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
@@ -26,9 +28,7 @@ func TestBalanceWarnsWhereItIsIgnored(t *testing.T) {
 		} {
 			tc.flags["balance"] = []string{balance}
 			p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: tc.workload, Fault: "none"}, tc.flags)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if got := strings.Join(preview.FlagWarnings(p), "\n"); strings.Contains(got, "has no effect") != want {
 				t.Errorf("%s %v: got %q, want a warning: %v", tc.workload, tc.flags, got, want)
 			}

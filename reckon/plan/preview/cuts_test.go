@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -21,9 +23,7 @@ func TestSimulatedLinkDownIsWarnedOf(t *testing.T) {
 	} {
 		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: tc.fault}
 		p, err := plan.Simulated(args, tc.flags)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		warnings := strings.Join(FlagWarnings(p), "\n")
 		if got := strings.Contains(warnings, "Linux keeps them"); got != tc.want {
 			t.Errorf("%s %v: got %q, want the warning: %t", tc.fault, tc.flags, warnings, tc.want)

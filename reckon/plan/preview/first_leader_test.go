@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
@@ -22,9 +24,7 @@ func TestThePreviewKillsThePlansFirstLeader(t *testing.T) {
 		},
 	} {
 		p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"}, tc.flags)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := preview.Of(p)[0]
 		if !slices.Equal(got.Dead, []string{tc.dead}) || !strings.HasPrefix(got.Quorum, tc.wantQuorum) {
 			t.Errorf("%v: got %v dead and %q, want %s and %q", tc.flags, got.Dead, got.Quorum, tc.dead, tc.wantQuorum)

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
@@ -28,9 +30,7 @@ func TestFlagsThatTakeAwayAFaultsEffectAreWarnedOf(t *testing.T) {
 		{"timeline", plan.Flags{"faults": {"power-cut power-off=8s every=10s"}}, "entry 1: power-cut lasts 5s"},
 	} {
 		p, err := planOfFault(c.fault, c.flags)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := strings.Join(preview.FlagWarnings(p), "\n")
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s %v: got %q, want %q", c.fault, c.flags, got, c.want)
@@ -43,9 +43,7 @@ func TestPowerCutWarnsExactlyIfItsIntervalShortensIt(t *testing.T) {
 		for _, length := range [][]string{nil, {"8s"}} {
 			p, err := planOfFault("power-cut",
 				plan.Flags{"power-off": {off.String()}, "fault-every": {"10s"}, "fault-for": length})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			planned := p.Injections[0].To - p.Injections[0].From
 			got := strings.Join(preview.FlagWarnings(p), "")
 			if want := length == nil && planned < off; strings.Contains(got, "--fault-for") != want {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
@@ -17,9 +19,7 @@ import (
 func readInput(t *testing.T, flag, content string, more plan.Flags) (reading, warnings string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "page")
-	if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
 	w := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
 	flags := plan.Flags{flag: {path}}
 	switch flag {

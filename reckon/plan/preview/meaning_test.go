@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
@@ -116,9 +118,7 @@ func TestOnlyTypedFaultsThatHideEachOtherAreRefused(t *testing.T) {
 		"timeline --faults=leader at=1s for=2s; leader at=9s for=9s; cut between=n2,c1 at=10s for=1s": accepted,
 	} {
 		p, err := planOfLine("simple " + line)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := fmt.Sprint(preview.CheckOverlaps(p)); !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, want %s", line, got, want)
 		}
@@ -128,9 +128,7 @@ func TestOnlyTypedFaultsThatHideEachOtherAreRefused(t *testing.T) {
 func TestASeriesIsRefusedOnlyIfEverySeedIs(t *testing.T) {
 	for line, want := range map[string]bool{"leader,pause": true, "leader,majority": false} {
 		p, err := planOfLine("simple " + line)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if preview.CheckOverlaps(p) == nil {
 			t.Errorf("%s: the first seed is accepted, want one that is refused", line)
 		}
@@ -145,9 +143,7 @@ func TestDrawnFaultsAreNeverRefused(t *testing.T) {
 		hidden := 0
 		for seed := range 30 {
 			p, err := planOfLine("simple "+line, fmt.Sprint("seed=", seed))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if err := preview.CheckOverlaps(p); err != nil {
 				t.Errorf("%s, seed %d: %v", line, seed, err)
 			}
@@ -167,9 +163,7 @@ func TestFaultsAndTargetsThatAreGivenTwiceBothCount(t *testing.T) {
 		"pause --fault-target=follower --fault-target=follower":      "pause a follower",
 	} {
 		p, err := planOfLine("simple " + line)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var names []string
 		for _, s := range p.Injections {
 			names = append(names, s.Name)

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -88,9 +90,7 @@ func planOf(t *testing.T, nodes, clients int, faults ...script) *plan.Plan {
 		run.Faults = append(run.Faults, plan.Named[reckon.Fault]{Name: fmt.Sprintf("f%d", i+1), Value: f})
 	}
 	p, err := plan.Of(run)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return p
 }
 

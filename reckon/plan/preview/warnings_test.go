@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	_ "github.com/reckon-bench/reckon/systems"
@@ -89,9 +91,7 @@ func TestWarningsBeforeARun(t *testing.T) {
 			flags["seed"] = []string{seed}
 			runArgs := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: args[0]}
 			p, err := plan.New(runArgs, flags)
-			if err != nil {
-				t.Fatalf("%s: %v", tc.line, err)
-			}
+			require.NoError(t, err, tc.line)
 			got := AllWarnings(p)
 			if len(got) != min(1, len(tc.want)) || !strings.Contains(strings.Join(got, ""), tc.want) {
 				t.Errorf("%s, seed %s: got %q, want %q", tc.line, seed, got, tc.want)

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -83,9 +85,7 @@ func TestEachBackupIsRecordedAndRemoved(t *testing.T) {
 		a, kinds := backupAdministrator(t, backupSource{ends: new(tc.ends), inspection: tc.inspection})
 		for _, end := range tc.ends {
 			heal, err := a.Do(t.Context(), unseen{}, "n1", admin.BackUpTo("n2"))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if err := heal(t.Context()); (err != nil) != (end == broken) {
 				t.Errorf("%s: a stream that ends with %v: the heal returned %v", name, end, err)
 			}
@@ -106,12 +106,8 @@ func TestManyBackupsDoNotFillTheDisk(t *testing.T) {
 	var got []int
 	for range backups {
 		heal, err := a.Do(t.Context(), unseen{}, "n1", admin.BackUpTo("n2"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := heal(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, heal(t.Context()))
 		a.Verified()
 		files, _ := os.ReadDir(a.Journal.(scratch).dir)
 		got = append(got, len(files))
@@ -169,9 +165,7 @@ func TestARunThatIsCutShortDoesNotWaitForItsBackup(t *testing.T) {
 		a.Journal = scratch{dir: t.TempDir()}
 		a.Event = func(e history.Event) { got = append(got, e.Kind) }
 		heal, err := a.Do(t.Context(), unseen{}, "n1", admin.BackUpTo("n2"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		cutShort(cause)
 		healCtx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		if err := heal(healCtx); err != nil || healCtx.Err() != nil {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -31,9 +33,7 @@ func TestFailedHealIsRecordedAtOnce(t *testing.T) {
 	var last history.Event
 	a.Event = func(e history.Event) { last = e }
 	heal, err := a.Do(t.Context(), unseen{}, "n2", admin.Promote) // the store has no learners
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	err = heal(t.Context())
 	if err == nil || last.Kind != history.Missed || last.End != history.EndHealed || last.Subject != "n2" {
 		t.Errorf("the heal returned %v, and recorded %v", err, last)

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 )
@@ -67,12 +69,8 @@ func TestAlarmAfterTheHeal(t *testing.T) {
 	o.System = store
 	o.Changes = emptyLog{}
 	_, heal, err := task{o, unseen{}, o.member("n2")}.fill(t.Context(), store)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := heal(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, heal(t.Context()))
 	o.Verified()
 	if store.full != "" || o.Filled.Load() != 1 {
 		t.Errorf("the store answers %q, and was filled %d times", store.full, o.Filled.Load())

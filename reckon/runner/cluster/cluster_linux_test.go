@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
 )
@@ -80,17 +82,11 @@ func TestNothingIsLeftAtARestart(t *testing.T) {
 	b := newBed(t, "n1")
 	n1 := b.find("n1")
 	n1.system = scripts{}
-	if err := errors.Join(n1.Stop(), n1.ensureStarted()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(n1.Stop(), n1.ensureStarted()))
 	<-n1.process.Done()
 	first, err := os.ReadFile(filepath.Join(n1.member.Dir, "pid"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := n1.ensureStarted(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, n1.ensureStarted())
 	if line, _ := os.ReadFile(fmt.Sprintf("/proc/%s/cmdline", strings.TrimSpace(string(first)))); len(line) > 0 {
 		t.Errorf("%q still runs", line)
 	}
@@ -127,9 +123,7 @@ func TestStoppedByAnother(t *testing.T) {
 		t.Error("a paused node counts as stopped by another")
 	}
 	release()
-	if err := n1.process.Pause(); err != nil { // behind the cluster's back
-		t.Fatal(err)
-	}
+	require.NoError(t, n1.process.Pause()) // behind the cluster's back
 	if !isInconclusive() {
 		t.Errorf("nobody noticed: %q", b.events)
 	}
@@ -138,9 +132,7 @@ func TestStoppedByAnother(t *testing.T) {
 // A process that ends unasked makes the run no result, and says what it printed last.
 func TestUnaskedEnd(t *testing.T) {
 	b := newBed(t, "n1")
-	if err := b.find("n1").process.Kill(); err != nil { // behind the cluster's back
-		t.Fatal(err)
-	}
+	require.NoError(t, b.find("n1").process.Kill()) // behind the cluster's back
 	err := b.await(t.Context(), func(clusterstate.View) error { return errors.New("never") })
 	if err == nil || !strings.Contains(err.Error(), "n1 ended by itself") {
 		t.Errorf("got %v", err)
@@ -183,13 +175,10 @@ func TestEndsByItself(t *testing.T) {
 		}
 		n := b.find("n1")
 		for part := range slices.Chunk([]byte(c.printed), max(7, len(c.printed)/1000)) {
-			if _, err := n.log.Write(part); err != nil {
-				t.Fatal(err)
-			}
+			_, err := n.log.Write(part)
+			require.NoError(t, err)
 		}
-		if err := n.process.Signal(c.signal); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, n.process.Signal(c.signal))
 		_ = b.await(t.Context(), func(clusterstate.View) error { return errors.New("never") })
 		b.mu.Lock()
 		if len(b.events) == 0 || !strings.HasPrefix(b.events[0], c.want) {
@@ -205,9 +194,7 @@ func TestEndsByItselfAtLast(t *testing.T) {
 	b.Monitor.Start()
 	n := b.find("n1")
 	n.mu.Lock() // nobody notices
-	if err := n.process.Signal(syscall.SIGABRT); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, n.process.Signal(syscall.SIGABRT))
 	<-n.process.Done()
 	n.shutDown()
 	n.mu.Unlock()
@@ -283,9 +270,7 @@ func TestHoldsSayWhatIs(t *testing.T) {
 func TestAPauseIsLookedAt(t *testing.T) {
 	b := newBed(t, "n1")
 	b.hold(t, 0, reckon.Paused)
-	if err := b.find("n1").process.Resume(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, b.find("n1").process.Resume())
 	_, err := b.ViewFor(1, nil).Nodes()[0].Hold(t.Context(), reckon.Paused)
 	if err == nil || !strings.Contains(err.Error(), "1 of 1 threads") {
 		t.Errorf("got %v", err)
@@ -303,15 +288,11 @@ func TestAnImpairedNodeStaysPaused(t *testing.T) {
 	})
 	resume := b.hold(t, 0, reckon.Paused)
 	end, err := b.ViewFor(1, nil).Nodes()[0].Inject(t.Context(), reckon.NodeFault{Kind: reckon.FaultyDisk})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got := b.state(t, "n1"); got != "T" {
 		t.Errorf("started again by the node fault: state %q", got)
 	}
-	if err := end(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, end(t.Context()))
 	if got := b.state(t, "n1"); got != "T" {
 		t.Errorf("started again by its end: state %q", got)
 	}
@@ -325,9 +306,7 @@ func TestAnImpairedNodeStaysPaused(t *testing.T) {
 func TestNobodyKillsWhatHasEnded(t *testing.T) {
 	b := newBed(t, "n1")
 	n := b.find("n1")
-	if err := n.process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, n.process.Kill())
 	if _, err := b.ViewFor(0, nil).Nodes()[0].Hold(t.Context(), reckon.Dead); !errors.Is(err, reckon.ErrNotReady) ||
 		!strings.Contains(err.Error(), "its process has ended by itself") {
 		t.Errorf("got %v", err)
@@ -346,9 +325,7 @@ func TestHoldAll(t *testing.T) {
 	b := newBed(t, "n1", "n2", "n3")
 	v := b.ViewFor(0, nil)
 	release, err := v.HoldAll(t.Context(), v.Nodes(), reckon.Dead)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	states := func() (all []string) {
 		for _, n := range v.Nodes() {
 			all = append(all, n.State().String())
@@ -358,16 +335,12 @@ func TestHoldAll(t *testing.T) {
 	if got := states(); !slices.Equal(got, []string{"dead", "dead", "dead"}) {
 		t.Errorf("held they are %v", got)
 	}
-	if err := release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, release(t.Context()))
 	n2 := b.find("n2")
 	n2.mu.Lock()
 	n2.killed = true // its end is no event: it is to be found at the injection
 	n2.mu.Unlock()
-	if err := n2.process.Kill(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, n2.process.Kill())
 	if _, err := v.HoldAll(t.Context(), v.Nodes(), reckon.Dead); err == nil || !strings.Contains(err.Error(), "kill n2: its process has ended by itself") {
 		t.Errorf("got %v", err)
 	}

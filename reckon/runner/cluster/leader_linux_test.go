@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -33,9 +35,8 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 	if err != nil || n.Name() != "n1" {
 		t.Fatalf("%v leads, %v", n, err)
 	}
-	if _, err := n.Hold(t.Context(), reckon.Dead); err != nil {
-		t.Fatal(err)
-	}
+	_, err = n.Hold(t.Context(), reckon.Dead)
+	require.NoError(t, err)
 	if n, err := second.Leader(t.Context()); err != nil || n.Name() != "n1" || n.State() != reckon.Running {
 		t.Errorf("the second is told that %v led, %v", n, err)
 	}
@@ -77,19 +78,14 @@ func TestWhenAViewActed(t *testing.T) {
 	}
 	before := b.Clock.Now()
 	release, err := v.Nodes()[0].Hold(t.Context(), reckon.Dead)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	first, ok := v.FirstActionTime()
 	if held := b.Clock.Now(); !ok || first < before || first >= held {
 		t.Errorf("it acted at %v, %v; it was asked at %v and held at %v", first, ok, before, held)
 	}
-	if err := release(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := v.Nodes()[0].Hold(t.Context(), reckon.Paused); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, release(t.Context()))
+	_, err = v.Nodes()[0].Hold(t.Context(), reckon.Paused)
+	require.NoError(t, err)
 	if at, _ := v.FirstActionTime(); at != first {
 		t.Errorf("what it did later counts: %v, and the first was %v", at, first)
 	}

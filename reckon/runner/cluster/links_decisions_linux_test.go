@@ -13,6 +13,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -26,9 +27,7 @@ var n1n2 = path("n1", "n2")
 func hostlessVerifier(t *testing.T, s link.Shape) *Verifier {
 	t.Helper()
 	net, err := link.NewNet(t.Context(), still{}, link.Matrix{n1n2: s})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	hosts := map[string]*host.Host{"n1": nil, "n2": nil}
 	return NewVerifier(VerifierConfig{
 		Prober: NewProber(clockSince{time.Now()}, hosts), Net: net, Slack: slack, RunCtx: t.Context(),

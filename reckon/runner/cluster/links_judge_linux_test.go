@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -72,15 +74,12 @@ func TestJudgeUnderALaterCut(t *testing.T) {
 		{true, rated, 20, now([]time.Duration{21 * millisecond}, 20), "probes on n1>n2 met " + rated.String(), ""},
 	} {
 		net, err := link.NewNet(t.Context(), still{}, link.Matrix{p: c.s})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		v := NewVerifier(VerifierConfig{Prober: NewProber(stopped{}, nil), Net: net, Slack: slack})
 		m := v.snapshot()
 		b := newTrain(p, c.sent, c.delays...)
-		if _, err := net.Degrade(t.Context(), link.Matrix{p: {Cut: true}}); err != nil {
-			t.Fatal(err)
-		}
+		_, err = net.Degrade(t.Context(), link.Matrix{p: {Cut: true}})
+		require.NoError(t, err)
 		said, err := v.matchesPlan(m, []*Train{b}, map[*Train]bool{b: !c.unmet})
 		if got := fmt.Sprint(err); said != c.said || c.want == "" && err != nil || c.want != "" && got != c.want {
 			t.Errorf("%d of %d came through %s: said %q, %v", len(c.delays), c.sent, c.s, said, err)

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
@@ -94,15 +95,11 @@ func TestCutByReset(t *testing.T) {
 	c, d := l.connect("n1", "n3")
 	heal := l.cut(0, reckon.Drop, path("n1", "n2"), path("n2", "n1"))
 	for _, end := range []net.Conn{a, b} {
-		if err := end.SetReadDeadline(time.Now()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, end.SetReadDeadline(time.Now()))
 		if _, err := end.Read(make([]byte, 1)); !errors.Is(err, context.DeadlineExceeded) && !isTimeout(err) {
 			t.Errorf("after a drop a read says %v", err)
 		}
-		if err := end.SetReadDeadline(time.Time{}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, end.SetReadDeadline(time.Time{}))
 	}
 	heal()
 	heal = l.cut(1, reckon.Reset, path("n2", "n1")) // one way is enough: no connection lives on half a path
@@ -138,24 +135,19 @@ func TestCapturesMarkResets(t *testing.T) {
 	l.verifier.Fabric = uncounted{l.verifier.Fabric} // so that it sends no probes, which would be lost too
 	l.links.Packets = &capture.Set{}
 	f, err := os.Create(filepath.Join(t.TempDir(), "n1.pcapng"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	head := capture.Head{Interface: "eth0", Names: map[netip.Addr]string{}}
 	for name, h := range l.hosts {
 		head.Names[h.Port().Addr] = name
 	}
 	sources := []capture.Source{{Host: l.hosts["n1"], File: f}}
 	k, err := capture.Start(l.hosts["n3"], capture.Config{Head: head, Limit: 1 << 20}, sources)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	l.links.Packets.Add(k, l.net)
 	l.connect("n1", "n2")
 	l.cut(0, reckon.Reset, path("n1", "n2"), path("n2", "n1"))
-	if _, err := k.Close(); err != nil {
-		t.Fatal(err)
-	}
+	_, err = k.Close()
+	require.NoError(t, err)
 	if b, err := os.ReadFile(f.Name()); err != nil || !bytes.Contains(b, []byte("lost: n1>n2 is cut")) {
 		t.Errorf("no packet is marked, %v", err)
 	}
@@ -194,9 +186,8 @@ func TestCutThatIsTakenBackCountsAsAChange(t *testing.T) {
 	defer cancel()
 	v := hostlessVerifier(t, link.Shape{})
 	var err error
-	if v.Net, err = link.NewNet(ctx, cancelledByCut{cancel: cancel}, link.Matrix{}); err != nil {
-		t.Fatal(err)
-	}
+	v.Net, err = link.NewNet(ctx, cancelledByCut{cancel: cancel}, link.Matrix{})
+	require.NoError(t, err)
 	before := v.snapshot()
 	_, err = NewLinks(LinksConfig{Net: v.Net, Verifier: v}).Cut(ctx, labInjection{}, []link.Path{n1n2}, reckon.Drop)
 	if unchanged := v.unchangedSince(before, n1n2); err == nil || unchanged {
@@ -336,9 +327,7 @@ func testSenderIsTold(t *testing.T, kind int, want string) {
 	l := newLabOf(t, wires, honest)
 	l.survey(wires)
 	to := &net.IPNet{IP: l.hosts["n2"].Port().Addr.AsSlice(), Mask: net.CIDRMask(32, 32)}
-	if err := l.hosts["n1"].Netlink().RouteAdd(&netlink.Route{Dst: to, Type: kind}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, l.hosts["n1"].Netlink().RouteAdd(&netlink.Route{Dst: to, Type: kind}))
 	l.cut(0, reckon.Drop, path("n1", "n2"))
 	if why, _ := l.verdict(); len(why) == 0 || !strings.Contains(strings.Join(why, "\n"), want) {
 		t.Errorf("got %q", why)

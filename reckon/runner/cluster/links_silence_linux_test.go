@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 )
@@ -21,25 +23,16 @@ func TestSilence(t *testing.T) {
 	delay := link.Shape{Delay: 100 * millisecond}
 	l := newLabOf(t, link.Matrix{{From: "n1", To: "n2"}: delay, {From: "n2", To: "n1"}: delay}, honest)
 	var server net.Listener
-	if err := l.hosts["n1"].Do(func() (err error) { server, err = net.Listen("tcp", address); return err }); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, l.hosts["n1"].Do(func() (err error) { server, err = net.Listen("tcp", address); return err }))
 	client, err := l.hosts["n2"].Dial(t.Context(), "tcp", address)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer client.Close()
 	served, err := server.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := served.Write([]byte("ack")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	_, err = served.Write([]byte("ack"))
+	require.NoError(t, err)
 	speak, err := host.Silence(l.hosts["n1"])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	served.Close()
 	server.Close()
 
@@ -59,9 +52,7 @@ func TestSilence(t *testing.T) {
 	if err := dial(300 * millisecond); err == nil || errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("a connection to the silent host: %v, want no answer", err)
 	}
-	if err := speak(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, speak())
 	if err := dial(time.Minute); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("a connection once it speaks again: %v, want it refused", err)
 	}

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/link/userspace"
@@ -79,37 +81,27 @@ func newLabOf(t *testing.T, plan link.Matrix, lie func(link.Path, link.Shape) li
 	t.Helper()
 	hosttest.Need(t)
 	hub, err := host.New("hub")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { hub.Close() })
 	fabric, err := userspace.Start(hub, 1, os.Stderr)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { fabric.Close() })
 	var seats []host.StarHost
 	for i, name := range []string{"n1", "n2", "n3"} {
 		seats = append(seats, host.StarHost{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)})})
 	}
 	hosts, err := host.Star(hub, seats)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { host.CloseAll(hosts) })
 	by := map[string]*host.Host{}
 	ports := []host.Port{}
 	for _, h := range hosts {
 		by[h.Name()], ports = h, append(ports, h.Port())
 	}
-	if err := fabric.Attach(t.Context(), ports); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fabric.Attach(t.Context(), ports))
 	f := liar{fabric, lie}
 	net, err := link.NewNet(t.Context(), f, plan)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	clock := clockSince{time.Now()}
 	l := &linkLab{T: t, prober: NewProber(clock, by), hosts: by, net: net}
 	t.Cleanup(l.prober.Close)
@@ -361,9 +353,7 @@ func TestCutsTooMuch(t *testing.T) {
 	l := newLabOf(t, wires, honest)
 	l.survey(wires)
 	behind := l.verifier.Fabric // not by the Net, which would know
-	if err := behind.Apply(t.Context(), link.Matrix{path("n2", "n3"): {Cut: true}}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, behind.Apply(t.Context(), link.Matrix{path("n2", "n3"): {Cut: true}}))
 	l.inject(0, link.Cut([]string{"n1"}, []string{"n2"}))()
 	if why, _ := l.verdict(); len(why) != 1 || !strings.Contains(why[0], "came through n2>n3, which is not cut") {
 		t.Errorf("got %q", why)

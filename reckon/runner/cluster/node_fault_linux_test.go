@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/runner/clusterstate"
@@ -49,9 +51,7 @@ func TestOnlyAFaultInEffectExplainsAnExit(t *testing.T) {
 				t.Fatal(err)
 			}
 			if tc.healed {
-				if err := heal(t.Context()); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, heal(t.Context()))
 				b.Answers("n1", following, nil)
 				if b.Verified(); !b.said("healed: mended, and answers again") {
 					t.Errorf("got the events %q", b.events)
@@ -62,9 +62,7 @@ func TestOnlyAFaultInEffectExplainsAnExit(t *testing.T) {
 			if (got == 1) != want || got < 0 {
 				t.Errorf("got %d faults in effect", got)
 			}
-			if err := b.find("n1").process.Signal(syscall.SIGABRT); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, b.find("n1").process.Signal(syscall.SIGABRT))
 			b.awaitSaid(t, tc.want)
 		})
 	}
@@ -85,9 +83,7 @@ func TestAnExitAfterAHealedDiskFaultIsFollowedByARestart(t *testing.T) {
 	first := n.process
 	n.hadFault.Store(true)
 	fmt.Fprintln(n.log, "panic: write wal: no space left on device")
-	if err := first.Signal(syscall.SIGABRT); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, first.Signal(syscall.SIGABRT))
 	b.awaitSaid(t, exited)
 	err := b.await(within(t, b.Bound), func(v clusterstate.View) error {
 		if !v.Node("n1").Alive {
@@ -181,25 +177,18 @@ func (idleFabric) Counters(context.Context) (map[link.Path]link.Counters, error)
 func TestWhatIsLeftIsUndone(t *testing.T) {
 	c := newVirtual(time.Second)
 	net, err := link.NewNet(t.Context(), idleFabric{}, link.Matrix{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	verifier := NewVerifier(VerifierConfig{
 		Prober: NewProber(c.Clock, nil), Net: net, Fabric: idleFabric{}, Event: c.Event, RunCtx: t.Context(),
 	})
 	defer verifier.Wait()
 	c.Links = NewLinks(LinksConfig{Clock: c.Clock, Net: net, Verifier: verifier})
 	v := c.ViewFor(3, nil)
-	if _, err := v.Cut(t.Context(), []link.Path{{From: "n1", To: "n2"}}, reckon.Drop); err != nil {
-		t.Fatal(err)
-	}
+	_, err = v.Cut(t.Context(), []link.Path{{From: "n1", To: "n2"}}, reckon.Drop)
+	require.NoError(t, err)
 	heal, err := v.Degrade(t.Context(), link.Matrix{{From: "n1", To: "n3"}: {Delay: ms}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := heal(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, heal(t.Context()))
 	for _, want := range []string{"cut: n1>n2", ""} {
 		if left := c.Undo(t.Context(), 3); left != want || !v.Links().Perfect() {
 			t.Errorf("got %q left and the links %v, want %q", left, v.Links(), want)

@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -92,9 +94,7 @@ func TestFinalReadsOutlastChangesOfLeader(t *testing.T) {
 				Plan: p, Dial: func(string) reckon.Dial { return nil }, timeout: time.Minute,
 				Journal: NewJournal(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
 			}
-			if err := reads.readMember(t.Context(), reckon.Member{Name: "n1"}); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, reads.readMember(t.Context(), reckon.Member{Name: "n1"}))
 			if got, took := rec.answered.Load(), time.Since(start); got != tc.wantAnswered || took != tc.wantTime {
 				t.Errorf("%s: got %d answers after %v, want %d after %v",
 					tc.name, got, took, tc.wantAnswered, tc.wantTime)

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 )
@@ -30,9 +32,7 @@ func TestLogRecordsArrivals(t *testing.T) {
 	r := new(logRecorder)
 	r.log.WriteString("old\n") // of an earlier process
 	log, err := NewJournal(r, new(clock.Monotonic), nil, nil).Log("app")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, at := range []time.Duration{2e6, 2e6 + 1, 5e6} {
 		log.(*timedLog).now = func() time.Duration { return at }
 		fmt.Fprintln(log, "x")

@@ -16,6 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -45,15 +46,11 @@ func TestLineWriter(t *testing.T) {
 		})
 	}
 	for range 20 {
-		if err := l.flush(); err != nil { // while they are at it
-			t.Fatal(err)
-		}
+		require.NoError(t, l.flush()) // while they are at it
 	}
 	wg.Wait()
 	l.line("done")
-	if err := l.flush(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, l.flush())
 	w.Close()
 	<-read
 	all := strings.Split(strings.TrimSuffix(got.String(), "\n"), "\n")
@@ -63,9 +60,7 @@ func TestLineWriter(t *testing.T) {
 	next := map[string]int{}
 	for _, line := range all[:len(all)-1] {
 		var op reckon.Op
-		if err := json.Unmarshal([]byte(line), &op); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal([]byte(line), &op))
 		if op.Process != next[op.Client] {
 			t.Fatalf("writer %s: line %d, want %d", op.Client, op.Process, next[op.Client])
 		}
@@ -127,9 +122,7 @@ func benchmarkOffer(b *testing.B, rate int) {
 // cpuTime returns how long this process has worked.
 func cpuTime(b *testing.B) time.Duration {
 	var u unix.Rusage
-	if err := unix.Getrusage(unix.RUSAGE_SELF, &u); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, unix.Getrusage(unix.RUSAGE_SELF, &u))
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 

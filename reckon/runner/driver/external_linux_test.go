@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -25,9 +27,7 @@ func startProgram(t *testing.T, line string) *externalProgram {
 	ops := slices.Repeat([]reckon.Op{{Kind: history.Read, Key: "k"}}, 10_000)
 	none := func(func(reckon.Op) bool) {}
 	p, err := start(externalConfig{Command: line, Ready: 30 * time.Second, Log: io.Discard, Ops: slices.Values(ops), Prerequisites: none, Duration: time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(p.Close)
 	return p
 }
@@ -99,9 +99,7 @@ func TestCutShort(t *testing.T) {
 		}
 	}
 	results := filepath.Join(t.TempDir(), "results")
-	if err := os.WriteFile(results, []byte(said.String()), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(results, []byte(said.String()), 0o666))
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	var recorded []reckon.Op
@@ -117,9 +115,7 @@ func TestCutShort(t *testing.T) {
 			}
 		},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if offered, _, err := p.Send(ctx, from); err != nil || offered != n || len(recorded) != n {
 		t.Fatalf("%d operations were offered, and %d recorded: %v", offered, len(recorded), err)
 	}

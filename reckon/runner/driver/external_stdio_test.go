@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -22,15 +24,9 @@ func frame(body string) string {
 
 func TestFrames(t *testing.T) {
 	var b bytes.Buffer
-	if err := writeFrame(&b, preloadMessage(reckon.Op{Kind: history.Write, Key: "7", Value: "00a", Due: 10 * time.Millisecond}, false)); err != nil {
-		t.Fatal(err)
-	}
-	if err := writeFrame(&b, preloadMessage(reckon.Op{Kind: history.Read, Key: "7"}, true)); err != nil {
-		t.Fatal(err)
-	}
-	if err := writeFrame(&b, message{Kind: "finalise"}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, writeFrame(&b, preloadMessage(reckon.Op{Kind: history.Write, Key: "7", Value: "00a", Due: 10 * time.Millisecond}, false)))
+	require.NoError(t, writeFrame(&b, preloadMessage(reckon.Op{Kind: history.Read, Key: "7"}, true)))
+	require.NoError(t, writeFrame(&b, message{Kind: "finalise"}))
 	want := frame(`{"kind":"preload","prereq":false,"operation":{"payload":{"kind":"write","key":"7","value":"00a"},"time":0.01}}`) +
 		frame(`{"kind":"preload","prereq":true,"operation":{"payload":{"kind":"read","key":"7"},"time":0}}`) + frame(`{"kind":"finalise"}`)
 	if b.String() != want {

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/host"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -66,22 +68,16 @@ func TestFailedStartClosesTheLog(t *testing.T) {
 func TestAClosedDriverIsSilent(t *testing.T) {
 	hosttest.Need(t)
 	h, err := host.New("c1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer h.Close()
 	out, stdout, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	sink := &slowSink{}
 	d := newDriverConn("c1", sink, nopCloser{io.Discard})
 	d.in = nopCloser{io.Discard}
 	d.process, err = h.Start(host.Command{Path: "/bin/sh", Args: []string{"sh", "-c", "echo '{}'; echo said; exec sleep 1000"}, Stdout: stdout})
 	stdout.Close()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	go d.listen(out)
 	for sink.begun.Load() == 0 { // it is about to record
 		time.Sleep(time.Millisecond)

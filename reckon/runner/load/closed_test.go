@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -80,9 +82,7 @@ func BenchmarkClosed(b *testing.B) {
 	for b.Loop() {
 		start := clock.Now()
 		n, _, err := g.OfferClosed(b.Context(), evenly(1e9, 0), 256, start, start+100*time.Millisecond)
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		total += n
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(total), "ns/operation")

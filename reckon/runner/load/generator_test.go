@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -138,9 +140,8 @@ func TestAnIdleLoadEndsAtOnce(t *testing.T) {
 				return op
 			}),
 		})
-		if _, _, err := g.Send(t.Context(), evenly(10, 100*time.Millisecond), 0, time.Minute); err != nil {
-			t.Fatal(err)
-		}
+		_, _, err := g.Send(t.Context(), evenly(10, 100*time.Millisecond), 0, time.Minute)
+		require.NoError(t, err)
 		if took := clock.Now(); took != 901*time.Millisecond {
 			t.Errorf("took %v, want 901ms: nine gaps and the last operation", took)
 		}

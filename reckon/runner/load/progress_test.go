@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // What several drivers report adds up to what one would have counted, through JSON.
@@ -17,13 +19,9 @@ func TestLatenciesAddUp(t *testing.T) {
 			all.Add(d)
 		}
 		b, err := json.Marshal(p)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var got Progress
-		if err := json.Unmarshal(b, &got); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, json.Unmarshal(b, &got))
 		sum.Merge(got.Latencies)
 	}
 	if sum.Count() != 300 {
@@ -43,9 +41,7 @@ func TestNoLatencies(t *testing.T) {
 		t.Errorf("%d latencies, median %v", l.Count(), l.Quantile(0.5))
 	}
 	b, err := json.Marshal(Progress{OK: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var p Progress
 	if err := json.Unmarshal(b, &p); err != nil || p.OK != 1 || p.Latencies.Count() != 0 {
 		t.Errorf("%s is read as %+v, %v", b, p, err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
@@ -58,9 +59,7 @@ func (n toldNode) State() reckon.State { return n.c.shown.State(n.name) }
 // killed that one meanwhile. One whose leader was dead before looks who leads now.
 func TestAFaultThatIsTriedAgain(t *testing.T) {
 	w, err := reckon.Faults.Lookup("isolate")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	setting := reckon.Setting{Duration: time.Minute, Nodes: []string{"n1", "n2"}, Clients: []string{"c1"}}
 	for _, c := range []struct {
 		name          string

@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -64,9 +66,7 @@ func TestConditions(t *testing.T) {
 				if err == nil {
 					planned, err = reckon.Once(condition, nil, planned, 9*time.Second)
 				}
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				n.Run(t.Context(), 9*time.Second, []plan.Injection{{Strike: planned[0], Queue: "f"}, {Strike: planned[1], Queue: "f", Index: 1}})
 				if err := n.Release(t.Context()); err != nil {
 					t.Error(err)

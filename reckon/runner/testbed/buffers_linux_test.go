@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -24,9 +26,7 @@ func TestHostsGetTheLargestBuffersOnlyUnderNetem(t *testing.T) {
 	n1 := bed.Hosts["n1"]
 	for fabric, want := range map[string]int{"userspace": smallBuffer, "netem": resources.MaxBuffer} {
 		named := &Testbed{Hosts: bed.Hosts, Fabric: Fabric{Name: fabric}} // bed's own fabric is in use
-		if err := errors.Join(n1.Do(setSmallBuffers), named.setTCPBuffers()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(n1.Do(setSmallBuffers), named.setTCPBuffers()))
 		for _, name := range []string{"tcp_rmem", "tcp_wmem"} {
 			var got []byte
 			err := n1.Do(func() (err error) { got, err = os.ReadFile("/proc/sys/net/ipv4/" + name); return err })
@@ -47,13 +47,12 @@ func TestSocketSampleShowsAFullSendBuffer(t *testing.T) {
 	}
 	defer sampler.close()
 	var listener net.Listener
-	if err := errors.Join(
+	err = errors.Join(
 		bed.Fabric.Apply(t.Context(), link.Matrix{path: {Delay: 10 * time.Millisecond}, path.Back(): {}}),
 		bed.Hosts["n1"].Do(setSmallBuffers),
 		bed.Hosts["n2"].Do(func() (err error) { listener, err = net.Listen("tcp", ":80"); return err }),
-	); err != nil {
-		t.Fatal(err)
-	}
+	)
+	require.NoError(t, err)
 	defer listener.Close()
 	go func() {
 		if conn, err := listener.Accept(); err == nil {
@@ -62,16 +61,12 @@ func TestSocketSampleShowsAFullSendBuffer(t *testing.T) {
 		}
 	}()
 	conn, err := bed.Hosts["n1"].Dial(t.Context(), "tcp", "10.1.0.2:80")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer conn.Close()
 	sampleAfter := func(bytes int) link.Sockets {
 		_, err := conn.Write(make([]byte, bytes))
 		paths, sampleErr := sampler.sample()
-		if err := errors.Join(err, sampleErr); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(err, sampleErr))
 		return paths[path]
 	}
 	if got := sampleAfter(1000); got.FullBuffer != 0 {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
@@ -30,9 +32,7 @@ func twoNodes(t *testing.T, links, name string) *Testbed {
 	config.Plan = p
 	bed := New(t.Context(), config)
 	t.Cleanup(func() { bed.Stop(); bed.Close() })
-	if err := bed.Build(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, bed.Build(t.Context()))
 	return bed
 }
 
@@ -40,20 +40,14 @@ func twoNodes(t *testing.T, links, name string) *Testbed {
 func connectNodes(t *testing.T, bed *Testbed) {
 	t.Helper()
 	var listener net.Listener
-	if err := bed.Hosts["n2"].Do(func() (err error) { listener, err = net.Listen("tcp", ":80"); return err }); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, bed.Hosts["n2"].Do(func() (err error) { listener, err = net.Listen("tcp", ":80"); return err }))
 	defer listener.Close()
 	for _, from := range bed.Hosts {
 		dialed, err := from.Dial(t.Context(), "tcp", "10.1.0.2:80")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(func() { dialed.Close() })
 		accepted, err := listener.Accept()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(func() { accepted.Close() })
 	}
 }
@@ -75,12 +69,8 @@ func TestConnectionsHaveThePlannedCongestionControl(t *testing.T) {
 				if !tc.replug {
 					break
 				}
-				if err := h.Unplug(); err != nil {
-					t.Fatal(err)
-				}
-				if err := h.Plug(); err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, h.Unplug())
+				require.NoError(t, h.Plug())
 			}
 			connectNodes(t, bed)
 			for name, h := range bed.Hosts {
@@ -101,9 +91,7 @@ func TestAnotherCongestionControlIsNoticed(t *testing.T) {
 		testenv.Skip(t, "the congestion control cubic")
 	}
 	bed := twoNodes(t, "userspace", "cubic")
-	if err := bed.Hosts["n2"].SetCongestionControl("reno"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, bed.Hosts["n2"].SetCongestionControl("reno"))
 	connectNodes(t, bed)
 	const want = "n2 use the congestion control reno, not cubic"
 	if err := bed.RecordLinks(t.Context()); err == nil || !strings.Contains(err.Error(), want) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
 )
@@ -15,17 +16,11 @@ import (
 func parseStat(t *testing.T, text string) procfs.Stat {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.WriteFile(dir+"/stat", []byte(text), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(dir+"/stat", []byte(text), 0o666))
 	proc, err := procfs.NewFS(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	stat, err := proc.Stat()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return stat
 }
 

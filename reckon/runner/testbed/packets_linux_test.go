@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
@@ -25,9 +27,7 @@ func (a *asked) Drops(ctx context.Context) ([]link.Drop, uint64, error) {
 // The last packets of a run are marked as its first are, though by then the run is over.
 func TestTheLastDropsAreAskedFor(t *testing.T) {
 	links, err := link.NewNet(t.Context(), still{}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fabric := &asked{}
 	k := &capture.Capture{}
 	config := testConfig(t)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
@@ -28,19 +29,13 @@ func TestSocketSampleHasTheUnsentBytesOfEachPath(t *testing.T) {
 	}
 	defer sampler.close()
 	var listener net.Listener // of both families, so that its sockets are listed under IPv6
-	if err := bed.Hosts["n2"].Do(func() (err error) { listener, err = net.Listen("tcp", ":80"); return err }); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, bed.Hosts["n2"].Do(func() (err error) { listener, err = net.Listen("tcp", ":80"); return err }))
 	defer listener.Close()
 	dialed, err := bed.Hosts["n1"].Dial(t.Context(), "tcp", "10.1.0.2:80")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer dialed.Close()
 	accepted, err := listener.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer accepted.Close()
 	forward := link.Path{From: "n1", To: "n2"}
 	for _, tc := range []struct {
@@ -115,14 +110,11 @@ func BenchmarkSocketSample(b *testing.B) {
 				bed.Plan.Hosts = append(bed.Plan.Hosts, plan.Host{Name: name})
 			}
 			sampler, err := bed.newSocketSampler()
-			if err != nil {
-				b.Fatal(err)
-			}
+			require.NoError(b, err)
 			defer sampler.close()
 			for b.Loop() {
-				if _, err := sampler.sample(); err != nil {
-					b.Fatal(err)
-				}
+				_, err := sampler.sample()
+				require.NoError(b, err)
 			}
 		})
 	}
@@ -131,20 +123,14 @@ func BenchmarkSocketSample(b *testing.B) {
 // hostWithSockets returns a host with connections to itself. Each has two sockets.
 func hostWithSockets(b *testing.B, name string, sockets int) *host.Host {
 	h, err := host.New(name)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	b.Cleanup(func() { h.Close() })
 	var listener net.Listener
-	if err := h.Do(func() (err error) { listener, err = net.Listen("tcp", "127.0.0.1:0"); return err }); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, h.Do(func() (err error) { listener, err = net.Listen("tcp", "127.0.0.1:0"); return err }))
 	b.Cleanup(func() { listener.Close() })
 	for range sockets / 2 {
 		conn, err := h.Dial(b.Context(), "tcp", listener.Addr().String())
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		b.Cleanup(func() { conn.Close() })
 	}
 	return h

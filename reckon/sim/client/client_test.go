@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
@@ -64,9 +66,7 @@ func newBench(t *testing.T) *bench {
 		m[link.Path{From: p[0], To: p[1]}] = link.Shape{Delay: ms}
 		m[link.Path{From: p[1], To: p[0]}] = link.Shape{Delay: ms}
 	}
-	if err := b.net.Apply(t.Context(), m); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, b.net.Apply(t.Context(), m))
 	for i := range 2 {
 		n := node.New(l, b.net, i, disk.New(l, i, "d", disk.NVMe), b.stores)
 		n.Start(0)
@@ -189,9 +189,7 @@ func TestWhatWasNeverSentIsFailed(t *testing.T) {
 func TestASilentMemberIsLeftOut(t *testing.T) {
 	b := newBench(t)
 	cut := link.Matrix{{From: "n1", To: "c1"}: {Cut: true}, {From: "c1", To: "n1"}: {Cut: true}}
-	if err := b.net.Apply(t.Context(), cut); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, b.net.Apply(t.Context(), cut))
 	for range 2 {
 		b.one(history.Read, "k")
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
@@ -366,9 +368,7 @@ func TestRequestsTakeTheirTimeOneAfterTheOther(t *testing.T) {
 	var at []time.Duration
 	for i := range 3 {
 		name := fmt.Sprint("d/", i)
-		if err := d.Write(name, 0, []byte("x"), nil); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, d.Write(name, 0, []byte("x"), nil))
 		d.Sync(name, func(error) { at = append(at, l.Now()) })
 	}
 	mend := d.Slow(10)

@@ -9,15 +9,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 func put(t *testing.T, s *kv, key, value string, lease int64) int64 {
 	t.Helper()
 	at, err := s.Put([]byte(key), []byte(value), lease)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return at
 }
 
@@ -67,15 +67,11 @@ func TestSnapshotsHoldTheState(t *testing.T) {
 	tape := newTape()
 	s := newKV(tape)
 	fill(t, s, rand.New(rand.NewPCG(1, 2)), 500)
-	if err := s.Compact(s.Revision() - 10); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Compact(s.Revision()-10))
 	b := s.Snapshot()
 	for _, on := range []*Tape{tape, newTape()} {
 		r, err := restoreKV(on, b)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		same(t, s, r)
 	}
 	for _, cut := range []int{1, len(b) / 2, len(b) - 1} {
@@ -166,9 +162,7 @@ func TestTransactions(t *testing.T) {
 			t.Errorf("%v: %s, want %s", c.action, got, c.want)
 		}
 	}
-	if err := s.Compact(4); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Compact(4))
 	if got := get(history.Action{Key: "a", At: 3}); got != errCompacted.Error() {
 		t.Errorf("compacted: %s", got)
 	}
@@ -185,9 +179,7 @@ func TestLeases(t *testing.T) {
 	if _, err := s.Put([]byte("a"), nil, 7); !errors.Is(err, errLeaseNotFound) {
 		t.Errorf("a key with a lease that is not there: %v", err)
 	}
-	if err := errors.Join(s.Grant(7, 2), s.Grant(8, 5)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(s.Grant(7, 2), s.Grant(8, 5)))
 	if err := s.Grant(7, 2); !errors.Is(err, errLeaseExists) {
 		t.Errorf("granted twice: %v", err)
 	}
@@ -218,9 +210,7 @@ func TestManyLeases(t *testing.T) {
 	s := newKV(newTape())
 	const leases, ttl = 6000, 4
 	for id := range int64(leases) {
-		if err := s.Grant(id+1, ttl); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Grant(id+1, ttl))
 	}
 	var l lessor
 	l.Promote(s, 0, time.Second)
@@ -245,13 +235,9 @@ func TestRangeSkipsDeletedKeys(t *testing.T) {
 	s := newKV(newTape())
 	var last int64
 	for id := int64(1); id <= 100; id++ {
-		if err := s.Grant(id, 5); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Grant(id, 5))
 		last = put(t, s, fmt.Sprint("lock/", id), "", id)
-		if err := s.Revoke(id); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Revoke(id))
 	}
 	if got := s.tape.candidates("lock/", "", s.past); len(got) > 0 {
 		t.Errorf("a range of an empty store looks at %d keys", len(got))

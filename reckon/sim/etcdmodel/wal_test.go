@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
@@ -43,9 +44,7 @@ func newBench(t *testing.T, seed uint64, o WALOptions) *bench {
 	}
 	b.state = &raftpb.HardState{Term: new(uint64(1)), Vote: new(uint64(0)), Commit: new(uint64(1))}
 	log, err := createWAL(b.disk, b.state, o, alive)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	b.log = log
 	b.written = map[uint64]uint64{}
 	b.last = walFirst.Index
@@ -175,9 +174,7 @@ func TestSkipDirSyncBreaksThePromise(t *testing.T) {
 	}
 	b.disk.PowerCut(disk.Lose)
 	_, c, err := openWAL(b.disk, b.options, alive)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if last := c.Snapshot.Index + uint64(len(c.Entries)); last >= b.promised.last {
 		t.Errorf("the log ends at %d, so nothing of %d was lost", last, b.promised.last)
 	}
@@ -194,9 +191,8 @@ func TestRotIsNoticed(t *testing.T) {
 			_ = b.loop.Run(loop.Stop{})
 		}
 		content, _ := b.disk.Medium(segmentName(0))
-		if _, err := b.disk.Rot(segmentName(0), b.rng.IntN(len(content)), uint(b.rng.IntN(8))); err != nil {
-			t.Fatal(err)
-		}
+		_, err := b.disk.Rot(segmentName(0), b.rng.IntN(len(content)), uint(b.rng.IntN(8)))
+		require.NoError(t, err)
 		_, c, err := openWAL(b.disk, b.options, alive)
 		if err != nil {
 			refused++
@@ -223,18 +219,14 @@ func TestInstalledSnapshotReplacesTheLog(t *testing.T) {
 		return all
 	}
 	done := func(err error) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	b.log.Append(nil, entries(2, 2, 3, 4, 5, 6), true, done)
 	_ = b.loop.Run(loop.Stop{})
 	b.log.Save(walMark{4, 3}, []byte("state at 4"), done)
 	_ = b.loop.Run(loop.Stop{})
 	_, c, err := openWAL(b.disk, b.options, alive)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(c.Entries) != 0 || c.Snapshot != (walMark{4, 3}) {
 		t.Errorf("after %v there are %d entries of a history that it replaced", c.Snapshot, len(c.Entries))
 	}
@@ -249,9 +241,8 @@ func TestViewOfARottenLog(t *testing.T) {
 	if b.promised.last <= walFirst.Index {
 		t.Fatal("nothing was written")
 	}
-	if _, err := b.disk.Rot(segmentName(0), 0, 0); err != nil {
-		t.Fatal(err)
-	}
+	_, err := b.disk.Rot(segmentName(0), 0, 0)
+	require.NoError(t, err)
 	v := newWALView(b.disk)
 	if v.Update(); v.Last() < b.promised.last {
 		t.Errorf("the view ends at %d, where %d was promised", v.Last(), b.promised.last)

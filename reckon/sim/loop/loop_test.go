@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 const ms = time.Millisecond
@@ -59,9 +61,7 @@ func TestOrderIsByTimeThenSequence(t *testing.T) {
 		l.At(0, Label{}, say("past")) // is due now, after what was
 	})
 	l.At(2*ms, Label{}, say("c"))
-	if err := l.Run(Stop{}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, l.Run(Stop{}))
 	if want := []string{"a@1ms", "past@1ms", "b@2ms", "c@2ms"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
@@ -31,9 +33,7 @@ func TestPathsShareTheirHostsRate(t *testing.T) {
 					n.Send(Packet{From: to, To: 0, Size: size}) // through another card
 				}
 			}
-			if err := l.Run(loop.Stop{}); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, l.Run(loop.Stop{}))
 			if bits != 8*size*packets*(hosts-1) || math.Abs(float64(bits)/last.Seconds()/rate-1) > 0.001 {
 				t.Errorf("%d hosts, packets of %d bytes: %d bits arrived in %v", hosts, size, bits, last)
 			}

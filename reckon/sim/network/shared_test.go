@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
@@ -49,9 +51,7 @@ func (s *sites) limit(rates func(from, to string) link.Shared) {
 			}
 		}
 	}
-	if err := s.Apply(s.t.Context(), m); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, s.Apply(s.t.Context(), m))
 }
 
 func (s *sites) limitAll(rates link.Shared) { s.limit(func(_, _ string) link.Shared { return rates }) }
@@ -65,9 +65,7 @@ func (s *sites) send(payload string, packets int, hops ...hop) {
 
 func (s *sites) expectArrivals(want map[string]time.Duration) {
 	s.t.Helper()
-	if err := s.loop.Run(loop.Stop{}); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, s.loop.Run(loop.Stop{}))
 	for payload, at := range want {
 		if got, ok := s.arrived[payload]; !ok || (got-at).Abs() > at/1000 {
 			s.t.Errorf("%s: got the last arrival at %v, want %v", payload, got, at)
@@ -149,20 +147,14 @@ func TestSharedRateKeepsOrderDespiteJitter(t *testing.T) {
 	} {
 		s := newSites(t, "ab")
 		links, err := tc.baseline.Then(tc.overlay)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := s.Apply(t.Context(), links); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, s.Apply(t.Context(), links))
 		var order []int
 		s.Receive(1, func(p Packet) { order = append(order, p.Payload.(int)) })
 		for i := range burstPackets {
 			s.Send(Packet{From: 0, To: 1, Size: burstBytes, Payload: i})
 		}
-		if err := s.loop.Run(loop.Stop{}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.loop.Run(loop.Stop{}))
 		if len(order) != burstPackets {
 			t.Errorf("%s: got %d packets, want %d", name, len(order), burstPackets)
 		}

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
@@ -24,9 +26,7 @@ func BenchmarkEtcd(b *testing.B) {
 			for seed := uint64(0); b.Loop(); seed++ {
 				s := benchScenario(seed, rate)
 				w := benchWorld(b, s)
-				if err := s.Play(w); err != nil {
-					b.Fatal(err)
-				}
+				require.NoError(b, s.Play(w))
 				simulated += w.Loop.Now()
 				events += w.Loop.Steps()
 				w.Close()
@@ -58,9 +58,7 @@ func BenchmarkTrials(b *testing.B) {
 	began := cpu()
 	for b.Loop() {
 		w, err := Trial{Seed: uint64(seeds), Duration: 6 * time.Second, Rate: 100}.Run()
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		events += w.Loop.Steps()
 		seeds++
 	}
@@ -84,9 +82,7 @@ func benchScenario(seed uint64, rate float64) Scenario {
 
 func benchWorld(b *testing.B, s Scenario) *world.World {
 	w, err := s.World()
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	return w
 }
 
@@ -97,9 +93,7 @@ func BenchmarkBoot(b *testing.B) {
 	s.Lasts = 10 * time.Second
 	w := benchWorld(b, s)
 	defer w.Close()
-	if err := s.Play(w); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, s.Play(w))
 	b.ReportAllocs()
 	for b.Loop() {
 		w.Nodes[0].Reboot()

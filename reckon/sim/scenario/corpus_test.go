@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 	_ "github.com/reckon-bench/reckon/systems" // which scenarios name
 )
@@ -27,14 +29,10 @@ func TestCorpus(t *testing.T) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".yaml"), func(t *testing.T) {
 			t.Parallel()
 			f, err := os.Open(file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			defer f.Close()
 			s, err := Read(f)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if s.About == "" {
 				t.Error("does not say what it is about")
 			}
@@ -58,9 +56,8 @@ func TestCorpus(t *testing.T) {
 // What is wrong with a file is said in one line.
 func TestReadRefuses(t *testing.T) {
 	const good = "seed: 1\ncluster: {members: 3, election-timeout: 1s}\nlasts: 1s\n"
-	if _, err := Read(strings.NewReader(good)); err != nil {
-		t.Fatal(err)
-	}
+	_, err := Read(strings.NewReader(good))
+	require.NoError(t, err)
 	for text, want := range map[string]string{
 		"":                 "empty",
 		good + "sead: 2\n": "sead",

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/sim/network"
 	"github.com/reckon-bench/reckon/reckon/sim/node"
@@ -21,9 +23,7 @@ func TestCountsAreThoseOfTheTrace(t *testing.T) {
 	for seed := uint64(18); seed < 30; seed++ {
 		s := Trial{Seed: seed, Duration: 2 * time.Second}.Draw()
 		counted, got, err := s.RunWithCoverage()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		want, digest := recount(t, s)
 		if counted.Loop.Digest() != digest {
 			t.Errorf("seed %d: counting changes the run", seed)
@@ -57,9 +57,7 @@ func difference(got, want Coverage) string {
 // recount plays the scenario again, and counts from texts for people.
 func recount(t *testing.T, s Scenario) (c Coverage, digest uint64) {
 	w, err := s.World()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer w.Close()
 	c = Coverage{}
 	w.Network.Tap(func(p network.Packet) {
@@ -77,9 +75,7 @@ func recount(t *testing.T, s Scenario) (c Coverage, digest uint64) {
 	for _, n := range slices.Concat(w.Nodes, w.Spares) {
 		n.OnLog(logged(n, c))
 	}
-	if err := s.Play(w); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Play(w))
 	arrivals := map[any]int{}
 	for i, m := range messages.Messages {
 		kind := kindOf(m.What)
@@ -161,9 +157,7 @@ func overlaps(t *testing.T, events []history.Event, c Coverage) {
 			continue
 		}
 		call, err := world.ParseCall(e.Subject)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		number, _ := e.InjectionNumber()
 		healed := slices.IndexFunc(events, func(h history.Event) bool {
 			n, _ := h.InjectionNumber()
@@ -199,9 +193,7 @@ func TestGapsAreNamed(t *testing.T) {
 		s := Trial{Seed: seed, Kinds: kinds, Injections: 60, Duration: 2 * time.Second}.Draw()
 		s.Cluster.PreVote = false
 		_, reached, err := s.RunWithCoverage()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		tally.Add(reached)
 	}
 	if got, want := tally.Never(CoverageInjection), []string{"freeze", "twin", "swap-disks"}; !slices.Equal(got, want) {
@@ -237,9 +229,7 @@ func TestPairs(t *testing.T) {
 		{At: time.Second, For: 300 * time.Millisecond, Do: "n1>n2 hold"}, // no kind of injection
 	}
 	_, got, err := s.RunWithCoverage()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := Coverage{
 		{CoveragePair, "freeze + slow-disk"}: 1, {CoveragePair, "replay + slow-disk"}: 1, {CoverageInjection, "freeze"}: 1, {CoverageInjection, "slow-disk"}: 1, {CoverageInjection, "replay"}: 1,
 		{CoverageCall, "freeze"}: 1, {CoverageCall, "disk slow"}: 1, {CoverageCall, "replay"}: 1, {CoverageCall, "hold"}: 1,

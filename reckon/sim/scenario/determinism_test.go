@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
@@ -49,14 +51,10 @@ func TestDigestsDiffer(t *testing.T) {
 	run := func(change func(*world.World, *Scenario)) uint64 {
 		s := Trial{Seed: 7, Duration: time.Second}.Draw()
 		w, err := s.World()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer w.Close()
 		change(w, &s)
-		if err := s.Play(w); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Play(w))
 		return w.Loop.Digest()
 	}
 	base := run(func(*world.World, *Scenario) {})

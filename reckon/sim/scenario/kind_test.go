@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/sim/world"
 )
 
@@ -15,9 +17,7 @@ func TestKindOf(t *testing.T) {
 	for _, k := range Kinds() {
 		for _, e := range d.injections([]Kind{k}, 50) {
 			call, err := world.ParseCall(e.Do)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if got := KindOf(call); got != k && !(k == Split && got == Isolate && !strings.Contains(e.Do, ",")) {
 				t.Errorf("%s: kind %q, want %q", e.Do, got, k)
 			}

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
 	"github.com/reckon-bench/reckon/reckon/sim/invariant"
 )
@@ -14,9 +16,7 @@ func TestReduce(t *testing.T) {
 	s := Trial{Seed: 1, Defect: etcdmodel.AckBeforeSync, Duration: 2 * time.Second}.Draw()
 	h := Shrinker{}
 	small, tries, err := h.Reduce(s)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if small.Finds != invariant.EntryDurable && small.Finds != invariant.CommitDurable {
 		t.Errorf("finds %q", small.Finds)
 	}

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
 	"github.com/reckon-bench/reckon/reckon/sim/invariant"
@@ -24,9 +26,7 @@ func TestDrawing(t *testing.T) {
 		Seed: 1, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}, Timing: disk.NVMe, OpTimeout: time.Second, ElectionTimeout: o.ElectionTimeout,
 		System: func(c *invariant.Checker) node.System { o.Checker = c; return etcdmodel.System(o) },
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer w.Close()
 	got := scenario.TraceOf(w)
 	for _, n := range w.Nodes {
@@ -35,9 +35,7 @@ func TestDrawing(t *testing.T) {
 	w.Until(5*time.Second, func() bool { return w.Serves() && w.Leader() != nil })
 	w.Fail("liveness", "it ends <here>")
 	page, _, err := got.Page([]byte("about: a <b> scenario"), "scenario.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, want := range []string{"Violated: liveness", "it ends &lt;here&gt;", "a &lt;b&gt; scenario", "vote for me (term 2)", ">n3</text>"} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page lacks %q", want)

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
@@ -13,13 +15,9 @@ func TestCalm(t *testing.T) {
 	s := Trial{Seed: 1, Nodes: 3}.Draw()
 	s.Timeline = nil
 	w, err := s.World()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer w.Close()
-	if err := s.Play(w); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Play(w))
 	for _, r := range s.Check(w) {
 		if r.Verdict != check.Valid {
 			t.Error(r)

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -26,9 +28,7 @@ func etcdWorld(t *testing.T) *world.World {
 		OpTimeout: time.Second, ElectionTimeout: o.ElectionTimeout,
 		System: func(c *invariant.Checker) node.System { o.Checker = c; return etcdmodel.System(o) },
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(w.Close)
 	for _, n := range w.Nodes {
 		n.Start(0)
@@ -90,13 +90,9 @@ func TestExamples(t *testing.T) {
 func apply(t *testing.T, w *world.World, text string) (undo func()) {
 	t.Helper()
 	c, err := world.ParseCall(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	undo, _, err = c.Apply(w)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return undo
 }
 
@@ -136,9 +132,7 @@ func TestPathsAndRoles(t *testing.T) {
 	}
 	for text, want := range map[string]string{"n9 kill": `no host "n9"`, "c1 kill": "no program", "n1>n1 cut": "no path leads"} {
 		c, err := world.ParseCall(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if _, _, err := c.Apply(w); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
@@ -152,9 +146,7 @@ func TestConditions(t *testing.T) {
 		leader + " leads": true, "nodes leads": false, "nodes serves": true, "nodes runs": true, "n1 stopped": false, "nodes match": true, "n1 match": false, "leader leads": true,
 	} {
 		c, err := world.ParseCondition(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if err := c.Holds(w); (err == nil) != holds {
 			t.Errorf("%s: %v", text, err)
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -36,9 +37,7 @@ func etcd(t *testing.T) *world.World {
 		OpTimeout: time.Second, ElectionTimeout: o.ElectionTimeout,
 		System: func(c *invariant.Checker) node.System { o.Checker = c; return etcdmodel.System(o) },
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(w.Close)
 	for _, n := range w.Nodes {
 		n.Start(0)
@@ -195,9 +194,7 @@ func TestClone(t *testing.T) {
 	n := w.Nodes[0]
 	// Node.
 	apart, err := w.Clone(n) // a copy on a copy of its disk, beside the original
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer apart()
 	for range 30 {
 		w.Begin(0, -1, history.Op{Kind: history.Write, Key: "k", Value: "v"}, nil)

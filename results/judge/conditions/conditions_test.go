@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -32,9 +34,7 @@ func planOf(t *testing.T, line string) *plan.Plan {
 	}
 	w := strings.Fields(args[0])
 	p, err := plan.New(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
-	if err != nil {
-		t.Fatalf("%s: %v", line, err)
-	}
+	require.NoError(t, err, line)
 	return p
 }
 
@@ -115,9 +115,7 @@ func TestExamplesVaryOnlyWhatTheySay(t *testing.T) {
 	var checked []string
 	for _, name := range names {
 		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f, err := matrix.Parse(name, text)
 		if err != nil || filepath.Base(name) == "search.yaml" { // it is no matrix
 			continue
@@ -126,9 +124,7 @@ func TestExamplesVaryOnlyWhatTheySay(t *testing.T) {
 		if err == nil {
 			err = f.Plan(cells)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var rows [][]conditions.Conditions
 		var configurations []string
 		for _, c := range cells {

@@ -10,17 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
-
-func must(t *testing.T, errs ...error) {
-	t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		t.Fatal(err)
-	}
-}
 
 // userStore is a system with one command.
 type userStore struct {
@@ -40,7 +35,7 @@ func TestFilesOfCommandsAreFound(t *testing.T) {
 	t.Chdir(t.TempDir())
 	installed := filepath.Join(t.TempDir(), "installed")
 	t.Setenv("PATH", filepath.Dir(installed))
-	must(t, os.WriteFile(installed, nil, 0o777), os.Mkdir("src", 0o777))
+	require.NoError(t, errors.Join(os.WriteFile(installed, nil, 0o777), os.Mkdir("src", 0o777)))
 	write(t, "a", "src/main.py", "a.py", "my b.py", "store", "a.jar", "b.jar", "1.conf")
 	for line, want := range map[string][]string{
 		"python3 -u -X dev a.py":               {"a.py"},
@@ -78,16 +73,16 @@ func TestFilesThatARunWritesAreNoInputs(t *testing.T) {
 	t.Chdir(t.TempDir())
 	names := []string{"store.py", "appended.log", "rewritten.log", "removed.pid", "new.log"}
 	write(t, "a", names[:4]...)
-	must(t, os.Chtimes("rewritten.log", time.Time{}, time.Unix(1, 0)))
+	require.NoError(t, os.Chtimes("rewritten.log", time.Time{}, time.Unix(1, 0)))
 	p := planWithStore(names...)
 	p.Origin.Inputs = NamedInputs(plan.Flags{"flag": {"./appended.log"}})
 	files := AddCommandFiles(p)
 	run := results.PlanFile{Format: results.CurrentFormat, Origin: p.Origin}
 	dir, err := results.Create("run")
-	must(t, err, dir.WritePlan(run), os.Remove("removed.pid"))
+	require.NoError(t, errors.Join(err, dir.WritePlan(run), os.Remove("removed.pid")))
 	write(t, "ab", "appended.log", "new.log")
 	write(t, "a", "rewritten.log")
-	must(t, files.ForgetWritten(dir, run))
+	require.NoError(t, files.ForgetWritten(dir, run))
 
 	write(t, "edited", names...)
 	run, err = dir.ReadPlan()
@@ -107,7 +102,7 @@ func TestOnlyRunsOfUsersProgramsAreNoted(t *testing.T) {
 		run.Format = results.CurrentFormat
 		run.Started = time.Date(2025, 5, 9-i, 12, 0, 0, 0, time.Local)
 		dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
-		must(t, err, dir.WritePlan(run))
+		require.NoError(t, errors.Join(err, dir.WritePlan(run)))
 		paths = append(paths, dir.Path())
 	}
 	var got strings.Builder
@@ -121,7 +116,7 @@ func TestOnlyRunsOfUsersProgramsAreNoted(t *testing.T) {
 
 func TestFileBesideTheMatrixIsNamed(t *testing.T) {
 	t.Chdir(t.TempDir())
-	must(t, os.Mkdir("study", 0o777))
+	require.NoError(t, os.Mkdir("study", 0o777))
 	write(t, "", "study/a.csv", "study/my b.csv", "study/etcd", "study/both.csv", "both.csv")
 	write(t, "# m.yaml\nsystem: etcd@./etcd\nf: [a.csv, both.csv, none.csv]\ng:\n - my b.csv # far\n", "study/m.yaml")
 	for name, want := range map[string]bool{

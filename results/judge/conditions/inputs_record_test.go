@@ -1,12 +1,15 @@
 package conditions
 
 import (
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -18,8 +21,8 @@ func recordRun(t *testing.T, p *plan.Plan) string {
 	t.Helper()
 	AddCommandFiles(p)
 	dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
-	must(t, err)
-	must(t, dir.WritePlan(results.PlanFile{Format: results.CurrentFormat, Origin: p.Origin, Prepared: p.Prepared}))
+	require.NoError(t, err)
+	require.NoError(t, dir.WritePlan(results.PlanFile{Format: results.CurrentFormat, Origin: p.Origin, Prepared: p.Prepared}))
 	return dir.Path()
 }
 
@@ -33,14 +36,14 @@ func wantStale(t *testing.T, dir string, want ...string) {
 
 func TestOnlyTheProgramOfACommandIsPublic(t *testing.T) {
 	t.Chdir(t.TempDir())
-	must(t, os.WriteFile("store", []byte("program"), 0o777))
+	require.NoError(t, os.WriteFile("store", []byte("program"), 0o777))
 	write(t, "secret", "password", ".env")
 	for _, args := range [][]string{{"./store --file=password"}, {absolute("store"), absolute("password")}} {
 		p := planWithStore(args...)
 		RecordInputs(&p.Origin, []string{"./.env", "password"}, []string{".env"})
 		RecordInputs(&p.Origin, []string{".env"}, nil)
 		run, err := readPlan(recordRun(t, p))
-		must(t, err)
+		require.NoError(t, err)
 		if got := slices.Collect(maps.Values(run.Origin.Inputs)); !slices.Equal(got, []string{sumOf("store")}) {
 			t.Errorf("%q: got the public inputs %v, want only the program", args, run.Origin.Inputs)
 		}
@@ -54,7 +57,7 @@ func TestOnlyTheProgramOfACommandIsPublic(t *testing.T) {
 func TestEditsAreNoticedWhereverTheProjectIs(t *testing.T) {
 	for _, isRenamed := range []bool{true, false} {
 		project := filepath.Join(t.TempDir(), "a")
-		must(t, os.Mkdir(project, 0o777))
+		require.NoError(t, os.Mkdir(project, 0o777))
 		t.Chdir(project)
 		write(t, "a", "store.py")
 		write(t, "b", "server")
@@ -63,7 +66,7 @@ func TestEditsAreNoticedWhereverTheProjectIs(t *testing.T) {
 		dir := recordRun(t, p)
 		t.Chdir(t.TempDir())
 		if isRenamed {
-			must(t, os.Rename(project, project+"2"))
+			require.NoError(t, os.Rename(project, project+"2"))
 			project += "2"
 			t.Chdir(project)
 		}
@@ -76,9 +79,9 @@ func TestEditsAreNoticedWhereverTheProjectIs(t *testing.T) {
 func TestFilesThatCannotBeCheckedAreNamed(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "a", "large", "grown", "removed", "small")
-	must(t, os.Truncate("large", maxBytes+1))
+	require.NoError(t, os.Truncate("large", maxBytes+1))
 	dir := recordRun(t, planWithStore("large", "grown", "removed", "small"))
-	must(t, os.Truncate("grown", maxBytes+1), os.Remove("removed"))
+	require.NoError(t, errors.Join(os.Truncate("grown", maxBytes+1), os.Remove("removed")))
 	wantNamed := func(want string) {
 		t.Helper()
 		var got strings.Builder

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -14,9 +16,7 @@ import (
 
 func TestStaleNamesWhatChanged(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "etcd")
-	if err := os.WriteFile(path, []byte("new"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, []byte("new"), 0o666))
 	simulated := func(version int) results.PlanFile {
 		versions := map[string]string{"system": results.Simulated, plan.SimVersionKey: strconv.Itoa(version)}
 		return results.PlanFile{Versions: versions}

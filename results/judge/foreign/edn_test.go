@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestValuesAreReadAsClojurePrintsThem(t *testing.T) {
@@ -87,9 +89,7 @@ func TestNextPassesOverTheListAroundAllValues(t *testing.T) {
 			if err == io.EOF {
 				break
 			}
-			if err != nil {
-				t.Fatalf("%s: %v", given, err)
-			}
+			require.NoError(t, err, given)
 			got = append(got, ednText(v))
 			last = r.Line()
 		}

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
@@ -16,14 +18,10 @@ import (
 // the module, which is a dependency anyway.
 func TestKnownVerdicts(t *testing.T) {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine").Output()
-	if err != nil {
-		t.Fatalf("find porcupine's tests: %v", err)
-	}
+	require.NoError(t, err, "find porcupine's tests")
 	dir := strings.TrimSpace(string(out))
 	tests, err := os.ReadFile(filepath.Join(dir, "porcupine_test.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	judged := 0
 	for _, m := range regexp.MustCompile(`checkJepsen\(t, (\d+), (true|false)\)`).FindAllStringSubmatch(string(tests), -1) {
 		number := strings.Repeat("0", 3-len(m[1])) + m[1]
@@ -41,14 +39,10 @@ func TestKnownVerdicts(t *testing.T) {
 func want(t *testing.T, path, model string, valid bool) {
 	t.Helper()
 	f, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	h, err := Read("porcupine", f)
-	if err != nil {
-		t.Fatalf("%s: %v", path, err)
-	}
+	require.NoError(t, err, path)
 	v, err := h.Judge(Promise{Model: model}, time.Minute)
 	expected := check.Valid
 	if !valid {

@@ -3,6 +3,8 @@ package measure
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -17,9 +19,7 @@ func TestOfTheWorkersMeasuresOnlyTheStallChangedIn14(t *testing.T) {
 
 func TestRejoinChangedIn14OnlyWithLocalReadsOrShapedLinks(t *testing.T) {
 	m, err := Find(rejoin)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	kill := results.Injection{Action: &results.Action{Kind: results.Killed}}
 	shape := results.Injection{}
 	for _, tc := range []struct {

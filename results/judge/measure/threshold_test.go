@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -106,9 +108,7 @@ func TestThresholds(t *testing.T) {
 		}
 	}
 	inElections, err := ParseThreshold("ttr < 2 elections")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got, says := inElections.Apply(o, 0); got != check.Unknown || !strings.Contains(says, "election timeout is not known") {
 		t.Errorf("without an election timeout: %v, %q", got, says)
 	}

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/results"
@@ -16,23 +18,15 @@ import (
 // The real run had 60 busy programs from 6 to 10 s, and fast fsyncs. Other work's writes are added from 1 to 4 s.
 func TestFastFsyncsDismissOnlyOtherWorksWrites(t *testing.T) {
 	records, err := zip.OpenReader("../testdata/disturbed/records.zip")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer records.Close()
 	path := t.TempDir()
 	files, err := fs.Sub(records, "cpu60x4")
-	if err := errors.Join(err, os.CopyFS(path, files)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, os.CopyFS(path, files)))
 	dir, err := results.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	start, _ := h.PhaseStart("load")
 	for _, e := range h.Events {
 		if e.Kind == history.Noise && e.At > start+time.Second && e.At < start+4*time.Second {

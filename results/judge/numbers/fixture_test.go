@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -201,9 +203,7 @@ func expect[T any](t *testing.T, name string, got, want T) {
 	t.Helper()
 	encode := func(v T) string {
 		b, err := json.Marshal(v)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return fraction.ReplaceAllStringFunc(strings.ReplaceAll(string(b), "[]", "null"), func(s string) string {
 			f, _ := strconv.ParseFloat(s, 64)
 			return strconv.FormatFloat(math.Round(f*1e6)/1e6, 'f', -1, 64)

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -39,9 +41,8 @@ func TestSetupNamesTheWorstLink(t *testing.T) {
 			both("n1", "c1", tc.all), both("n1", "c2", link.Shape{Delay: ms})}
 		for _, overlay := range append(overlays, tc.own...) {
 			var err error
-			if info.Links, err = info.Links.Then(overlay); err != nil {
-				t.Fatal(err)
-			}
+			info.Links, err = info.Links.Then(overlay)
+			require.NoError(t, err)
 		}
 		if s := info.Setup(); fmt.Sprint(s.Impairments, " ", s.LinkJitter) != tc.want {
 			t.Errorf("got %q and a jitter of %v, want %q", s.Impairments, s.LinkJitter, tc.want)

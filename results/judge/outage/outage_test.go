@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -134,18 +136,14 @@ func TestStretchesAreThoseOfTheWords(t *testing.T) {
 // written in another language from the definition.
 func TestRecordedRuns(t *testing.T) {
 	text, err := os.ReadFile("testdata/recorded.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var parts map[string]Service
 	lines := 0
 	for line := range strings.Lines(string(text)) {
 		if !strings.HasPrefix(line, " ") {
 			f := strings.Fields(line)
 			duration, err := time.ParseDuration(f[1])
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			parts = recorded(t, f[0], duration)
 			continue
 		}
@@ -164,19 +162,16 @@ func TestRecordedRuns(t *testing.T) {
 func recorded(t *testing.T, run string, duration time.Duration) map[string]Service {
 	open := func(name string) *os.File {
 		f, err := os.Open(filepath.Join("../testdata", run, name))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		t.Cleanup(func() { f.Close() })
 		return f
 	}
 	load := NewLoad(Config{})
-	if _, err := history.EachOp(open("ops.jsonl"), func(o *history.Op) error { load.Add(o); return nil }); err != nil {
-		t.Fatal(err)
-	}
+	_, err := history.EachOp(open("ops.jsonl"), func(o *history.Op) error { load.Add(o); return nil })
+	require.NoError(t, err)
 	w := Window{Fault: Never}
 	down := map[string]time.Duration{}
-	if _, err := history.EachLine(open("events.jsonl"), func(e *history.Event) error {
+	_, err = history.EachLine(open("events.jsonl"), func(e *history.Event) error {
 		switch {
 		case e.Begins("load"):
 			w.Begin = e.At
@@ -189,9 +184,8 @@ func recorded(t *testing.T, run string, duration time.Duration) map[string]Servi
 			load.Down(e.Subject, down[e.Subject], e.At)
 		}
 		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
+	})
+	require.NoError(t, err)
 	begin = w.Begin
 	p := load.Parts(w)
 	all := map[string]Service{"all": p.All.Service, "reads": p.All.Reads, "writes": p.All.Writes}

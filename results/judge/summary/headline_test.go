@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -107,9 +109,7 @@ func TestTheLastOutageHasNoEnd(t *testing.T) {
 		"ttr < 7s": check.Invalid, "outage < 7s": check.Invalid,
 	} {
 		x, err := measure.ParseThreshold(limit)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got, says := x.Apply(measure.From(s), time.Second); got != want {
 			t.Errorf("%s: %v, %s; want %v", limit, got, says, want)
 		}

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -31,9 +33,7 @@ func TestInheritedSettingsAreNamedWhereTheyMatter(t *testing.T) {
 	} {
 		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
 			plan.Flags{"rate": {tc.rate}, "payload-size": {tc.payload}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f := results.PlanFile{Backend: tc.backend, Machine: map[string]string{"congestion_control": "bbr", tc.key: tc.value}}
 		got := strings.Join(summary.InfoOfPlan(p, f, nil).Notes, "\n")
 		if !strings.Contains(got, tc.want) || (tc.want == "" && got != "") {
@@ -45,9 +45,7 @@ func TestInheritedSettingsAreNamedWhereTheyMatter(t *testing.T) {
 func TestLimitsAreNamedFromTheRecord(t *testing.T) {
 	p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"},
 		plan.Flags{"payload-size": {"200000"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	backlog := func(s link.Sockets) history.Event {
 		return link.NewBacklog(time.Second, map[link.Path]link.Sockets{{From: "n1", To: "n2"}: s})
 	}

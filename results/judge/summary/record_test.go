@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
@@ -32,11 +33,11 @@ var (
 func readRecord(t *testing.T, name string) *Record {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "run")
-	must(t, os.CopyFS(path, os.DirFS(filepath.Join("../testdata", name))))
+	require.NoError(t, os.CopyFS(path, os.DirFS(filepath.Join("../testdata", name))))
 	dir, err := results.Open(path)
-	must(t, err)
+	require.NoError(t, err)
 	r, err := ReadRecord(dir)
-	must(t, err)
+	require.NoError(t, err)
 	return &r
 }
 
@@ -131,13 +132,13 @@ func TestAgainRecomputesNumbersOnlyFromAWholeRecord(t *testing.T) {
 	want, _ := OfRecord(r, violated, nil)
 	stale := want
 	stale.Ops.OK = 1
-	must(t, r.Dir.WriteSummary(stale))
+	require.NoError(t, r.Dir.WriteSummary(stale))
 	got, err := Again(r.Dir)
 	if diff := cmp.Diff(want.Ops, got.Ops); diff != "" || err != nil || got.Verdict != results.StatusInvalid {
 		t.Errorf("got %s and %v, want invalid (-want, +got):\n%s", got.Verdict, err, diff)
 	}
 
-	must(t, r.Dir.WriteFile(results.OpsFile, nil))
+	require.NoError(t, r.Dir.WriteFile(results.OpsFile, nil))
 	if got, err := Again(r.Dir); err == nil || got.Ops != stale.Ops {
 		t.Errorf("without operations: got %+v and %v, want the stored numbers and an error", got.Ops, err)
 	}
@@ -151,7 +152,7 @@ func TestAgainKeepsOnlyAStarvedRunStarved(t *testing.T) {
 		r := readRecord(t, failoverRecord)
 		stored, _ := OfRecord(r, violated, nil)
 		stored.Findings.WarningKinds = warnings
-		must(t, r.Dir.WriteSummary(stored))
+		require.NoError(t, r.Dir.WriteSummary(stored))
 		if got, err := Again(r.Dir); err != nil || got.Findings.Starved() != (warnings != nil) {
 			t.Errorf("stored with %v: got %v and %v, want the same starvation",
 				warnings, got.Findings.WarningKinds, err)
@@ -172,7 +173,7 @@ func TestOnlyOurOwnRaftClusterIsExpectedToElect(t *testing.T) {
 		{"a failover", failoverRecord, func(*Info) {}, false},
 	} {
 		h, in, err := Read(readRecord(t, tc.record).Dir)
-		must(t, err)
+		require.NoError(t, err)
 		tc.edit(&in)
 		warnings := Of(h, in, passed).Findings.WarningKinds
 		if got := slices.Contains(warnings, results.WarnNoElection); got != tc.want {
@@ -195,7 +196,7 @@ func TestOnlyASimulatedRunHasTheSimulatorsWarnings(t *testing.T) {
 		{"a real run", noElectionRecord, func(in *Info) { in.OtherCongestionControl = true }, nil},
 	} {
 		h, in, err := Read(readRecord(t, tc.record).Dir)
-		must(t, err)
+		require.NoError(t, err)
 		tc.edit(&in)
 		if got := Of(h, in, passed).Findings.SimulatorWarnings(); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)
@@ -205,7 +206,7 @@ func TestOnlyASimulatedRunHasTheSimulatorsWarnings(t *testing.T) {
 
 func TestThePeakOfAClosedLoopIsThatOfAHealthyCluster(t *testing.T) {
 	h, in, err := Read(readRecord(t, failoverRecord).Dir)
-	must(t, err)
+	require.NoError(t, err)
 	if peak := Of(h, in, passed).Throughput.Peak; peak != nil {
 		t.Errorf("an open loop: got a peak of %v, want none", *peak)
 	}
@@ -214,7 +215,7 @@ func TestThePeakOfAClosedLoopIsThatOfAHealthyCluster(t *testing.T) {
 		t.Errorf("with a fault: got %+v, want the throughput before it", got)
 	}
 	h, in, err = Read(readRecord(t, "bugs/etcd/none").Dir)
-	must(t, err)
+	require.NoError(t, err)
 	in.InFlight = 4
 	if got := Of(h, in, passed).Throughput; got.Peak == nil || *got.Peak != got.OK {
 		t.Errorf("without a fault: got %+v, want the throughput of the whole load", got)

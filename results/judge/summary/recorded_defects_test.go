@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -30,9 +31,7 @@ func keptDefects(t *testing.T, s results.Summary) []validity.Defect {
 	if err == nil {
 		r.Stored, err = dir.ReadSummary()
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	all, _ := r.Defects()
 	return all
 }
@@ -100,13 +99,9 @@ func TestOlderSummariesKeepTheirDefects(t *testing.T) {
 
 func TestAStoredDefectReplacesOnlyTodaysOfItsName(t *testing.T) {
 	dir, err := results.Open("../testdata/simulated/leader")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r, err := ReadRecord(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r.Streamed = map[string]int{}
 	isHeal := func(e history.Event) bool { return e.Kind == history.Healed }
 	r.History.Events[slices.IndexFunc(r.History.Events, isHeal)].At += time.Minute

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
@@ -69,8 +71,8 @@ func TestARecordThatCannotBeReadExcusesNothing(t *testing.T) {
 	r := readRecord(t, failoverRecord)
 	s, _ := OfRecord(r, passed, thresholdsOf("outage < 1s"))
 	s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: [2]float64{1.3, 2.7}, Excuses: true}}
-	must(t, r.Dir.WriteSummary(s))
-	must(t, r.Dir.WriteFile(results.OpsFile, nil))
+	require.NoError(t, r.Dir.WriteSummary(s))
+	require.NoError(t, r.Dir.WriteFile(results.OpsFile, nil))
 	for _, dir := range []*results.Dir{r.Dir, nil} {
 		excuseStarved(dir, &s)
 		if s.Verdict != results.StatusValid || s.Thresholds[0].Verdict != check.Invalid {
@@ -92,9 +94,9 @@ func besideSteadyWork(t *testing.T) *Record {
 	slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 	var lines strings.Builder
 	for _, e := range events {
-		must(t, json.NewEncoder(&lines).Encode(e))
+		require.NoError(t, json.NewEncoder(&lines).Encode(e))
 	}
-	must(t, r.Dir.WriteFile(results.EventsFile, []byte(lines.String())))
+	require.NoError(t, r.Dir.WriteFile(results.EventsFile, []byte(lines.String())))
 	r.History.Events = events
 	return r
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -62,7 +63,7 @@ func parseInfo(t *testing.T, d *datadriven.TestData) Info {
 			case "plan":
 				path, delay, _ := strings.Cut(v, ":")
 				var of link.Path
-				must(t, of.UnmarshalText([]byte(path)))
+				require.NoError(t, of.UnmarshalText([]byte(path)))
 				if info.Links == nil {
 					info.Links = link.Matrix{}
 				}
@@ -80,7 +81,7 @@ func parseInfo(t *testing.T, d *datadriven.TestData) Info {
 func duration(t *testing.T, s string) time.Duration {
 	t.Helper()
 	v, err := time.ParseDuration(s)
-	must(t, err)
+	require.NoError(t, err)
 	return v
 }
 
@@ -103,7 +104,7 @@ func parseHistory(t *testing.T, input string) (*history.History, []check.Result)
 			}
 		case f[0] == "check":
 			c := check.Result{Name: f[1], Detail: detail}
-			must(t, c.Verdict.UnmarshalText([]byte(f[2])))
+			require.NoError(t, c.Verdict.UnmarshalText([]byte(f[2])))
 			checks = append(checks, c)
 		default:
 			e := history.Event{At: duration(t, f[0]), Kind: history.EventKind(f[1]), Detail: detail}
@@ -113,7 +114,7 @@ func parseHistory(t *testing.T, input string) (*history.History, []check.Result)
 						e.Data = map[string]float64{}
 					}
 					x, err := strconv.ParseFloat(v, 64)
-					must(t, err)
+					require.NoError(t, err)
 					e.Data[k] = x
 				} else {
 					e.Subject = w
@@ -166,13 +167,13 @@ func parseOps(t *testing.T, f []string) []history.Op {
 // show prints the parts of the summary that the command names, one a line.
 func show(t *testing.T, d *datadriven.TestData, s results.Summary) string {
 	b, err := json.Marshal(s)
-	must(t, err)
+	require.NoError(t, err)
 	var parts map[string]json.RawMessage
-	must(t, json.Unmarshal(b, &parts))
+	require.NoError(t, json.Unmarshal(b, &parts))
 	arg, ok := d.Arg("show")
 	if !ok {
 		b, err = json.MarshalIndent(s, "", "  ")
-		must(t, err)
+		require.NoError(t, err)
 		return string(b) + "\n"
 	}
 	var out strings.Builder
@@ -198,13 +199,6 @@ func TestSummaryOfNothing(t *testing.T) {
 	}
 	if _, err := json.Marshal(s); err != nil {
 		t.Error(err)
-	}
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 

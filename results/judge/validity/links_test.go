@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -23,13 +25,9 @@ func TestOnlyALimitedHostMayDropPackets(t *testing.T) {
 	} {
 		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}
 		assembled, err := plan.Assemble(args, plan.Flags{tc.flag: {"1mbit"}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		p, err := plan.Of(assembled)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		drops := history.NewPath(tc.path, history.Traffic{Packets: 5, Overflow: 5})
 		r := newValidator(p, &history.History{Events: []history.Event{drops}})
 		r.checkTraffic()

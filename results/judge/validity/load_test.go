@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -17,13 +19,9 @@ import (
 // Callers that wait for answers send the operations of the plan in its order, whenever that is.
 func TestCallersSendWhatIsPlanned(t *testing.T) {
 	assembled, err := plan.Assemble(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, plan.Flags{"arrival-process": {"closed"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p, err := plan.Of(assembled)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	read := func(change func(ops []history.Op) []history.Op) *validator {
 		var ops []history.Op
 		for op := range p.Workloads[0].Value.Ops(p.Setting, 0, seed.Stream(p.Options.Seed, "workload uniform client 0")) {

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -23,17 +25,11 @@ import (
 func read(tb testing.TB, path string) (*plan.Plan, *history.History) {
 	tb.Helper()
 	dir, err := results.Open(path)
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	p, _, err := dir.Plan()
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	h, _, err := dir.History()
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	return p, h
 }
 
@@ -46,9 +42,7 @@ func recorded(tb testing.TB) []string {
 		tb.Fatalf("recorded runs: %q, %v", all, err)
 	}
 	more, err := filepath.Glob(filepath.Join(os.Getenv("RECKON_RECORDED"), results.PlanName))
-	if err != nil {
-		tb.Fatal(err)
-	}
+	require.NoError(tb, err)
 	for _, plan := range more {
 		all = append(all, filepath.Dir(plan))
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -68,9 +70,8 @@ func TestModelRecordsCuts(t *testing.T) {
 		active, linkDown bool
 	}{{reckon.Drop, 2, false, false}, {reckon.LinkDown, 8, true, true}} {
 		m := &model{checker: &modelRun().injectionChecker, modelEffects: modelEffects{overlay: link.Matrix{}}}
-		if _, err := m.Cut(t.Context(), toN3, tc.mode); err != nil {
-			t.Fatal(err)
-		}
+		_, err := m.Cut(t.Context(), toN3, tc.mode)
+		require.NoError(t, err)
 		rightPaths := len(m.overlay) == tc.paths && m.overlay[toN3[1]].Cut
 		if !rightPaths || m.activeCut != tc.active || m.linkDown != tc.linkDown {
 			t.Errorf("got %+v, want %+v", m.modelEffects, tc)
@@ -109,9 +110,8 @@ func TestRecordedNumbersAreThoseOfThePlan(t *testing.T) {
 	lossy := link.Matrix{n1ToN2: {Loss: 0.1, Rate: 1_234_567}}
 	m := &model{checker: &modelRun().injectionChecker, modelEffects: modelEffects{overlay: link.Matrix{}}}
 	for _, overlay := range []link.Matrix{slow, lossy} {
-		if _, err := m.Degrade(t.Context(), overlay); err != nil {
-			t.Fatal(err)
-		}
+		_, err := m.Degrade(t.Context(), overlay)
+		require.NoError(t, err)
 	}
 	for _, tc := range []struct {
 		name    string

@@ -3,6 +3,8 @@ package validity
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -34,9 +36,7 @@ func TestListedAgain(t *testing.T) {
 	}
 	for workload, want := range map[string]int{"control-plane": 0, "watch": 1} {
 		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: workload, Fault: "none"}, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		r := newValidator(p, h)
 		if r.checkClocks(); len(r.violations) != want {
 			t.Errorf("%s: %v", workload, r.violations)

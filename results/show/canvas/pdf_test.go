@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/image/font/sfnt"
 	"golang.org/x/image/math/fixed"
 	"gonum.org/v1/plot/font"
@@ -22,9 +23,7 @@ var sans = font.NewCache(liberation.Collection()).Lookup(font.Font{Typeface: "Li
 func drawText(t testing.TB, text string) []byte {
 	t.Helper()
 	b, err := drawPDF(100, 100, func(c draw.Canvas) { c.FillString(sans, vg.Point{X: 10, Y: 10}, text) })
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return b
 }
 
@@ -48,14 +47,10 @@ func TestCharactersKeepTheirOutlines(t *testing.T) {
 	}
 	glyphs := all[1]
 	embedded, err := sfnt.Parse(all[2])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	outline := func(f *sfnt.Font, g sfnt.GlyphIndex) sfnt.Segments {
 		segments, err := f.LoadGlyph(nil, g, fixed.I(1000), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return segments
 	}
 	for _, r := range text + "g" {

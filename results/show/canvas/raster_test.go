@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -32,13 +33,9 @@ func TestPNGsEqualThoseOfGonum(t *testing.T) {
 		plain := vgimg.NewWith(vgimg.UseWH(size, size), vgimg.UseDPI(pngDPI))
 		p.Draw(draw.New(plain))
 		file, err := drawPNG(size, size, pngDPI, p.Draw)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		decoded, err := png.Decode(bytes.NewReader(file))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := decoded.(*image.RGBA)
 		want := plain.Image().(*image.RGBA)
 		if got.Rect != want.Rect || !bytes.Equal(got.Pix, want.Pix) {

@@ -5,6 +5,8 @@ import (
 	"math"
 	"strconv"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // What carries information can be seen on the page, light and dark, and on the shade of a fault.
@@ -38,9 +40,7 @@ func TestContrastOfGraphics(t *testing.T) {
 func parsed(t *testing.T, hex string) color.RGBA {
 	t.Helper()
 	n, err := strconv.ParseUint(hex[1:], 16, 32)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return color.RGBA{uint8(n >> 16), uint8(n >> 8), uint8(n), 255}
 }
 

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // Larger text is larger at the same final width, in the font that was asked for.
@@ -19,9 +21,7 @@ func TestSetType(t *testing.T) {
 	p.Y.Max = 1
 	drawn := func(set Type) (width, inner, svg string) {
 		t.Helper()
-		if err := SetType(set); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, SetType(set))
 		b, err := Chart{Name: "type", Panels: []ChartPanel{{Plot: p, Height: 60}}}.Draw("svg")
 		m := size.FindStringSubmatch(string(b))
 		if err != nil || m == nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/parquet-go/parquet-go"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
@@ -57,9 +58,7 @@ func TestExportsDoNotAccuse(t *testing.T) {
 			t.Errorf("edn of %v: %v", &o, err)
 		}
 		row, err := csv.NewReader(bytes.NewReader(write(t, "csv", runOf([]history.Op{o})))).ReadAll()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		plain := o
 		plain.Delete = false
 		plain.Txn = nil
@@ -95,9 +94,7 @@ func runOf(ops []history.Op) Run {
 func write(t *testing.T, format string, r Run) []byte {
 	t.Helper()
 	var b bytes.Buffer
-	if err := Write(&b, format, r); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Write(&b, format, r))
 	return b.Bytes()
 }
 
@@ -118,9 +115,7 @@ func TestText(t *testing.T) {
 
 func TestJSONIsWhatItsReadersKnow(t *testing.T) {
 	var all []map[string]any
-	if err := json.Unmarshal(write(t, "reckon-json", runOf(small)), &all); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(write(t, "reckon-json", runOf(small)), &all))
 	want := map[string]any{
 		"kind": "result", "t_submitted": 1700000002.2501, "t_result": 1700000002.253, "result": "Success", "op_kind": "read", "clientid": "c1",
 		"other": map[string]any{"target": "n2", "expected_start": 1700000002.25},
@@ -146,9 +141,7 @@ func TestParquetHoldsTheSame(t *testing.T) {
 	r.All = true
 	b := write(t, "parquet", r)
 	rows, err := parquet.Read[row](bytes.NewReader(b), int64(len(b)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	type observations struct {
 		Revision *int64 `parquet:"revision,optional"`
 	}
@@ -157,9 +150,7 @@ func TestParquetHoldsTheSame(t *testing.T) {
 		t.Errorf("%v: a revision that was not observed is no null", err)
 	}
 	lines, err := csv.NewReader(bytes.NewReader(write(t, "csv", r))).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(rows) != len(ops) || len(lines) != len(ops)+1 {
 		t.Fatalf("%d rows and %d lines of %d operations", len(rows), len(lines), len(ops))
 	}
@@ -255,9 +246,7 @@ func BenchmarkMillion(b *testing.B) {
 				return nil
 			}
 			for b.Loop() {
-				if err := Write(io.Discard, name, r); err != nil {
-					b.Fatal(err)
-				}
+				require.NoError(b, Write(io.Discard, name, r))
 			}
 			b.ReportMetric(float64(most)/1e6, "MB-held")
 		})

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/parquet-go/parquet-go"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
@@ -34,21 +35,15 @@ func twoCells() Matrix {
 func matrixLines(t *testing.T, m Matrix) [][]string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := WriteMatrix(&b, "csv", m); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, WriteMatrix(&b, "csv", m))
 	lines, err := csv.NewReader(&b).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return lines
 }
 
 func TestMatrixCSVExtendsTheRowsOfItsRuns(t *testing.T) {
 	run, err := csv.NewReader(bytes.NewReader(write(t, "csv", runOf(small)))).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := [][]string{slices.Concat([]string{"name", "etcd-arg"}, run[0], []string{"measured", "unanswered", "phase"})}
 	marks := []string{"false,false,", "true,false,before", "false,false,", "false,false,", "true,true,during"}
 	for _, cell := range [][]string{{"a", ""}, {"b", "=x,y"}} {
@@ -68,9 +63,7 @@ func TestMatrixCSVExtendsTheRowsOfItsRuns(t *testing.T) {
 
 func TestMatrixParquetHoldsWhatCSVHolds(t *testing.T) {
 	var b bytes.Buffer
-	if err := WriteMatrix(&b, "parquet", twoCells()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, WriteMatrix(&b, "parquet", twoCells()))
 	type matrixRow struct {
 		Name string  `parquet:"name,optional"`
 		Flag *string `parquet:"etcd-arg,optional"`
@@ -93,9 +86,7 @@ func TestMatrixParquetHoldsWhatCSVHolds(t *testing.T) {
 		}
 	}
 	file, err := parquet.OpenFile(bytes.NewReader(b.Bytes()), int64(b.Len()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got := slices.Concat(file.Schema().Columns()...); !slices.Equal(got, lines[0]) {
 		t.Errorf("got the columns %q, want %q", got, lines[0])
 	}
@@ -127,9 +118,7 @@ func TestMatrixKeepsNeitherCellsNorRows(t *testing.T) {
 			}
 			return nil
 		}}
-		if err := WriteMatrix(&out, format, m); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, WriteMatrix(&out, format, m))
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -16,24 +18,19 @@ import (
 func written(t testing.TB) *bytes.Buffer {
 	t.Helper()
 	dir, err := results.Open("testdata/mixed")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h, _, err := dir.History()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	b := &bytes.Buffer{}
-	if err := writeRobustness(b, func(do func(*history.Op) error) error {
+	err = writeRobustness(b, func(do func(*history.Op) error) error {
 		for i := range h.Ops {
 			if err := do(&h.Ops[i]); err != nil {
 				return err
 			}
 		}
 		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
+	})
+	require.NoError(t, err)
 	return b
 }
 
@@ -41,9 +38,7 @@ func written(t testing.TB) *bytes.Buffer {
 func TestWriteAndRead(t *testing.T) {
 	text := written(t).String()
 	var h history.History
-	if err := ReadRobustness(strings.NewReader(text), &h); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, ReadRobustness(strings.NewReader(text), &h))
 	if r := check.Revisions(&h); r.Verdict != check.Valid || len(h.Ops) < 100 {
 		t.Errorf("%d operations: %v", len(h.Ops), r)
 	}
@@ -64,9 +59,7 @@ func TestWriteAndRead(t *testing.T) {
 func TestReportWithoutVersions(t *testing.T) {
 	text := regexp.MustCompile(`,\s*"Version":\s*\d+`).ReplaceAllString(written(t).String(), "")
 	var h history.History
-	if err := ReadRobustness(strings.NewReader(text), &h); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, ReadRobustness(strings.NewReader(text), &h))
 	if r := check.Revisions(&h); r.Verdict != check.Valid || strings.Contains(text, `"Version"`) {
 		t.Errorf("without versions: %v", r)
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -33,9 +35,7 @@ func planOf(t *testing.T, args string) *plan.Plan {
 		}
 	}
 	p, err := plan.New(plan.Args{System: "etcd", Topology: runArgs[1], Workload: "uniform", Fault: runArgs[0]}, flags)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return p
 }
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -66,8 +67,8 @@ func TestPagesInABrowser(t *testing.T) {
 func openUnfolded(t *testing.T, b pagetest.Browser, d *results.Dir, w pagetest.Window) *pagetest.Page {
 	t.Helper()
 	page, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
-	must(t, d.WriteFile("unfolded.html", bytes.ReplaceAll(page, []byte("<details"), []byte("<details open"))))
+	require.NoError(t, err)
+	require.NoError(t, d.WriteFile("unfolded.html", bytes.ReplaceAll(page, []byte("<details"), []byte("<details open"))))
 	return b.Open(t, "file://"+d.Path("unfolded.html"), w)
 }
 
@@ -137,9 +138,9 @@ func TestPointingShowsTheValues(t *testing.T) {
 	h, info := small.Run()
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
 	s, err := d.ReadSummary()
-	must(t, err)
+	require.NoError(t, err)
 	markup, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	load, _ := h.PhaseStart("load")
 	for _, w := range []pagetest.Window{{Width: 1280}, {Width: 390}} {
 		p := openUnfolded(t, b, d, w)
@@ -213,7 +214,7 @@ func window(t *testing.T, page, width string, fault, instant float64) (from, to 
 		t.Fatalf("the page does not say %s", width)
 	}
 	w, err := strconv.ParseFloat(m[1], 64)
-	must(t, err)
+	require.NoError(t, err)
 	from = fault + w*math.Floor((instant-fault)/w)
 	return from, from + w
 }
@@ -238,7 +239,7 @@ func TestZoomingAndHiding(t *testing.T) {
 	h, info := small.Run()
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
 	s, err := d.ReadSummary()
-	must(t, err)
+	require.NoError(t, err)
 	p := openUnfolded(t, b, d, pagetest.Window{Width: 1280})
 	const drawn = `[...document.querySelectorAll("#figure-overview svg.wide path")].map(e => e.getAttribute("d")).join()`
 	whole := pagetest.Get[string](p, drawn)

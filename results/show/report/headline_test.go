@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -34,10 +36,10 @@ func TestTheVerdictComesFirst(t *testing.T) {
 		s := summary.Of(h, info, c.checks)
 		s.Thresholds = c.thresholds
 		d, err := results.Create(filepath.Join(t.TempDir(), status))
-		must(t, err)
-		must(t, Render(d, h, s, info))
+		require.NoError(t, err)
+		require.NoError(t, Render(d, h, s, info))
 		page, err := os.ReadFile(d.Path(results.ReportFile))
-		must(t, err)
+		require.NoError(t, err)
 		rest := string(page)
 		for _, want := range []string{
 			": " + status + "</title>", "etcd 9.9.9", `class="verdict ` + c.class, `class="word">` + status, `class="answer"`,
@@ -67,7 +69,7 @@ func TestLengthOfAnInterruptedLoad(t *testing.T) {
 	h.Events = append(h.Events, history.NewInterrupted("").When(resultstest.LoadAt+30*time.Second))
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	if want := "100 operations/s for 30 s"; !strings.Contains(string(page), want) {
 		t.Errorf("the page does not say %q", want)
 	}
@@ -81,7 +83,7 @@ func TestNoLoad(t *testing.T) {
 	h.Events = append(h.Events, history.NewInterrupted("").When(resultstest.LoadAt))
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, nil)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	if !strings.Contains(string(page), " apart · no load · seed 1") {
 		t.Error("the page does not say that there was no load")
 	}
@@ -109,7 +111,7 @@ func TestNobodyMarkedAFault(t *testing.T) {
 		info.Elsewhere = elsewhere
 		d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
 		page, err := os.ReadFile(d.Path(results.ReportFile))
-		must(t, err)
+		require.NoError(t, err)
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page does not say %q", want)
 		}
@@ -128,7 +130,7 @@ func TestAnEventThatNeverCame(t *testing.T) {
 	}
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	for _, want := range []string{"Stream c1/1 never had the event of a write", "<b>1 event never came</b>; it counts as"} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page does not say %q", want)
@@ -144,7 +146,7 @@ func TestTheTableOfFaultsCallsAKillAKill(t *testing.T) {
 	h, info := small.Run()
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	_, table, _ := strings.Cut(string(page), `aria-label="Faults"`)
 	table, _, _ = strings.Cut(table, "</table>")
 	if !strings.Contains(table, ">kill</th>") {

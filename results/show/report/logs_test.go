@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -18,19 +20,19 @@ import (
 func TestLogFlood(t *testing.T) {
 	h, info := resultstest.Scene{Ops: 600, Duration: 30 * time.Second, Seed: 1}.Run()
 	d, err := results.Create(filepath.Join(t.TempDir(), "run"))
-	must(t, err)
+	require.NoError(t, err)
 	var log []byte
 	for i := range 4 * maxLogLines {
 		log = fmt.Appendf(log, "%d <script>secret</script>%s\n", i, strings.Repeat(`"`, 400))
 	}
 	start, _ := h.PhaseStart("load")
-	must(t, d.MakeDir("logs"))
-	must(t, d.WriteFile("logs/n1.log", append(log, `{"msg":"n1 became leader at term 3"}`...)))
-	must(t, d.WriteFile("logs/n1.times", fmt.Appendf(nil, "0 %d\n", start+time.Second)))
+	require.NoError(t, d.MakeDir("logs"))
+	require.NoError(t, d.WriteFile("logs/n1.log", append(log, `{"msg":"n1 became leader at term 3"}`...)))
+	require.NoError(t, d.WriteFile("logs/n1.times", fmt.Appendf(nil, "0 %d\n", start+time.Second)))
 	for _, info.UserData = range []bool{false, true} {
-		must(t, Render(d, h, summary.Of(h, info, resultstest.Checks), info))
+		require.NoError(t, Render(d, h, summary.Of(h, info, resultstest.Checks), info))
 		html, err := os.ReadFile(d.Path(results.ReportFile))
-		must(t, err)
+		require.NoError(t, err)
 		if len(html) > 5e6 {
 			t.Errorf("the page has %d bytes", len(html))
 		}

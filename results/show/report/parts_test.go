@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
@@ -17,7 +19,7 @@ func TestPartThatNobodyAsked(t *testing.T) {
 	info.Used = append(info.Used, "n4")
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, resultstest.Checks)
 	b, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	page := string(b)
 	row := cellsOf(page, "through n4")
 	if n := strings.Count(row, ">-</td>"); n != 10 {

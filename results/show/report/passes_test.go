@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -58,7 +60,7 @@ func TestPasses(t *testing.T) {
 	}
 	d := render(t, pictureDir(t, "passes"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	checkPage(t, d, string(page), []string{"Passes of Kibishii", "verified (2)", "incomplete (1)", "dir0/file3", "corrupt: block 2: sha1", "longest stall", ">lost the lease: c2</td>"})
 }
 
@@ -97,7 +99,7 @@ func TestPassesAlone(t *testing.T) {
 	}
 	d := render(t, pictureDir(t, "passes-alone"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	checkPage(t, d, string(page), []string{"No operation was sent", "Passes over time"})
 	if s, _, _ := alone(resultstest.Worked()[5:]); s.Verdict != results.StatusInconclusive {
 		t.Errorf("no pass succeeded before the injection, and the run is %s", s.Verdict)

@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -30,13 +32,13 @@ var pictures = flag.String("pictures", "", "keep the rendered scenes in this dir
 // render makes a run's directory of the scene.
 func render(t testing.TB, dir string, h *history.History, info summary.Info, checks []check.Result) *results.Dir {
 	t.Helper()
-	must(t, os.RemoveAll(dir))
+	require.NoError(t, os.RemoveAll(dir))
 	d, err := results.Create(dir)
-	must(t, err)
-	must(t, d.WritePlan(results.PlanFile{Seed: info.Seed}))
+	require.NoError(t, err)
+	require.NoError(t, d.WritePlan(results.PlanFile{Seed: info.Seed}))
 	s := summary.Of(h, info, checks)
-	must(t, d.WriteSummary(s))
-	must(t, Render(d, h, s, info))
+	require.NoError(t, d.WriteSummary(s))
+	require.NoError(t, Render(d, h, s, info))
 	return d
 }
 
@@ -72,7 +74,7 @@ func TestScenes(t *testing.T) {
 			h, info := s.run()
 			d := render(t, dir, h, info, s.checks)
 			b, err := os.ReadFile(d.Path(results.ReportFile))
-			must(t, err)
+			require.NoError(t, err)
 			checkPage(t, d, string(b), s.want)
 		})
 	}
@@ -116,7 +118,7 @@ func wellFormed(t *testing.T, page string) {
 		if err == io.EOF {
 			break
 		}
-		must(t, err)
+		require.NoError(t, err)
 		switch e := token.(type) {
 		case xml.StartElement:
 			if !void[e.Name.Local] {
@@ -143,16 +145,16 @@ func TestTheSameInputGivesTheSameBytes(t *testing.T) {
 	render(t, a, h, info, checks)
 	render(t, b, h, info, checks)
 	files := 0
-	must(t, filepath.WalkDir(a, func(path string, e fs.DirEntry, err error) error {
+	require.NoError(t, filepath.WalkDir(a, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
 		}
 		rel, err := filepath.Rel(a, path)
-		must(t, err)
+		require.NoError(t, err)
 		one, err := os.ReadFile(path)
-		must(t, err)
+		require.NoError(t, err)
 		two, err := os.ReadFile(filepath.Join(b, rel))
-		must(t, err)
+		require.NoError(t, err)
 		if string(one) != string(two) {
 			t.Errorf("%s differs", rel)
 		}
@@ -175,9 +177,9 @@ func TestTablesSayWhatTheyLeaveOut(t *testing.T) {
 	stale.Evidence = slices.Repeat(stale.Evidence, 9)
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, []check.Result{stale})
 	b, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	kept, err := d.ReadSummary()
-	must(t, err)
+	require.NoError(t, err)
 	for table, all := range map[string]int{"Leaders": len(kept.Leaders.List), "Operations that prove the verdict": len(kept.Checks[0].Evidence)} {
 		_, rows, _ := strings.Cut(string(b), `aria-label="`+table+`"`)
 		rows, after, _ := strings.Cut(rows, "</table></div>")
@@ -198,12 +200,12 @@ func TestRenderFromWhatIsKept(t *testing.T) {
 	h, info := s.Run()
 	d := render(t, filepath.Join(t.TempDir(), "run"), h, info, []check.Result{resultstest.StaleRead()})
 	first, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	kept, err := d.ReadSummary()
-	must(t, err)
-	must(t, Render(d, h, kept, info))
+	require.NoError(t, err)
+	require.NoError(t, Render(d, h, kept, info))
 	again, err := os.ReadFile(d.Path(results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	if string(first) != string(again) {
 		t.Error("the pages differ")
 	}
@@ -229,9 +231,9 @@ func BenchmarkSummariseAndRender(b *testing.B) {
 		b.Run(fmt.Sprintf("ops=%d", n), func(b *testing.B) {
 			h, info := resultstest.Scene{Ops: n, Duration: 60 * time.Second, Seed: 1, Outage: 1300 * time.Millisecond}.Run()
 			d, err := results.Create(filepath.Join(b.TempDir(), "run"))
-			must(b, err)
+			require.NoError(b, err)
 			for b.Loop() {
-				must(b, Render(d, h, summary.Of(h, info, resultstest.Checks), info))
+				require.NoError(b, Render(d, h, summary.Of(h, info, resultstest.Checks), info))
 			}
 		})
 	}
@@ -255,12 +257,5 @@ func TestSlowestRecovery(t *testing.T) {
 		if injection, ms := c.u.Slowest(); injection != c.injection || ms != c.ms {
 			t.Errorf("%s: injection %d, %v ms; want injection %d, %v ms", c.name, injection, ms, c.injection, c.ms)
 		}
-	}
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }

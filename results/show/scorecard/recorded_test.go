@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -41,9 +43,7 @@ func openRecordedRun(t *testing.T, name string) recordedRun {
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	archive, err := zip.OpenReader("testdata/runs.zip")
 	must(err)
@@ -69,9 +69,7 @@ func openRecordedRun(t *testing.T, name string) recordedRun {
 func (r *recordedRun) hold(t *testing.T, text string) check.Result {
 	t.Helper()
 	threshold, err := measure.ParseThreshold(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	verdict, detail := threshold.Apply(measure.From(r.Summary), time.Second)
 	return check.Result{Name: text, Verdict: verdict, Detail: detail}
 }

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -17,8 +19,8 @@ func TestOlderSummaryHasItsFirstLeader(t *testing.T) {
 		`{"definitions": 2, ` + leaders + `}`:              "",
 	} {
 		dir := t.TempDir()
-		must(t, os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666))
-		must(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), []byte(summary), 0o666))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), []byte(summary), 0o666))
 		r, err := Read(dir)
 		if got := r.Conditions().FirstLeader; err != nil || got != want || r.Summary.Leaders.Changes != 1 {
 			t.Errorf("%s: got %q, %d changes and %v, want %q and 1", summary, got, r.Summary.Leaders.Changes, err, want)

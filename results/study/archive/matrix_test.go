@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -32,8 +34,8 @@ func TestCellsAgreeWithTheirMatrix(t *testing.T) {
 				x := &index.Index{Version: index.Version, Cells: []*index.Cell{cell}}
 				x.Settle()
 				text, err := json.Marshal(x)
-				must(t, err)
-				must(t, os.WriteFile(filepath.Join(dir, index.IndexFile), text, 0o666))
+				require.NoError(t, err)
+				require.NoError(t, os.WriteFile(filepath.Join(dir, index.IndexFile), text, 0o666))
 			}
 			expect := func(when string, x *Index) {
 				t.Helper()
@@ -51,7 +53,7 @@ func TestCellsAgreeWithTheirMatrix(t *testing.T) {
 			}
 
 			writeRun(10)
-			must(t, os.WriteFile(filepath.Join(dir, index.MatrixFile), nil, 0o666))
+			require.NoError(t, os.WriteFile(filepath.Join(dir, index.MatrixFile), nil, 0o666))
 			writeIndex()
 			before := open(t, root)
 
@@ -59,7 +61,7 @@ func TestCellsAgreeWithTheirMatrix(t *testing.T) {
 			cell.Outcome = &index.Outcome{Run: results.StatusValid, Verdict: results.StatusValid, Thresholds: thresholds}
 			writeIndex()
 			after, err := before.Refresh()
-			must(t, err)
+			require.NoError(t, err)
 			expect("after the index changed", after)
 			if got := before.Runs[0].Status(); got != "valid" {
 				t.Errorf("Refresh changed the earlier list to %s", got)

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -30,9 +32,7 @@ var day0 = time.Date(2026, 12, 1, 2, 17, 0, 0, time.Local)
 func open(t testing.TB, root string) *Index {
 	t.Helper()
 	x, err := Open(root)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return x
 }
 
@@ -53,14 +53,14 @@ func TestIndex(t *testing.T) {
 	write("broken", resultstest.ComparedRun{Started: day0})
 	write("cut", resultstest.ComparedRun{Started: day0})
 	write("huge", resultstest.ComparedRun{Started: day0})
-	must(t, os.Truncate(filepath.Join(root, "huge", results.SummaryFile), largest+1)) // which takes no room on the disk
+	require.NoError(t, os.Truncate(filepath.Join(root, "huge", results.SummaryFile), largest+1)) // which takes no room on the disk
 	for path, text := range map[string]string{"broken/summary.json": `{"verdict": [`, "nothing/notes.txt": "", "comparison/comparison.json": "{}", "file.txt": ""} {
-		must(t, os.MkdirAll(filepath.Join(root, filepath.Dir(path)), 0o777))
-		must(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
+		require.NoError(t, os.MkdirAll(filepath.Join(root, filepath.Dir(path)), 0o777))
+		require.NoError(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
 	}
-	must(t, os.Remove(filepath.Join(root, "cut", results.SummaryFile)))
-	must(t, os.Symlink("one", filepath.Join(root, "latest")))
-	must(t, os.Symlink("/", filepath.Join(root, "elsewhere")))
+	require.NoError(t, os.Remove(filepath.Join(root, "cut", results.SummaryFile)))
+	require.NoError(t, os.Symlink("one", filepath.Join(root, "latest")))
+	require.NoError(t, os.Symlink("/", filepath.Join(root, "elsewhere")))
 
 	x := open(t, root)
 	if got := paths(x.Runs); !slices.Equal(got, []string{"group/a/001", "one"}) {
@@ -80,10 +80,10 @@ func TestIndex(t *testing.T) {
 		t.Errorf("the second time: %v", paths(again.Runs))
 	}
 	write("one", resultstest.ComparedRun{Started: day0, TTR: []float64{2345}, Gap: 1200})
-	must(t, os.RemoveAll(filepath.Join(root, "group")))
+	require.NoError(t, os.RemoveAll(filepath.Join(root, "group")))
 	write("new", resultstest.ComparedRun{Started: day0.AddDate(0, 0, 2)})
 	next, err := again.Refresh()
-	must(t, err)
+	require.NoError(t, err)
 	if got := paths(next.Runs); !slices.Equal(got, []string{"new", "one"}) || next.Runs[1].Value(measure.TimeToRecover) != 2345 {
 		t.Errorf("after changes: %v, %v", got, next.Runs[1].Value(measure.TimeToRecover))
 	}
@@ -101,12 +101,12 @@ func TestOlderSummariesAreComputedAgain(t *testing.T) {
 	root := t.TempDir()
 	for _, name := range []string{"whole", "pruned"} {
 		dir := filepath.Join(root, name)
-		must(t, os.CopyFS(dir, os.DirFS("../../judge/testdata/recorded/isolate")))
+		require.NoError(t, os.CopyFS(dir, os.DirFS("../../judge/testdata/recorded/isolate")))
 		b, err := json.Marshal(results.Summary{Definitions: results.DefinitionsVersion - 1, Verdict: results.StatusValid, Ops: results.Ops{Offered: 900}, Unavailability: results.Unavailability{LongestGap: 41}})
-		must(t, err)
-		must(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), b, 0o666))
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), b, 0o666))
 	}
-	must(t, os.Remove(filepath.Join(root, "pruned", results.OpsFile)))
+	require.NoError(t, os.Remove(filepath.Join(root, "pruned", results.OpsFile)))
 	for range 2 { // the second time by the cache
 		x := open(t, root)
 		if len(x.Runs) != 2 || len(x.Left) != 0 {
@@ -131,13 +131,13 @@ func TestNewerFormatsAreLeftOut(t *testing.T) {
 	root := t.TempDir()
 	resultstest.ComparedRun{Started: day0}.Write(t, filepath.Join(root, "old"))
 	resultstest.ComparedRun{Started: day0}.Write(t, filepath.Join(root, "run"))
-	must(t, os.MkdirAll(filepath.Join(root, "matrix", index.CellsDir), 0o777))
+	require.NoError(t, os.MkdirAll(filepath.Join(root, "matrix", index.CellsDir), 0o777))
 	for path, text := range map[string]string{
 		"run/" + results.PlanName:    fmt.Sprintf(`{"words": {}, "format": %d}`, results.CurrentFormat+1),
 		"matrix/" + index.MatrixFile: "",
 		"matrix/" + index.IndexFile:  fmt.Sprintf(`{"version": %d}`, index.Version+1),
 	} {
-		must(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
+		require.NoError(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
 	}
 	x := open(t, root)
 	if got := paths(x.Runs); !slices.Equal(got, []string{"old"}) || len(x.Matrices) != 0 {
@@ -213,7 +213,7 @@ func TestQuery(t *testing.T) {
 			}
 			return value
 		})
-		must(t, err)
+		require.NoError(t, err)
 		if got := strings.Join(paths(q.Select(x.Runs)), " "); got != want {
 			t.Errorf("%q: %q, want %q", fields, got, want)
 		}
@@ -232,7 +232,7 @@ func TestQuery(t *testing.T) {
 func TestSeries(t *testing.T) {
 	var all []*Run
 	m, err := measure.Find("ttr")
-	must(t, err)
+	require.NoError(t, err)
 	at := slices.IndexFunc(measure.All(), func(o measure.Measure) bool { return o.Name == m.Name })
 	for i := range 24 {
 		values := slices.Repeat([]float64{math.NaN()}, len(measure.All()))
@@ -266,7 +266,7 @@ func TestSpoiledTimesAreInNoSeries(t *testing.T) {
 		r.Write(t, filepath.Join(root, fmt.Sprint(i)))
 	}
 	m, err := measure.Find("ttr")
-	must(t, err)
+	require.NoError(t, err)
 	for range 2 { // the second time by the cache
 		if s := SeriesOf(open(t, root).Runs, m); len(s) != 1 || len(s[0].Points) != 2 || s[0].Points[1].Runs[0].Path != "2" {
 			t.Errorf("%+v", s)
@@ -283,7 +283,7 @@ func TestUndecidedRunsAreInTheirSeries(t *testing.T) {
 		r.Write(t, filepath.Join(root, fmt.Sprint(i)))
 	}
 	m, err := measure.Find("ttr")
-	must(t, err)
+	require.NoError(t, err)
 	if s := SeriesOf(open(t, root).Runs, m); len(s) != 1 || len(s[0].Points) != 2 || s[0].Points[1].Runs[0].Path != "1" {
 		t.Errorf("got %+v, want the valid and the undecided run", s)
 	}
@@ -314,13 +314,6 @@ func BenchmarkTenThousand(b *testing.B) {
 	}
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // Summaries that reckon wrote by definitions 2 and 3 open: their numbers are computed again from the operations and, where
 // these are gone, stay as they are.
 func TestFormerDefinitions(t *testing.T) {
@@ -333,16 +326,16 @@ func TestFormerDefinitions(t *testing.T) {
 		"../../judge/testdata/recorded/timeline":                            {3, "want.json", 1536.754},
 	} {
 		dir := t.TempDir()
-		must(t, os.CopyFS(dir, os.DirFS(from)))
+		require.NoError(t, os.CopyFS(dir, os.DirFS(from)))
 		b, err := os.ReadFile(filepath.Join(dir, was.summary))
-		must(t, err)
-		must(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), b, 0o666))
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), b, 0o666))
 		outage := func(r Record) float64 { return r.Summary.Unavailability.LongestGap }
 		r, err := Read(dir)
 		if err != nil || r.Outdated != nil || r.Summary.Definitions != was.definitions || outage(r) < 1000 {
 			t.Errorf("%s: %v, %v, definitions %d, outage of %v ms", from, err, r.Outdated, r.Summary.Definitions, outage(r))
 		}
-		must(t, os.Remove(filepath.Join(dir, results.OpsFile)))
+		require.NoError(t, os.Remove(filepath.Join(dir, results.OpsFile)))
 		if r, err = Read(dir); err != nil || r.Outdated == nil || outage(r) != was.outage {
 			t.Errorf("%s without operations: %v, %v, outage of %v ms, want %v", from, err, r.Outdated, outage(r), was.outage)
 		}
@@ -351,11 +344,11 @@ func TestFormerDefinitions(t *testing.T) {
 
 func TestWhyARunHasNoSummary(t *testing.T) {
 	dir := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666))
 	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), "--debug session without load") {
 		t.Errorf("without a record: %v", err)
 	}
-	must(t, os.WriteFile(filepath.Join(dir, results.EventsFile), nil, 0o666))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, results.EventsFile), nil, 0o666))
 	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), "has not been checked") {
 		t.Errorf("with a record: %v", err)
 	}
@@ -375,7 +368,7 @@ func TestFlagsAreListedAndFoundAsTyped(t *testing.T) {
 		"failure-timeout=2s": "aliased", "election-timeout=2s": "aliased", "election-timeout=500": "plain",
 	} {
 		q, err := Parse(func(field string) string { return map[string]string{"flag": flag}[field] })
-		must(t, err)
+		require.NoError(t, err)
 		if got := paths(q.Select(runs)); !slices.Equal(got, []string{want}) {
 			t.Errorf("%s: got %q, want only %s", flag, got, want)
 		}

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -30,7 +32,7 @@ func TestTrendsHaveHitsOnTheLeaderApart(t *testing.T) {
 		}
 	})
 	m, err := measure.Find(measure.OutageOfAll)
-	must(t, err)
+	require.NoError(t, err)
 	var got []string
 	for _, s := range SeriesOf(open(t, root).Runs, m) {
 		for _, pt := range s.Points {
@@ -56,7 +58,7 @@ func TestTrendsKeepOlderSummaries(t *testing.T) {
 	})
 	for name, want := range map[string]int{"p50 before": 4, "throughput": 2} {
 		m, err := measure.Find(name)
-		must(t, err)
+		require.NoError(t, err)
 		if series := SeriesOf(open(t, root).Runs, m); len(series) != 1 || len(series[0].Points) != want {
 			t.Errorf("%s: got %+v, want one series of %d points", name, series, want)
 		}

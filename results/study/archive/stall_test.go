@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -26,22 +28,22 @@ import (
 func workersRun(t *testing.T, pass, stall time.Duration, edit func(*results.Summary)) *results.Dir {
 	t.Helper()
 	path := t.TempDir()
-	must(t, os.CopyFS(path, os.DirFS("../../judge/testdata/bugs/etcd/workers")))
+	require.NoError(t, os.CopyFS(path, os.DirFS("../../judge/testdata/bugs/etcd/workers")))
 	dir, err := results.Open(path)
-	must(t, err)
+	require.NoError(t, err)
 	h, info, err := summary.Read(dir)
-	must(t, err)
+	require.NoError(t, err)
 	first := &h.Passes[slices.IndexFunc(h.Passes, func(p history.Pass) bool { return p.Stage == "load" })]
 	first.Return = first.Call + pass
 	first.Stood = stall
 	var lines bytes.Buffer
 	for _, p := range h.Passes {
-		must(t, json.NewEncoder(&lines).Encode(p))
+		require.NoError(t, json.NewEncoder(&lines).Encode(p))
 	}
-	must(t, dir.WriteFile(results.PassesFile, lines.Bytes()))
+	require.NoError(t, dir.WriteFile(results.PassesFile, lines.Bytes()))
 	s := summary.Of(h, info, nil)
 	edit(&s)
-	must(t, dir.WriteSummary(s))
+	require.NoError(t, dir.WriteSummary(s))
 	return dir
 }
 
@@ -61,7 +63,7 @@ func TestAnOldStallIsLeftOutOnlyIfItMayBeShort(t *testing.T) {
 				t.Errorf("%+v, %s: got the stall redefined=%v, the p99 redefined=%v, and %v",
 					tc, record, got, r.IsRedefined(p99), err)
 			}
-			must(t, os.RemoveAll(filepath.Join(dir.Path(), results.PassesFile)))
+			require.NoError(t, os.RemoveAll(filepath.Join(dir.Path(), results.PassesFile)))
 		}
 	}
 }
@@ -92,25 +94,25 @@ func TestEveryReaderGetsTheSameSummary(t *testing.T) {
 		},
 	} {
 		path := t.TempDir()
-		must(t, os.CopyFS(path, os.DirFS("../../judge/testdata/bugs/etcd/workers")))
+		require.NoError(t, os.CopyFS(path, os.DirFS("../../judge/testdata/bugs/etcd/workers")))
 		dir, err := results.Open(path)
-		must(t, err)
+		require.NoError(t, err)
 		h, info, err := summary.Read(dir)
-		must(t, err)
+		require.NoError(t, err)
 		old := summary.Of(h, info, []check.Result{{Name: "kibishii", Verdict: check.Valid}})
 		old.Definitions = 14
 		old.Verdict = tc.wantVerdict
 		old.Findings.WarningKinds = tc.warnings
 		old.Thresholds = []check.Result{{Name: threshold, Verdict: tc.stored}}
-		must(t, dir.WriteSummary(old))
+		require.NoError(t, dir.WriteSummary(old))
 
 		s, err := summary.Again(dir)
-		must(t, err)
+		require.NoError(t, err)
 		if s.Verdict != tc.wantVerdict || s.Thresholds[0].Verdict != tc.want {
 			t.Errorf("%s: got %s with %v, want %s with %s", name, s.Reason, s.Thresholds, tc.wantVerdict, tc.want)
 		}
 		r, err := Read(dir.Path())
-		must(t, err)
+		require.NoError(t, err)
 		got := []any{r.Summary.Verdict, r.Summary.Reason, r.Summary.Thresholds, r.Summary.Findings, r.Summary.Outcome}
 		want := []any{s.Verdict, s.Reason, s.Thresholds, s.Findings, measure.From(s)}
 		if !reflect.DeepEqual(got, want) {

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/compare"
 )
@@ -19,9 +21,7 @@ func BenchmarkTwoThousandRuns(b *testing.B) {
 	out := b.TempDir()
 	load := func(path string) compare.Side {
 		s, err := compare.Load([]string{path})
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		return s
 	}
 	for b.Loop() {
@@ -29,8 +29,6 @@ func BenchmarkTwoThousandRuns(b *testing.B) {
 		if err == nil {
 			err = errors.Join(compare.WriteFigures(c, out), c.Write(out))
 		}
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 	}
 }

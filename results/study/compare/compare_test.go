@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -22,18 +24,14 @@ import (
 func load(t testing.TB, paths ...string) Side {
 	t.Helper()
 	s, err := Load(paths)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
 func compared(t testing.TB, a, b Side) *Comparison {
 	t.Helper()
 	c, err := Compare(a, b, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return c
 }
 
@@ -94,13 +92,9 @@ func TestWhatIsLeftOut(t *testing.T) {
 		}
 		return m
 	})
-	if err := os.Remove(filepath.Join(a, "004", "summary.json")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(filepath.Join(a, "004", "summary.json")))
 	b := resultstest.ComparedSide(t, root, "b", 6, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })
-	if err := os.Symlink("005", filepath.Join(b, "latest")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Symlink("005", filepath.Join(b, "latest")))
 	resultstest.ComparedSide(t, b, "aside/cell", 2, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 9000) })
 	c := compared(t, load(t, a), load(t, b))
 	if c.A.Runs != 3 || c.B.Runs != 6 || len(c.A.Left) != 3 || len(c.A.Invalid) != 1 {
@@ -143,9 +137,7 @@ func TestOtherPlansAreRefused(t *testing.T) {
 		t.Errorf("error is %v", err)
 	}
 	c, err := Compare(mixed, load(t, resultstest.ComparedSide(t, root, "d", 6, rated("memory", "100"))), true)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	wantText(t, textOf(c), "only one side has runs of rate 300: left out")
 	if len(c.Cells) != 1 || len(c.Cells[0].Runs[0]) != 6 {
 		t.Errorf("%d cells", len(c.Cells))
@@ -387,31 +379,21 @@ func TestCopiesAreRefused(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	side := resultstest.ComparedSide(t, root, "a", 2, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })
 	runs, err := archive.Find(side)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for i, dir := range runs { // as plan.json has it
 		var p map[string]any
 		text, err := os.ReadFile(filepath.Join(dir, "plan.json"))
 		if err == nil {
 			err = json.Unmarshal(text, &p)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		p["started"] = fmt.Sprintf("2026-01-0%dT00:00:00Z", i+1)
 		b, err := json.Marshal(p)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(dir, "plan.json"), b, 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "plan.json"), b, 0o666))
 	}
 	load(t, side)
-	if err := os.CopyFS(filepath.Join(root, "a", "once-more"), os.DirFS(runs[0])); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(filepath.Join(root, "a", "once-more"), os.DirFS(runs[0])))
 	if _, err := Load([]string{side}); err == nil || !strings.Contains(err.Error(), "is a copy of") {
 		t.Errorf("a copy counts as a repeat: %v", err)
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -32,9 +34,7 @@ func (s tcpSetting) run(t *testing.T, rate string, lossy bool) Run {
 	record.Summary.Verdict = results.StatusValid
 	record.Summary.Setup = &results.Setup{LossOrRateLimit: lossy}
 	r, err := FromRecord(rate, record)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return r
 }
 

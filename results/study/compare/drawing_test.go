@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -19,18 +21,14 @@ import (
 func loadSide(t testing.TB, paths ...string) Side {
 	t.Helper()
 	s, err := Load(paths)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
 func comparisonOf(t testing.TB, a, b Side) *Comparison {
 	t.Helper()
 	c, err := Compare(a, b, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return c
 }
 
@@ -42,9 +40,7 @@ func TestFiguresAreWritten(t *testing.T) {
 	if out == "" {
 		out = t.TempDir()
 	}
-	if err := WriteFigures(c, out); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, WriteFigures(c, out))
 	for _, name := range []string{"ecdf-01-leader-link-latency-1ms", "box-time-to-recover", "heat-time-to-recover"} {
 		if !slices.Contains(c.Figures, filepath.Join(out, name+".svg")) {
 			t.Errorf("%s is not among %q", name, c.Figures)
@@ -180,9 +176,7 @@ func TestMissingCharactersAreNamedOnce(t *testing.T) {
 	c.A.Label = "Δ"
 	c.B.Label = "遅"
 	before := len(c.Notes)
-	if err := WriteFigures(c, t.TempDir()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, WriteFigures(c, t.TempDir()))
 	want := []string{"figures: the font lacks U+9045 '遅'; see --font"}
 	if got := c.Notes[before:]; !slices.Equal(got, want) {
 		t.Errorf("new notes: got %q, want %q", got, want)

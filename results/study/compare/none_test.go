@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -29,14 +31,11 @@ func TestRowsOnOutagesNeedAFaultOrAnOutage(t *testing.T) {
 		for i, run := range []resultstest.ComparedRun{{Fault: c.b.Fault, Gap: 30, P50: 20}, c.b} {
 			var err error
 			dir := resultstest.ComparedSide(t, t.TempDir(), "side", 7, func(int) resultstest.ComparedRun { return run })
-			if sides[i], err = compare.Load([]string{dir}); err != nil {
-				t.Fatal(err)
-			}
+			sides[i], err = compare.Load([]string{dir})
+			require.NoError(t, err)
 		}
 		result, err := compare.Compare(sides[0], sides[1], false, c.primary...)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var table, full, ranked strings.Builder
 		result.Table(&table)
 		result.Text(&full)

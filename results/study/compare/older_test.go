@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -27,18 +29,12 @@ func read(dir string) (Run, string) {
 func TestOlderDefinitionsAreComputedAgain(t *testing.T) {
 	const recorded = "../../judge/testdata/recorded/isolate"
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(recorded)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(dir, os.DirFS(recorded)))
 	says := func(definitions int) {
 		t.Helper()
 		b, err := json.Marshal(results.Summary{Definitions: definitions, Ops: results.Ops{Offered: 900, OK: 900}, Verdict: results.StatusValid, Unavailability: results.Unavailability{LongestGap: 41}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(dir, "summary.json"), b, 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "summary.json"), b, 0o666))
 	}
 	says(results.DefinitionsVersion)
 	if r, why := read(dir); why != "" || r.Values[measure.Unavailability] != 41 {
@@ -57,19 +53,13 @@ func TestBothSidesHaveOneLimit(t *testing.T) {
 	var sides [2]Side
 	for i, limit := range []float64{200, 5000} {
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS(recorded)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.CopyFS(dir, os.DirFS(recorded)))
 		share := &results.Share{WithinSLO: 900, Offered: 900, Ratio: 1}
 		s := results.Summary{Definitions: results.DefinitionsVersion, Ops: results.Ops{Offered: 900, OK: 900}, Verdict: results.StatusValid,
 			Degradation: &results.Degradation{Limit: limit, WithinSLO: results.ByPhase[*results.Share]{During: share}}}
 		b, err := json.Marshal(s)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(dir, "summary.json"), b, 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "summary.json"), b, 0o666))
 		r, why := read(dir)
 		if why != "" {
 			t.Fatal(why)
@@ -85,9 +75,7 @@ func TestBothSidesHaveOneLimit(t *testing.T) {
 	if a != 100 || b >= 100 || b <= 0 {
 		t.Errorf("good within 200 ms: %v %% as its summary says, and %v %% by its record", a, b)
 	}
-	if err := os.Remove(filepath.Join(sides[1].Runs[0].Dir, results.OpsFile)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(filepath.Join(sides[1].Runs[0].Dir, results.OpsFile)))
 	c.Runs[1] = sides[1].Runs // these still have their own limit
 	if _, note := c.applyCommonLimit(); note == "" || c.Runs[1][0].Values[measure.WithinSLODuring] != 0 {
 		t.Errorf("%q, %v", note, c.Runs[1][0].Values)

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
 
@@ -12,15 +14,11 @@ func TestOneChangeIsDrawnOnce(t *testing.T) {
 		s, err := Load([]string{resultstest.ComparedSide(t, t.TempDir(), "x", 3, func(int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{TTR: []float64{outage + 20}, Gap: outage, Rate: rate, P50: 40}
 		})})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return s
 	}
 	c, err := Compare(side(1000, 90), side(3000, 70), false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	page, err := PageRender(c, [2]PageSide{}, "")
 	if n := bytes.Count(page, []byte("<figure>")); err != nil || n != 2 {
 		t.Errorf("%d figures, want one of the outage and one of the throughput; %v", n, err)

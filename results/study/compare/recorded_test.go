@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"os"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // Forty recorded runs of one configuration (see the file for how they were made) are dealt
@@ -12,13 +14,9 @@ import (
 // anything different: that is what the level says. With -short there are twenty, and no more than five of those.
 func TestTheSameConfigurationIsNotCalledDifferent(t *testing.T) {
 	b, err := os.ReadFile("testdata/recorded.json")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var recorded struct{ Runs []map[string]float64 }
-	if err := json.Unmarshal(b, &recorded); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(b, &recorded))
 	if len(recorded.Runs) != 40 {
 		t.Fatalf("%d runs", len(recorded.Runs))
 	}

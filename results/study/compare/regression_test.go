@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -27,9 +29,7 @@ func TestRegressions(t *testing.T) {
 		}))
 	}
 	ttr, err := measure.Find("ttr")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, c := range []struct {
 		name      string
 		b         Side
@@ -45,9 +45,7 @@ func TestRegressions(t *testing.T) {
 	} {
 		x := side("a", 1000, 90, 40)
 		result, err := Compare(x, c.b, false, c.primary...)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var got []string
 		for _, r := range result.Cells[0].Results {
 			if r.Regression {
@@ -71,9 +69,7 @@ func TestRegressions(t *testing.T) {
 // A gate that is closed by a regression wants enough runs to see one: without them nothing is known.
 func TestTooFewRunsAreBlind(t *testing.T) {
 	ttr, err := measure.Find("ttr")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	side := func(n int, ms float64) Side {
 		return load(t, resultstest.ComparedSide(t, t.TempDir(), "x", n, func(i int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{TTR: []float64{ms + float64(i)}, Gap: ms + float64(i), P50: 40 + ms/1000 + 0.1*float64(i), Rate: 90 - ms/1000 - 0.1*float64(i), Changes: i}
@@ -82,9 +78,7 @@ func TestTooFewRunsAreBlind(t *testing.T) {
 	for n := 1; n < 12; n++ {
 		for _, named := range [][]measure.Measure{nil, {ttr}} {
 			c, err := Compare(side(n, 1100), side(n, 5600), false, named...)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			regressed := slices.ContainsFunc(c.Cells[0].Results, func(r *Result) bool { return r.Family == Primary && r.Regression })
 			if blind := c.ExplainTooFewRuns(named...); (blind == "") != regressed {
 				t.Errorf("%d runs a side, %d measures named, five times as slow: regression %v, blind %q", n, len(named), regressed, blind)
@@ -96,18 +90,14 @@ func TestTooFewRunsAreBlind(t *testing.T) {
 // Few runs can hide a regression, so the table states the smallest difference that would be detected.
 func TestTheTableSaysWhatWouldBeFound(t *testing.T) {
 	ttr, err := measure.Find("ttr")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	side := func(ms float64) Side {
 		return load(t, resultstest.ComparedSide(t, t.TempDir(), "x", 6, func(i int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{TTR: []float64{ms + 400*float64(i)}, Gap: 1000, P50: 40, Rate: 90}
 		}))
 	}
 	c, err := Compare(side(1000), side(1300), false, ttr)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var table bytes.Buffer
 	c.Table(&table)
 	r := c.Cells[0].Result(measure.TimeToRecover)
@@ -120,9 +110,7 @@ func TestTheTableSaysWhatWouldBeFound(t *testing.T) {
 // Runs in which service did not come back after the heal are the slowest, and not without a value.
 func TestNeverBackAfterTheHealIsARegression(t *testing.T) {
 	heal, err := measure.Find("after heal")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	side := func(back int) Side { // how many of 20 runs come back a second after the heal
 		return load(t, resultstest.ComparedSide(t, t.TempDir(), "x", 20, func(i int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{TTR: []float64{2000}, Gap: 2000, Edit: func(s *results.Summary) {
@@ -136,9 +124,7 @@ func TestNeverBackAfterTheHealIsARegression(t *testing.T) {
 		}))
 	}
 	c, err := Compare(side(20), side(10), false, heal)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if r := c.Cells[0].Result(heal.Name); !c.Regression || r.B.Never != 10 || r.B.Missing != 0 {
 		t.Errorf("regression %v: %+v", c.Regression, r)
 	}
@@ -173,9 +159,7 @@ func TestViolationsAreWorse(t *testing.T) {
 		{1, 2, true, ""},
 	} {
 		c, err := Compare(side(tc.a, tc.left), side(tc.b, tc.left), false)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := strings.Join(c.Violations, "; "); got != tc.worse {
 			t.Errorf("%d and %d invalid: %q, want %q", tc.a, tc.b, got, tc.worse)
 		}
@@ -226,9 +210,7 @@ func TestUnboundedValuesAreNotTooFew(t *testing.T) {
 	}
 	for b, want := range map[int]string{9: "Many values are unbounded, so the smallest detectable difference is not known.", 20: "differs"} {
 		c, err := Compare(side(8), side(b), false)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := c.Cells[0].Result(measure.TimeToRecover).Sentence; !strings.Contains(got, want) {
 			t.Errorf("8 and %d of 20 never recovered: %q, want %q", b, got, want)
 		}

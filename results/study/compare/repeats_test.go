@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
@@ -16,9 +18,7 @@ import (
 // apartCells compares count cells whose sides have a and b runs, and do not overlap. Paired runs have equal seeds.
 func apartCells(t *testing.T, count, a, b int, paired bool) *Comparison {
 	m, err := measure.Find("p50")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var cells []*Cell
 	for range count {
 		cell := &Cell{Only: []measure.Measure{m}}
@@ -84,13 +84,9 @@ func TestEveryOutputSaysTooFewRuns(t *testing.T) {
 		}))
 	}
 	primary, err := measure.Find("p50 before")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c, err := Compare(side(1000), side(3000), false, primary)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	const advice = "To test every measure, use at least 7 runs on each side of each cell; 5 with a single primary measure"
 	var table strings.Builder
 	c.Table(&table)
@@ -102,31 +98,23 @@ func TestEveryOutputSaysTooFewRuns(t *testing.T) {
 	}
 	wantText(t, table.String(), "time to recover  ", " ~\n")
 	page, err := PageRender(c, [2]PageSide{}, "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	wantText(t, string(page), "looks worse; too few runs (needs 7)", "There are too few runs for ", advice)
 	if len(c.WarningKinds) > 0 || c.ExplainTooFewRuns(primary) != "" {
 		t.Errorf("got the warnings %q and %q, want none for secondary measures", c.WarningKinds, c.ExplainTooFewRuns(primary))
 	}
 
 	dir := t.TempDir()
-	if err := c.Write(dir); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.Write(dir))
 	read := func(name string) string {
 		text, err := os.ReadFile(filepath.Join(dir, name))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return string(text)
 	}
 	wantText(t, read("comparison.txt"), "time to recover: too few runs (", "It needs 7 runs on each side.", advice)
 	wantText(t, read("comparison.json"), `"runs_needed": 7`)
 	rows, err := csv.NewReader(strings.NewReader(read("comparison.csv"))).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	needed := map[string]string{}
 	for _, row := range rows {
 		needed[row[slices.Index(rows[0], "measure")]] = row[slices.Index(rows[0], "runs_needed")]

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
@@ -16,9 +18,7 @@ import (
 // pairedCell returns pairs of runs whose three leaders have very different latencies.
 func pairedCell(t *testing.T, rng *rand.Rand, pairs int, slower float64) *Cell {
 	m, err := measure.Find("p50")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cell := &Cell{Only: []measure.Measure{m}}
 	for side, factor := range []float64{1, slower} {
 		for i := range pairs {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
@@ -43,9 +45,7 @@ func TestSplit(t *testing.T) {
 		}
 		return run
 	})
-	if err := os.WriteFile(filepath.Join(dir, "006", "plan.json"), []byte("{"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "006", "plan.json"), []byte("{"), 0o666))
 	all := load(t, dir)
 	const even, odd = "[000 002] [004 006]", "[001 003 005] [006]"
 	for _, tc := range []struct{ terms, first, want string }{
@@ -95,9 +95,7 @@ func TestSplitSidesDifferInOneThing(t *testing.T) {
 			return resultstest.ComparedRun{Fault: "intermittent-partial", Flags: cells[i]}
 		}))
 		a, b, err := split(all, nil, "fault")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if _, err := Compare(a, b, false); (err != nil) != tc.refused {
 			t.Errorf("%s: got %v, want a refusal: %v", name, err, tc.refused)
 		}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -22,9 +24,7 @@ func TestServingAllIsNeverWorseInThroughput(t *testing.T) {
 		}))
 	}
 	m, err := measure.Find("throughput after")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	healthy := phase{1000, 998, 0}
 	backlog := phase{1000, 1300, 5}
 	for _, c := range []struct {
@@ -41,9 +41,7 @@ func TestServingAllIsNeverWorseInThroughput(t *testing.T) {
 		{"two rates are compared", healthy, phase{2000, 2000, 0}, "uniform", "better"},
 	} {
 		result, err := Compare(side(c.a, c.arrivals), side(c.b, c.arrivals), false, m)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got := result.Conclusion(result.Cells[0].Result(m.Name))
 		if !strings.HasPrefix(got, c.want) || result.Regression != (c.want == "worse") {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)

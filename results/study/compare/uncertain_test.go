@@ -3,6 +3,8 @@ package compare
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -18,15 +20,11 @@ func TestAnUncertainZeroPassesNoGate(t *testing.T) {
 				}
 			}}
 		})})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return s
 	}
 	m, err := measure.Find(measure.Downtime)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, tc := range map[string]struct {
 		a, b           Side
 		blind, differs bool
@@ -39,9 +37,7 @@ func TestAnUncertainZeroPassesNoGate(t *testing.T) {
 		"at least this much worse": {side(0, 0), side(600, 6), false, true},
 	} {
 		c, err := Compare(tc.a, tc.b, false, m)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		blind := c.ExplainTooFewRuns(m) != ""
 		differs := c.Cells[0].Result(m.Name).Differs
 		if blind != tc.blind || differs != tc.differs {
@@ -52,9 +48,7 @@ func TestAnUncertainZeroPassesNoGate(t *testing.T) {
 
 func TestALargeShiftMayBeMissed(t *testing.T) {
 	m, err := measure.Find("ttr")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for shift, want := range map[Number]bool{-2000: false, 0: false, 100: false, 101: true, 2000: true} {
 		r := &Result{
 			of: m, Family: Primary, Unit: m.Unit, A: Sample{N: 2}, B: Sample{N: 2},

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
 
@@ -63,9 +65,7 @@ func TestSeveralFarLongerOutagesPassNoGate(t *testing.T) {
 // A nightly gate must be able to pass once its unclear gaps have been accepted.
 func TestUsualUnclearGapsStopOnlyAComparisonThatNamesThem(t *testing.T) {
 	m, err := measure.Find(measure.Downtime)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, tc := range map[string]struct {
 		gate       *Gate
 		certainInA int
@@ -90,9 +90,7 @@ func TestUsualUnclearGapsStopOnlyAComparisonThatNamesThem(t *testing.T) {
 
 func TestUsualUnclearGapsPassAComparisonThatDoesNotNameThem(t *testing.T) {
 	m, err := measure.Find(measure.Downtime)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cell := outageCell(make([]float64, 6), make([]float64, 6))
 	cell.Only = []measure.Measure{m}
 	(&Comparison{Cells: []*Cell{cell}}).computeResults(nil)
@@ -114,9 +112,7 @@ func TestOutagesThatAreAllLongAreComparable(t *testing.T) {
 func TestTwelveEqualCellsAreSeldomUnknown(t *testing.T) {
 	const trials, cells, repeats = 2000, 12, 12
 	m, err := measure.Find(measure.TimeToRecover)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	rng := rand.New(rand.NewPCG(1, 1))
 	oneBlock := []rankTest{newRankTest([2][]string{make([]string, repeats), make([]string, repeats)})}
 	unknown := map[int]bool{}
@@ -147,9 +143,7 @@ func TestTwelveEqualCellsAreSeldomUnknown(t *testing.T) {
 // At a low rate, a run that ends without a majority has a finite outage, which is a lower bound.
 func TestOutagesOfRunsThatEndWithoutService(t *testing.T) {
 	m, err := measure.Find(measure.Outage)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	runs := func(state measure.State, ms float64) (all []Run) {
 		for i := range 6 {
 			v := ms + float64(i)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -94,9 +96,7 @@ func TestGateOnUndecidedRunsAndChecks(t *testing.T) {
 // gateStatus returns the exit status of --fail-on regression, and the comparison's table.
 func gateStatus(t *testing.T, a, b Side, name string) (status int, table string) {
 	m, err := measure.Find(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c, err := Compare(a, b, false, m)
 	var none ErrNoResult
 	switch {

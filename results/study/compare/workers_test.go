@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -20,15 +22,11 @@ func TestWorkersAloneAreComparedByTheirStall(t *testing.T) {
 			}}
 		})
 		s, err := compare.Load([]string{dir})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return s
 	}
 	stall, err := measure.Find("stall")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, tc := range map[string]struct {
 		stall      float64
 		operations int
@@ -42,9 +40,7 @@ func TestWorkersAloneAreComparedByTheirStall(t *testing.T) {
 		"there is a load": {3000, 100, nil, false, ""},
 	} {
 		c, err := compare.Compare(side(200, tc.operations), side(tc.stall, tc.operations), false, tc.named...)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		var text strings.Builder
 		c.Text(&text)
 		if c.Regression != tc.want || !strings.Contains(text.String(), tc.says) {

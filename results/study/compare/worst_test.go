@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
@@ -43,9 +45,7 @@ func TestTwoOfThreeRunsMustBeBeyondAllOfA(t *testing.T) {
 
 func TestARegressionIsDisturbedOnlyIfItsOtherRunsAreUsual(t *testing.T) {
 	m, err := measure.Find(measure.TimeToRecover)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, tc := range []struct {
 		other     float64
 		disturbed int
@@ -97,9 +97,7 @@ func TestTheWorstRunsOfEachMeasure(t *testing.T) {
 		{"unless the phase is short", "missed SLO during", 2, 14, 0, &span{12, 13}, disturbed},
 	} {
 		m, err := measure.Find(tc.measure)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		runs := func(n int, v float64) []Run { return slices.Repeat([]Run{{Values: map[string]float64{m.Name: v}}}, n) }
 		bad := runs(3, tc.bad)
 		for i := 0; tc.burst != nil && i < len(bad); i++ {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -190,9 +192,7 @@ func TestMeasuresThatShowAFailover(t *testing.T) {
 	var got []string
 	for name := range strings.SplitSeq(want+",p99,errors,rejoin", ",") {
 		m, err := measure.Find(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if m.ShowsFailover() {
 			got = append(got, name)
 		}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -63,14 +65,10 @@ func simulate(t *testing.T, d etcdmodel.Defect, try NovelTry) (traits []string, 
 	given := plan.Flags{"duration": {"6s"}, "churn-slot": {"1200ms"}, "failure-timeout": {"200ms"}, "rate": {"100"}}
 	maps.Copy(given, try.Flags())
 	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "churn"}, given)
-	if err != nil {
-		t.Fatalf("%v: %v", try, err)
-	}
+	require.NoError(t, err, "%v", try)
 	p.System = planted{p.System, d}
 	s, err := sim.New(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
 	_ = s.RunPlan() // a member that ends by itself is no answer to a client
 	for _, r := range s.Verdicts(context.Background()) {

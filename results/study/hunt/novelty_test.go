@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -55,9 +56,7 @@ func TestLogs(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "n1.log")
 	text := `{"level":"warn","msg":"prober found high clock drift","error":"dial n2"}` + "\nstarted at 12:00\nstarted at 12:01\n\n{half"
 	all := map[string]bool{}
-	if err := errors.Join(os.WriteFile(path, []byte(text), 0o666), ofLog(path, all), ofLog(path+"x", all)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.WriteFile(path, []byte(text), 0o666), ofLog(path, all), ofLog(path+"x", all)))
 	want := map[string]bool{"log: prober found high clock drift dial #": true, "log: started at #": true, "log: {half": true}
 	if d := cmp.Diff(want, all); d != "" {
 		t.Errorf("(-want +got):\n%s", d)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -36,18 +37,14 @@ known: [{evidence: "^recovers: .*disk full", run: power-cut, is: the disk}]
 func space(t *testing.T) *matrix.Space {
 	t.Helper()
 	s, err := matrix.ParseSpace("test", []byte(twoAreas))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
 func parsed(t *testing.T, text []byte) *State {
 	t.Helper()
 	s, err := Parse(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
@@ -61,9 +58,7 @@ func play(t *testing.T, s *State, runs int, shows func(Try) Outcome) (all []Try)
 	in := space(t)
 	for range runs {
 		try, err := s.Next(in.Areas)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		all = append(all, try)
 		s.Add(try, shows(try), in.Known)
 	}
@@ -219,9 +214,7 @@ func TestKnownFailureHidesNoOtherCheck(t *testing.T) {
 func TestEveryValueMustFit(t *testing.T) {
 	for from, to := range map[string]string{"watch]": "wach]", "system: etcd": "system: [etcd, ectd]", `["", 2s]`: `["", banana]`, "[3, 5]": "3"} {
 		s, err := matrix.ParseSpace("test", []byte(strings.Replace(twoAreas, from, to, 1)))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if _, err := Samples(s.Areas[0]); err == nil || !strings.Contains(err.Error(), "fits none") {
 			t.Errorf("%s: %v", to, err)
 		}
@@ -277,9 +270,7 @@ func TestProjectFiles(t *testing.T) {
 	t.Chdir(testenv.Path())
 	for _, file := range testenv.Few(1, []string{"scripts/studies/search/search.yaml", "examples/search.yaml"}) {
 		s, err := matrix.ReadSpace(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, a := range s.Areas {
 			delete(a.Flags, "program-root") // which scripts/studies/search/run makes
 			if _, err := Samples(a); err != nil {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 const basisHead = "system: memory\ntopology: simple\nworkload: uniform\n"
@@ -17,25 +19,19 @@ func begin(t *testing.T, text string) (stored []*Cell, b *Basis) {
 	if err == nil {
 		err = f.Plan(cells)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	encoded, err := json.Marshal([]any{cells, f.Basis()})
 	if err == nil {
 		err = json.Unmarshal(encoded, &[]any{&stored, &b})
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return stored, b
 }
 
 func mustParse(t *testing.T, text string) *File {
 	t.Helper()
 	f, err := Parse("m.yaml", []byte(text))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return f
 }
 
@@ -75,10 +71,10 @@ func TestOnlyAStoredFileHasTheFormerNameOfAFlag(t *testing.T) {
 		t.Errorf("a new file: got %v, want a refusal with the flag's name", err)
 	}
 	f, err := ParseStored("m.yaml", []byte(text))
-	must(t, err)
+	require.NoError(t, err)
 	cells, err := f.Cells()
-	must(t, err)
-	must(t, f.Plan(cells))
+	require.NoError(t, err)
+	require.NoError(t, f.Plan(cells))
 	if args := cells[0].Arguments(); !cells[0].Plan().Setting.Pinned || !slices.Contains(args, "--balance=pinned") {
 		t.Errorf("a stored file: got %q, want pinned clients", args)
 	}

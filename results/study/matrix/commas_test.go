@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
@@ -47,9 +48,7 @@ func TestOnlyAStoredFileMayHaveAFormerEncoding(t *testing.T) {
 			t.Errorf("%v: got %v, want a refusal", e, err)
 		}
 		f, err := matrix.ParseStored("m.yaml", content)
-		if err != nil {
-			t.Fatalf("%v, as stored: %v", e, err)
-		}
+		require.NoError(t, err, "%v, as stored", e)
 		cells, err := f.Cells()
 		if err != nil || cells[0].Flags["client-regions"][0] != "zürich" || string(f.Text) != string(content) {
 			t.Errorf("%v, as stored: got %v, %v and the text %q", e, cells, err, f.Text)

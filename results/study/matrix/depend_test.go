@@ -5,19 +5,17 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // A number of nodes to kill follows from how many there are; cells of a pair have the same seeds.
 func TestDependentValuesAndPairs(t *testing.T) {
 	f, err := Parse("m.yaml", []byte(`{system: [etcd, memory], topology: simple, workload: uniform, fault: kill-n, flags: {number-nodes: [3, 5, 7], kill-n: minority, fault-target: majority}, repeats: 2, pair: system,
 thresholds: ["ttr < 9s", {where: {kill-n: 2}, limits: [ttr < 2 elections, good during > 0.6]}]}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cells, err := f.Cells()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	seeds := map[string][]uint64{}
 	for _, c := range cells {
 		nodes, _ := c.Value("number-nodes")

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -64,7 +65,7 @@ func TestAllFaults(t *testing.T) {
 func TestEachCellGetsTheFaultsThatFit(t *testing.T) {
 	f, cells := parsed(t, "{system: etcd, topology: [simple, wan], workload: uniform, fault: all, "+
 		"flags: {number-nodes: [3, 5], mtbf: [1s, 2s]}}")
-	must(t, f.Plan(cells))
+	require.NoError(t, f.Plan(cells))
 	got := map[string]int{}
 	for _, c := range cells {
 		got[c.Args.Topology+" "+c.Args.Fault]++
@@ -92,9 +93,9 @@ func TestAllHidesNoMistake(t *testing.T) {
 		star + "fault: [ring, all], flags: {number-nodes: [3, 5]}}":               "fault ring: 3 nodes",
 	} {
 		f, err := Parse("m.yaml", []byte(text))
-		must(t, err)
+		require.NoError(t, err)
 		all, err := f.Cells()
-		must(t, err)
+		require.NoError(t, err)
 		if err := f.Plan(all); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s gave %v", text, err)
 		}
@@ -195,7 +196,7 @@ include:
 		}
 		tried[c.Args.Fault]++
 		w, err := reckon.Faults.Lookup(c.Args.Fault)
-		must(t, err)
+		require.NoError(t, err)
 		trial := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).(reckon.Trialer).Trial()
 		want := plan.Flags{"number-nodes": {"3"}, "failure-timeout": {"500ms"}, "duration": {"9s"}}
 		maps.Copy(want, trial.Flags)
@@ -247,7 +248,7 @@ func TestNightlyTakesNewFaults(t *testing.T) {
 // checkTakesNewFault checks that the file runs the new fault with the wanted systems, topologies and workloads.
 func checkTakesNewFault(t *testing.T, file string, want ...string) {
 	text, err := os.ReadFile(testenv.Path("scripts", file))
-	must(t, err)
+	require.NoError(t, err)
 	f, with := parsed(t, string(text))
 	if len(f.Notes()) > 0 {
 		t.Errorf("left out: %q", f.Notes())

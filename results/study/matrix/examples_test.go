@@ -5,6 +5,8 @@ import (
 	"maps"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -13,9 +15,9 @@ func TestMainStudyHasTheConfigurationsOfItsExample(t *testing.T) {
 	t.Chdir(testenv.Path())
 	configurations := func(path string) map[string]bool {
 		f, err := Read(path)
-		must(t, err)
+		require.NoError(t, err)
 		cells, err := f.Cells()
-		must(t, err)
+		require.NoError(t, err)
 		all := map[string]bool{}
 		for _, c := range cells {
 			all[fmt.Sprint(c.Args, c.Flags)] = true

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 const small = `
@@ -198,9 +200,9 @@ func TestYAMLThatIsRefused(t *testing.T) {
 		}
 	}
 	_, err := Parse("m.yaml", []byte(strings.NewReplacer("[1, 3]", "[1, 3, 5, 7, 9, 11]", "repeats: 2", "repeats: 10000").Replace(small)))
-	must(t, err)
+	require.NoError(t, err)
 	f, err := Parse("m.yaml", []byte(strings.NewReplacer("[1, 3]", "[1, 2, 3, 4, 5, 6]", "repeats: 2", "repeats: 10000").Replace(small)))
-	must(t, err)
+	require.NoError(t, err)
 	if _, err := f.Cells(); err == nil || !strings.Contains(err.Error(), "more than 100000 cells") {
 		t.Errorf("120000 cells gave %v", err)
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 const formerHead = basisHead + "fault: leader\n"
@@ -12,7 +14,7 @@ const formerHead = basisHead + "fault: leader\n"
 func limitsOf(t *testing.T, f *File) (all []string) {
 	t.Helper()
 	cells, err := f.Cells()
-	must(t, err)
+	require.NoError(t, err)
 	for _, l := range cells[0].Limits() {
 		all = append(all, fmt.Sprintf("%s %t %t %.9g", l.Measure.Name, l.Below, l.Equal, l.Limit))
 	}
@@ -23,7 +25,7 @@ func TestTheRefusalOfAFormerKeyHasItsLimit(t *testing.T) {
 	for key := range former {
 		text := []byte(formerHead + "thresholds: [{where: {fault: leader}, " + key + ": 0.07}]")
 		stored, err := ParseStored("m.yaml", text)
-		must(t, err)
+		require.NoError(t, err)
 		_, err = Parse("m.yaml", text)
 		_, advice, ok := strings.Cut(fmt.Sprint(err), "m.yaml:5: thresholds: "+key+" is no longer a key; write ")
 		if !ok {

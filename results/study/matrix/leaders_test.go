@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 const wanHead = "system: etcd\ntopology: wan\nworkload: uniform\nfault: none\n"
@@ -16,7 +18,7 @@ func planText(t *testing.T, text string) (*File, []*Cell, error) {
 		return nil, nil, err
 	}
 	cells, err := f.Cells()
-	must(t, err)
+	require.NoError(t, err)
 	return f, cells, f.Plan(cells)
 }
 
@@ -67,11 +69,11 @@ func TestABegunMatrixKeepsItsLeaders(t *testing.T) {
 		f := mustParse(t, wanHead+"repeats: 2")
 		f.Simulated = tc.simulated
 		stored, err := f.Cells()
-		must(t, err)
+		require.NoError(t, err)
 		stored[0].FirstLeader = tc.stored
 		cells, err := f.Restore(tc.basis, stored, len(stored))
-		must(t, err)
-		must(t, f.Plan(cells))
+		require.NoError(t, err)
+		require.NoError(t, f.Plan(cells))
 		if got := firstLeaders(cells); got != tc.want {
 			t.Errorf("%s: got %s, want %s", tc.name, got, tc.want)
 		}
@@ -124,7 +126,7 @@ func TestOnlyNewMatricesWithoutAGateHaveBlocksByDefault(t *testing.T) {
 		"thresholds: [p99 < 1s]\nblocks: true": "1.1",
 	} {
 		f, cells, err := planText(t, wanHead+text)
-		must(t, err)
+		require.NoError(t, err)
 		hasNote := strings.Contains(fmt.Sprint(f.Notes()), "nodes that they share")
 		if cells[0].Block != want || hasNote != strings.Contains(want, ":") {
 			t.Errorf("%q: got the block %q and the notes %q, want %q", text, cells[0].Block, f.Notes(), want)
@@ -132,8 +134,8 @@ func TestOnlyNewMatricesWithoutAGateHaveBlocksByDefault(t *testing.T) {
 		for _, had := range []bool{false, true} {
 			f.Continue(&Basis{Blocks: had})
 			again, err := f.Cells()
-			must(t, err)
-			must(t, f.Plan(again))
+			require.NoError(t, err)
+			require.NoError(t, f.Plan(again))
 			if c := again[0]; (c.Block != "") != had || c.Seed != cells[0].Seed || c.Name != cells[0].Name {
 				t.Errorf("%q, begun with blocks: %v: got %+v, want that, and the same seed and name", text, had, c)
 			}

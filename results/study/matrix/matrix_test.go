@@ -3,6 +3,8 @@ package matrix
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
@@ -12,21 +14,14 @@ import (
 	_ "github.com/reckon-bench/reckon/workloads/kube"
 )
 
-func must(tb testing.TB, err error) {
-	tb.Helper()
-	if err != nil {
-		tb.Fatal(err)
-	}
-}
-
 // parsed returns the file with its cells, planned.
 func parsed(tb testing.TB, text string) (*File, []*Cell) {
 	tb.Helper()
 	f, err := Parse("m.yaml", []byte(text))
-	must(tb, err)
+	require.NoError(tb, err)
 	cells, err := f.Cells()
-	must(tb, err)
-	must(tb, f.Plan(cells))
+	require.NoError(tb, err)
+	require.NoError(tb, f.Plan(cells))
 	return f, cells
 }
 

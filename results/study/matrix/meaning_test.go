@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestAStoredMatrixHasTodaysMeaningOfItsFaults(t *testing.T) {
@@ -17,7 +19,7 @@ func TestAStoredMatrixHasTodaysMeaningOfItsFaults(t *testing.T) {
 		f := mustParse(t, timelineMatrix+faults+"\nrepeats: 3")
 		f.Continue(nil)
 		cells, err := f.Cells()
-		must(t, err)
+		require.NoError(t, err)
 		if got := plannedNames(f, cells); !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, want %s", faults, got, want)
 		}

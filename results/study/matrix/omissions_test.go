@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
@@ -16,17 +18,13 @@ import (
 func plannedFile(t *testing.T, keys string) (*matrix.File, []*matrix.Cell) {
 	t.Helper()
 	f, err := matrix.Parse("m.yaml", []byte("{system: etcd, workload: uniform, "+keys+"}"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	f.Simulated = true
 	cells, err := f.Cells()
 	if err == nil {
 		err = f.Plan(cells)
 	}
-	if err != nil {
-		t.Fatalf("%s: %v", keys, err)
-	}
+	require.NoError(t, err, keys)
 	return f, cells
 }
 
@@ -105,9 +103,7 @@ func TestStoredMatrixKeepsItsCellsUnderOtherRules(t *testing.T) {
 	} {
 		former, stored := plannedFile(t, head+began)
 		f, err := matrix.Parse("m.yaml", []byte("{system: etcd, workload: uniform, "+head+text+"}"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f.Simulated = true
 		got, err := f.Restore(former.Basis(), stored, len(stored))
 		notes := strings.Join(f.Notes(), "\n")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 )
 
 const spaceTop = "system: etcd\ntopology: simple\nworkload: uniform\nfault: [leader, pause target=all]\n"
@@ -12,9 +13,7 @@ const spaceTop = "system: etcd\ntopology: simple\nworkload: uniform\nfault: [lea
 func TestSpace(t *testing.T) {
 	s, err := ParseSpace("f", []byte(spaceTop+`flags: {rate: ["", 5], duration: 9s}
 areas: [{name: a, system: gossip, simulated: true, share: 2, most-faults: 1, always: lossy, flags: {duration: 3s}}]`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []Area{{
 		Name: "a", Systems: []string{"gossip"}, Topologies: []string{"simple"}, Workloads: []string{"uniform"},
 		Faults: []string{"leader", "pause target=all"}, Always: []string{"lossy"}, Most: 1, Share: 2, Simulated: true,

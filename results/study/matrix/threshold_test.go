@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -12,9 +14,7 @@ func fileWithThresholds(t *testing.T, thresholds string) *matrix.File {
 	t.Helper()
 	f, err := matrix.Parse("m.yaml", []byte("{system: etcd, topology: [star, wan], workload: uniform, "+
 		"fault: [none, leader, pause], flags: {duration: 9s}, thresholds: "+thresholds+"}"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return f
 }
 

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
@@ -54,16 +56,16 @@ func TestLineFileAndMatrixGiveTheSamePlan(t *testing.T) {
 	ofFlag := func(value string) *plan.Plan {
 		args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "timeline"}
 		p, err := plan.New(args, plan.Flags{"faults": {value}})
-		must(t, err)
+		require.NoError(t, err)
 		return p
 	}
 	ofFile := func(content string) *plan.Plan {
-		must(t, os.WriteFile(path, []byte(content), 0o666))
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o666))
 		return ofFlag(path)
 	}
 	ofMatrix := func(value string) *plan.Plan {
 		f, cells := parsed(t, timelineMatrix+value+"\n  allow-overlap: true")
-		must(t, f.Plan(cells))
+		require.NoError(t, f.Plan(cells))
 		if len(cells) != 1 {
 			t.Fatalf("%s: got %d cells, want 1", value, len(cells))
 		}
@@ -109,7 +111,7 @@ func TestEndlessTimelineIsRefused(t *testing.T) {
 
 func TestFaultAliasesNameTheSameCell(t *testing.T) {
 	cells, err := planFile("workload: uniform, fault: [kill, pause], exclude: {fault: pause}", false)
-	must(t, err)
+	require.NoError(t, err)
 	if got := cells[0].Args.Fault; got != "leader" {
 		t.Errorf("got the fault %s, want leader", got)
 	}
@@ -144,7 +146,7 @@ func TestPlanWarningsComeOnce(t *testing.T) {
 		{"leader; pause at=20s target=n3", "pause tests nothing"},
 	} {
 		f, cells := parsed(t, timelineMatrix+tc.value+"\n  rate: [10, 20]\nrepeats: 3")
-		must(t, f.Plan(cells))
+		require.NoError(t, f.Plan(cells))
 		if got := f.PlanWarnings(); len(got) != 1 || !strings.Contains(got[0], tc.want) {
 			t.Errorf("%s: got %q, want one warning with %q", tc.value, got, tc.want)
 		}
@@ -163,10 +165,10 @@ func TestOurMatricesHaveNoPlanWarnings(t *testing.T) {
 			continue // these are not matrices
 		}
 		f, err := Read(path)
-		must(t, err)
+		require.NoError(t, err)
 		cells, err := f.Cells()
-		must(t, err)
-		must(t, f.Plan(cells))
+		require.NoError(t, err)
+		require.NoError(t, f.Plan(cells))
 		if got := f.PlanWarnings(); got != nil {
 			t.Errorf("%s: got the warnings %q, want none", path, got)
 		}

@@ -3,18 +3,16 @@ package matrix
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestNamedCombinations(t *testing.T) {
 	const top = "{system: etcd, topology: simple, workload: uniform, fault: none, name: calm, include: "
 	f, err := Parse("m.yaml", []byte(top+"[{fault: leader, name: a/b}, {fault: pause}]}"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cells, err := f.Cells()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for i, want := range []string{"1-calm-r1", "2-a_b-r1", "3-etcd-simple-uniform-pause-r1"} {
 		if cells[i].Name != want {
 			t.Errorf("cell %s, want %s", cells[i].Name, want)

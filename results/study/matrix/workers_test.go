@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -25,17 +27,17 @@ func TestRowsShareTheNodesOfTheirWorkers(t *testing.T) {
 		{name: "begun with blocks", text: "workload: kibishii", begun: &Basis{Blocks: true}, isShared: true},
 	} {
 		f, err := Parse("m.yaml", []byte(head+tc.text))
-		must(t, err)
+		require.NoError(t, err)
 		if tc.begun != nil {
 			f.Continue(tc.begun)
 		}
 		cells, err := f.Cells()
-		must(t, err)
-		must(t, f.Plan(cells))
+		require.NoError(t, err)
+		require.NoError(t, f.Plan(cells))
 		repeatOfSeed := map[uint64]int{}
 		for _, c := range cells {
 			p, err := plan.New(c.Args, plan.Flags{"seed": {fmt.Sprint(c.Seed)}, plan.BlockFlag: {c.Block}})
-			must(t, err)
+			require.NoError(t, err)
 			seed := cmp.Or(p.Setting.WorkerSeed, p.Setting.Seed)
 			if other, ok := repeatOfSeed[seed]; ok && other != c.Repeat {
 				t.Errorf("%s: repeats %d and %d have the same seed for their workers", tc.name, other, c.Repeat)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/compare"
@@ -17,9 +19,7 @@ func editedRuns(t *testing.T, faults []string, edit func(i int, s *results.Summa
 	side, err := compare.Load([]string{resultstest.ComparedSide(t, t.TempDir(), "m", len(faults), func(i int) resultstest.ComparedRun {
 		return resultstest.ComparedRun{Fault: faults[i], TTR: []float64{900}, Edit: func(s *results.Summary) { edit(i, s) }}
 	})})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return side.Runs
 }
 
@@ -78,9 +78,7 @@ func TestCaptionSaysThatTheClientIsTuned(t *testing.T) {
 			}
 		})
 		side, err := compare.Load([]string{dir})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		caption := sheetWith(t, side.Runs, "--panel=ttr", "--x=fault").caption()
 		if got, _, _ := strings.Cut(lineWith(caption, "tuned to reconnect"), ":"); got != tc.want {
 			t.Errorf("%s: got a line about %q, want %q in\n%s", tc.name, got, tc.want, caption)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
@@ -107,9 +109,7 @@ func TestTailHasTheShareOfSlowerOperations(t *testing.T) {
 		err := s.addCDF(distribution{column: "ms", samples: func(runs []compare.Run) ([]sample, error) {
 			return slices.Repeat([]sample{operations}, len(runs)), nil
 		}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		table := s.tables[""]
 		total := float64(answered + unanswered)
 		latencies := cells(table, "ms")

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -22,9 +24,7 @@ func TestFlagsThatChangeWithAnAxis(t *testing.T) {
 		}
 	}
 	side, err := compare.Load(dirs)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, tc := range []struct{ color, columns, want string }{
 		{"system", "", "2 figures"},
 		{"system,balance", "", "1 figures"},

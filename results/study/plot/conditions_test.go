@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/compare"
@@ -20,9 +22,7 @@ func TestCaptionHasTheConditions(t *testing.T) {
 			}
 		}}
 	})})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for panel, warnings := range map[string]int{"p50 before": 1, "throughput": 1, "ttr": 1} {
 		caption := sheetOf(t, side.Runs, panel).caption()
 		if got := strings.Count(caption, "also differ in the kind of disk"); got != warnings {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
@@ -41,9 +42,7 @@ func sweepRuns(lines ...string) (all []compare.Run) {
 
 func specOf(t *testing.T, s plotspec.Spec, panel string) plotspec.Spec {
 	t.Helper()
-	if err := s.Panels.Set(panel); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Panels.Set(panel))
 	return s
 }
 
@@ -51,15 +50,11 @@ func specOf(t *testing.T, s plotspec.Spec, panel string) plotspec.Spec {
 func describeSheets(t *testing.T, runs []compare.Run, spec plotspec.Spec) string {
 	t.Helper()
 	l, err := newLayout(runs, spec)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var lines []string
 	for _, g := range l.groups {
 		s, err := l.newSheet(g)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		table := s.tables[""]
 		parts := []string{s.chart.Name + ":"}
 		for _, row := range table[1:] {

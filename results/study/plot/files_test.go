@@ -7,15 +7,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
 func TestOnlyOwnFilesAreReplaced(t *testing.T) {
 	s := sheetWith(t, sweepRuns("a", "b"), "--panel=p99", "--name=f")
 	drawn := t.TempDir()
-	if _, err := s.write(drawn, false); err != nil {
-		t.Fatal(err)
-	}
+	_, err := s.write(drawn, false)
+	require.NoError(t, err)
 	for _, tc := range []struct {
 		own, users    string
 		isReplaceable bool
@@ -34,14 +35,10 @@ func TestOnlyOwnFilesAreReplaced(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "f")
 		for suffix := range strings.FieldsSeq(tc.own) {
-			if err := os.Link(filepath.Join(drawn, "f"+suffix), path+suffix); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.Link(filepath.Join(drawn, "f"+suffix), path+suffix))
 		}
 		for suffix := range strings.FieldsSeq(tc.users) {
-			if err := os.WriteFile(path+suffix, []byte("/Creator (reckon)\n>>"), 0o666); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(path+suffix, []byte("/Creator (reckon)\n>>"), 0o666))
 		}
 		if err := s.checkReplaceable(path); (err == nil) != tc.isReplaceable {
 			t.Errorf("%+v: got %v", tc, err)
@@ -62,17 +59,13 @@ func TestOnlyAnOwnTableIsReplaced(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		path := filepath.Join(dir, "f"+plotspec.TableSuffix)
-		if err := os.WriteFile(path, []byte(tc.before), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(tc.before), 0o666))
 		spec := specOf(t, plotspec.Spec{Name: "f"}, "p99")
 		if tc.isCDF {
 			spec.Panels[0].Kind = plotspec.CDF
 		}
 		drawn, err := DrawFigures(sweepRuns("a", "b"), []plotspec.Spec{spec}, dir)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		got, err := os.ReadFile(path)
 		if !strings.Contains(string(got), tc.want) || (err != nil) != (tc.want == "") {
 			t.Errorf("%+v: got %q, %v", tc, got, err)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -25,9 +27,7 @@ func TestOneNoteReplacesManyCrosses(t *testing.T) {
 			r.Unanswered["p50"] = 0.6
 		}
 		svg, err := sheetOf(t, all, "p50").chart.Draw("svg")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		texts := map[string]bool{
 			"of 4 points, up to 60 %": wantNote, ">" + omissionNotice: wantNote,
 			omissionKey: !wantNote, ">60 %<": !wantNote,
@@ -44,9 +44,7 @@ func TestCDFOfALatencySaysThatItLeavesOutOperations(t *testing.T) {
 	all := sweepOf("1 2")
 	all[0].Unanswered["p50"] = 0.6
 	p50, err := measure.Find("p50")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := firstSheet(t, all, specFrom(t, "--panel=cdf").CDFOf(p50))
 	if got := strings.Join(s.chart.Notes, " "); !strings.Contains(got, omissionNotice) {
 		t.Errorf("got the line %q, want %q in it", got, omissionNotice)
@@ -56,9 +54,7 @@ func TestCDFOfALatencySaysThatItLeavesOutOperations(t *testing.T) {
 func TestGapBesideOneClientsOutageIsMarked(t *testing.T) {
 	for _, name := range []string{"outage of all clients", "ttr", "reads outage", "writes outage"} {
 		m, err := measure.Find(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for scope, want := range map[results.Scope]bool{
 			results.OfClient: true, results.OfRegion: true, results.OfAll: false,
 		} {
@@ -88,9 +84,7 @@ func TestPooledPointsWarnOfUnequalHits(t *testing.T) {
 				s.Injections = []results.Injection{hit, hit} // the hits of a single injection are drawn apart
 			}}
 		})})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		caption := sheetOf(t, side.Runs, "ttr").caption()
 		if got := strings.Contains(caption, "how often a random target was the leader"); got != want {
 			t.Errorf("victims %s: warns: got %t, want %t:\n%s", victims, got, want, caption)
@@ -113,9 +107,8 @@ func TestOverviewSaysWhatItsNumbersDoNot(t *testing.T) {
 	x.Cells[0].Outcome.Thresholds = index.ThresholdsUnknown
 	x.Cells[2].Outcome.Thresholds = index.ThresholdMissed
 	out := t.TempDir()
-	if _, err := DrawOverview(report.NewTable(x, nil, ""), nil, out, false); err != nil {
-		t.Fatal(err)
-	}
+	_, err := DrawOverview(report.NewTable(x, nil, ""), nil, out, false)
+	require.NoError(t, err)
 	for file, counts := range map[string]map[string]int{
 		"overview.svg": {
 			">no p99<": 1, ">unbounded<": 1, ">no answer<": 1, "1 missed a threshold": 1, ">1 of 1 runs<": 3,
@@ -124,9 +117,7 @@ func TestOverviewSaysWhatItsNumbersDoNot(t *testing.T) {
 		"overview.csv": {"\nslow,valid runs,,1,,,,1,\n": 1, ",4.00 s§,": 3},
 	} {
 		content, err := os.ReadFile(out + "/" + file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for text, want := range counts {
 			if got := bytes.Count(content, []byte(text)); got != want {
 				t.Errorf("%s: got %q %d times, want %d", file, text, got, want)
@@ -143,9 +134,7 @@ func TestFigureWarnsOfAnUncertainDowntime(t *testing.T) {
 			s.Outages.Unclear = [][2]float64{{1, 2}}
 		}}
 	})})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, want := range map[string]bool{"downtime": true, "ttr": false} {
 		if got := sheetOf(t, side.Runs, name).caption(); strings.Contains(got, "does not settle the downtime") != want {
 			t.Errorf("%s: got %q, want a warning: %t", name, got, want)
@@ -160,14 +149,10 @@ func TestCDFHasNoPlainNumberForAnUnclearRun(t *testing.T) {
 			s.Outages.Unclear = [][2]float64{{1, 2}}
 		}}
 	})})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, want := range map[string]string{"downtime": "", "ttr": "900"} {
 		m, err := measure.Find(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		rows := firstSheet(t, side.Runs, specFrom(t, "--panel=cdf").CDFOf(m)).tables[""]
 		if got := rows[1][slices.Index(rows[0], m.Column())]; got != want {
 			t.Errorf("%s: got %q in the table %q, want %q", name, got, rows, want)

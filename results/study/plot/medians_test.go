@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
@@ -28,9 +29,7 @@ const recordedRelease = "a9537b3"
 func plantedSheet(t *testing.T, runs []compare.Run, panel string, windows [][]numbers.Window) *sheet {
 	t.Helper()
 	l, err := newLayout(runs, specOf(t, plotspec.Spec{X: plotspec.Time}, panel))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := &sheet{layout: l, group: l.groups[0], tables: map[string][][]string{}, traces: map[string]trace{}}
 	s.setRuns(runs)
 	s.window = time.Second
@@ -42,9 +41,7 @@ func plantedSheet(t *testing.T, runs []compare.Run, panel string, windows [][]nu
 			s.traces[r.Dir].values[traceKey{measure: m.Name}] = windowValues(m, windows[i], edges)
 		}
 	}
-	if err := s.addShownPanels(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.addShownPanels())
 	return s
 }
 

@@ -11,20 +11,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
 
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/history"
+	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
-
-	_ "github.com/reckon-bench/reckon/faults"
-	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	_ "github.com/reckon-bench/reckon/systems"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -56,9 +56,7 @@ func lineOf(t *testing.T, m nodeMetric, text string) nodeLine {
 func number(t *testing.T, text string) float64 {
 	t.Helper()
 	x, err := strconv.ParseFloat(text, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return x
 }
 
@@ -255,9 +253,7 @@ func TestLargeRevisionsKeepTheirDigits(t *testing.T) {
 func TestNodesWithoutClientsHaveARole(t *testing.T) {
 	runs := realRuns(t, "a9537b3")
 	withSlices, _, err := splitByEveryNode(runs)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	bare := []compare.Run{{Dir: runs[0].Dir, Axes: runs[0].Axes}} // it has no slices
 	split, leaders, err := splitByEveryNode(bare)
 	if err != nil || len(split) != 3 || len(withSlices) != 3 {
@@ -270,9 +266,7 @@ func TestNodesWithoutClientsHaveARole(t *testing.T) {
 
 func TestLabelsTakeValuesAsTheyWereTyped(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("etcd", nil, 0o777); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile("etcd", nil, 0o777))
 	program, _ := filepath.Abs("etcd")
 	run := func(system, duration string) compare.Run {
 		return compare.Run{Axes: map[string]string{

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	study "github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -103,9 +105,7 @@ func TestOverviewHasTheStallAndAHiddenOutageOfAll(t *testing.T) {
 		_, err := DrawOverview(report.NewTable(x, nil, ""), nil, dir, false)
 		svg, svgErr := os.ReadFile(filepath.Join(dir, "overview.svg"))
 		rows, rowsErr := os.ReadFile(filepath.Join(dir, "overview.csv"))
-		if err := errors.Join(err, svgErr, rowsErr); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(err, svgErr, rowsErr))
 		return svg, bytes.Count(rows, []byte("\n"))
 	}
 	plain, lines := draw(false)
@@ -139,9 +139,7 @@ func TestOverviewIncludesARunThatDidNotRecover(t *testing.T) {
 		_, err := DrawOverview(report.NewTable(x, nil, ""), nil, dir, false)
 		rows, rowsErr := os.ReadFile(filepath.Join(dir, "overview.csv"))
 		caption, captionErr := os.ReadFile(filepath.Join(dir, "overview"+captionSuffix))
-		if err := errors.Join(err, rowsErr, captionErr); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(err, rowsErr, captionErr))
 		if !bytes.Contains(rows, []byte(want)) {
 			t.Errorf("%s: got the rows\n%s\nwant %q in them", verdict, rows, want)
 		}

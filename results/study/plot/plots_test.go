@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -45,9 +46,7 @@ func runs(t *testing.T) []compare.Run {
 		}
 	}
 	s, err := compare.Load(dirs)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s.Runs
 }
 
@@ -64,9 +63,7 @@ func TestFigures(t *testing.T) {
 		t.Fatalf("%v, %v", paths, err)
 	}
 	f, err := os.Open(strings.TrimSuffix(paths[0], "svg") + "csv")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	rows, err := csv.NewReader(f).ReadAll()
 	if err != nil || len(rows) != 7 || !slices.Equal(rows[0][:2], []string{"failure-timeout", "system"}) || rows[1][0] != "250ms" || rows[3][0] != "1s" {
@@ -120,18 +117,14 @@ func TestVersionsAreNotMixed(t *testing.T) {
 	ttr, _ := measure.Find("ttr")
 	for figures := 2; figures <= 3; figures++ { // once of etcd alone
 		s, err := compare.Load(dirs)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		paths, err := drawEach(s.Runs, plotspec.Spec{X: "failure-timeout", Color: "rate"}, []measure.Measure{ttr}, t.TempDir())
 		if err != nil || len(paths) != figures {
 			t.Fatalf("%d figures, want %d: %q, %v", len(paths), figures, paths, err)
 		}
 		for _, path := range paths {
 			text, err := os.ReadFile(strings.TrimSuffix(path, "svg") + "csv")
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			rows, err := csv.NewReader(strings.NewReader(string(text))).ReadAll()
 			if err != nil || len(rows) != 5 {
 				t.Fatalf("%s: %v, %v", path, rows, err)
@@ -258,18 +251,12 @@ func TestSafeCells(t *testing.T) {
 	side, err := compare.Load([]string{resultstest.ComparedSide(t, t.TempDir(), "a", len(values), func(i int) resultstest.ComparedRun {
 		return resultstest.ComparedRun{Flags: map[string]string{"leader": values[i]}, TTR: []float64{1000}}
 	})})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, safe := range []bool{false, true} {
 		path, err := sheetOf(t, side.Runs, "ttr").write(t.TempDir(), safe)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		table, err := os.ReadFile(strings.TrimSuffix(path, "svg") + "csv")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for i, v := range values {
 			if want := safe || i > 1; strings.Contains(string(table), "\n'"+v+",") != want {
 				t.Errorf("safe cells %v: want an apostrophe before %s: %v, in\n%s", safe, v, want, table)

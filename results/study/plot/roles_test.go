@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -47,9 +49,7 @@ func TestNodesAreSplitByRoleIfRepeatsDiffer(t *testing.T) {
 		run := func(i int) resultstest.ComparedRun { return resultstest.ComparedRun{Edit: repeats[i].summarize} }
 		dir := resultstest.ComparedSide(t, t.TempDir(), "a", len(repeats), run)
 		side, err := compare.LoadForFigures([]string{dir}, plotspec.SliceLabels(plotspec.Spec{X: "node"}), measure.All())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		s := sheetWith(t, side.Runs, "--x=node", "--panel=p50")
 		var got []string
 		for _, row := range s.tables[""][1:] {

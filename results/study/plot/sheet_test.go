@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot"
 
 	"github.com/reckon-bench/reckon/results"
@@ -35,9 +36,7 @@ func specFrom(t *testing.T, args ...string) (spec plotspec.Spec) {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	spec.Bind(fs)
 	labels := fs.StringToString("label", nil, "")
-	if err := fs.Parse(args); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(args))
 	spec.Labels = *labels
 	return spec
 }
@@ -45,14 +44,10 @@ func specFrom(t *testing.T, args ...string) (spec plotspec.Spec) {
 func firstSheet(t *testing.T, runs []compare.Run, spec plotspec.Spec) *sheet {
 	t.Helper()
 	l, err := newLayout(runs, spec)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	l.resolveLabels()
 	s, err := l.newSheet(l.groups[0])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
@@ -169,9 +164,7 @@ func TestWindowHoldsEnoughOperations(t *testing.T) {
 			Values: map[string]float64{"throughput": c.throughput},
 		}
 		s := &sheet{layout: &layout{}, group: &group{runs: []compare.Run{run}}, columns: make([]*group, 1)}
-		if err := s.Panels.Set(c.panel); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Panels.Set(c.panel))
 		if got := s.windowWidth(); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}
@@ -315,9 +308,7 @@ func TestCaptionHasTheCommonSetup(t *testing.T) {
 			Edit: func(s *results.Summary) { s.Setup = setup },
 		}
 	})})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	got := sheetOf(t, side.Runs, "ttr").caption()
 	if !strings.Contains(got, "20.0 ms one way, loss 1%") || !strings.Contains(got, "number-nodes 3, 5") ||
 		strings.Contains(got, "3 nodes") {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/compare"
@@ -46,13 +48,9 @@ func TestPictureAndTableFollowTheFile(t *testing.T) {
 		draw := func(cells []plotspec.Cell) *sheet {
 			spec := plotspec.Spec{X: tc.x, Color: tc.color, Columns: tc.columns, Cells: cells}
 			l, err := newLayout(sweepRuns(lines...), specOf(t, spec, "p99"))
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			s, err := l.newSheet(l.groups[0])
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			return s
 		}
 		s := draw(planned)
@@ -87,9 +85,7 @@ func randomHits(t *testing.T, injections int, faults ...string) []compare.Run {
 		return r
 	})
 	side, err := compare.Load([]string{dir})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return side.Runs
 }
 

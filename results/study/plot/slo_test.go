@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/study/compare"
@@ -22,21 +24,15 @@ func TestSheetWithoutOperationsKeepsItsSLO(t *testing.T) {
 		}
 	})
 	side, err := compare.Load([]string{dir})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	spec := plotspec.WithPanels("slo", "missed SLO")
 	spec.X = "rate"
 	spec.Color = "system"
 	l, err := newLayout(side.Runs, spec)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for i, want := range []string{"1000", "3000"} {
 		s, err := l.newSheet(l.groups[i])
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if s.tables[""] == nil || !slices.Contains(cells(s.tables[""], "median"), want) {
 			t.Fatalf("sheet %d: got the table %q, want an SLO of %s ms", i, s.tables[""], want)
 		}

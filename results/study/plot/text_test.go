@@ -16,6 +16,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/vg"
 
 	"github.com/reckon-bench/reckon/results/show/canvas"
@@ -71,20 +72,14 @@ func readPDF(t *testing.T, document []byte) (size vg.Point, boxes []textBox) {
 	t.Helper()
 	number := func(text string) float64 {
 		x, err := strconv.ParseFloat(text, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return x
 	}
 	_, stream, _ := bytes.Cut(document, []byte("\nstream\n"))
 	r, err := zlib.NewReader(bytes.NewReader(stream))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	content, err := io.ReadAll(r)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	stack := []matrix{{1, 0, 0, 1, 0, 0}}
 	fontSize := 0.0
 	for _, op := range pdfOperator.FindAllStringSubmatch(string(content), -1) {
@@ -190,15 +185,12 @@ func TestLabelsAreWholeAndApart(t *testing.T) {
 		s := sheetWith(t, all, append(args, fmt.Sprint("--name=", seed))...)
 		fail := func(format string, a ...any) { t.Errorf("seed %d: %s\n%q", seed, fmt.Sprintf(format, a...), args) }
 		if *pictures != "" && seed < 12 {
-			if _, err := s.write(*pictures, false); err != nil {
-				t.Fatal(err)
-			}
+			_, err := s.write(*pictures, false)
+			require.NoError(t, err)
 		}
 		pdf, pdfErr := s.chart.Draw("pdf")
 		svg, svgErr := s.chart.Draw("svg")
-		if err := cmp.Or(pdfErr, svgErr); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, cmp.Or(pdfErr, svgErr))
 		size, boxes := readPDF(t, pdf)
 		var inPDF, inSVG string
 		for i, box := range boxes {

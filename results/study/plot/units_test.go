@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
@@ -56,9 +58,7 @@ func TestTimesHaveTheUnitOfTheFile(t *testing.T) {
 		spec := plotspec.WithPanels("p50")
 		spec.Cells = []plotspec.Cell{{Values: map[string]string{"f": typed}}}
 		l, err := newLayout(sweepOf("500ms 1s"), spec)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if l.xUnit.Name != want {
 			t.Errorf("%s: got %s, want %s", typed, l.xUnit.Name, want)
 		}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/show/canvas"
@@ -31,9 +33,7 @@ func TestPassesOfInconclusiveRunsAreDrawn(t *testing.T) {
 		results.PassOutcomes{Passed: 1, Failed: 3})
 	write("30", resultstest.ComparedRun{Verdict: results.StatusUnknown, Interrupted: true}, results.PassOutcomes{Failed: 5})
 	side, err := compare.Load([]string{root})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for panels, wanted := range map[string][]string{
 		"verification":     {"passed (14)", "failed (3)", "Inconclusive, with passes only: 1 of 3"},
 		"ttr verification": {"failed (3)", "(no ttr)"},

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
@@ -23,9 +25,7 @@ func TestWhereSelectsRuns(t *testing.T) {
 	} {
 		var where plotspec.Where
 		for term := range strings.FieldsSeq(terms) {
-			if err := where.Set(term); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, where.Set(term))
 		}
 		selected, err := selectRuns(runs, where)
 		var got []string

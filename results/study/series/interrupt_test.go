@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -36,15 +37,11 @@ func interruptedSeries() {
 func TestSecondInterruptRemovesSnapshotDataWithOutputClosed(t *testing.T) {
 	for flag, kept := range map[string]bool{"--seed=1": false, "--keep-data": true} {
 		run, err := results.Create(filepath.Join(t.TempDir(), "run"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		reader, output, err := os.Pipe()
 		file := results.PlanFile{Flags: plan.Flags{"from-snapshot": {"/backup.db"}}}
 		err = errors.Join(err, reader.Close(), run.WritePlan(file), os.MkdirAll(run.Path(results.ScratchDir), 0o777))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		cmd := reexec.Command(interruptedRole, run.Path(), flag)
 		cmd.Stdout = output
 		if err := errors.Join(cmd.Run(), output.Close()); cmd.ProcessState.ExitCode() != results.StatusUnknown.Exit() {

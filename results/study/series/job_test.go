@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
 )
 
@@ -29,9 +31,7 @@ func TestSimultaneousRunsGetDifferentCPUs(t *testing.T) {
 		}}
 	}
 	s := &Series{Location: t.TempDir(), Jobs: 2}
-	if err := All(t.Context(), s, maps.All(plans), func(int, Run, error) error { return nil }); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, All(t.Context(), s, maps.All(plans), func(int, Run, error) error { return nil }))
 	slices.Sort(got)
 	if want := []string{"RECKON_CPUS=4,5", "RECKON_CPUS=6,7"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -25,9 +27,7 @@ func TestAttemptsThatFoundSomethingAreNamed(t *testing.T) {
 		path := filepath.Join(s.Location, s.Runs, layout.name)
 		for _, summary := range attempts {
 			dir, err := results.Create(path)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			err = errors.Join(dir.WritePlan(results.PlanFile{}), dir.WriteSummary(summary))
 			if _, asideErr := s.SetAside(layout.name); err != nil || asideErr != nil {
 				t.Fatal(err, asideErr)

@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -50,7 +52,7 @@ func firstPage(t *testing.T, x *archive.Index) string {
 	s.list(x, archive.Query{}, 0)
 	s.gatedTrends(x, historiesOf(x))
 	content, err := s.render()
-	must(t, err)
+	require.NoError(t, err)
 	above, _, _ := strings.Cut(string(content), "<form")
 	return above
 }
@@ -131,14 +133,14 @@ func TestAPublishedRunWithoutFiguresSaysThatItRegressed(t *testing.T) {
 	worse := index.Change{Configuration: x.Cells[0].Configuration(nil), Cell: "c", Regression: true}
 	x.Baseline = &index.Baseline{Changes: []index.Change{worse}}
 	content, err := json.Marshal(x)
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(root, "1", index.IndexFile), content, 0o666))
-	must(t, os.WriteFile(filepath.Join(root, "1", index.MatrixFile), nil, 0o666))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(root, "1", index.IndexFile), content, 0o666))
+	require.NoError(t, os.WriteFile(filepath.Join(root, "1", index.MatrixFile), nil, 0o666))
 	s, err := New(root)
-	must(t, err)
-	must(t, s.Export(out, false))
+	require.NoError(t, err)
+	require.NoError(t, s.Export(out, false))
 	page, err := os.ReadFile(filepath.Join(out, runsDir, "1", index.CellsDir, "c", results.ReportFile))
-	must(t, err)
+	require.NoError(t, err)
 	if !strings.Contains(string(page), `aria-label="Regression"`) {
 		t.Error("the run's page has no notice of the regression")
 	}

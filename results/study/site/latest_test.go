@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
@@ -25,7 +27,7 @@ func TestTheListOfRunsBeginsWithTheLatestVerdicts(t *testing.T) {
 		s := newSheet("Runs", "runs", static)
 		s.list(x, archive.Query{}, 1)
 		content, err := s.render()
-		must(t, err)
+		require.NoError(t, err)
 		above, _, _ := strings.Cut(string(content), "<form")
 		for text, want := range map[string]int{"shown: ": 3, "hidden: ": 0, `"word">failed<`: 3} {
 			if got := strings.Count(above, text); got != want {

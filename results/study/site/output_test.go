@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -47,8 +49,8 @@ record: cells/1]]></error>`,
 func TestQuotationsOfEarlierReleasesAreRemoved(t *testing.T) {
 	root := t.TempDir()
 	write := func(path, text string) {
-		must(t, os.MkdirAll(filepath.Dir(path), 0o777))
-		must(t, os.WriteFile(path, []byte(text), 0o666))
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o777))
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 	}
 	write(filepath.Join(root, "night/cells/1", results.PlanName), `{"words": {"workload": "app"}}`)
 	for name, marked := range formerFiles {
@@ -75,23 +77,23 @@ func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
 	root := nights(t, 1)
 	run := filepath.Join(root, "00-leader")
 	dir, err := results.Open(run)
-	must(t, err)
+	require.NoError(t, err)
 	f, err := dir.ReadPlan()
-	must(t, err)
+	require.NoError(t, err)
 	f.Args.Workload = "uniform,app"
 	f.Flags = plan.Flags{"app": {"DB_PASSWORD=findings ./server"}}
-	must(t, dir.WritePlan(f))
-	must(t, dir.MakeDir(results.LogsDir))
+	require.NoError(t, dir.WritePlan(f))
+	require.NoError(t, dir.MakeDir(results.LogsDir))
 	published := map[string]bool{
 		"logs/n1.log": true, "logs/app-c1.log": false, "logs/app-c1.times": false, "logs/web-c2.private.log": false,
 		results.PrivateReportFile: false,
 	}
 	for name := range published {
-		must(t, dir.WriteFile(name, []byte("text")))
+		require.NoError(t, dir.WriteFile(name, []byte("text")))
 	}
-	must(t, dir.WriteFile(results.EventsFile, []byte(`{"detail":"exit status 1: made-up"}`)))
+	require.NoError(t, dir.WriteFile(results.EventsFile, []byte(`{"detail":"exit status 1: made-up"}`)))
 	s, err := New(root)
-	must(t, err)
+	require.NoError(t, err)
 	get := func(name string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()
 		s.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/run/00-leader/"+name, nil))
@@ -108,7 +110,7 @@ func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
 		t.Errorf("the server: got the events %s, want %s", got, want)
 	}
 	out := filepath.Join(t.TempDir(), "site")
-	must(t, s.Export(out, true))
+	require.NoError(t, s.Export(out, true))
 	copied := filepath.Join(out, runsDir, "00-leader")
 	for name, want := range published {
 		if _, err := os.Stat(filepath.Join(copied, name)); (err == nil) != want {
@@ -117,8 +119,8 @@ func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
 	}
 	var summary map[string]any
 	text, err := os.ReadFile(filepath.Join(copied, results.SummaryFile))
-	must(t, err)
-	must(t, json.Unmarshal(text, &summary))
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(text, &summary))
 	if _, ok := summary["findings"]; !ok || strings.Contains(string(text), "REDACTED") {
 		t.Errorf("got the summary %s, want all its keys", text)
 	}

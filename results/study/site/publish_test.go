@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -23,14 +25,14 @@ func publishAll(t *testing.T, x *archive.Index, names ...string) map[string]stri
 	all := map[string]string{}
 	for _, name := range names {
 		stored, err := os.ReadFile(filepath.Join(x.Root, name))
-		must(t, err)
+		require.NoError(t, err)
 		content, err := public.publish(name, strings.NewReader(string(stored)))
 		if errors.Is(err, errWithheld) {
 			continue
 		}
-		must(t, err)
+		require.NoError(t, err)
 		text, err := io.ReadAll(content)
-		must(t, err)
+		require.NoError(t, err)
 		all[public.publicName(name)] = string(text)
 		if got := public.storedName(public.publicName(name)); got != name {
 			t.Errorf("the public name of %s leads to %s", name, got)
@@ -45,18 +47,18 @@ const oldPassword = "Fern-4821"
 func recordAsEarlierRelease(t *testing.T, run, command string, edit func(*results.PlanFile)) {
 	t.Helper()
 	dir, err := results.Open(run)
-	must(t, err)
+	require.NoError(t, err)
 	f, err := dir.ReadPlan()
-	must(t, err)
+	require.NoError(t, err)
 	edit(&f)
-	must(t, dir.WritePlan(f))
+	require.NoError(t, dir.WritePlan(f))
 	s, err := dir.ReadSummary()
-	must(t, err)
+	require.NoError(t, err)
 	s.Reason = "It ran " + command
-	must(t, dir.WriteSummary(s))
-	must(t, dir.MakeDir(results.PlotsDir))
+	require.NoError(t, dir.WriteSummary(s))
+	require.NoError(t, dir.MakeDir(results.PlotsDir))
 	for _, name := range []string{results.ReportFile, "plots/a.svg", "plots/a.pdf"} {
-		must(t, dir.WriteFile(name, []byte("<p>"+command+"</p>")))
+		require.NoError(t, dir.WriteFile(name, []byte("<p>"+command+"</p>")))
 	}
 }
 
@@ -66,13 +68,13 @@ func TestServerAndSiteHideTheSameSecretsOfEarlierReleases(t *testing.T) {
 	recordAsEarlierRelease(t, filepath.Join(root, "00-leader"), app, func(f *results.PlanFile) {
 		f.Flags = plan.Flags{"app": {app}}
 	})
-	must(t, os.Rename(filepath.Join(root, "00-leader"), filepath.Join(root, "DB_PW_"+oldPassword)))
+	require.NoError(t, os.Rename(filepath.Join(root, "00-leader"), filepath.Join(root, "DB_PW_"+oldPassword)))
 	recordAsEarlierRelease(t, filepath.Join(root, "00-pause"), fault, func(f *results.PlanFile) {
 		f.Command = results.ShellJoin("reckon", "observe", "--fault-cmd="+fault)
 		f.Observed = &results.Observed{}
 	})
 	s, err := New(root)
-	must(t, err)
+	require.NoError(t, err)
 	get := func(url string, wantStatus int) string {
 		t.Helper()
 		w := httptest.NewRecorder()
@@ -96,8 +98,8 @@ func TestServerAndSiteHideTheSameSecretsOfEarlierReleases(t *testing.T) {
 		get(page, http.StatusOK)
 	}
 	out := filepath.Join(t.TempDir(), "site")
-	must(t, s.Export(out, true))
-	must(t, fs.WalkDir(os.DirFS(out), runsDir, func(name string, entry fs.DirEntry, err error) error {
+	require.NoError(t, s.Export(out, true))
+	require.NoError(t, fs.WalkDir(os.DirFS(out), runsDir, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}

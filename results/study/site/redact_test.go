@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
 
@@ -28,9 +30,7 @@ func TestOldFiguresLoseTheShortHashesOfAConfiguration(t *testing.T) {
 		files["matrix/"+name] = &fstest.MapFile{Data: []byte(text)}
 	}
 	t.Chdir(t.TempDir())
-	if err := os.CopyFS(".", files); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(".", files))
 	x := &archive.Index{Root: "matrix", Matrices: []*archive.Matrix{{Path: "."}}}
 	got := publishAll(t, x, slices.Collect(maps.Keys(published))...)
 	want := map[string]string{

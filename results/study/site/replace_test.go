@@ -4,21 +4,23 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // exportedSite returns the directory of a site without runs.
 func exportedSite(t *testing.T) string {
 	s, err := New(t.TempDir())
-	must(t, err)
+	require.NoError(t, err)
 	out := filepath.Join(t.TempDir(), "public")
-	must(t, s.Export(out, false))
-	must(t, os.MkdirAll(filepath.Join(out, runsDir, "night"), 0o777))
+	require.NoError(t, s.Export(out, false))
+	require.NoError(t, os.MkdirAll(filepath.Join(out, runsDir, "night"), 0o777))
 	return out
 }
 
 func countEntries(t *testing.T, dir string) int {
 	entries, err := os.ReadDir(dir)
-	must(t, err)
+	require.NoError(t, err)
 	return len(entries)
 }
 
@@ -33,7 +35,7 @@ func TestClearLeavesADirectoryWithOtherFilesAlone(t *testing.T) {
 		},
 	} {
 		out := exportedSite(t)
-		must(t, change(out))
+		require.NoError(t, change(out))
 		want := countEntries(t, out)
 		if err := Clear(out); err == nil {
 			t.Errorf("%s: got no error, want a refusal", name)
@@ -47,14 +49,14 @@ func TestClearLeavesADirectoryWithOtherFilesAlone(t *testing.T) {
 // A process that is killed leaves the first few entries, whether it publishes or clears them.
 func TestEveryPartOfASiteCanBeCleared(t *testing.T) {
 	out := exportedSite(t)
-	must(t, os.Mkdir(filepath.Join(out, draftPrefix+"1"), 0o777))
+	require.NoError(t, os.Mkdir(filepath.Join(out, draftPrefix+"1"), 0o777))
 	names, err := siteEntries(out)
-	must(t, err)
+	require.NoError(t, err)
 	if got, want := names[len(names)-1], "index.html"; got != want {
 		t.Errorf("got %s as the last entry, want %s", got, want)
 	}
 	for i := len(names) - 1; i >= 0; i-- {
-		must(t, os.RemoveAll(filepath.Join(out, names[i])))
+		require.NoError(t, os.RemoveAll(filepath.Join(out, names[i])))
 		if err := CheckReplaceable(out); err != nil {
 			t.Errorf("without %q: got %v, want no error", names[i:], err)
 		}
@@ -65,8 +67,8 @@ func TestClearKeepsTheDirectoryAndFollowsNoLinkInIt(t *testing.T) {
 	out := exportedSite(t)
 	other := exportedSite(t)
 	want := countEntries(t, other)
-	must(t, os.Symlink(other, filepath.Join(out, runsDir, "link")))
-	must(t, Clear(out))
+	require.NoError(t, os.Symlink(other, filepath.Join(out, runsDir, "link")))
+	require.NoError(t, Clear(out))
 	if got := countEntries(t, out); got != 0 {
 		t.Errorf("got %d entries, want none", got)
 	}

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
@@ -36,7 +38,7 @@ func TestAPlainWordIsMaskedOnlyInQuotations(t *testing.T) {
 func TestAFigureWithASecretLosesItsTable(t *testing.T) {
 	const index = `{"cells": [{"flags": {"client-cmd": ["DB_PASSWORD=top_secret_7 ./client"]}}]}`
 	root := t.TempDir()
-	must(t, os.CopyFS(root, fstest.MapFS{
+	require.NoError(t, os.CopyFS(root, fstest.MapFS{
 		"index.json":        {Data: []byte(index)},
 		"plots/f.svg":       {Data: []byte("DB_PASSWORD=top_secret_7")},
 		"plots/f-table.tex": {Data: []byte(`DB\_PASSWORD=top\_secret\_7`)},

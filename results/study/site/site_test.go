@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -59,30 +60,30 @@ func nights(t *testing.T, n int) (root string) {
 func TestStrangersGetNothing(t *testing.T) {
 	root := nights(t, 2)
 	write := func(path, text string) {
-		must(t, os.MkdirAll(filepath.Dir(filepath.Join(root, path)), 0o777))
-		must(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
+		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(root, path)), 0o777))
+		require.NoError(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
 	}
 	resultstest.ComparedRun{Fault: hostile, Flags: map[string]string{hostile: hostile}, Version: hostile, Edit: func(s *results.Summary) { s.Reason = hostile }}.Write(t, filepath.Join(root, "evil"))
 	write("00-leader/report.html", "<title>a run</title>")
 	write("00-leader/logs/n1.log", "<b>not a page</b>")
 	write("00-leader/scratch/n1/secret", "data")
 	write("secret", "mine")
-	must(t, os.Symlink("/etc/passwd", filepath.Join(root, "00-leader", "passwd")))
-	must(t, os.Symlink("../secret", filepath.Join(root, "00-leader", "inside")))
+	require.NoError(t, os.Symlink("/etc/passwd", filepath.Join(root, "00-leader", "passwd")))
+	require.NoError(t, os.Symlink("../secret", filepath.Join(root, "00-leader", "inside")))
 	s, err := New(root)
-	must(t, err)
+	require.NoError(t, err)
 	server := httptest.NewServer(s.Handler())
 	defer server.Close()
 	get := func(path string) (int, string, http.Header) {
 		r, err := http.NewRequest(http.MethodGet, server.URL, nil)
-		must(t, err)
+		require.NoError(t, err)
 		r.URL.Opaque = path // as it is, not cleaned
 		a, err := http.DefaultTransport.RoundTrip(r)
-		must(t, err)
+		require.NoError(t, err)
 		defer a.Body.Close()
 		var b strings.Builder
 		_, err = fmt.Fprint(&b, readAll(t, a))
-		must(t, err)
+		require.NoError(t, err)
 		return a.StatusCode, b.String(), a.Header
 	}
 	for _, path := range []string{
@@ -110,7 +111,7 @@ func TestStrangersGetNothing(t *testing.T) {
 		}
 	}
 	r, err := http.Post(server.URL, "", nil)
-	must(t, err)
+	require.NoError(t, err)
 	if r.Body.Close(); r.StatusCode != http.StatusMethodNotAllowed {
 		t.Errorf("POST: %d", r.StatusCode)
 	}
@@ -134,11 +135,11 @@ func TestPagesInABrowser(t *testing.T) {
 	b := pagetest.Start(t)
 	root := nights(t, 40)
 	s, err := New(root)
-	must(t, err)
+	require.NoError(t, err)
 	server := httptest.NewServer(s.Handler())
 	defer server.Close()
 	out := filepath.Join(t.TempDir(), "public")
-	must(t, s.Export(out, false))
+	require.NoError(t, s.Export(out, false))
 	for name, address := range map[string]string{
 		"runs": server.URL, "trends": server.URL + "/trends", "matrices": server.URL + "/matrices", "compare": server.URL + "/compare?run=00-leader&run=30-leader",
 		"files": "file://" + out + "/index.html", "files-trends": "file://" + out + "/trends-ttr.html",
@@ -205,7 +206,7 @@ func TestComparedByRank(t *testing.T) {
 			{Path: filepath.Base(dirs[0]), Started: time.Unix(1, 0)},
 		}}
 		var s sheet
-		must(t, s.compare(x, x.Matrices[0].Path, x.Matrices[1].Path)) // the list has the newer one first
+		require.NoError(t, s.compare(x, x.Matrices[0].Path, x.Matrices[1].Path)) // the list has the newer one first
 		for _, name := range []string{"leader changes", "time to recover"} {
 			if !regexp.MustCompile(`<h3>` + name + `</h3>.*>` + want + ` \(p .*<svg`).Match(s.comparison) {
 				t.Errorf("%s is not drawn as %s", name, want)
@@ -222,7 +223,7 @@ func TestFilterByStatus(t *testing.T) {
 	missed := func(s *results.Summary) { s.Thresholds = []check.Result{{Name: "p99 < 1s", Verdict: check.Invalid}} }
 	resultstest.ComparedRun{Edit: missed}.Write(t, filepath.Join(root, "slow"))
 	s, err := New(root)
-	must(t, err)
+	require.NoError(t, err)
 	for status, n := range map[string]int{"failed": 1, "valid": 2, "inconclusive": 0} {
 		w := httptest.NewRecorder()
 		s.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/?verdict="+status, nil))
@@ -247,7 +248,7 @@ func TestTimesAreLocal(t *testing.T) {
 		r.Write(t, filepath.Join(root, name))
 	}
 	s, err := New(root)
-	must(t, err)
+	require.NoError(t, err)
 	for address, want := range map[string][]string{
 		"/?since=2026-12-04":   {"2026-12-04 01:30"},
 		"/?until=2026-12-02":   {"2026-12-02 01:30"},
@@ -270,7 +271,7 @@ func TestTimesAreLocal(t *testing.T) {
 // No line leads past a result in which service did not recover.
 func TestTrendLineEndsAtNever(t *testing.T) {
 	m, err := measure.Find("ttr")
-	must(t, err)
+	require.NoError(t, err)
 	s := sheet{Measure: m}
 	joined := regexp.MustCompile(`d="M[^"]*L[^"]*" style="[^"]*var\(--sky\)`) // a line with two points or more
 	for want, values := range map[bool][]float64{true: {1000, 2000, 1000}, false: {1000, math.Inf(1), 1000}} {
@@ -298,7 +299,7 @@ func TestChangesByRank(t *testing.T) {
 		{"ttr", []float64{1000, math.Inf(1), math.Inf(1)}, []float64{math.Inf(1)}, "at least half are still unbounded, but the results tend to be worse"},
 	} {
 		m, err := measure.Find(c.measure)
-		must(t, err)
+		require.NoError(t, err)
 		at := slices.IndexFunc(measure.All(), func(o measure.Measure) bool { return o.Name == m.Name })
 		var all []*archive.Run
 		for i := range 120 {
@@ -323,13 +324,6 @@ func TestChangesByRank(t *testing.T) {
 	}
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // The stored name of the outage of all clients means another measure if somebody types it.
 func TestTheDefaultTrendCanBeTheOutageOfAllClients(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
@@ -340,7 +334,7 @@ func TestTheDefaultTrendCanBeTheOutageOfAllClients(t *testing.T) {
 		Edit: func(s *results.Summary) { s.Thresholds = []check.Result{{Name: rule, Verdict: check.Valid}} },
 	}.Write(t, filepath.Join(root, "run"))
 	s, err := New(root)
-	must(t, err)
+	require.NoError(t, err)
 	w := httptest.NewRecorder()
 	s.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/trends", nil))
 	got := matches(`<option value="([^"]+)" selected>`, w.Body.String())

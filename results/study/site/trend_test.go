@@ -3,15 +3,15 @@ package site
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
 
 func TestTrendCallsAValueAGapIfMostRunsHadNoOutage(t *testing.T) {
 	outage, err := measure.Find(measure.Outage)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	served := &archive.Run{HadNoOutage: true}
 	down := &archive.Run{}
 	for want, runs := range map[string][]*archive.Run{

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -16,8 +18,8 @@ import (
 // logsOf returns logs in which each leader of the run campaigned for 50 ms. Simulated nodes write none.
 func logsOf(t *testing.T, r run) *results.Logs {
 	dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
-	must(t, err)
-	must(t, dir.MakeDir(results.LogsDir))
+	require.NoError(t, err)
+	require.NoError(t, dir.MakeDir(results.LogsDir))
 	epoch := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 	files := map[string][]byte{}
 	for _, l := range r.Leaders.List {
@@ -33,7 +35,7 @@ func logsOf(t *testing.T, r run) *results.Logs {
 		add(elected, "leader")
 	}
 	for node, file := range files {
-		must(t, dir.WriteFile(results.LogsDir+"/"+node+".log", file))
+		require.NoError(t, dir.WriteFile(results.LogsDir+"/"+node+".log", file))
 	}
 	return results.OpenLogs(dir, []history.Event{history.NewBuild(epoch), history.NewPhase("load")}, false)
 }

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
@@ -45,7 +47,7 @@ var outputs = map[string]func(*testing.T, *corpus) []sighting{
 func find(t *testing.T, name string) measure.Measure {
 	t.Helper()
 	m, err := measure.FindStored(name)
-	must(t, err)
+	require.NoError(t, err)
 	return m
 }
 
@@ -75,7 +77,7 @@ func readScorecards(_ *testing.T, c *corpus) (all []sighting) {
 // csvRows returns the fields of each row by their columns.
 func csvRows(t *testing.T, file []byte) (rows []map[string]string) {
 	lines, err := csv.NewReader(bytes.NewReader(file)).ReadAll()
-	must(t, err)
+	require.NoError(t, err)
 	for _, line := range lines[1:] {
 		row := map[string]string{}
 		for i, column := range lines[0] {
@@ -88,7 +90,7 @@ func csvRows(t *testing.T, file []byte) (rows []map[string]string) {
 
 func readFile(t *testing.T, path ...string) []byte {
 	file, err := os.ReadFile(filepath.Join(path...))
-	must(t, err)
+	require.NoError(t, err)
 	return file
 }
 
@@ -105,7 +107,7 @@ var olderColumns = map[string]string{
 
 func readMatrixCSV(t *testing.T, c *corpus) (all []sighting) {
 	file, err := report.CSV(c.index)
-	must(t, err)
+	require.NoError(t, err)
 	for i, row := range csvRows(t, file) {
 		for _, m := range measure.All() {
 			all = append(all, sighting{run: i, measure: m, text: row[m.Column()], isField: true})
@@ -125,7 +127,7 @@ func readIndex(t *testing.T, c *corpus) (all []sighting) {
 			}
 		}
 	}
-	must(t, json.Unmarshal(readFile(t, c.dir, index.IndexFile), &file))
+	require.NoError(t, json.Unmarshal(readFile(t, c.dir, index.IndexFile), &file))
 	for i, cell := range file.Cells {
 		for _, m := range measure.All() {
 			text := strings.Replace(string(cell.Outcome.Metrics.Measures[m.Name]), "null", "inf", 1)
@@ -153,7 +155,7 @@ func drawnMeasures(t *testing.T) []measure.Measure {
 // readFigures reads the CSV file and the LaTeX table of each figure.
 func readFigures(t *testing.T, c *corpus) (all []sighting) {
 	side, err := compare.Load([]string{c.dir})
-	must(t, err)
+	require.NoError(t, err)
 	for measures := range slices.Chunk(drawnMeasures(t), 6) {
 		spec := plotspec.Spec{Name: "f", X: "rate"}
 		for _, m := range measures {
@@ -161,11 +163,11 @@ func readFigures(t *testing.T, c *corpus) (all []sighting) {
 		}
 		out := t.TempDir()
 		_, err := plot.DrawFigures(side.Runs, []plotspec.Spec{spec}, out)
-		must(t, err)
+		require.NoError(t, err)
 		var drawn []measure.Measure
 		for _, row := range csvRows(t, readFile(t, out, "f.csv")) {
 			rate, err := strconv.Atoi(row["rate"])
-			must(t, err)
+			require.NoError(t, err)
 			m := find(t, row["measure"])
 			if len(drawn) == 0 || drawn[len(drawn)-1].Name != m.Name {
 				drawn = append(drawn, m)
@@ -210,12 +212,12 @@ func readComparison(t *testing.T, c *corpus) (all []sighting) {
 		for k := range sides {
 			var err error
 			sides[k], err = compare.Load([]string{c.runDir(k+1, i)})
-			must(t, err)
+			require.NoError(t, err)
 		}
 		comparison, err := compare.Compare(sides[0], sides[1], false, measure.All()...)
-		must(t, err)
+		require.NoError(t, err)
 		out := t.TempDir()
-		must(t, comparison.Write(out))
+		require.NoError(t, comparison.Write(out))
 		for _, r := range comparison.Cells[0].Results {
 			all = append(all, sighting{run: i, measure: find(t, r.Measure), text: r.Medians()[1]})
 		}
@@ -246,9 +248,9 @@ func readGate(t *testing.T, c *corpus) (all []sighting) {
 // archived returns the runs of both nights, as the cache has them.
 func archived(t *testing.T, c *corpus) []*archive.Run {
 	_, err := archive.Open(c.root)
-	must(t, err)
+	require.NoError(t, err)
 	x, err := archive.Open(c.root)
-	must(t, err)
+	require.NoError(t, err)
 	return x.Runs
 }
 
@@ -257,7 +259,7 @@ func runOf(t *testing.T, text string) int {
 	var rate int
 	_, flag, _ := strings.Cut(text, "rate=")
 	_, err := fmt.Sscan(flag, &rate)
-	must(t, err)
+	require.NoError(t, err)
 	return rate - 1
 }
 
@@ -284,9 +286,9 @@ func readTrends(t *testing.T, c *corpus) (all []sighting) {
 // readSite reads the values with which the site's list sorts and compares runs.
 func readSite(t *testing.T, c *corpus) (all []sighting) {
 	s, err := site.New(c.dir)
-	must(t, err)
+	require.NoError(t, err)
 	out := filepath.Join(t.TempDir(), "public")
-	must(t, s.Export(out, false))
+	require.NoError(t, s.Export(out, false))
 	rows := regexp.MustCompile(`data-values="(.*?)" data-text="(.*?)"`)
 	for _, row := range rows.FindAllStringSubmatch(string(readFile(t, out, "index.html")), -1) {
 		values := strings.Split(html.UnescapeString(row[1]), "|")

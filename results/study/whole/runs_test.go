@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -87,13 +89,6 @@ type run struct {
 	outcome measure.Outcome
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func simulate(t *testing.T, scene string) run {
 	w := strings.Fields(scene)
 	flags := plan.Flags{"seed": {"1"}, "duration": {"12s"}, "slo": {"1s"}, "op-timeout": {"2s"}}
@@ -105,11 +100,11 @@ func simulate(t *testing.T, scene string) run {
 		flags[name] = []string{value}
 	}
 	p, err := plan.Simulated(plan.Args{System: w[0], Topology: w[1], Workload: w[2], Fault: w[3]}, flags)
-	must(t, err)
+	require.NoError(t, err)
 	s, err := sim.New(p)
-	must(t, err)
+	require.NoError(t, err)
 	defer s.Close()
-	must(t, s.RunPlan())
+	require.NoError(t, s.RunPlan())
 	r := run{scene: scene}
 	r.Summary = judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, s.Verdicts(t.Context()))
 	if len(r.Inconclusive) > 0 {
@@ -164,9 +159,9 @@ func newCorpus(t *testing.T) *corpus {
 	}
 	const text = "{system: etcd, topology: simple, workload: uniform, fault: leader, flags: {rate: [%s]}}"
 	f, err := matrix.Parse("nightly.yaml", fmt.Appendf(nil, text, strings.Join(rates, ", ")))
-	must(t, err)
+	require.NoError(t, err)
 	c.cells, err = f.Cells()
-	must(t, err)
+	require.NoError(t, err)
 	for night := 1; night <= 2; night++ {
 		c.writeNight(t, night)
 	}
@@ -193,14 +188,14 @@ func (c *corpus) writeNight(t *testing.T, night int) {
 			Edit: func(s *results.Summary) { *s = c.runs[i].Summary },
 		}.Write(t, c.runDir(night, i))
 	}
-	must(t, gate.Compare(c.dir, x, c.cells))
+	require.NoError(t, gate.Compare(c.dir, x, c.cells))
 	x.Settle()
 	file, err := json.Marshal(x)
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(c.dir, index.IndexFile), file, 0o666))
-	must(t, os.WriteFile(filepath.Join(c.dir, index.MatrixFile), nil, 0o666))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(c.dir, index.IndexFile), file, 0o666))
+	require.NoError(t, os.WriteFile(filepath.Join(c.dir, index.MatrixFile), nil, 0o666))
 	c.index = new(index.Index)
-	must(t, json.Unmarshal(file, c.index))
+	require.NoError(t, json.Unmarshal(file, c.index))
 }
 
 func (c *corpus) runDir(night, i int) string {

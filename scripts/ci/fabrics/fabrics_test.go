@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -22,9 +24,7 @@ func runInLab(t *testing.T, fabric, command string, more ...string) (s results.S
 	t.Helper()
 	testenv.NeedExhaustive(t, "test-netem or make test-fabrics")
 	parent, err := os.MkdirTemp("", "reckon-fabrics-")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := filepath.Join(parent, "run")
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -38,12 +38,8 @@ func runInLab(t *testing.T, fabric, command string, more ...string) (s results.S
 	output, err := exec.CommandContext(t.Context(), testenv.Path("bin/reckon"), args...).CombinedOutput()
 	t.Logf("reckon %q\n%s", args, output)
 	text, readErr := os.ReadFile(filepath.Join(dir, results.SummaryFile))
-	if readErr != nil {
-		t.Fatalf("no summary: %v", err)
-	}
-	if err := json.Unmarshal(text, &s); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, readErr, "no summary: %v", err)
+	require.NoError(t, json.Unmarshal(text, &s))
 	return s
 }
 

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -47,9 +49,7 @@ func exceededBounds(t *testing.T, bounds []bound, netem, userspace []results.Sum
 	t.Helper()
 	for _, b := range bounds {
 		m, err := measure.Find(b.measure)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		x := medianOf(m, netem)
 		y := medianOf(m, userspace)
 		text := fmt.Sprintf("%s: %s under netem and %s under the switch", b.measure, m.Format(x), m.Format(y))

@@ -8,15 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // reckon runs a command line with further arguments in dir. It ends the test unless reckon gives a verdict.
 func reckon(t *testing.T, dir, line string, more ...string) (passed bool, output string) {
@@ -36,7 +31,7 @@ func reckon(t *testing.T, dir, line string, more ...string) (passed bool, output
 func runMatrix(t *testing.T, dir, text string, seed int, flags ...string) (passed bool, output string) {
 	t.Helper()
 	const fewFigures = "\nreports: on-demand\nfigures: [{name: overview, panel: cdf, measure: errors}]\n"
-	must(t, os.WriteFile(filepath.Join(dir, "nightly.yaml"), []byte(text+fewFigures), 0o666))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "nightly.yaml"), []byte(text+fewFigures), 0o666))
 	line := fmt.Sprintf("matrix nightly.yaml --simulate --jobs 1 --seed %d --result-location %[1]d", seed)
 	return reckon(t, dir, line, flags...)
 }
@@ -72,6 +67,6 @@ func goodHistory(t *testing.T, text string, nights int) string {
 
 func copyOf(t *testing.T, history string) string {
 	dir := t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS(history)))
+	require.NoError(t, os.CopyFS(dir, os.DirFS(history)))
 	return dir
 }

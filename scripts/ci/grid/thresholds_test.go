@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
@@ -158,9 +160,9 @@ func (s scenario) simulate(t *testing.T, l load, thresholds []string) results.Su
 	root := t.TempDir()
 	reckon(t, root, fmt.Sprintf(line, l.arguments, l.rate), append(args, "--result-location=run")...)
 	dir, err := results.Open(filepath.Join(root, "run"))
-	must(t, err)
+	require.NoError(t, err)
 	summary, err := dir.ReadSummary()
-	must(t, err)
+	require.NoError(t, err)
 	return summary
 }
 

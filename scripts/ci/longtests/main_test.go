@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -38,9 +40,7 @@ func TestSelectsTheTestsThatReachShort(t *testing.T) {
 		repository[name] = &fstest.MapFile{Data: []byte(text)}
 	}
 	all, err := readDeclarations(repository)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var got []string
 	for _, d := range longTests(all) {
 		got = append(got, d.dir+"."+d.name)
@@ -56,13 +56,9 @@ func TestSelectsTheTestsThatReachShort(t *testing.T) {
 // packages.
 func TestNoLongTestIsLeftOut(t *testing.T) {
 	all, err := readDeclarations(os.DirFS(testenv.Path()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	targets, err := os.ReadFile(testenv.Path("scripts/make/tests.mk"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	definitions := regexp.MustCompile(`(?m)^(?:FAULTS|INTEGRATIONS) = (.+)$`).FindAllSubmatch(targets, -1)
 	if len(definitions) != 2 {
 		t.Fatalf("got the definitions %q, want FAULTS and INTEGRATIONS", definitions)
@@ -80,9 +76,7 @@ func TestNoLongTestIsLeftOut(t *testing.T) {
 // One -run flag selects the long tests of all packages, so a quick test of the same name would run a second time.
 func TestNoQuickTestIsRepeated(t *testing.T) {
 	all, err := readDeclarations(os.DirFS(testenv.Path()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	isLong := map[string]bool{}
 	hasLong := map[string]bool{}
 	dirOf := map[string]string{}

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/stretchr/testify/require"
 )
 
 // archives matches the host names of package archives and registries. A machine's own package
@@ -49,9 +51,7 @@ func tracked(t *testing.T) []string {
 	}
 	// A checkout may belong to somebody else than who tests it, as under sudo.
 	out, err := exec.Command("git", "-c", "safe.directory=*", "ls-files", "-z").Output()
-	if err != nil {
-		t.Fatalf("list the tracked files: %v", err)
-	}
+	require.NoError(t, err, "list the tracked files")
 	files := strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
 	if len(files) == 0 {
 		t.Fatal("git tracks no file here")
@@ -63,9 +63,7 @@ func tracked(t *testing.T) []string {
 func filesNotIgnored(t *testing.T, tree fs.FS) (files []string) {
 	t.Helper()
 	patterns, err := fs.ReadFile(tree, ".gitignore")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	err = fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
 		isIgnored := slices.ContainsFunc(strings.Fields(string(patterns)), func(pattern string) bool {
 			matchesName, _ := path.Match(pattern, path.Base(name))
@@ -81,9 +79,7 @@ func filesNotIgnored(t *testing.T, tree fs.FS) (files []string) {
 		}
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return files
 }
 

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // optionalInterfaces lists, for each contract, the interfaces that reckon looks for in its values by type assertion.
@@ -128,9 +130,7 @@ func newSourceModule() *sourceModule {
 func (m *sourceModule) parse(t *testing.T, name string, source any) {
 	t.Helper()
 	f, err := parser.ParseFile(m.fset, name, source, parser.SkipObjectResolution)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	dir := path.Dir(name)
 	if strings.HasSuffix(f.Name.Name, "_test") {
 		dir += "_test"

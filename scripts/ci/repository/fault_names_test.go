@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan/trait"
 )
@@ -58,9 +60,7 @@ func TestNamesOfFaultsAreFound(t *testing.T) {
 // count only where they are compared with the fault of an injection or an event.
 func faultNamesIn(t *testing.T, path string, source any) (names []string) {
 	file, err := parser.ParseFile(token.NewFileSet(), path, source, parser.SkipObjectResolution)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	isOrdinary := func(name string) bool { return !strings.Contains(name, "-") || name == "one-way" }
 	compare := func(subject ast.Expr, values ...ast.Expr) {
 		for _, v := range values {

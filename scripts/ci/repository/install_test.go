@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/zip"
 )
@@ -24,13 +25,9 @@ func (f file) Open() (io.ReadCloser, error) { return os.Open(string(f)) }
 // with files that cannot be in a module: names that differ only in case, or odd characters.
 func TestGoInstallTakesTheModule(t *testing.T) {
 	text, err := os.ReadFile("go.mod")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	mod, err := modfile.Parse("go.mod", text, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(mod.Replace)+len(mod.Exclude) > 0 {
 		t.Error("go.mod has replace or exclude directives")
 	}

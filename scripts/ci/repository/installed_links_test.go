@@ -8,18 +8,19 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // A link in the installed manual leads to an installed file, or to the address of one in the repository.
 func TestInstalledManualHasNoDeadLinks(t *testing.T) {
 	dir := t.TempDir()
 	const install = `cp -R LICENSE README.md CHANGELOG.md docs examples "$1" && scripts/release/link-to-repository "$1"`
-	if out, err := exec.Command("sh", "-c", install, "sh", dir).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	out, err := exec.Command("sh", "-c", install, "sh", dir).CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	links := regexp.MustCompile(`\]\(([^)# ]+)[#)]`)
 	rewritten := 0
-	err := filepath.WalkDir(dir, func(page string, _ fs.DirEntry, err error) error {
+	err = filepath.WalkDir(dir, func(page string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(page) != ".md" {
 			return err
 		}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/argv"
 )
 
@@ -28,9 +30,7 @@ func TestMakeTargetsReachTheirTests(t *testing.T) {
 	recipes := 0
 	for _, file := range append(files, "Makefile") {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, m := range goTest.FindAllStringSubmatch(string(text), -1) {
 			recipes++
 			for _, missing := range missingInTests(t, m[1], m[2]) {
@@ -49,9 +49,7 @@ func TestExhaustiveTestsHaveTheirTargets(t *testing.T) {
 	var targets, tests strings.Builder
 	for _, name := range tracked(t) {
 		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		switch {
 		case strings.HasSuffix(name, ".mk"):
 			targets.Write(text)
@@ -77,9 +75,7 @@ func TestContributorsCommandsReachTheirTests(t *testing.T) {
 	command := regexp.MustCompile(`go test ((?:\./\S+ )+)-run '([^'()]+)'`)
 	for _, file := range []string{"CONTRIBUTING.md", "faults/README.md"} {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		commands := command.FindAllStringSubmatch(string(text), -1)
 		if len(commands) == 0 {
 			t.Errorf("%s: got no go test with -run, want one", file)
@@ -110,9 +106,7 @@ func missingInTests(t *testing.T, module, arguments string) (missing []string) {
 	}
 	arguments, _, _ = strings.Cut(strings.ReplaceAll(arguments, "\x01", "$"), " && ")
 	args, err := argv.Split(arguments)
-	if err != nil {
-		t.Fatalf("%s: %v", arguments, err)
-	}
+	require.NoError(t, err, arguments)
 	source := testSource(t, module, args)
 	if source == "" {
 		return nil
@@ -149,9 +143,7 @@ func testSource(t *testing.T, module string, args []string) string {
 		}
 		for _, file := range files {
 			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			source.Write(text)
 		}
 	}

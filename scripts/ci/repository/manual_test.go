@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // scripts/ci/test-manual fails unless each block of a page has its stated exit status and output.
@@ -57,9 +59,7 @@ done; exit 3`)
 	} {
 		dir := t.TempDir()
 		page := filepath.Join(dir, "page.md")
-		if err := os.WriteFile(page, []byte(c.page), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(page, []byte(c.page), 0o600))
 		cmd := script(t, "ci/test-manual", "--with", "real", page)
 		cmd.Env = []string{
 			"PATH=" + tools + ":" + os.Getenv("PATH"), "RECKON=" + filepath.Join(tools, "reckon"), "TMPDIR=" + dir,

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // runNightly runs scripts/nightly with a make whose test-matrix fails, and returns its output and exit status.
@@ -72,9 +74,7 @@ func TestMakeAndTheWorkflowUseTheNightlyScript(t *testing.T) {
 		},
 	} {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, line := range lines {
 			if !strings.Contains(string(text), line) {
 				t.Errorf("%s lacks %q", file, line)

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 )
 
@@ -20,9 +22,7 @@ type study []map[string]string
 func readStudy(t *testing.T, path string) (s study) {
 	t.Helper()
 	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	records, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
 	if err != nil || len(records) < 2 {
 		t.Fatalf("%s: got %d lines and the error %v, want a header and runs", path, len(records), err)
@@ -48,9 +48,7 @@ func (s study) numbers(t *testing.T, column string) (all []float64) {
 	t.Helper()
 	for _, row := range s {
 		v, err := strconv.ParseFloat(row[column], 64)
-		if err != nil {
-			t.Fatalf("%s of %s: %v", column, row["name"], err)
-		}
+		require.NoError(t, err, "%s of %s", column, row["name"])
 		all = append(all, v)
 	}
 	return all
@@ -147,9 +145,7 @@ func TestReadmeQuotesTheMainStudy(t *testing.T) {
 	longest := func(s study, column string) float64 { return slices.Max(s.numbers(t, column)) / 1000 }
 
 	readme, err := os.ReadFile("README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, want := range []string{
 		fmt.Sprintf("%d of %d runs were valid", len(all.where("verdict", "valid")), len(all)),
 		fmt.Sprintf("median outages of %.1f s and %.1f s, and the longest of %d took %.1f s",

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -17,9 +19,8 @@ import (
 func script(t *testing.T, name string, args ...string) *exec.Cmd {
 	t.Helper()
 	for _, path := range []string{"scripts/" + name, "scripts/ci/lib.sh"} {
-		if _, err := os.Stat(path); err != nil {
-			t.Fatal(err)
-		}
+		_, err := os.Stat(path)
+		require.NoError(t, err)
 	}
 	return exec.Command("scripts/"+name, args...)
 }
@@ -30,12 +31,8 @@ func TestScriptsSkipNothingInCI(t *testing.T) {
 	tools := t.TempDir() // without any of Slurm's
 	for _, name := range []string{"bash", "dirname"} {
 		path, err := exec.LookPath(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.Symlink(path, filepath.Join(tools, name)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, os.Symlink(path, filepath.Join(tools, name)))
 	}
 	for name, missing := range map[string]string{
 		"test-slurm":        "not tested: there is no ",
@@ -149,9 +146,7 @@ func TestFuzzFitsTheNight(t *testing.T) {
 	cmd := script(t, "ci/fuzz")
 	cmd.Env = append(os.Environ(), "FUZZTIME=", "GO="+stubs(t, map[string]string{"go": `echo "execs: 1 $*"`})+"/go")
 	out, err := cmd.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var total time.Duration
 	for _, m := range regexp.MustCompile(`(?m)-fuzztime (\S+) .* (\S+)$`).FindAllStringSubmatch(string(out), -1) {
 		each, err := time.ParseDuration(m[1])

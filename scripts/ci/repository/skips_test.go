@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // skipOnError matches a call that skips a test because of an error.
@@ -26,9 +28,7 @@ func TestErrorsDoNotSkipSilently(t *testing.T) {
 			continue
 		}
 		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		call := strings.TrimSpace(string(skipOnError.Find(text)))
 		switch allowed := maySkip[name] != ""; {
 		case call != "" && !allowed:

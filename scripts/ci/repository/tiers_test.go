@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -19,9 +21,7 @@ import (
 func tiersIn(t *testing.T, file, pattern string) []string {
 	t.Helper()
 	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var all []string
 	for _, m := range regexp.MustCompile(pattern).FindAllSubmatch(text, -1) {
 		all = append(all, strings.Fields(strings.ReplaceAll(string(m[1]), "-- ", ""))...)
@@ -40,9 +40,7 @@ func TestWorkflowsRunEveryTier(t *testing.T) {
 		t.Errorf(".ci/run runs\n%s, and ci.yml\n%s", tiers, jobs)
 	}
 	help, err := exec.Command("make", "help-all").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, tier := range tiers {
 		if !bytes.Contains(help, []byte("make "+tier+" ")) {
 			t.Errorf("make help-all: got no line for %s, want one for every tier", tier)
@@ -120,9 +118,7 @@ timeout 60 sh -c 'until [ -e "$0" ]; do sleep 0.05; done' "$(dirname "$GOTESTSUM
 	cmd := script(t, "ci/tiers", "quick", "--", "slow", "--", "quiet")
 	cmd.Env = append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"))
 	out, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	require.NoError(t, err, "%s", out)
 	if !regexp.MustCompile(`(?s)quick passed.*slow passed.*make quiet`).Match(out) {
 		t.Errorf("got\n%s\nwant quick and slow to end before quiet begins", out)
 	}
@@ -143,9 +139,8 @@ END`})
 	times := filepath.Join(t.TempDir(), "times.tsv")
 	cmd := script(t, "ci/tiers", "real", "--", "lint")
 	cmd.Env = append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"), "TIMES="+times)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	const want = "10\treal\tp\tTestSlow\n2.5\treal\tp\tTestQuick\n"
 	if got, err := os.ReadFile(times); string(got) != want {
 		t.Errorf("got %q and %v, want %q", got, err, want)
@@ -164,9 +159,7 @@ func TestJobsOutlastTheirTiers(t *testing.T) {
 	defaultLimit := minutes(strings.Join(tiersIn(t, ".ci/run", `LIMIT:\D+(\d+)`), " "), `(\d+)`)
 	for _, name := range []string{"ci.yml", "nightly.yml", "extended.yml"} {
 		text, err := os.ReadFile(".github/workflows/" + name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, job := range strings.Split(string(text), "runs-on:")[1:] {
 			limit := cmp.Or(minutes(job, `LIMIT: (\d+)`), defaultLimit)
 			timeout := minutes(job, `timeout-minutes: (\d+)`)

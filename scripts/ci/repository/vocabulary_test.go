@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // formerTerms has the words that Go names must avoid, with the manual's term for each. Stored keys keep these words.
@@ -87,9 +89,7 @@ var namePart = regexp.MustCompile(`[A-Z]?[a-z]+`)
 func formerTermsIn(t *testing.T, file string, source []byte) (problems []string) {
 	t.Helper()
 	parsed, err := parser.ParseFile(token.NewFileSet(), file, source, parser.SkipObjectResolution)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for n := range ast.Preorder(parsed) {
 		for _, id := range namesDeclaredBy(n) {
 			use := preferredTerm(id.Name)

@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"github.com/invopop/jsonschema"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -45,7 +46,7 @@ func generate(t *testing.T, strict bool) []byte {
 		},
 	}
 	for _, dir := range sourceDirs {
-		must(t, r.AddGoComments(module, dir, jsonschema.WithFullComment()))
+		require.NoError(t, r.AddGoComments(module, dir, jsonschema.WithFullComment()))
 	}
 	r.LookupComment = func(of reflect.Type, field string) string {
 		name, _, _ := strings.Cut(of.Name(), "[") // comments are those of the generic type
@@ -62,7 +63,7 @@ func generate(t *testing.T, strict bool) []byte {
 		}
 	}
 	b, err := json.MarshalIndent(schema, "", "  ")
-	must(t, err)
+	require.NoError(t, err)
 	return append(b, '\n')
 }
 
@@ -132,8 +133,8 @@ func emptyEncoding(t *testing.T, of reflect.Type) (keys map[string]any) {
 		value = results.Stretch{Unasked: true}
 	}
 	b, err := json.Marshal(value)
-	must(t, err)
-	must(t, json.Unmarshal(b, &keys))
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(b, &keys))
 	return keys
 }
 
@@ -146,10 +147,10 @@ func constants(t *testing.T) map[string][]string {
 	values := map[string][]string{}
 	for _, dir := range sourceDirs {
 		names, err := filepath.Glob(filepath.Join(dir, "*.go"))
-		must(t, err)
+		require.NoError(t, err)
 		for _, name := range names {
 			file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
-			must(t, err)
+			require.NoError(t, err)
 			for node := range ast.Preorder(file) {
 				spec, ok := node.(*ast.ValueSpec)
 				if !ok || len(spec.Values) != 1 {
@@ -164,11 +165,4 @@ func constants(t *testing.T) map[string][]string {
 		}
 	}
 	return values
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

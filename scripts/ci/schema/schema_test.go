@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -30,14 +31,14 @@ func TestSchemaIsCurrent(t *testing.T) {
 func strictValidator(t *testing.T) func([]byte) error {
 	t.Helper()
 	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(generate(t, true)))
-	must(t, err)
+	require.NoError(t, err)
 	c := jsonschema.NewCompiler()
-	must(t, c.AddResource("summary.schema.json", document))
+	require.NoError(t, c.AddResource("summary.schema.json", document))
 	schema, err := c.Compile("summary.schema.json")
-	must(t, err)
+	require.NoError(t, err)
 	return func(b []byte) error {
 		value, err := jsonschema.UnmarshalJSON(bytes.NewReader(b))
-		must(t, err)
+		require.NoError(t, err)
 		return schema.Validate(value)
 	}
 }
@@ -59,7 +60,7 @@ func TestSummariesMatchTheSchema(t *testing.T) {
 	} {
 		h, info := run()
 		b, err := json.Marshal(summary.Of(h, info, []check.Result{resultstest.StaleRead(), resultstest.Checks[1]}))
-		must(t, err)
+		require.NoError(t, err)
 		if err := validate(b); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -79,11 +80,11 @@ func TestSummariesMatchTheSchema(t *testing.T) {
 func TestManualsExampleMatchesTheSchema(t *testing.T) {
 	t.Chdir(testenv.Path())
 	page, err := os.ReadFile("docs/reference/files.md")
-	must(t, err)
+	require.NoError(t, err)
 	_, example, found := strings.Cut(string(page), "```jsonc\n")
 	if !found {
 		t.Fatal("docs/reference/files.md has no annotated summary.json")
 	}
 	example, _, _ = strings.Cut(example, "```")
-	must(t, strictValidator(t)(regexp.MustCompile(`(?m)\s//.*$`).ReplaceAll([]byte(example), nil)))
+	require.NoError(t, strictValidator(t)(regexp.MustCompile(`(?m)\s//.*$`).ReplaceAll([]byte(example), nil)))
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -186,13 +188,9 @@ func TestHealthyReal(t *testing.T) {
 				t.Skipf("the machine starved the run: %q", s.Inconclusive)
 			}
 			dir, err := results.Open(location)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			h, _, err := dir.History()
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			expectHealthy(t, h, s)
 		})
 	}

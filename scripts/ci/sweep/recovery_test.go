@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -22,13 +24,9 @@ func simulateLine(t *testing.T, line string) (*plan.Plan, *history.History) {
 	t.Helper()
 	p := simulatedPlan(t, row{line})
 	s, err := sim.New(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
-	if err := s.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.RunPlan())
 	return p, s.History.Unpacked()
 }
 

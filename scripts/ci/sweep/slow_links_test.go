@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -94,9 +96,7 @@ func TestDeadlockOnLossyLinksIsInvalid(t *testing.T) {
 func simulateFrozen(t *testing.T, p *plan.Plan, node int, isDue func(*history.History) bool) *history.History {
 	t.Helper()
 	s, err := sim.New(p)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.Close()
 	isFrozen := false
 	afterEach(s.Loop.AfterEach, func() {
@@ -105,9 +105,7 @@ func simulateFrozen(t *testing.T, p *plan.Plan, node int, isDue func(*history.Hi
 			s.Nodes[node].Freeze()
 		}
 	})
-	if err := s.RunPlan(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.RunPlan())
 	return s.History.Unpacked()
 }
 

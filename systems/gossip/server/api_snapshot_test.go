@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/lease"
 	"go.etcd.io/etcd/server/v3/storage/backend"
@@ -42,9 +43,7 @@ func (s still) View() (APIView, error) { return s.view, nil }
 // whole by its checksum.
 func TestSnapshot(t *testing.T) {
 	index, err := recon.New("full", 1, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	m := core.NewMap(1, index)
 	const keys = 2500
 	for i := range keys {
@@ -52,9 +51,7 @@ func TestSnapshot(t *testing.T) {
 	}
 	m.Merge(&core.Entry{Key: "k7", Time: 2, Deleted: true})
 	var sent kept
-	if err := (&maintenance{s: still{view: APIView{State: m.Snapshot()}}}).Snapshot(nil, &sent); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, (&maintenance{s: still{view: APIView{State: m.Snapshot()}}}).Snapshot(nil, &sent))
 	last := sent.all[len(sent.all)-1]
 	var file []byte
 	for _, p := range sent.all[:len(sent.all)-1] {
@@ -64,9 +61,7 @@ func TestSnapshot(t *testing.T) {
 		t.Errorf("%d bytes have another checksum", len(file))
 	}
 	path := filepath.Join(t.TempDir(), "db")
-	if err := os.WriteFile(path, file, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, file, 0o600))
 	db := backend.NewDefaultBackend(zap.NewNop(), path)
 	defer db.Close()
 	store := mvcc.New(zap.NewNop(), db, &lease.FakeLessor{}, mvcc.StoreConfig{})

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
@@ -35,9 +36,7 @@ func resident(b *testing.B) float64 {
 		testenv.Skip(b, err)
 	}
 	pages, err := strconv.ParseInt(strings.Fields(string(text))[1], 10, 64)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	return float64(pages) * float64(os.Getpagesize()) / (1 << 20)
 }
 
@@ -48,50 +47,40 @@ func BenchmarkMillionKeys(b *testing.B) {
 	host := testenv.LoopbackNet(b)
 	o := Options{Name: "n1", Dir: filepath.Join(b.TempDir(), "data"), ListenPeer: host + "1:2380", ListenClient: host + "1:2379", Durability: "none"}
 	s, err := Start(o)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	const keys, batch = 1_000_000, 10_000
 	for first := 0; first < keys; first += batch {
 		ops := make([]core.Op, batch)
 		for i := range ops {
 			ops[i] = core.Op{Key: fmt.Sprintf("key-%07d", first+i), Value: fmt.Sprintf("value-%020d", first+i)}
 		}
-		if _, err := s.Write(context.Background(), ops); err != nil {
-			b.Fatal(err)
-		}
+		_, err := s.Write(context.Background(), ops)
+		require.NoError(b, err)
 	}
 	b.ReportMetric(resident(b), "MiB-written")
-	if err := s.Close(); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, s.Close())
 	for b.Loop() {
 		s = nil
 		runtime.GC()
 		debug.FreeOSMemory()
 		before := resident(b)
 		began := time.Now()
-		if s, err = Start(o); err != nil {
-			b.Fatal(err)
-		}
+		s, err = Start(o)
+		require.NoError(b, err)
 		b.ReportMetric(time.Since(began).Seconds(), "s-to-start")
 		runtime.GC()
 		b.ReportMetric(resident(b)-before, "MiB-started")
 		if n := s.Show().Keys; n != keys {
 			b.Fatalf("%d keys", n)
 		}
-		if err := s.Close(); err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, s.Close())
 	}
 }
 
 // cpuTime returns the CPU time that this process has taken.
 func cpuTime(b *testing.B) time.Duration {
 	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
@@ -107,9 +96,7 @@ func puts(b *testing.B, endpoints []string, d time.Duration) (rate, cost float64
 	before := cpuTime(b)
 	for i := range clients {
 		k, err := clientv3.New(clientv3.Config{Endpoints: endpoints[i%len(endpoints) : i%len(endpoints)+1], Logger: zap.NewNop()})
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		defer k.Close()
 		wait.Go(func() {
 			rng := rand.New(rand.NewPCG(uint64(i), 1))
@@ -140,9 +127,7 @@ func nothingPuts(b *testing.B, span time.Duration) (rate, cost float64) {
 	var endpoints []string
 	for range 3 {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		g := grpc.NewServer()
 		pb.RegisterKVServer(g, nothing{})
 		go func() { _ = g.Serve(l) }()
@@ -188,9 +173,7 @@ func gossipPuts(b *testing.B, ack string, span time.Duration) (rate, cost float6
 	for i := range 3 {
 		s, err := Start(Options{Name: fmt.Sprint("n", i+1), Dir: filepath.Join(b.TempDir(), "data"), Initial: list, Ack: ack,
 			ListenPeer: fmt.Sprintf("%s%d:2380", host, i+1), ListenClient: endpoints[i]})
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		defer func() {
 			if err := s.Close(); err != nil {
 				b.Error(err)
@@ -226,9 +209,7 @@ func startEtcd(t testing.TB, n int) (endpoints []string) {
 		c.ListenClientUrls = client
 		c.AdvertiseClientUrls = client
 		e, err := embed.StartEtcd(c)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		members = append(members, e)
 		t.Cleanup(e.Close)
 	}

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -26,9 +28,7 @@ func inbox(t *testing.T, listen string) (*peerTransport, chan string) {
 		got <- string(b)
 		return nil
 	}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(tr.Close)
 	return tr, got
 }
@@ -95,12 +95,9 @@ func TestGarbage(t *testing.T) {
 	large := binary.LittleEndian.AppendUint32([]byte(hello), maxFrameBytes)
 	for _, sent := range [][]byte{[]byte("GET / HTTP/1.1\r\n\r\n"), huge, appendPeerFrame([]byte(hello), nil), appendPeerFrame([]byte(hello), []byte("poison"))} {
 		c, err := net.Dial("tcp", b.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := c.Write(sent); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
+		_, err = c.Write(sent)
+		require.NoError(t, err)
 		_ = c.SetReadDeadline(time.Now().Add(20 * time.Second))
 		if _, err := io.ReadAll(c); errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("%.20q: not hung up on", sent)
@@ -109,9 +106,7 @@ func TestGarbage(t *testing.T) {
 	}
 	for range 50 { // lengths that promise much cost no memory
 		c, err := net.Dial("tcp", b.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer c.Close()
 		_, _ = c.Write(large)
 	}
@@ -131,9 +126,7 @@ func TestGarbage(t *testing.T) {
 // nobody waits for it.
 func TestNeverReads(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer l.Close()
 	a, _ := inbox(t, "127.0.0.1:0")
 	b, got := inbox(t, "127.0.0.1:0")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -62,9 +63,7 @@ func start(t *testing.T, n int, change func(*Options)) *cluster {
 func (c *cluster) run(i int) {
 	c.t.Helper()
 	s, err := Start(c.options[i])
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	c.servers[i] = s
 }
 
@@ -81,9 +80,7 @@ func (c *cluster) stop(i int) {
 func (c *cluster) client(i int) *clientv3.Client {
 	c.t.Helper()
 	k, err := clientv3.New(clientv3.Config{Endpoints: []string{"http://" + c.options[i].ListenClient}, Logger: zap.NewNop()})
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	c.t.Cleanup(func() { k.Close() })
 	return k
 }
@@ -134,9 +131,7 @@ func (c *cluster) agree() {
 func must[T any](t *testing.T) func(v T, err error) T {
 	return func(v T, err error) T {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return v
 	}
 }
@@ -197,9 +192,7 @@ func TestAdvertised(t *testing.T) {
 				log = append(log, fmt.Sprintf(format, args...))
 			},
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if err := s.Close(); err != nil {
 			t.Error(err)
 		}
@@ -319,9 +312,7 @@ func collect(t *testing.T, w clientv3.WatchChan, n int) (got []string) {
 	for len(got) < n {
 		select {
 		case r := <-w:
-			if err := r.Err(); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, r.Err())
 			for _, e := range r.Events {
 				if e.Kv.ModRevision <= last {
 					t.Errorf("revision %d after %d", e.Kv.ModRevision, last)

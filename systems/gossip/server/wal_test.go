@@ -10,6 +10,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // store is a process that keeps a list of records: its state is the list.
@@ -53,9 +55,7 @@ func open(t *testing.T, o walOptions) (*store, error) {
 func mustOpen(t *testing.T, o walOptions) *store {
 	t.Helper()
 	s, err := open(t, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return s
 }
 
@@ -180,14 +180,10 @@ func TestTornTail(t *testing.T) {
 	s.close()
 	name := filepath.Join(dir, logName(1))
 	whole, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for cut := 0; cut < len(whole); cut += 3 { // records have lengths of every remainder
 		for _, junk := range []string{"", "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00", "\xff\xff\xff\xff12345678"} {
-			if err := os.WriteFile(name, append(slices.Clone(whole[:cut]), junk...), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(name, append(slices.Clone(whole[:cut]), junk...), 0o600))
 			if junk != "" && cut < len(magic)+8 {
 				continue
 			}
@@ -217,9 +213,7 @@ func TestSegmentsEndOnDisk(t *testing.T) {
 	for _, d := range walDurabilities {
 		dir := t.TempDir()
 		l, err := openWAL(walOptions{Dir: dir, Durability: WALDurability(d)}, func([]byte) error { return nil })
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer l.lock.Close()
 		l.file.Close() // so that it cannot be synced
 		if err := l.snapshot(walEvents{}); !errors.Is(err, errWALFatal) {
@@ -248,15 +242,11 @@ func TestDamageIsAnError(t *testing.T) {
 	}
 	name := filepath.Join(dir, snapName(snaps[0]))
 	b, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, at := range []int{0, 7, 10, 20, 30, len(b) / 2, len(b) - 1} {
 		bad := slices.Clone(b)
 		bad[at] ^= 4
-		if err := os.WriteFile(name, bad, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(name, bad, 0o600))
 		if s, err := open(t, o); err == nil {
 			t.Errorf("a wrong bit at byte %d of a snapshot was not noticed", at)
 			s.close()
@@ -281,9 +271,7 @@ func TestRefuses(t *testing.T) {
 	}
 	name := filepath.Join(dir, logName(1))
 	for content, want := range map[string]string{"RKGOSSP\x02" + "12345678": "version 2", "something else entirely": "no log"} {
-		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(name, []byte(content), 0o600))
 		if _, err := open(t, walOptions{Dir: dir, Cluster: 7}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", content, err)
 		}
@@ -298,19 +286,13 @@ func TestDiskFull(t *testing.T) {
 	s.add("before")
 	s.wait()
 	var old syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_FSIZE, &old); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Getrlimit(syscall.RLIMIT_FSIZE, &old))
 	limit := old
 	limit.Cur = uint64(s.log.size) + 100 // EFBIG in place of ENOSPC: the same way through the code
-	if err := syscall.Setrlimit(syscall.RLIMIT_FSIZE, &limit); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Setrlimit(syscall.RLIMIT_FSIZE, &limit))
 	s.add(strings.Repeat("z", 5000))
 	s.wait()
-	if err := syscall.Setrlimit(syscall.RLIMIT_FSIZE, &old); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, syscall.Setrlimit(syscall.RLIMIT_FSIZE, &old))
 	s.add("after")
 	if got := s.wait(); !slices.Equal(got, []string{"before", "after"}) || s.failed != 1 {
 		t.Errorf("%q, failed %d times", got, s.failed)

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
 )
 
@@ -39,12 +41,8 @@ func load(t *testing.T, text string, etcd []string, others ...string) (p *Projec
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "shop")
 	for file := range slices.Chunk(append(others, "compose.yaml", text), 2) {
-		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, file[0])), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(dir, file[0]), []byte(file[1]), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, file[0])), 0o755))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, file[0]), []byte(file[1]), 0o644))
 	}
 	p, err = Load(t.Context(), Config{Files: []string{dir + "/compose.yaml"}, Etcd: etcd, Inspect: inspectTestImage})
 	return p, dir, err
@@ -75,9 +73,7 @@ secrets: {token: {environment: NAME}}
 
 func TestServicesAreMergedWithTheirImages(t *testing.T) {
 	p, dir, err := load(t, shopFile, nil, ".env", "NAME=a b", "web.env", "A=1\nB=1")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []Service{{
 		Name: "migrate", Aliases: []string{}, Image: "shop-migrate", Replicas: 1, Args: []string{"built"}, WorkDir: "/",
 		ExtraHosts: map[string][]string{}, Job: true,
@@ -115,9 +111,7 @@ func TestCommandLineFollowsDocker(t *testing.T) {
 		"entrypoint: [''], command: x -y": "x -y",
 	} {
 		p, _, err := load(t, withEtcd+"  web: {image: web, "+keys+"}", nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := strings.Join(p.Services[0].Args, " "); got != want {
 			t.Errorf("%s: got %q, want %q", keys, got, want)
 		}
@@ -188,9 +182,7 @@ func resolve(t *testing.T, p *Project, replica int, name string) string {
 		byAddr[addrs[host].String()] = host
 	}
 	placed, err := p.Place(hosts[:3], hosts[3:])
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	placed.Leader = "n3"
 	var found []string
 	for line := range strings.Lines(placed.hostsFile(p.Services[0], replica, addrs)) {
@@ -204,9 +196,7 @@ func resolve(t *testing.T, p *Project, replica int, name string) string {
 func TestNamesResolveAsUnderCompose(t *testing.T) {
 	p, _, err := load(t, withEtcd+`  api: {image: web, scale: 2, links: ["db:sql"], extra_hosts: ["far=192.0.2.1"]}
   db: {image: web, container_name: pg, networks: {default: {aliases: [main]}}}`, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got := resolve(t, p, 0, "etcd"); got != "n3 n1 n2" {
 		t.Errorf("etcd resolves to %q, want the leader n3 first", got)
 	}
@@ -223,9 +213,7 @@ func TestNamesResolveAsUnderCompose(t *testing.T) {
 func TestEachOfThreeEtcdServicesIsOneMember(t *testing.T) {
 	text := "services: {a: {image: x}, b: {image: x, hostname: second}, c: {image: x}, web: {image: web}}"
 	p, _, err := load(t, text, []string{"c", "b", "a"})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, want := range map[string]string{"a": "n1", "b": "n2", "second": "n2", "c": "n3"} {
 		if got := resolve(t, p, 0, name); got != want {
 			t.Errorf("%s resolves to %q, want %q", name, got, want)
@@ -240,9 +228,7 @@ func TestStartTimeFollowsTheLongestChain(t *testing.T) {
 	p, _, err := load(t, withEtcd+`  a: {image: bare, command: x, depends_on: [b, c]}
   b: {image: web, healthcheck: {start_period: 90s, interval: 10s, timeout: 5s, retries: 2}}
   c: {image: bare, command: x}`, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got, want := p.StartTime(), 120*time.Second+minStartTime; got != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -264,9 +250,7 @@ func TestDroppedSettingsGetANote(t *testing.T) {
     tmpfs: ["/run:size=1m"]
     secrets: [{source: key, uid: "1"}]
 secrets: {key: {file: data/member}}`, nil, "data/member", "")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []string{
 		"service etcd: --compose does not apply --max-txn-ops, ETCD_ROOT_PASSWORD",
 		"service etcd: the cluster starts without the data",
@@ -298,9 +282,7 @@ func TestPublishedPortsAreCheckedWhereTheyAreUsed(t *testing.T) {
 		"80:81": "b: port 80 (a publishes", "12379:1": "b: port 12379 (etcd publishes", "80:80/udp": "client port: 4001",
 	} {
 		_, dir, err := load(t, strings.Replace(file, "PORT", port, 1), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		p, err := Load(t.Context(), Config{Files: []string{dir + "/compose.yaml"}, HasApp: true, Inspect: inspectTestImage})
 		if got := fmt.Sprint(p, err); !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, want %s", port, got, want)
@@ -317,9 +299,7 @@ func FuzzLoad(f *testing.F) {
 			return
 		}
 		placed, err := p.Place(make([]string, len(p.Etcd)), make([]string, maxInstances))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, s := range p.Services {
 			if len(s.Args) == 0 || len(placed.Hosts[s.Name]) == 0 {
 				t.Errorf("%+v has no command or no host", s)

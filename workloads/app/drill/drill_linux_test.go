@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -69,9 +71,7 @@ func planObserved(t *testing.T, c Config, seen Observation) (*Drill, map[string]
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	c.System = "etcd"
 	c.Flags["app"] = []string{"sh -c 'x: [y] # {host}'"}
@@ -193,9 +193,7 @@ func TestFormats(t *testing.T) {
 		t.Errorf("a newer format: %v", err)
 	}
 	old, err := parse([]byte(`{"command": "reckon drill", "holdings": "3 watches", "held": 3, "skipped": {}}`))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if row := passedRow(old, "cut-off", holding(10)); row.Mark != warningMark || !strings.HasPrefix(row.Text, "less was") {
 		t.Errorf("2 of 3 holdings in a drill without expectations: %+v", row)
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -22,9 +24,7 @@ func crashedDrill(t *testing.T) (dir string, x *index.Index) {
 	t.Helper()
 	dir = t.TempDir()
 	run, err := results.Create(filepath.Join(dir, index.CellsDir, "c"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := results.Summary{Verdict: results.StatusValid, App: &results.App{Observed: &results.AppObserved{Traced: true}}}
 	const instance = "app on c1"
 	probe := apprecord.Probe{Return: time.Second}
@@ -41,9 +41,7 @@ func crashedDrill(t *testing.T) (dir string, x *index.Index) {
 	} {
 		err = errors.Join(err, run.WriteFile(name, []byte(text)))
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	c := index.Cells([]*matrix.Cell{{Name: "c", Label: "cut-off", Flags: plan.Flags{"app-drill": {"survey"}}}})[0]
 	c.State, c.Outcome = index.Finished, index.Judge(c, s)
 	c.Outcome.Report = true
@@ -59,9 +57,7 @@ func rendered(t *testing.T, dir string, x *index.Index) map[string]string {
 	all := map[string]string{"terminal": fmt.Sprintln(r.Verdict) + terminal.String()}
 	for _, f := range r.Files {
 		text, err := f.Render(x)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		all[f.Name] = string(text)
 	}
 	return all
@@ -89,9 +85,7 @@ func TestDrillKeepsItsWarningsWithoutPrivateFiles(t *testing.T) {
 	run := filepath.Join(dir, index.CellsDir, "c")
 	err := errors.Join(os.RemoveAll(filepath.Join(run, results.LogsDir)),
 		os.Remove(filepath.Join(run, results.PrivateReportFile)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	after := rendered(t, dir, x)
 	if got := after["terminal"]; !strings.HasPrefix(got, "invalid\nFAILED") || !strings.Contains(got, "c1 crashed") {
 		t.Errorf("got %s, want a drill that fails by the warning of a crash", got)

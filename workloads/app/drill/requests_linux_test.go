@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -16,9 +18,7 @@ func scenarioFaults(t *testing.T, expected string, ttl time.Duration, kind appre
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	seen := Observation{App: holding(0)}
 	seen.App.Services[0].Unprobed = true

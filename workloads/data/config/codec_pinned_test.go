@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
@@ -15,21 +17,16 @@ import (
 // checkPinned compares compute with each line of a file that a release made: a codec, an input and the result.
 func checkPinned(t *testing.T, file string, compute func(c Codec, input float64) (uint64, error)) {
 	text, err := os.ReadFile(filepath.Join("testdata", file))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_, rows, _ := strings.Cut(strings.TrimSpace(string(text)), "\n") // the first line is a comment
 	for line := range strings.SplitSeq(rows, "\n") {
 		var name string
 		var input float64
 		var want uint64
-		if _, err := fmt.Sscan(line, &name, &input, &want); err != nil {
-			t.Fatalf("%q: %v", line, err)
-		}
+		_, err := fmt.Sscan(line, &name, &input, &want)
+		require.NoError(t, err, "%q", line)
 		c, err := parseCodec(name)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got, err := compute(c, input); got != want || err != nil {
 			t.Errorf("%s: %v at %v: got %d, %v; want %d", file, c, input, got, err, want)
 		}

@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
@@ -22,17 +24,12 @@ func TestCalibratedBytesReachTheRatio(t *testing.T) {
 		{Codec{"gzip", 1}, 4, 0.1}, // today's encoder is stronger at this level than that of sizes.json
 	}) {
 		redundancy, err := c.codec.Calibrate(c.ratio)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		content, err := stream.New(stream.Options{Seed: 99, Redundancy: redundancy})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		b := make([]byte, 6<<20)
-		if _, err := content.Stream(5, 6<<20).At(0).ReadAt(b, 0); err != nil {
-			t.Fatal(err)
-		}
+		_, err = content.Stream(5, 6<<20).At(0).ReadAt(b, 0)
+		require.NoError(t, err)
 		got, err := c.codec.Ratio(b)
 		if err != nil || math.Abs(got/c.ratio-1) > c.tolerance {
 			t.Errorf("%v: ratio %.3f, want %v (redundancy %v), %v", c.codec, got, c.ratio, redundancy.Float(), err)
@@ -50,9 +47,7 @@ func TestCalibratedBytesReachTheRatio(t *testing.T) {
 // stronger codec finds more.
 func TestStrongerCodecsFindMore(t *testing.T) {
 	b, err := sampleBytes(stream.DrawRateOf(0.7))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	last := 1.0
 	for _, c := range Reported {
 		r, err := c.Ratio(b)
@@ -66,9 +61,7 @@ func TestStrongerCodecsFindMore(t *testing.T) {
 // The libraries' ratio is that of the program users have, where there is one.
 func TestGzipAgreesWithTheProgram(t *testing.T) {
 	b, err := sampleBytes(stream.DrawRateOf(0.7))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cmd := exec.Command("gzip", "-6")
 	cmd.Stdin = bytes.NewReader(b)
 	out, err := cmd.Output()
@@ -76,9 +69,7 @@ func TestGzipAgreesWithTheProgram(t *testing.T) {
 		testenv.Skip(t, "no gzip here: ", err)
 	}
 	ratio, err := Codec{"gzip", 6}.Ratio(b)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if program := float64(len(b)) / float64(len(out)); math.Abs(ratio/program-1) > 0.02 {
 		t.Errorf("ratio %v, gzip's is %v", ratio, program)
 	}

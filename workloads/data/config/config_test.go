@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -13,13 +15,9 @@ import (
 // The article's configuration is read as it stands.
 func TestArticle(t *testing.T) {
 	text, err := os.ReadFile("testdata/article.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	f, err := Parse(text, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	hosts := f.Hosts
 	if len(hosts) != 10 || hosts[0].Name != "host1" || hosts[9].Name != "host10" || hosts[9].Spec.Seed != 21 {
 		t.Fatalf("%d hosts, %+v", len(hosts), hosts)
@@ -48,9 +46,7 @@ func TestEveryParameterReachesTheTree(t *testing.T) {
 		"deduplication_ratio": "2", "deduplication_unit": "4KiB", "edit_size": "100", "edit_align": "512",
 	}
 	usual, err := Default(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, p := range Parameters() {
 		settings := []Setting{{p.Name, values[p.Name]}}
 		if p.Name == "compression_codec" {
@@ -74,9 +70,7 @@ func TestEveryParameterReachesTheTree(t *testing.T) {
 
 func TestRatioIsReached(t *testing.T) {
 	hosts, err := Default([]Setting{{"compression_ratio", "1.8"}, {"compression_codec", "gzip-6"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if got, err := (Codec{Name: "gzip", Level: 6}).Measure(hosts.Hosts[0].Spec.Redundancy); err != nil || got < 1.75 || got > 1.85 {
 		t.Errorf("ratio %v, %v", got, err)
 	}

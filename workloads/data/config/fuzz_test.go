@@ -3,14 +3,14 @@ package config
 import (
 	"os"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // FuzzParse reads configuration files: what is taken describes trees that can be made.
 func FuzzParse(f *testing.F) {
 	text, err := os.ReadFile("testdata/article.yaml")
-	if err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, err)
 	f.Add(text)
 	f.Add([]byte("hosts:\n- count: 2\n  parameters: {size: 1e30GiB, files: -1}\n"))
 	f.Add([]byte("hosts: &a\n- *a\n"))
@@ -23,9 +23,8 @@ func FuzzParse(f *testing.F) {
 			t.Fatalf("%q has %d hosts", text, len(c.Hosts))
 		}
 		for _, h := range c.Hosts {
-			if err := h.Spec.Validate(); err != nil {
-				t.Fatalf("%q makes %+v: %v", text, h.Spec, err)
-			}
+			err := h.Spec.Validate()
+			require.NoError(t, err, "%q makes %+v", text, h.Spec)
 		}
 	})
 }

@@ -5,6 +5,8 @@ import (
 	"io"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -20,13 +22,9 @@ func FuzzScan(f *testing.F) {
 	s.Duplication = 2
 	s.Holes = stream.DrawRateOf(0.1)
 	tr, err := tree.New(s, 3)
-	if err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, err)
 	v, err := tr.At(2)
-	if err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, err)
 	type content interface {
 		io.ReaderAt
 		Size() int64
@@ -38,9 +36,7 @@ func FuzzScan(f *testing.F) {
 				continue
 			}
 			held, err := v.File(e)
-			if err != nil {
-				f.Fatal(err)
-			}
+			require.NoError(f, err)
 			files = append(files, held)
 		}
 	}

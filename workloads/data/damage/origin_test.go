@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -35,9 +37,7 @@ func scene(t *testing.T, r *rand.Rand, trees []*tree.Tree, count int) (b []byte,
 		i := r.IntN(len(trees))
 		g := r.IntN(trees[i].Last() + 1)
 		v, err := trees[i].At(g)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		files := []tree.Entry{}
 		for d := range uint64(6) {
 			for e := range v.Entries(d) {
@@ -48,15 +48,12 @@ func scene(t *testing.T, r *rand.Rand, trees []*tree.Tree, count int) (b []byte,
 		}
 		e := files[r.IntN(len(files))]
 		f, err := v.File(e)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		n := 9000 + r.Int64N(5000)
 		off := r.Int64N(f.Size() - n)
 		p := make([]byte, n)
-		if _, err := f.ReadAt(p, off); err != nil {
-			t.Fatal(err)
-		}
+		_, err = f.ReadAt(p, off)
+		require.NoError(t, err)
 		all = append(all, pasted{int64(len(b)), n, Origin{Tree: i, Stream: uint32(e.Number), First: g, Last: g, Offset: off}})
 		b = append(b, p...)
 	}
@@ -78,9 +75,7 @@ func TestPastedBlocksNameTheirOrigin(t *testing.T) {
 				s := spec(seed)
 				change(&s)
 				tr, err := tree.New(s, 4)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				trees = append(trees, tr)
 			}
 			b, all := scene(t, rand.New(rand.NewPCG(1, 8)), trees, 25)
@@ -149,17 +144,13 @@ func checkOrigin(t *testing.T, trees []*tree.Tree, b []byte, f Found) {
 	o := f.Origin
 	for _, g := range []int{o.First, o.Last} {
 		v, err := trees[o.Tree].At(g)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		e, ok := v.Resolve(o.Path)
 		if g == o.Last && (!ok || uint32(e.Number) != o.Stream) {
 			t.Errorf("%v: there is no such file", o)
 		}
 		held, err := trees[o.Tree].Stream(o.Stream)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		said := make([]byte, f.Len)
 		if _, err := held.At(uint16(g)).ReadAt(said, o.Offset); err != nil || !bytes.Equal(said, b[f.Off:f.Off+f.Len]) {
 			t.Errorf("%v: in generation %d it held something else, %v", o, g, err)
@@ -169,9 +160,7 @@ func checkOrigin(t *testing.T, trees []*tree.Tree, b []byte, f Found) {
 
 func TestForeignBytesHaveNoOrigin(t *testing.T) {
 	tr, err := tree.New(spec(1), 3)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r := rand.New(rand.NewPCG(2, 8))
 	b := make([]byte, 2<<20)
 	for i := range b {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -30,9 +31,8 @@ type rates map[string][]float64
 func (r rates) measure(b *testing.B, name string, units float64, do func() error) {
 	b.Helper()
 	begin := time.Now()
-	if err := do(); err != nil {
-		b.Fatalf("%s: %v", name, err)
-	}
+	err := do()
+	require.NoError(b, err, name)
 	r[name] = append(r[name], units/time.Since(begin).Seconds())
 }
 

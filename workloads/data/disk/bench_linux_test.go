@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -28,9 +29,7 @@ type largeFile struct {
 
 func newLargeFile(b *testing.B, path string) *largeFile {
 	c, err := stream.New(stream.Options{Seed: 1})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	l := &largeFile{path, c.Stream(1, benchBytes).At(0), newComparer(damage.NewTracer()), make([]byte, bufferSize), bytes.Repeat([]byte{1}, bufferSize)}
 	copy(l.buf, l.memory) // touched before it is measured
 	return l
@@ -38,9 +37,7 @@ func newLargeFile(b *testing.B, path string) *largeFile {
 
 func (l *largeFile) round(b *testing.B, r rates) {
 	f, err := os.Create(l.path)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	defer f.Close()
 	chunks := func(do func(off int64) error) func() error {
 		return func() error {
@@ -60,9 +57,7 @@ func (l *largeFile) round(b *testing.B, r rates) {
 	}))
 	r.measure(b, "generate", benchBytes, chunks(func(off int64) error { _, err := l.v.ReadAt(l.buf, off); return err }))
 	write := chunks(func(off int64) error { _, err := f.WriteAt(l.buf, off); return err })
-	if err := write(); err != nil { // pages that are there, as where a file is written again
-		b.Fatal(err)
-	}
+	require.NoError(b, write()) // pages that are there, as where a file is written again
 	r.measure(b, "write", benchBytes, write)
 	r.measure(b, "write generated", benchBytes, func() error { return writeRange(int(f.Fd()), l.buf, l.v, 0, benchBytes) })
 	r.measure(b, "cp", benchBytes, func() error { return exec.Command("cp", "--reflink=never", l.path, l.path+".copy").Run() })
@@ -81,23 +76,15 @@ func (l *largeFile) round(b *testing.B, r rates) {
 // smallFiles makes and verifies files of 4 KiB on average, one at a time, beside a loop of bare calls.
 func smallFiles(b *testing.B, r rates, dir string) {
 	t, err := tree.New(tree.Spec{Seed: 3, Files: benchFiles, Size: benchFiles * 4 << 10, Change: stream.DrawRateOf(0.05)}, 0)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	v, err := t.At(0)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	bare := dir + ".bare"
 	ours := dir + ".ours"
 	for _, d := range []string{bare, ours} {
-		if err := os.RemoveAll(d); err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, os.RemoveAll(d))
 	}
-	if err := os.Mkdir(bare, 0o755); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, os.Mkdir(bare, 0o755))
 	block := make([]byte, 4<<10)
 	name := func(i int) string { return filepath.Join(bare, strconv.Itoa(i)) }
 	loop := func(do func(i int) error) func() error {
@@ -117,9 +104,7 @@ func smallFiles(b *testing.B, r rates, dir string) {
 	unix.Sync()
 	r.measure(b, "create", benchFiles, func() error { return w.runPasses(context.Background()) })
 	unix.Close(w.root)
-	if err := Generate(context.Background(), ours, v, o); err != nil { // finds all of it done, and labels it
-		b.Fatal(err)
-	}
+	require.NoError(b, Generate(context.Background(), ours, v, o)) // finds all of it done, and labels it
 	r.measure(b, "read bare", benchFiles, loop(func(i int) error { _, err := os.ReadFile(name(i)); return err }))
 	r.measure(b, "verify small", benchFiles, func() error {
 		o.Cached = true // like the loop that it is compared with
@@ -135,17 +120,12 @@ func smallFiles(b *testing.B, r rates, dir string) {
 func prepared(b *testing.B, dir string, v *tree.View, o Options) *writer {
 	b.Helper()
 	l, err := Prepare(dir, v.Tree().Spec, v.Generation(), o)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	l.Writing = v.Generation()
-	if err := l.write(dir); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, l.write(dir))
 	w := &writer{dir: dir, label: l, new: v, opts: o}
-	if w.root, err = unix.Open(dir, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0); err != nil {
-		b.Fatal(err)
-	}
+	w.root, err = unix.Open(dir, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0)
+	require.NoError(b, err)
 	return w
 }
 
@@ -167,17 +147,13 @@ func runFio(b *testing.B, r rates, name, kind, path string, args ...string) {
 	}
 	args = append([]string{"--name=x", "--filename=" + path, "--bs=1M", "--ioengine=psync", "--size=" + strconv.Itoa(benchBytes), "--fallocate=none"}, args...)
 	out, err := fioIn(b.TempDir(), args...)
-	if err != nil {
-		b.Fatalf("fio: %v\n%s", err, out)
-	}
+	require.NoError(b, err, "fio: %v\n%s", err, out)
 	for _, m := range bandwidth.FindAllSubmatch(out, -1) {
 		if string(m[1]) != kind {
 			continue
 		}
 		x, err := strconv.ParseFloat(string(m[2]), 64)
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		r[name] = append(r[name], x*map[string]float64{"kB": 1e3, "MB": 1e6, "GB": 1e9}[string(m[3])])
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -23,24 +25,17 @@ func millions(files int64) tree.Spec {
 
 func newRandomReads(b *testing.B) *randomReads {
 	c, err := stream.New(stream.Options{Seed: 1})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	f := c.Stream(1, 1<<30)
 	for g := uint16(1); g <= 100; g++ {
 		n := f.History.SizeAt(g)
-		if err := f.Advance(g, stream.Change{Add: n / 20, Delete: n / 25}, stream.Usual); err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, f.Advance(g, stream.Change{Add: n / 20, Delete: n / 25}, stream.Usual))
 	}
 	t, err := tree.New(millions(1e9), 0)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	r := &randomReads{late: f.At(100)}
-	if r.tree, err = t.At(0); err != nil {
-		b.Fatal(err)
-	}
+	r.tree, err = t.At(0)
+	require.NoError(b, err)
 	for i := range uint64(100) {
 		for e := range r.tree.Entries(i * 99_991) {
 			if e.Kind == tree.File {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/workloads/data/mount"
@@ -59,14 +60,10 @@ type mounted string
 
 func newMounted(b *testing.B) mounted {
 	v, err := largeView()
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	dir := b.TempDir()
 	server := &exec.Cmd{Path: reexec.Self(), Args: []string{mountRole, dir}, Stderr: os.Stderr}
-	if err := server.Start(); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, server.Start())
 	ended, end := context.WithCancel(context.Background())
 	go func() { _ = server.Wait(); end() }()
 	b.Cleanup(func() {

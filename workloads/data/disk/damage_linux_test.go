@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -58,21 +59,13 @@ func (s *scene) full(path string) string { return filepath.Join(s.dir, path) }
 func (s *scene) silently(path string, do func(f *os.File)) {
 	s.t.Helper()
 	info, err := os.Stat(s.full(path))
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	if err := os.Chmod(s.full(path), 0o600); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
+	require.NoError(s.t, os.Chmod(s.full(path), 0o600))
 	f, err := os.OpenFile(s.full(path), os.O_RDWR, 0)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	do(f)
 	for _, err := range []error{f.Close(), os.Chmod(s.full(path), info.Mode()), os.Chtimes(s.full(path), info.ModTime(), info.ModTime())} {
-		if err != nil {
-			s.t.Fatal(err)
-		}
+		require.NoError(s.t, err)
 	}
 }
 
@@ -80,13 +73,10 @@ func (s *scene) silently(path string, do func(f *os.File)) {
 func (s *scene) bytes(e tree.Entry, g int, off, n int64) []byte {
 	s.t.Helper()
 	f, err := s.v.Tree().Stream(uint32(e.Number))
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	b := make([]byte, n)
-	if _, err := f.At(uint16(g)).ReadAt(b, off); err != nil {
-		s.t.Fatal(err)
-	}
+	_, err = f.At(uint16(g)).ReadAt(b, off)
+	require.NoError(s.t, err)
 	return b
 }
 
@@ -107,9 +97,8 @@ func differing(got, want []byte, at int64) (off, n int64) {
 
 func (s *scene) write(f *os.File, b []byte, off int64) {
 	s.t.Helper()
-	if _, err := f.WriteAt(b, off); err != nil {
-		s.t.Fatal(err)
-	}
+	_, err := f.WriteAt(b, off)
+	require.NoError(s.t, err)
 }
 
 // want is a damage, with a part of its words and of its origin.
@@ -218,9 +207,7 @@ func plantFlipsAroundHole(s *scene) []damage.Damage {
 			return false
 		}
 		v, err := s.v.File(e)
-		if err != nil {
-			s.t.Fatal(err)
-		}
+		require.NoError(s.t, err)
 		first = -1
 		last = -1
 		v.Segments(func(off, n int64, hole bool) bool {
@@ -252,9 +239,7 @@ func plantFlipsAroundHole(s *scene) []damage.Damage {
 // together returns the start of the first block from at, -1 if the n bytes there were not written at once.
 func (s *scene) together(e tree.Entry, at, n int64) int64 {
 	f, err := s.v.File(e)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	start := int64(-1)
 	f.File.History.Pieces(2, at, n, func(p stream.Piece) bool {
 		if p.Len >= n {
@@ -269,9 +254,7 @@ func (s *scene) together(e tree.Entry, at, n int64) int64 {
 func (s *scene) data(e tree.Entry, n int64) int64 {
 	s.t.Helper()
 	f, err := s.v.File(e)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	at := int64(-1)
 	f.Segments(func(off, size int64, hole bool) bool {
 		if !hole && size >= n+2 {
@@ -358,9 +341,7 @@ func plantOther(s *scene) []damage.Damage {
 // exactly words in which generations, 2 among them, the entry held these bytes.
 func exactly(s *scene, e tree.Entry, off, n, shift int64) string {
 	f, err := s.v.File(e)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	last := 2
 	for last < s.v.Tree().Last() && !f.File.History.Changed(uint16(last+1)) {
 		last++
@@ -419,9 +400,7 @@ func plantSwap(s *scene) []damage.Damage {
 func plantRename(s *scene) (want []damage.Damage) {
 	a, pathA := s.pick(0, s.plain)
 	b, pathB := s.pick(3, s.plain)
-	if err := unix.Renameat2(unix.AT_FDCWD, s.full(pathA), unix.AT_FDCWD, s.full(pathB), unix.RENAME_EXCHANGE); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, unix.Renameat2(unix.AT_FDCWD, s.full(pathA), unix.AT_FDCWD, s.full(pathB), unix.RENAME_EXCHANGE))
 	n := min(s.v.Size(a), s.v.Size(b))
 	for _, x := range []struct {
 		is, other       tree.Entry

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -18,9 +19,7 @@ import (
 // hole returns the blocks of a hole of the entry.
 func (s *scene) hole(e tree.Entry) (lo, n int64) {
 	f, err := s.v.File(e)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	f.Segments(func(off, size int64, hole bool) bool {
 		if start, end := (off+4095)/4096*4096, (off+size)/4096*4096; hole && end > start {
 			lo = start
@@ -68,41 +67,29 @@ func (s *scene) second(e tree.Entry) bool { return e.Kind == tree.File && !s.v.F
 // replace puts something else in place of a name.
 func (s *scene) replace(path string, with func(full string) error) {
 	s.t.Helper()
-	if err := os.Remove(s.full(path)); err != nil {
-		s.t.Fatal(err)
-	}
-	if err := with(s.full(path)); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, os.Remove(s.full(path)))
+	require.NoError(s.t, with(s.full(path)))
 }
 
 // plantLink makes a file of its own of a further name; it is right in all else.
 func plantLink(s *scene) []damage.Damage {
 	e, path := s.pick(0, s.second)
 	var st unix.Stat_t
-	if err := unix.Stat(s.full(path), &st); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, unix.Stat(s.full(path), &st))
 	firstPath := ""
 	for f := range s.v.Names(uint32(e.Number)) {
 		firstPath = s.v.Path(f)
 		break
 	}
 	s.replace(path, func(full string) error { return os.Link(s.full(firstPath), full+".keep") })
-	if err := os.Remove(s.full(path) + ".keep"); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, os.Remove(s.full(path)+".keep"))
 	in := &sharedDir{fd: unix.AT_FDCWD, path: "."}
 	w := &writer{label: Label{Owners: !options().NoOwners, Xattrs: true, Holes: true}, new: s.v}
 	f, err := s.v.File(e)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	at := e
 	at.Name = s.full(path)
-	if err := w.rewrite(make([]byte, bufferSize), in, at, f, s.v.Attributes(e)); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, w.rewrite(make([]byte, bufferSize), in, at, f, s.v.Attributes(e)))
 	return []damage.Damage{
 		{Path: path, Kind: damage.Link, What: fmt.Sprintf("is a file of its own, want another name of %q", firstPath)},
 		{Path: firstPath, Kind: damage.Link, What: fmt.Sprintf("has %d names, want %d", s.v.Links(e)-1, s.v.Links(e))},
@@ -112,9 +99,7 @@ func plantLink(s *scene) []damage.Damage {
 // plantRelink gives a file a name too many.
 func plantRelink(s *scene) []damage.Damage {
 	_, path := s.pick(2, s.plain)
-	if err := os.Link(s.full(path), s.full("more")); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, os.Link(s.full(path), s.full("more")))
 	return []damage.Damage{
 		{Path: "more", Kind: damage.Extra, What: "should not be there"},
 		{Path: path, Kind: damage.Link, What: fmt.Sprintf("has 2 names, want 1: %q", path)},
@@ -124,9 +109,7 @@ func plantRelink(s *scene) []damage.Damage {
 func plantTruncated(s *scene) []damage.Damage {
 	e, path := s.pick(1, s.plain)
 	s.silently(path, func(f *os.File) {
-		if err := f.Truncate(s.v.Size(e) - 777); err != nil {
-			s.t.Fatal(err)
-		}
+		require.NoError(s.t, f.Truncate(s.v.Size(e)-777))
 	})
 	return []damage.Damage{{Path: path, Kind: damage.Size, What: fmt.Sprintf("truncated: has %d bytes, want %d", s.v.Size(e)-777, s.v.Size(e))}}
 }
@@ -140,25 +123,17 @@ func plantLong(s *scene) []damage.Damage {
 func plantAttributes(s *scene) []damage.Damage {
 	e, path := s.pick(1, s.plain)
 	a := s.v.Attributes(e)
-	if err := os.Chmod(s.full(path), os.FileMode(a.Mode^0o001)); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, os.Chmod(s.full(path), os.FileMode(a.Mode^0o001)))
 	want := []damage.Damage{{Path: path, Kind: damage.Mode, What: fmt.Sprintf("is %04o, want %04o", a.Mode^0o001, a.Mode)}}
 	_, path = s.pick(2, s.plain)
 	info, err := os.Stat(s.full(path))
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	if err := os.Chtimes(s.full(path), info.ModTime(), info.ModTime().Add(1)); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
+	require.NoError(s.t, os.Chtimes(s.full(path), info.ModTime(), info.ModTime().Add(1)))
 	want = append(want, damage.Damage{Path: path, Kind: damage.Time, What: info.ModTime().UTC().Format("is 2006-01-02T15:04:05") + ".000000001Z, want "})
 	if os.Geteuid() == 0 {
 		e, path := s.pick(3, s.plain)
 		a := s.v.Attributes(e)
-		if err := os.Chown(s.full(path), int(a.UID)+1, int(a.GID)); err != nil {
-			s.t.Fatal(err)
-		}
+		require.NoError(s.t, os.Chown(s.full(path), int(a.UID)+1, int(a.GID)))
 		want = append(want, damage.Damage{Path: path, Kind: damage.Owner, What: fmt.Sprintf("is %d:%d, want %d:%d", a.UID+1, a.GID, a.UID, a.GID)})
 	}
 	return want
@@ -168,20 +143,14 @@ func plantXattr(s *scene) []damage.Damage {
 	_, path := s.pick(0, func(e tree.Entry) bool {
 		return s.plain(e) && len(s.v.Attributes(e).Xattrs) > 0
 	})
-	if err := unix.Setxattr(s.full(path), "user.reckon.serial", []byte("another"), 0); err != nil {
-		s.t.Fatal(err)
-	}
-	if err := unix.Removexattr(s.full(path), "user.reckon.kind"); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, unix.Setxattr(s.full(path), "user.reckon.serial", []byte("another"), 0))
+	require.NoError(s.t, unix.Removexattr(s.full(path), "user.reckon.kind"))
 	return []damage.Damage{{Path: path, Kind: damage.Xattr, What: `user.reckon.serial is "another", want`}, {Path: path, Kind: damage.Xattr, What: "user.reckon.kind: no data available"}}
 }
 
 func plantMissing(s *scene) []damage.Damage {
 	_, path := s.pick(4, s.plain)
-	if err := os.Remove(s.full(path)); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, os.Remove(s.full(path)))
 	return []damage.Damage{{Path: path, Kind: damage.Missing, What: "is not there"}}
 }
 
@@ -207,9 +176,7 @@ func plantMissingName(first bool) func(*scene) []damage.Damage {
 			gone = names[0]
 			through = names[1]
 		}
-		if err := os.Remove(s.full(gone)); err != nil {
-			s.t.Fatal(err)
-		}
+		require.NoError(s.t, os.Remove(s.full(gone)))
 		return append(content(through, at, 1, "1 bit flipped"), damage.Damage{Path: gone, Kind: damage.Missing, What: "is not there"})
 	}
 }
@@ -218,12 +185,9 @@ func plantMissingName(first bool) func(*scene) []damage.Damage {
 func plantOtherFirst(s *scene) (want []damage.Damage) {
 	e, names := s.names()
 	full := s.full(names[0])
-	if out, err := exec.Command("cp", "-a", "--sparse=always", full, full+".copy").CombinedOutput(); err != nil {
-		s.t.Fatalf("%v: %s", err, out)
-	}
-	if err := os.Rename(full+".copy", full); err != nil {
-		s.t.Fatal(err)
-	}
+	out, err := exec.Command("cp", "-a", "--sparse=always", full, full+".copy").CombinedOutput()
+	require.NoError(s.t, err, "%s", out)
+	require.NoError(s.t, os.Rename(full+".copy", full))
 	for _, name := range names[1:] {
 		want = append(want, damage.Damage{Path: name, Kind: damage.Link, What: fmt.Sprintf("is another file, want another name of %q", names[0])})
 	}
@@ -232,9 +196,7 @@ func plantOtherFirst(s *scene) (want []damage.Damage) {
 
 func plantExtra(s *scene) []damage.Damage {
 	for _, name := range []string{"notes", "two\nlines"} {
-		if err := os.WriteFile(s.full(name), nil, 0o644); err != nil {
-			s.t.Fatal(err)
-		}
+		require.NoError(s.t, os.WriteFile(s.full(name), nil, 0o644))
 	}
 	if d := (damage.Damage{Path: "two\nlines", Kind: damage.Extra, What: "x"}); strings.Contains(d.String(), "\n") {
 		s.t.Errorf("%q is two lines", d.String())
@@ -245,17 +207,13 @@ func plantExtra(s *scene) []damage.Damage {
 // plantSurvivor leaves a name that a generation has removed.
 func plantSurvivor(s *scene) []damage.Damage {
 	old, err := s.v.Tree().At(0)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	for d := range uint64(old.Totals().Directories + 1) {
 		for e := range old.Entries(d) {
 			if s.v.Has(e) {
 				continue
 			}
-			if err := os.WriteFile(s.full(old.Path(e)), nil, 0o644); err != nil {
-				s.t.Fatal(err)
-			}
+			require.NoError(s.t, os.WriteFile(s.full(old.Path(e)), nil, 0o644))
 			last := 0
 			if v, _ := s.v.Tree().At(1); v.Has(e) {
 				last = 1
@@ -270,16 +228,10 @@ func plantSurvivor(s *scene) []damage.Damage {
 func plantTarget(s *scene) []damage.Damage {
 	e, path := s.pick(0, func(e tree.Entry) bool { return e.Kind == tree.Symlink })
 	var st unix.Stat_t
-	if err := unix.Lstat(s.full(path), &st); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, unix.Lstat(s.full(path), &st))
 	s.replace(path, func(full string) error { return os.Symlink("/nowhere", full) })
-	if err := unix.Lchown(s.full(path), int(st.Uid), int(st.Gid)); err != nil {
-		s.t.Fatal(err)
-	}
-	if err := setTime(unix.AT_FDCWD, s.full(path), s.v.Attributes(e).Time); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, unix.Lchown(s.full(path), int(st.Uid), int(st.Gid)))
+	require.NoError(s.t, setTime(unix.AT_FDCWD, s.full(path), s.v.Attributes(e).Time))
 	return []damage.Damage{{Path: path, Kind: damage.Target, What: fmt.Sprintf(`leads to "/nowhere", want %q`, s.v.Target(e))}}
 }
 
@@ -308,13 +260,9 @@ func plantDirectory(s *scene) []damage.Damage {
 			wrong = e
 		}
 	}
-	if err := os.RemoveAll(s.full(gone.Name)); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, os.RemoveAll(s.full(gone.Name)))
 	mode := s.v.Attributes(wrong).Mode ^ 0o002
-	if err := os.Chmod(s.full(wrong.Name), os.FileMode(mode)); err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, os.Chmod(s.full(wrong.Name), os.FileMode(mode)))
 	return []damage.Damage{
 		{Path: gone.Name, Kind: damage.Missing, What: "is not there, nor anything below it"},
 		{Path: wrong.Name, Kind: damage.Mode, What: fmt.Sprintf("is %04o", mode)},
@@ -349,9 +297,7 @@ func TestExtraNamesAreAllowed(t *testing.T) {
 	o := options()
 	o.AllowExtra = true
 	r, err := Verify(t.Context(), s.dir, s.v, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if len(r.Damage) != 1 || r.Damage[0].Path != want[0].Path || !slices.Contains(r.Skipped, "extra names") {
 		t.Errorf("%v, skipped %q; want %v", r.Damage, r.Skipped, want)
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -34,31 +35,23 @@ func options() Options { return Options{NoOwners: os.Geteuid() != 0, Workers: 3}
 func view(t *testing.T, s tree.Spec, g int) *tree.View {
 	t.Helper()
 	tr, err := tree.New(s, 6)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	v, err := tr.At(g)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return v
 }
 
 func generate(t *testing.T, v *tree.View) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "tree")
-	if err := Generate(context.Background(), dir, v, options()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Generate(context.Background(), dir, v, options()))
 	return dir
 }
 
 func verify(t *testing.T, dir string, v *tree.View) *damage.Report {
 	t.Helper()
 	r, err := Verify(context.Background(), dir, v, options())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return r
 }
 
@@ -165,9 +158,8 @@ func TestAdvanceTouchesOnlyWhatChanges(t *testing.T) {
 		return all
 	}
 	before := written()
-	if _, err := Advance(context.Background(), dir, options()); err != nil {
-		t.Fatal(err)
-	}
+	_, err := Advance(context.Background(), dir, options())
+	require.NoError(t, err)
 	old := view(t, s, 0)
 	v := view(t, s, 1)
 	kept := 0
@@ -243,9 +235,7 @@ func TestInterruptedCallsGoOn(t *testing.T) {
 			t.Errorf("advanced what is not complete: %v", err)
 		}
 	}
-	if err := Generate(context.Background(), dir, v, options()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Generate(context.Background(), dir, v, options()))
 	right(t, dir, v)
 	for _, after := range []int64{5, 30, 80} {
 		if l, err := ReadLabel(dir); err != nil || l.Generation == 1 {
@@ -254,9 +244,8 @@ func TestInterruptedCallsGoOn(t *testing.T) {
 		cut(func(ctx context.Context, o Options) error { _, err := Advance(ctx, dir, o); return err }, after)
 	}
 	if l, _ := ReadLabel(dir); l.Generation == 0 {
-		if _, err := Advance(context.Background(), dir, options()); err != nil {
-			t.Fatal(err)
-		}
+		_, err := Advance(context.Background(), dir, options())
+		require.NoError(t, err)
 	}
 	right(t, dir, view(t, s, 1))
 }
@@ -268,9 +257,7 @@ func TestRefusesOtherDirectories(t *testing.T) {
 	other := s
 	other.Seed++
 	full := t.TempDir()
-	if err := os.WriteFile(filepath.Join(full, "mine"), nil, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(full, "mine"), nil, 0o644))
 	for what, c := range map[string]struct {
 		dir  string
 		v    *tree.View
@@ -290,18 +277,12 @@ func TestRefusesOtherDirectories(t *testing.T) {
 	}
 	label := filepath.Join(dir, LabelName)
 	text, err := os.ReadFile(label)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(label, bytes.Replace(text, []byte(`"format": 1`), []byte(`"format": 99`), 1), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(label, bytes.Replace(text, []byte(`"format": 1`), []byte(`"format": 99`), 1), 0o644))
 	if _, err := ReadLabel(dir); err == nil || !strings.Contains(err.Error(), "format 99; this reckon has format 1") {
 		t.Errorf("another format: %v", err)
 	}
-	if err := errors.Join(os.Remove(label), os.Symlink("/dev/zero", label)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(os.Remove(label), os.Symlink("/dev/zero", label)))
 	if _, err := ReadLabel(dir); err == nil || !strings.Contains(err.Error(), "longer than") {
 		t.Errorf("a label without an end: %v", err)
 	}
@@ -331,12 +312,8 @@ func TestFullDiskGoesOn(t *testing.T) {
 	if r := verify(t, into, v); r.OK() {
 		t.Error("what is there in part is said to be whole")
 	}
-	if err := unix.Mount("tmpfs", dir, "tmpfs", unix.MS_REMOUNT, "size=50m"); err != nil {
-		t.Fatal(err)
-	}
-	if err := Generate(context.Background(), into, v, options()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unix.Mount("tmpfs", dir, "tmpfs", unix.MS_REMOUNT, "size=50m"))
+	require.NoError(t, Generate(context.Background(), into, v, options()))
 	right(t, into, v)
 }
 
@@ -375,9 +352,8 @@ func TestExtremeTrees(t *testing.T) {
 			dir := generate(t, view(t, s, 0))
 			for g := range 3 {
 				if g > 0 {
-					if _, err := Advance(context.Background(), dir, options()); err != nil {
-						t.Fatal(err)
-					}
+					_, err := Advance(context.Background(), dir, options())
+					require.NoError(t, err)
 				}
 				v := view(t, s, g)
 				r := verify(t, dir, v)
@@ -393,9 +369,7 @@ func TestExtremeTrees(t *testing.T) {
 func needLongPaths(t *testing.T) {
 	t.Helper()
 	root, err := os.OpenRoot(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer root.Close()
 	name := strings.Repeat("d", 200) + "/"
 	if err := root.MkdirAll(strings.Repeat(name, 2*unix.PathMax/len(name)), 0o755); err != nil {

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // FuzzLabel reads what generated directories say of themselves: it is refused, or is written so that
@@ -16,9 +18,7 @@ func FuzzLabel(f *testing.F) {
 	dir := f.TempDir()
 	f.Fuzz(func(t *testing.T, text []byte) {
 		for _, name := range []string{LabelName, CutName} {
-			if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
 		}
 		if c, err := ReadCut(dir); err == nil {
 			c.indeterminateFiles()
@@ -27,9 +27,7 @@ func FuzzLabel(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if err := l.write(dir); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, l.write(dir))
 		if again, err := ReadLabel(dir); err != nil || again != l {
 			t.Fatalf("%q is %+v, and again %+v, %v", text, l, again, err)
 		}

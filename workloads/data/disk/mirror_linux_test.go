@@ -12,6 +12,7 @@ import (
 
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -83,9 +84,7 @@ func (m *mirror) show(t *testing.T, dir string) string {
 	t.Helper()
 	m.path = dir
 	root, err := fusefs.NewLoopbackRoot(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	at := t.TempDir()
 	o := &fusefs.Options{MountOptions: fuse.MountOptions{DirectMount: true}}
 	s, err := fusefs.Mount(at, &mirrored{root.(*fusefs.LoopbackNode), m}, o)
@@ -122,9 +121,8 @@ func TestHolesWhereNoneAreReported(t *testing.T) {
 	check(verify(t, s.dir, s.v))
 	check(verify(t, (&mirror{}).show(t, s.dir), s.v))
 	full := filepath.Join(t.TempDir(), "full")
-	if out, err := exec.Command("cp", "-a", "--sparse=never", s.dir, full).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	out, err := exec.Command("cp", "-a", "--sparse=never", s.dir, full).CombinedOutput()
+	require.NoError(t, err, "%s", out)
 	r = verify(t, full, s.v)
 	other := func(d damage.Damage) bool { return d.Kind != damage.Hole || !strings.Contains(d.What, "zeros") }
 	if len(r.Damage) < 5 || slices.ContainsFunc(r.Damage, other) {

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -20,9 +21,7 @@ import (
 func (s *scene) overwrite(f *os.File, e tree.Entry, b []byte) {
 	s.t.Helper()
 	v, err := s.v.File(e)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	require.NoError(s.t, err)
 	v.Segments(func(off, n int64, hole bool) bool {
 		if end := min(off+n, int64(len(b))); !hole && off < end {
 			s.write(f, b[off:end], off)
@@ -50,9 +49,7 @@ func loseBytes(t *testing.T, dir string, v *tree.View, old int, lost func(e tree
 	})
 	l, read := ReadLabel(dir)
 	l.Generation, l.Writing = old, v.Generation()
-	if err := errors.Join(err, read, l.write(dir)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, read, l.write(dir)))
 	if files < 5 || verify(t, dir, v).OK() {
 		t.Fatalf("%d files have lost bytes", files)
 	}
@@ -67,30 +64,23 @@ func TestCallsGoOnAfterPowerFailures(t *testing.T) {
 	next := view(t, s, 1)
 	dir := generate(t, first)
 	loseBytes(t, dir, first, noGeneration, func(e tree.Entry) []byte { return make([]byte, first.Size(e)) })
-	if err := Generate(context.Background(), dir, first, options()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Generate(context.Background(), dir, first, options()))
 	right(t, dir, first)
-	if _, err := Advance(context.Background(), dir, options()); err != nil {
-		t.Fatal(err)
-	}
+	_, err := Advance(context.Background(), dir, options())
+	require.NoError(t, err)
 	loseBytes(t, dir, next, 0, func(e tree.Entry) []byte {
 		if !first.Has(e) {
 			return nil
 		}
 		f, err := first.File(e)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		b := make([]byte, f.Size())
-		if _, err := f.ReadAt(b, 0); err != nil {
-			t.Fatal(err)
-		}
+		_, err = f.ReadAt(b, 0)
+		require.NoError(t, err)
 		return b
 	})
-	if _, err := Advance(context.Background(), dir, options()); err != nil {
-		t.Fatal(err)
-	}
+	_, err = Advance(context.Background(), dir, options())
+	require.NoError(t, err)
 	right(t, dir, next)
 }
 
@@ -130,16 +120,12 @@ func TestCompleteTreesOutlastPowerFailures(t *testing.T) {
 		} else {
 			_, err = Advance(t.Context(), live, options())
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		// Each copy is a new file. A mount namespace that another test has created may keep the previous copy mounted,
 		// and mount would then reuse its loop device and its cached inodes.
 		image := "copy" + strconv.Itoa(g)
 		err = errors.Join(run("cp", "--sparse=always", "disk", image), run("mount", "-o", "loop", image, "left"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		l, err := ReadLabel(filepath.Join(left, "tree"))
 		if err != nil || l.Generation != g || l.Writing != noGeneration {
 			t.Errorf("generation %d was complete before the power failed; its label: %+v, %v", g, l, err)
@@ -147,8 +133,6 @@ func TestCompleteTreesOutlastPowerFailures(t *testing.T) {
 		if r, err := Verify(t.Context(), filepath.Join(left, "tree"), view(t, s, g), options()); err != nil || !r.OK() {
 			t.Errorf("generation %d: %v, %v", g, r.Damage[:min(3, len(r.Damage))], err)
 		}
-		if err := unix.Unmount(left, 0); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, unix.Unmount(left, 0))
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -17,36 +19,27 @@ import (
 // begun after it. A copy is one too: it takes its time, in which the advance goes on.
 func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 	tr, err := tree.New(tree.Spec{Seed: 4, Size: 3 << 20, Files: 400, Directories: 20, Fanout: 5, Symlinks: stream.DrawOne / 10, Holes: stream.DrawOne / 10, Change: stream.DrawOne / 2, Growth: stream.DrawOne / 10, Attributes: stream.DrawOne / 4}, 2)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	base := t.TempDir()
 	dir := filepath.Join(base, "tree")
 	snapshot := filepath.Join(base, "snapshot")
 	o := Options{NoOwners: true}
 	first := at(t, tr, 0)
-	if err := Generate(t.Context(), dir, first, o); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Generate(t.Context(), dir, first, o))
 	o.Snapshot = func(ctx context.Context) error {
 		return exec.CommandContext(ctx, "cp", "-a", "--reflink=auto", dir, snapshot).Run()
 	}
-	if _, err := Advance(t.Context(), dir, o); err != nil {
-		t.Fatal(err)
-	}
+	_, err = Advance(t.Context(), dir, o)
+	require.NoError(t, err)
 	cut, err := ReadCut(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	total := countChanges(first, at(t, tr, 1))
 	if cut.Generation != 1 || cut.Written != total/2 || len(cut.Writing) > 2*o.workers()+1 || cut.Begun < cut.Written || cut.Begun > total {
 		t.Errorf("%+v of %d changed files", cut, total)
 	}
 	verify := func() string {
 		r, err := VerifySnapshot(t.Context(), snapshot, tr, cut, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if len(r.Damage) == 0 {
 			return ""
 		}
@@ -66,9 +59,7 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 		return e.Kind == tree.File && before.Has(e) && after.Changed(e) && after.Size(e) > 100
 	})
 	old := filepath.Join(base, "old")
-	if err := Generate(t.Context(), old, before, Options{NoOwners: true}); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, Generate(t.Context(), old, before, Options{NoOwners: true}))
 	path := after.Path(lost)
 	kept := filepath.Join(base, "kept")
 	move(t, filepath.Join(snapshot, path), kept)
@@ -85,9 +76,7 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 	s.cut = cut
 	early := findEntry(t, after, s.pickUntouched(), func(e tree.Entry) bool { return e.Kind == tree.File && !before.Has(e) })
 	path = after.Path(early)
-	if err := os.WriteFile(filepath.Join(snapshot, path), []byte("early"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(snapshot, path), []byte("early"), 0o600))
 	if wrong := verify(); !strings.Contains(wrong, "made after the snapshot") && !strings.Contains(wrong, "want") {
 		t.Errorf("%s was written after the snapshot; found %q", path, wrong)
 	}
@@ -96,9 +85,7 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 func at(t *testing.T, tr *tree.Tree, generation int) *tree.View {
 	t.Helper()
 	v, err := tr.At(generation)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return v
 }
 
@@ -126,7 +113,5 @@ func findEntry(t *testing.T, v *tree.View, pick, want func(tree.Entry) bool) (fo
 
 func move(t *testing.T, from, to string) {
 	t.Helper()
-	if err := os.Rename(from, to); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Rename(from, to))
 }

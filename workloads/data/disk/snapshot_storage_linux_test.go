@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -49,33 +50,20 @@ func TestSnapshotsOfStorage(t *testing.T) {
 					_ = unix.Unmount(filepath.Join(dir, at), 0)
 				}
 			})
-			if err := run("truncate -s " + s.size + " disk; " + s.mkfs + " -q disk; mkdir mnt"); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, run("truncate -s "+s.size+" disk; "+s.mkfs+" -q disk; mkdir mnt"))
 			if err := run("mount -o loop disk mnt"); err != nil {
 				testenv.Skip(t, "root, loop devices or a kernel that has the file system: ", err)
 			}
-			if err := run(s.setUp); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, run(s.setUp))
 			tr, err := tree.New(tree.Spec{Seed: 4, Size: 3 << 20, Files: 300, Directories: 20, Fanout: 5, Symlinks: stream.DrawOne / 10, Holes: stream.DrawOne / 10, Change: stream.DrawOne / 2, Growth: stream.DrawOne / 10, Attributes: stream.DrawOne / 4}, 1)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			live := filepath.Join(dir, "mnt/tree")
-			if err := Generate(t.Context(), live, at(t, tr, 0), Options{}); err != nil {
-				t.Fatal(err)
-			}
-			if _, err := Advance(t.Context(), live, Options{Snapshot: func(context.Context) error { return run(s.take) }}); err != nil {
-				t.Fatal(err)
-			}
-			if err := run(s.show); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, Generate(t.Context(), live, at(t, tr, 0), Options{}))
+			_, err = Advance(t.Context(), live, Options{Snapshot: func(context.Context) error { return run(s.take) }})
+			require.NoError(t, err)
+			require.NoError(t, run(s.show))
 			cut, err := ReadCut(live)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			r, err := VerifySnapshot(t.Context(), filepath.Join(dir, s.at), tr, cut, Options{})
 			if err != nil || !r.OK() {
 				t.Fatalf("%+v: %v, %v", cut, r.Damage, err)

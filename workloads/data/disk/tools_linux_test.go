@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/config"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -42,27 +44,18 @@ func BenchmarkTools(b *testing.B) {
 	const duplication = 2
 	size := testenv.Sized[int64](128<<20, 4<<20)
 	redundancy, err := config.Codec{Name: "zstd", Level: 3}.Calibrate(2)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	compression := map[string]float64{}
 	for _, c := range config.Reported {
-		if compression[c.String()], err = c.Measure(redundancy); err != nil {
-			b.Fatal(err)
-		}
+		compression[c.String()], err = c.Measure(redundancy)
+		require.NoError(b, err)
 	}
 	t, err := tree.New(tree.Spec{Seed: 1, Size: size, Files: 50, Directories: 5, Fanout: 5, Redundancy: redundancy, Duplication: duplication, DedupUnit: 16 << 10, Change: stream.DrawOne / 10}, 0)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	v, err := t.At(0)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	dir := filepath.Join(b.TempDir(), "tree")
-	if err := Generate(context.Background(), dir, v, Options{NoOwners: true}); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, Generate(context.Background(), dir, v, Options{NoOwners: true}))
 	var rows []ratio
 	for _, x := range tools {
 		if _, err := exec.LookPath(programOf(x.run)); err != nil {
@@ -72,17 +65,14 @@ func BenchmarkTools(b *testing.B) {
 		out := b.TempDir()
 		cmd := exec.Command("sh", "-c", x.run)
 		cmd.Env = append(os.Environ(), "TREE="+dir, "OUT="+out)
-		if text, err := cmd.CombinedOutput(); err != nil {
-			b.Fatalf("%s: %v\n%s", x.name, err, text)
-		}
+		text, err := cmd.CombinedOutput()
+		require.NoError(b, err, "%s: %v\n%s", x.name, err, text)
 		r := ratio{x.name, x.want(compression, duplication), float64(size) / float64(bytesBelow(b, out))}
 		rows = append(rows, r)
 		fmt.Printf("%-32s predicted %.2f, measured %.2f\n", r.name, r.want, r.got)
 	}
 	if to := os.Getenv("RECKON_PLOT"); to != "" {
-		if err := os.WriteFile(to, drawRatios(rows), 0o644); err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, os.WriteFile(to, drawRatios(rows), 0o644))
 	}
 }
 
@@ -105,9 +95,7 @@ func bytesBelow(b *testing.B, dir string) (sum int64) {
 		}
 		return err
 	})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	return sum
 }
 

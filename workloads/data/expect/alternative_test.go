@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -13,19 +15,13 @@ func TestARestoreMayHoldEitherTreeButNotBoth(t *testing.T) {
 	spec := usual.Tree().Spec
 	spec.Redundancy = stream.DrawRateOf(0.05)
 	other, err := tree.New(spec, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	alternative, err := other.At(1)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	views := []*tree.View{usual, alternative}
 	for i, v := range views {
 		r, err := New(usual, ".", Options{Spool: t.TempDir(), Alternative: other})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		x := &restorer{t: t, r: rand.New(rand.NewPCG(1, 2)), v: v, first: map[uint64]*Node{}}
 		x.directory(r.Root(), 0)
 		if report := r.Report(); !report.OK() || x.wrong != nil {

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
@@ -25,13 +27,9 @@ func view(t *testing.T, g int) *tree.View {
 		Symlinks: stream.DrawRateOf(0.1), Holes: stream.DrawRateOf(0.2), HardLinks: stream.DrawRateOf(0.3), Xattrs: stream.DrawRateOf(0.3),
 		Change: stream.DrawRateOf(0.2), Growth: stream.DrawRateOf(0.05), Start: time.Unix(1e9, 0), Period: time.Hour,
 	}, 3)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	v, err := tr.At(g)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return v
 }
 
@@ -150,9 +148,7 @@ func restored(t *testing.T, g int, o Options) (*Restore, *restorer) {
 	v := view(t, g)
 	o.Spool = t.TempDir()
 	r, err := New(v, ".", o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	x := &restorer{t: t, r: rand.New(rand.NewPCG(uint64(g), 9)), v: v, first: map[uint64]*Node{}}
 	x.directory(r.Root(), 0)
 	return r, x
@@ -161,9 +157,8 @@ func restored(t *testing.T, g int, o Options) (*Restore, *restorer) {
 func TestRestoreOfEveryGeneration(t *testing.T) {
 	for g := range 4 {
 		r, x := restored(t, g, Options{})
-		if _, err := r.Root().Create(damage.LabelName, 0o644); err != nil { // a backup of a generated directory has it
-			t.Fatal(err)
-		}
+		_, err := r.Root().Create(damage.LabelName, 0o644)
+		require.NoError(t, err) // a backup of a generated directory has it
 		report := r.Report()
 		want := x.v.Totals()
 		if !report.OK() || report.Files != want.Files || report.Directories != want.Directories || report.Bytes != want.Bytes {
@@ -185,9 +180,8 @@ func pick(t *testing.T, r *Restore, v *tree.View, n int) (*Node, tree.Entry, str
 			at := r.Root()
 			for part := range strings.SplitSeq(v.Path(e), "/") {
 				var err error
-				if at, err = at.Lookup(part); err != nil {
-					t.Fatal(err)
-				}
+				at, err = at.Lookup(part)
+				require.NoError(t, err)
 			}
 			return at, e, v.Path(e)
 		}
@@ -228,17 +222,15 @@ func TestWrongWritesAreNamed(t *testing.T) {
 		t.Errorf("a right write amid wrong bytes: %v", err)
 	}
 	half := int64(2000)
-	if _, err := n.WriteAt(b[at:at+half], at); err != nil {
-		t.Fatal(err)
-	}
+	_, err := n.WriteAt(b[at:at+half], at)
+	require.NoError(t, err)
 	n.SetAttributes(func(a *Attributes) { *a = before })
 	d := r.Report().Damage
 	if len(d) != 1 || d[0].Off != at+half || d[0].Origin == nil || d[0].Origin.Offset != 333+half {
 		t.Errorf("%v", d)
 	}
-	if _, err := n.WriteAt(b, 0); err != nil {
-		t.Fatal(err)
-	}
+	_, err = n.WriteAt(b, 0)
+	require.NoError(t, err)
 	n.SetAttributes(func(a *Attributes) { *a = before })
 	if all := findings(r); all != "" {
 		t.Errorf("after all is written over: %s", all)
@@ -262,9 +254,8 @@ func TestEveryWrongPlaceCounts(t *testing.T) {
 	if _, err := n.ReadAt(got, 0); err != nil || !bytes.Equal(got, wrong) {
 		t.Errorf("what was written wrongly does not read back: %v", err)
 	}
-	if _, err := n.WriteAt(b[:damage.MaxDamage], 0); err != nil {
-		t.Fatal(err)
-	}
+	_, err := n.WriteAt(b[:damage.MaxDamage], 0)
+	require.NoError(t, err)
 	n.SetAttributes(func(a *Attributes) { *a = before })
 	if all := findings(r); strings.Count(all, "\n") != 1 || !strings.HasPrefix(all, path+": content: bytes 1000 to 1099: ") {
 		t.Errorf("%s", all)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -69,9 +71,7 @@ func TestReadsBackAsAFile(t *testing.T) {
 	for n := range uint64(40) {
 		rnd := rand.New(rand.NewPCG(n, 10))
 		r, err := New(v, ".", Options{RecordOnly: true, Spool: t.TempDir()})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		_, e, _ := func() (*Node, tree.Entry, string) {
 			for e := range v.Entries(0) {
 				if e.Kind == tree.File && v.Size(e) > 3000 {
@@ -112,9 +112,8 @@ func TestReadsBackAsAFile(t *testing.T) {
 				if rnd.IntN(2) == 0 && at < len(expected) {
 					copy(b, expected[at:])
 				}
-				if _, err := file.WriteAt(b, int64(at)); err != nil {
-					t.Fatal(err)
-				}
+				_, err := file.WriteAt(b, int64(at))
+				require.NoError(t, err)
 				if at+len(b) > len(model) && len(b) > 0 {
 					model = append(model, make([]byte, at+len(b)-len(model))...)
 				}

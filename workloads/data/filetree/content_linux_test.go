@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -19,13 +21,9 @@ func TestDamagedFileCountsOnce(t *testing.T) {
 		report.Damage = append(report.Damage, d, d)
 	}
 	tr, err := tree.New(tree.Spec{Seed: 1, Files: 1, Size: 100}, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	view, err := tr.At(0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var r kibishii.Result
 	addDamage(&r, &report, view)
 	if r.ExtraFiles != files || len(r.Damage) != kibishii.MaxDamage || r.MoreDamage != 3 {
@@ -37,14 +35,14 @@ func TestDamagedFileCountsOnce(t *testing.T) {
 // After a crash, a tree may be at the completed pass or anywhere after it, but not before.
 func TestFileTreeAfterACrash(t *testing.T) {
 	spec, err := parseTree("size=1MiB,change_rate=0.3")
-	requireNoError(t, err)
+	require.NoError(t, err)
 	f := &fileTree{Spec: spec, Generations: 10}
 	root := t.TempDir()
 	run := func(ctx context.Context, cmd kibishii.Command, pass int32) (kibishii.Result, error) {
 		return f.RunCommand(ctx, cmd, root, kibishii.Spec{Pass: pass}, kibishii.Options{Snapshot: true})
 	}
 	_, err = run(t.Context(), kibishii.CmdGenerate, 2)
-	requireNoError(t, err)
+	require.NoError(t, err)
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, state := range []string{"at rest", "interrupted"} {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
@@ -51,14 +52,10 @@ func (r *resting) AtRest(_ context.Context, do func(string) (string, error)) (er
 func corrupt(t *testing.T, kind string, number uint64) reckon.Strike {
 	t.Helper()
 	reg, err := reckon.Faults.Lookup("corrupt-data")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet("corrupt-data", pflag.ContinueOnError)
 	fault := reg.New(fs)
-	if err := fs.Set("corrupt", kind); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Set("corrupt", kind))
 	setting := reckon.Setting{Seed: 1, Duration: 30 * time.Second, Nodes: []string{"n1"}, Clients: []string{"c1"}, HasWorkers: true}
 	return fault.Strikes(setting, seed.Stream(number, "fault corrupt-data"))[0]
 }
@@ -78,15 +75,12 @@ func proving(t *testing.T, w *resting) (verify func() []kibishii.Damage) {
 	s := treeSpec
 	w.pass = func() {
 		s.Pass++
-		if _, err := kibishii.Generate(t.Context(), w.tree, s, treeOptions); err != nil {
-			t.Fatal(err)
-		}
+		_, err := kibishii.Generate(t.Context(), w.tree, s, treeOptions)
+		require.NoError(t, err)
 	}
 	return func() []kibishii.Damage {
 		r, err := kibishii.Verify(t.Context(), w.tree, s, treeOptions)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return r.Damage
 	}
 }
@@ -95,9 +89,7 @@ func proving(t *testing.T, w *resting) (verify func() []kibishii.Damage) {
 func naming(t *testing.T, w *resting, number uint64) (verify func() []kibishii.Damage) {
 	o := disk.Options{NoOwners: true}
 	tr, err := tree.New(tree.Spec{Seed: number, Size: 400_000, Files: 9, Directories: 2, Fanout: 2, Change: stream.DrawOne / 10}, 2)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	generation := -1
 	w.pass = func() {
 		generation++
@@ -107,19 +99,13 @@ func naming(t *testing.T, w *resting, number uint64) (verify func() []kibishii.D
 		} else if err == nil {
 			_, err = disk.Advance(t.Context(), w.tree, o)
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 	}
 	return func() (all []kibishii.Damage) {
 		v, err := tr.At(generation)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		r, err := disk.Verify(t.Context(), w.tree, v, o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, d := range r.Damage {
 			all = append(all, kibishii.Damage{Path: d.Path, What: d.Detail()})
 		}
@@ -142,9 +128,7 @@ func TestDamageIsWhatVerifyingFinds(t *testing.T) {
 					verify = naming(t, w, number)
 				}
 				in, err := corrupt(t, kind, number).Inject(t.Context(), crew{workers: []worker.Worker{w}})
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				want := 1
 				if kind == "swap" {
 					want = 2

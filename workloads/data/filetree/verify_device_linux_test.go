@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
@@ -19,13 +20,6 @@ import (
 )
 
 func TestMain(m *testing.M) { hosttest.Main(m) }
-
-func requireNoError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 // Files are damaged on the device, while the page cache still holds what was written.
 func TestVerifyReadsTheDevice(t *testing.T) {
@@ -40,10 +34,10 @@ func TestVerifyReadsTheDevice(t *testing.T) {
 	for name, content := range contents {
 		t.Run(name, func(t *testing.T) {
 			v, err := disks.New(disks.Config{Image: filepath.Join(t.TempDir(), "image"), At: t.TempDir()})
-			requireNoError(t, err)
+			require.NoError(t, err)
 			defer v.Close()
 			_, err = content(t.Context(), kibishii.CmdGenerate, v.Dir(), spec, kibishii.Options{})
-			requireNoError(t, err)
+			require.NoError(t, err)
 			zeroFirstBlocks(t, v)
 			r, err := content(t.Context(), kibishii.CmdVerify, v.Dir(), spec, kibishii.Options{})
 			if err != nil || r.CorruptedFiles != files || r.FromMemory != "" {
@@ -57,17 +51,17 @@ func TestVerifyReadsTheDevice(t *testing.T) {
 func zeroFirstBlocks(t *testing.T, v *disks.Volume) {
 	const fibmap, blockSize = 1, 4096
 	image, err := os.OpenFile(v.Image, os.O_WRONLY, 0)
-	requireNoError(t, err)
+	require.NoError(t, err)
 	defer image.Close()
-	requireNoError(t, filepath.WalkDir(v.Dir(), func(path string, e fs.DirEntry, err error) error {
+	require.NoError(t, filepath.WalkDir(v.Dir(), func(path string, e fs.DirEntry, err error) error {
 		if err != nil || !e.Type().IsRegular() || strings.HasPrefix(e.Name(), ".") {
 			return err
 		}
 		f, err := os.Open(path)
-		requireNoError(t, err)
+		require.NoError(t, err)
 		defer f.Close()
 		block, err := unix.IoctlGetUint32(int(f.Fd()), fibmap)
-		requireNoError(t, err)
+		require.NoError(t, err)
 		_, err = image.WriteAt(make([]byte, blockSize), int64(block)*blockSize)
 		return err
 	}))

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/workloads/data/expect"
@@ -24,16 +25,13 @@ type handle struct {
 func handleOf(t *testing.T, path string) handle {
 	t.Helper()
 	h, _, err := unix.NameToHandleAt(unix.AT_FDCWD, path, 0)
-	if err != nil {
-		t.Fatalf("%s: %v", path, err)
-	}
+	require.NoError(t, err, path)
 	x := handle{path: path, h: h}
 	if info, err := os.Lstat(path); err != nil {
 		t.Fatal(err)
 	} else if info.Mode().IsRegular() {
-		if x.want, err = os.ReadFile(path); err != nil {
-			t.Fatal(err)
-		}
+		x.want, err = os.ReadFile(path)
+		require.NoError(t, err)
 	}
 	return x
 }
@@ -42,9 +40,7 @@ func handleOf(t *testing.T, path string) handle {
 func (h handle) open(t *testing.T, dir string) (int, error) {
 	t.Helper()
 	at, err := unix.Open(dir, unix.O_RDONLY|unix.O_DIRECTORY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer unix.Close(at)
 	fd, err := unix.OpenByHandleAt(at, h.h, unix.O_RDONLY)
 	if errors.Is(err, unix.EPERM) {
@@ -92,9 +88,7 @@ func TestHandlesStayValid(t *testing.T) {
 	restored := restoreOne(t, s)
 	gone := []handle{handleOf(t, restored), handleOf(t, filepath.Dir(restored))}
 	// To mount it again with the same options has the kernel forget all names, and so the nodes.
-	if err := unix.Mount("", s.dir, "", unix.MS_REMOUNT|unix.MS_NOSUID|unix.MS_NODEV, ""); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, unix.Mount("", s.dir, "", unix.MS_REMOUNT|unix.MS_NOSUID|unix.MS_NODEV, ""))
 	for _, h := range append(all, gone...) {
 		h.opens(t, s.dir)
 	}
@@ -114,11 +108,7 @@ func TestHandlesStayValid(t *testing.T) {
 func restoreOne(t *testing.T, s *scene) (path string) {
 	t.Helper()
 	path = s.at("restore1", "a", "b")
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, []byte("restored"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	require.NoError(t, os.WriteFile(path, []byte("restored"), 0o644))
 	return path
 }

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/data/damage"
 	"github.com/reckon-bench/reckon/workloads/data/disk"
@@ -45,9 +47,7 @@ func newScene(t *testing.T, o expect.Options) *scene {
 		Change: stream.DrawRateOf(0.1), Growth: stream.DrawRateOf(0.03), Attributes: stream.DrawRateOf(0.1),
 		Start: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), Period: 48 * time.Hour,
 	}, 4)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := &scene{t: t, dir: t.TempDir()}
 	var folders []Folder
 	generations := 5
@@ -56,21 +56,15 @@ func newScene(t *testing.T, o expect.Options) *scene {
 	}
 	for g := range generations {
 		v, err := tr.At(g)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		r, err := expect.New(v, ".", o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		s.views, s.restores = append(s.views, v), append(s.restores, r)
 		name := string(rune('0' + g))
 		folders = append(folders, Folder{Name: "gen" + name, View: v}, Folder{Name: "restore" + name, Restore: r})
 	}
 	server, err := Mount(s.dir, folders)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	testenv.UnmountFUSE(t, server)
 	return s
 }
@@ -268,12 +262,8 @@ func TestWrongRestoreFails(t *testing.T) {
 	}
 	var r damage.Report
 	text, err := os.ReadFile(s.at("restore2" + reportSuffix))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal(text, &r); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(text, &r))
 	kinds := map[damage.Kind]int{}
 	stale := 0
 	for _, d := range r.Damage {

@@ -3,6 +3,8 @@ package remote
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/expect"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
@@ -11,13 +13,9 @@ import (
 // not generated is never restored.
 func FuzzServer(f *testing.F) {
 	tr, err := tree.New(tree.Spec{Seed: 3, Size: 1 << 16, Files: 8, Directories: 2, Fanout: 2}, 0)
-	if err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, err)
 	v, err := tr.At(0)
-	if err != nil {
-		f.Fatal(err)
-	}
+	require.NoError(f, err)
 	for e := range v.Entries(0) {
 		f.Add("/gen/"+e.Name, "/restore/"+e.Name, int64(0), []byte("x"))
 	}
@@ -26,14 +24,10 @@ func FuzzServer(f *testing.F) {
 	spool := f.TempDir()
 	f.Fuzz(func(t *testing.T, path, to string, off int64, b []byte) {
 		r, err := expect.New(v, ".", expect.Options{Spool: spool})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		s := &Server{}
 		s.AddView("/gen", v)
-		if err := s.AddRestore("/restore", r); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.AddRestore("/restore", r))
 		for _, p := range []string{path, to} {
 			e, err := s.Stat(p)
 			if err == nil && e.Kind == tree.File {

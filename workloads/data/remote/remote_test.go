@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/apache/thrift/lib/go/thrift"
+	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
@@ -35,16 +36,12 @@ type client struct {
 
 func grpcClient(t *testing.T, s *Server) client {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	g := NewGRPC(s)
 	go func() { _ = g.Serve(l) }()
 	t.Cleanup(g.Stop)
 	conn, err := grpc.NewClient(l.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	t.Cleanup(func() { conn.Close() })
 	c := datapb.NewDataClient(conn)
 	ctx := t.Context()
@@ -95,15 +92,11 @@ func thriftClient(t *testing.T, s *Server) client {
 	if err == nil {
 		err = server.Listen()
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	go func() { _ = server.AcceptLoop() }()
 	t.Cleanup(func() { _ = server.Stop() })
 	transport := thrift.NewTFramedTransportConf(thrift.NewTSocketConf(socket.Addr().String(), nil), nil)
-	if err := transport.Open(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, transport.Open())
 	t.Cleanup(func() { _ = transport.Close() })
 	c := datathrift.NewDataClientFactory(transport, thrift.NewTBinaryProtocolFactoryConf(nil))
 	ctx := t.Context()
@@ -205,28 +198,18 @@ func copyTree(c client, from, to string, links map[uint64]string) error {
 
 func TestRestoreByCalls(t *testing.T) {
 	tr, err := tree.New(tree.Spec{Seed: 3, Size: 2 << 20, Files: 60, Directories: 5, Fanout: 2, Symlinks: stream.DrawOne / 10, HardLinks: stream.DrawOne / 2, Xattrs: stream.DrawOne / 3, Change: stream.DrawOne / 5}, 2)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	v, err := tr.At(2)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for name, connect := range map[string]func(*testing.T, *Server) client{"gRPC": grpcClient, "Thrift": thriftClient} {
 		t.Run(name, func(t *testing.T) {
 			r, err := expect.New(v, ".", expect.Options{Spool: t.TempDir()})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			s := &Server{}
 			s.AddView("/gen2", v)
-			if err := s.AddRestore("/restore2", r); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, s.AddRestore("/restore2", r))
 			c := connect(t, s)
-			if err := copyTree(c, "/gen2", "/restore2", map[uint64]string{}); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, copyTree(c, "/gen2", "/restore2", map[uint64]string{}))
 			ok, wrong, err := c.report("/restore2")
 			if !ok || err != nil {
 				t.Fatalf("%v, %v", wrong, err)
@@ -265,26 +248,16 @@ func TestRestoreByCalls(t *testing.T) {
 func small(t *testing.T) *Server {
 	t.Helper()
 	tr, err := tree.New(tree.Spec{Seed: 3, Size: 1 << 16, Files: 8, Directories: 2, Fanout: 2}, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	v, err := tr.At(0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r, err := expect.New(v, ".", expect.Options{Spool: t.TempDir()})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := &Server{}
 	s.AddView("/gen0", v)
-	if err := s.AddRestore("/restore0", r); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.AddRestore("/restore0", r))
 	for _, name := range []string{"a", "b", "c"} {
-		if err := s.Create(Entry{Path: "/restore0/" + name, Kind: tree.File}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, s.Create(Entry{Path: "/restore0/" + name, Kind: tree.File}))
 	}
 	return s
 }
@@ -309,9 +282,7 @@ func TestMistakesAreRefused(t *testing.T) {
 // A client that removes or renames what it was shown still sees all that follows.
 func TestListGoesOnAfterANameThatIsGone(t *testing.T) {
 	s := small(t)
-	if err := s.Remove("/restore0/a"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Remove("/restore0/a"))
 	all, more, err := s.List("/restore0", "a", 0)
 	if err != nil || more || len(all) != 2 || all[0].Path != "/restore0/b" || all[1].Path != "/restore0/c" {
 		t.Errorf("after a are %v, %v, %v", all, more, err)

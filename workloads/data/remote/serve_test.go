@@ -10,22 +10,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 	"github.com/reckon-bench/reckon/workloads/data/tree"
 )
 
 func TestRangesAreTheFiles(t *testing.T) {
 	tr, err := tree.New(tree.Spec{Seed: 5, Size: 1 << 20, Files: 40, Directories: 5, Fanout: 3, Change: stream.DrawRateOf(0.1), Start: time.Unix(0, 0), Period: time.Hour}, 2)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	h := NewHandler()
 	var views []*tree.View
 	for g := range 3 {
 		v, err := tr.At(g)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		views = append(views, v)
 		h.Add(fmt.Sprintf("/gen%d", g), v)
 	}
@@ -34,21 +32,15 @@ func TestRangesAreTheFiles(t *testing.T) {
 	get := func(path, span string) (int, []byte) {
 		t.Helper()
 		r, err := http.NewRequest(http.MethodGet, s.URL+path, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if span != "" {
 			r.Header.Set("Range", span)
 		}
 		resp, err := s.Client().Do(r)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		defer resp.Body.Close()
 		b, err := io.ReadAll(resp.Body)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return resp.StatusCode, b
 	}
 	for g, v := range views {
@@ -59,13 +51,10 @@ func TestRangesAreTheFiles(t *testing.T) {
 			}
 			files++
 			f, err := v.File(e)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			want := make([]byte, f.Size())
-			if _, err := f.ReadAt(want, 0); err != nil {
-				t.Fatal(err)
-			}
+			_, err = f.ReadAt(want, 0)
+			require.NoError(t, err)
 			path := fmt.Sprintf("/gen%d/%s", g, v.Path(e))
 			if code, got := get(path, ""); code != http.StatusOK || !bytes.Equal(got, want) {
 				t.Errorf("%s: %d, %d bytes of %d", path, code, len(got), len(want))

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // Golden vectors of format version 1: SHA-256 of a file of 1,000,000 bytes of
@@ -31,27 +33,21 @@ func TestGoldenVectors(t *testing.T) {
 	} {
 		c.o.Seed = 12
 		content, err := New(c.o)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f := content.Stream(7, 1_000_000)
 		if c.pool {
-			if f.Pool, err = content.NewPool(0, 8<<10, 1000, 50); err != nil {
-				t.Fatal(err)
-			}
+			f.Pool, err = content.NewPool(0, 8<<10, 1000, 50)
+			require.NoError(t, err)
 			f.First = 100
 		}
 		for g := uint16(1); g <= c.generation; g++ {
 			n := f.History.SizeAt(g) / 100 * int64(g)
-			if err := f.Advance(g, Change{n, n / 2}, c.spread); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, f.Advance(g, Change{n, n / 2}, c.spread))
 		}
 		v := f.At(c.generation)
 		sum := sha256.New()
-		if _, err := io.Copy(sum, io.NewSectionReader(v, 0, v.Size())); err != nil {
-			t.Fatal(err)
-		}
+		_, err = io.Copy(sum, io.NewSectionReader(v, 0, v.Size()))
+		require.NoError(t, err)
 		if got := fmt.Sprintf("%x", sum.Sum(nil)); got != c.want {
 			t.Errorf("%s, generation %d, %d bytes: %s", c.name, c.generation, v.Size(), got)
 		}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 	"testing/iotest"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestSourcesAreFoundAgain(t *testing.T) {
@@ -51,9 +53,7 @@ func TestSourcesAreFoundAgain(t *testing.T) {
 func TestBytesNameTheirSource(t *testing.T) {
 	for _, redundancy := range []DrawRate{0, DrawOne / 2, 2 * DrawOne} {
 		c, err := New(Options{Seed: 5, Redundancy: redundancy})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		b := make([]byte, 1<<20)
 		want := Source{77, 3, 12345 * cellBytes}
 		c.fill(b, tagOwn, want)
@@ -80,19 +80,14 @@ func TestBytesNameTheirSource(t *testing.T) {
 func TestPoolRepeatsExactly(t *testing.T) {
 	const unit, blocks, contents = 4 << 10, 1000, 300
 	c, err := New(Options{Seed: 9})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	pool, err := c.NewPool(0, unit, blocks, contents)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	f := c.Stream(1, blocks*unit+100)
 	f.Pool = pool
 	b := make([]byte, f.History.Size)
-	if _, err := f.At(0).ReadAt(b, 0); err != nil {
-		t.Fatal(err)
-	}
+	_, err = f.At(0).ReadAt(b, 0)
+	require.NoError(t, err)
 	at := map[string][]uint64{}
 	for i := range uint64(blocks) {
 		s := string(b[i*unit:][:unit])
@@ -121,9 +116,7 @@ func TestPoolRepeatsExactly(t *testing.T) {
 
 func TestExampleOfTheArticle(t *testing.T) {
 	s, err := NewStep(1, 1, 100<<20, Change{10 << 20, 2 << 20}, Usual)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if s.Insert != 9<<20 || s.Overwrite != 1<<20 || s.Delete != 1<<20 || s.New != 108<<20 {
 		t.Errorf("%+v", s)
 	}
@@ -141,18 +134,14 @@ func TestExampleOfTheArticle(t *testing.T) {
 
 func TestRefusesWhatCannotBe(t *testing.T) {
 	c, err := New(Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, change := range []Change{{-1, 0}, {0, -1}, {0, 11}} {
 		if err := c.Stream(1, 10).Advance(1, change, Usual); err == nil {
 			t.Errorf("%+v is accepted", change)
 		}
 	}
 	f := c.Stream(1, 10)
-	if err := f.Advance(2, Change{5, 5}, Usual); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, f.Advance(2, Change{5, 5}, Usual))
 	for _, generation := range []uint16{0, 1, 2} {
 		if err := f.Advance(generation, Change{1, 1}, Usual); err == nil {
 			t.Errorf("generation %d after 2 is accepted", generation)
@@ -178,9 +167,8 @@ func TestReadsAsAReader(t *testing.T) {
 	f := history(t, r, Options{Seed: 3})
 	v := f.At(9)
 	want := make([]byte, v.Size())
-	if _, err := v.ReadAt(want, 0); err != nil {
-		t.Fatal(err)
-	}
+	_, err := v.ReadAt(want, 0)
+	require.NoError(t, err)
 	if err := iotest.TestReader(io.NewSectionReader(v, 0, v.Size()), want); err != nil {
 		t.Error(err)
 	}
@@ -202,13 +190,9 @@ func FuzzStep(f *testing.F) {
 			t.Skip()
 		}
 		c, err := New(Options{Seed: seed})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		file := c.Stream(1, size)
-		if err := file.Advance(1, Change{add, del}, Spread{extent, int64(align)}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, file.Advance(1, Change{add, del}, Spread{extent, int64(align)}))
 		want := model(t, file)[1]
 		checkView(t, rand.New(rand.NewPCG(seed, 1)), file.At(1), want)
 	})

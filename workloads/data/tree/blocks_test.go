@@ -8,6 +8,8 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -38,9 +40,7 @@ func TestBlocksOfPoolsAreFoundAgain(t *testing.T) {
 			return
 		}
 		f, err := v.File(e)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for i := range f.Size() / s.DedupUnit {
 			block := f.File.First + uint64(i)
 			if other, ok := holds[block]; ok {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -33,9 +35,7 @@ func TestGoldenVectors(t *testing.T) {
 				fmt.Fprintln(sum, v.Target(e))
 			case File:
 				f, err := v.File(e)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				fmt.Fprintln(sum, f.File.Stream, f.File.First, f.File.History.Birth, len(f.File.History.Steps))
 			}
 		})

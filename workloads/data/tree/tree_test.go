@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
 
@@ -44,18 +46,14 @@ func random(r *rand.Rand) Spec {
 func tree(t testing.TB, s Spec, last int) *Tree {
 	t.Helper()
 	tr, err := New(s, last)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return tr
 }
 
 func at(t testing.TB, tr *Tree, g int) *View {
 	t.Helper()
 	v, err := tr.At(g)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return v
 }
 
@@ -126,9 +124,7 @@ func TestTotalsAreExact(t *testing.T) {
 func checkFile(t *testing.T, v *View, e Entry, all []Entry) int64 {
 	t.Helper()
 	f, err := v.File(e)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if f.Size() != v.Size(e) || f.Size() < 1 {
 		t.Fatalf("%s: size %d, of its content %d", v.Path(e), v.Size(e), f.Size())
 	}
@@ -194,9 +190,7 @@ func TestRatesAreKept(t *testing.T) {
 					t.Fatalf("%s: changed by generation %d at %v", e.Name, g, after.Time)
 				}
 				f, err := v.File(e)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				step := f.File.History.Steps[len(f.File.History.Steps)-1]
 				for _, x := range f.File.History.Steps {
 					if int(x.Generation) == g {
@@ -279,13 +273,9 @@ func TestBillionFiles(t *testing.T) {
 // What an entry is, is found by its kind, its generation and its number alone.
 func TestEntriesAreFoundByNumber(t *testing.T) {
 	tr, err := New(Spec{Seed: 5, Size: 1 << 20, Files: 300, Directories: 20, Fanout: 3, Symlinks: stream.DrawOne / 10, HardLinks: stream.DrawOne / 3, Change: stream.DrawOne / 5, Growth: stream.DrawOne / 10}, 3)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	v, err := tr.At(3)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for d := range uint64(v.Totals().Directories + 1) {
 		for e := range v.Entries(d) {
 			got, ok := v.Find(e.Kind, e.Birth(), e.Number)
@@ -295,9 +285,7 @@ func TestEntriesAreFoundByNumber(t *testing.T) {
 		}
 	}
 	first, err := tr.At(0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for e := range v.Entries(0) {
 		if got, ok := first.Find(e.Kind, e.Birth(), e.Number); ok != first.Has(e) && v.First(e) {
 			t.Errorf("%s, born in generation %d, is in generation 0: %v, %v", e.Name, e.Birth(), got, ok)

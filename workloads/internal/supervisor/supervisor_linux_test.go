@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/worker"
 )
@@ -62,9 +64,7 @@ func supervise(t *testing.T, script string, restarts int, backoff time.Duration)
 		Failed:  func(err error) { t.Errorf("got the error %v, want none", err) },
 	})
 	t.Cleanup(s.Stop)
-	if err := s.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.Start())
 	return s
 }
 
@@ -109,15 +109,13 @@ func TestProcessRunsOnlyAfterTheLastHoldEnds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := supervise(t, forever, 0, 0)
 			for _, state := range tc.holds {
-				if _, err := s.Hold(state); err != nil {
-					t.Fatal(err)
-				}
+				_, err := s.Hold(state)
+				require.NoError(t, err)
 			}
 			var running []bool
 			for _, state := range tc.releases {
-				if _, err := s.Release(state); err != nil {
-					t.Fatal(err)
-				}
+				_, err := s.Release(state)
+				require.NoError(t, err)
 				running = append(running, s.Running())
 			}
 			if want := []bool{false, true}; !slices.Equal(running, want) || len(s.started) != tc.wantStarts {
@@ -149,9 +147,8 @@ func TestCondemnGivesTheReasonAndSparesAPausedProcess(t *testing.T) {
 
 func TestResumeRepeatsAFailedStartUntilStop(t *testing.T) {
 	s := supervise(t, forever, 0, 0)
-	if _, err := s.Hold(reckon.Dead); err != nil {
-		t.Fatal(err)
-	}
+	_, err := s.Hold(reckon.Dead)
+	require.NoError(t, err)
 	s.startErr = errors.New("no disk")
 	if _, err := s.Release(reckon.Dead); !errors.Is(err, s.startErr) {
 		t.Errorf("got %v, want %v", err, s.startErr)

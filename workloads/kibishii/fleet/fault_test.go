@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -78,9 +79,8 @@ func TestKilled(t *testing.T) {
 			release()
 			c.workerProcess(victim, roots[victim], longLease) // at once: it waits for its name
 			wantLost(t, <-end, victim)
-			if _, err := caller.Await(t.Context(), 3); err != nil {
-				t.Fatal(err)
-			}
+			_, err := caller.Await(t.Context(), 3)
+			require.NoError(t, err)
 			if op := c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success); len(op.Nodes) != 3 {
 				t.Errorf("%s", encode(op))
 			}
@@ -103,9 +103,8 @@ func TestStopped(t *testing.T) {
 	wantLost(t, <-end, "n1")
 	release()
 	n1.signal(continueSignal)
-	if _, err := caller.Await(t.Context(), 2); err != nil {
-		t.Fatal(err)
-	}
+	_, err := caller.Await(t.Context(), 2)
+	require.NoError(t, err)
 	c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
 	if got := c.value(resultsPrefix + "5/n1"); got != "" {
 		t.Errorf("n1 has put a result into the operation that it lost: %s", got)
@@ -192,9 +191,7 @@ func TestMemberFaults(t *testing.T) {
 		c.serves(i)
 	}
 	resp, err := c.client().Get(t.Context(), resultsPrefix, clientv3.WithPrefix())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, kv := range resp.Kvs {
 		if kv.Version != 1 {
 			t.Errorf("%s was put %d times", kv.Key, kv.Version)
@@ -212,9 +209,8 @@ func TestCompacted(t *testing.T) {
 	c.workers(1)
 	caller := c.caller()
 	op := c.do(caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small}, Success)
-	if _, err := c.client().Compact(t.Context(), op.EndRev); err != nil {
-		t.Fatal(err)
-	}
+	_, err := c.client().Compact(t.Context(), op.EndRev)
+	require.NoError(t, err)
 	again := c.do(caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small}, Success) // the same command: it is followed
 	if again.CommandRev != op.CommandRev || again.Nodes[0].State != Succeeded || again.Nodes[0].Result == nil {
 		t.Errorf("%s", encode(again))
@@ -279,13 +275,10 @@ func TestPutOnce(t *testing.T) {
 	c.workers(2)
 	d := &deafDialer{}
 	caller, err := Call(t.Context(), Etcd{Endpoints: c.endpoints(), Dial: d.dial})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer caller.Close()
-	if _, err := caller.Await(t.Context(), 2); err != nil {
-		t.Fatal(err)
-	}
+	_, err = caller.Await(t.Context(), 2)
+	require.NoError(t, err)
 	d.set(true)
 	end := background(c, caller, Command{Cmd: kibishii.CmdGenerate, Spec: small})
 	c.there(controlKey)
@@ -295,9 +288,7 @@ func TestPutOnce(t *testing.T) {
 		t.Errorf("%s", encode(op))
 	}
 	resp, err := c.client().Get(t.Context(), controlKey)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if kv := resp.Kvs[0]; kv.Version != 1 || kv.ModRevision != op.CommandRev {
 		t.Errorf("the command was put %d times; revision %d, and the caller says %d", kv.Version, kv.ModRevision, op.CommandRev)
 	}
@@ -312,17 +303,13 @@ func TestUnansweredResultCounts(t *testing.T) {
 	c := newCluster(t, 1)
 	d := &deafDialer{}
 	s, err := Etcd{Endpoints: c.endpoints(), Dial: d.dial}.connect(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.close()
 	o := &operation{Command: Command{OpID: "5"}, node: &node{name: "n1", key: "n1data"}, store: s}
 	for key, revision := range map[string]*int64{o.nodeKey(): &o.session.fence, runningPrefix + o.OpID: &o.createRevision} {
 		// By the node's own connection: one that turns deaf during its handshake never sends a request.
 		resp, err := s.client.Put(t.Context(), key, "1")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		*revision = resp.Header.Revision
 	}
 	ctx, lose := context.WithCancelCause(t.Context())
@@ -356,9 +343,7 @@ func TestNumbers(t *testing.T) {
 	caller.store.client.KV = kv
 	const puts = 20
 	for range puts {
-		if err := caller.putCommand(t.Context(), caller.store, new(Operation), Command{Cmd: kibishii.CmdGenerate, Spec: small}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, caller.putCommand(t.Context(), caller.store, new(Operation), Command{Cmd: kibishii.CmdGenerate, Spec: small}))
 	}
 	if kv.n > puts+2 { // one may have to be repeated
 		t.Errorf("%d commands took %d transactions", puts, kv.n)
@@ -370,9 +355,7 @@ func TestNumbers(t *testing.T) {
 func TestDeadlineStays(t *testing.T) {
 	now := time.Now()
 	begun := func(f *aggregator, at time.Time) time.Duration {
-		if err := f.addOperation("5", []byte(encode(startRecord{OpID: "5", Timeout: 60, At: at}))); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, f.addOperation("5", []byte(encode(startRecord{OpID: "5", Timeout: 60, At: at}))))
 		return f.ops["5"].deadline.Sub(now).Round(10 * time.Second)
 	}
 	f := newAggregator(store{})
@@ -395,16 +378,12 @@ func TestDeadlineStays(t *testing.T) {
 func TestSuccessWantsLeases(t *testing.T) {
 	c := newCluster(t, 1)
 	s, err := c.etcd().connect(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer s.close()
 	client := c.client()
 	put := func(key string) int64 {
 		resp, err := client.Put(t.Context(), key, "x")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return resp.Header.Revision
 	}
 	var all []nodeRecord

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -114,13 +115,9 @@ func TestDamage(t *testing.T) {
 	c.do(caller, Command{Cmd: kibishii.CmdVerify, Spec: small}, Success)
 	file := filepath.Join(roots[1], "dir1", "file0")
 	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	b[1500] ^= 1
-	if err := os.WriteFile(file, b, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, b, 0o644))
 	op := c.do(caller, Command{Cmd: kibishii.CmdVerify, Spec: small}, Failed)
 	if op.Standing.NodesFailed != "n2" || op.Standing.NodesSuccessful != "n1" || op.Standing.NodesCompleted != "2" || op.ExitStatus() != 1 {
 		t.Errorf("exit status %d, %+v", op.ExitStatus(), op.Standing)
@@ -164,9 +161,7 @@ func TestTwoRoots(t *testing.T) {
 	// With identity a volume that is in another's place is found, though every block of it is
 	// whole.
 	for _, move := range [][2]string{{roots[0], roots[0] + "x"}, {roots[1], roots[0]}, {roots[0] + "x", roots[1]}} {
-		if err := os.Rename(move[0], move[1]); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Rename(move[0], move[1]))
 	}
 	op = c.do(caller, Command{Cmd: kibishii.CmdVerify, Spec: small}, Failed)
 	if op.Standing.NodesFailed != "n1a,n1b" {
@@ -257,9 +252,7 @@ func TestInOrder(t *testing.T) {
 	last := c.do(c.caller(), Command{Cmd: kibishii.CmdVerify, Spec: kibishii.Spec{Levels: 2, Dirs: 2, Files: 2, Length: 2048, BlockSize: 1024, Pass: 4}}, Success)
 	var order []string
 	resp, err := c.client().Get(t.Context(), resultsPrefix, clientv3.WithPrefix(), clientv3.WithSort(clientv3.SortByCreateRevision, clientv3.SortAscend))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, kv := range resp.Kvs {
 		id, name, _ := strings.Cut(strings.TrimPrefix(string(kv.Key), resultsPrefix), "/")
 		if name == "n1" {
@@ -315,15 +308,11 @@ func TestNumberUsedTwice(t *testing.T) {
 func TestNoneIsMissed(t *testing.T) {
 	c := newCluster(t, 1)
 	w, err := Worker{Etcd: c.etcd(), Node: "n1", Roots: []string{c.root("data")}, Lease: longLease}.activate(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer w.store.close()
 	c.put(controlKey, "before")
 	s, err := w.register(t.Context(), time.Minute)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := []string{"before", "first", "second", "third"}
 	for _, value := range want[1:] {
 		c.put(controlKey, value)
@@ -401,9 +390,7 @@ func TestLearner(t *testing.T) {
 		c.worker(Worker{Node: fmt.Sprint("n", i), Roots: []string{c.root("data")}, Etcd: both})
 	}
 	caller, err := Call(t.Context(), both)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer caller.Close()
 	if op := c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success); len(op.Nodes) != 8 {
 		t.Errorf("%s", encode(op))

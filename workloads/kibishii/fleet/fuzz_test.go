@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -50,9 +51,7 @@ func FuzzReport(f *testing.F) {
 			e := &clientv3.Event{Type: clientv3.EventTypePut, Kv: &mvccpb.KeyValue{Key: []byte(key), Value: value, ModRevision: 5, CreateRevision: 3}}
 			now = now.Add(time.Second)
 			o.apply(e, now)
-			if err := a.apply(e); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, a.apply(e))
 		}
 		put(nodesPrefix+"n1", []byte("n1"))
 		put(startingPrefix+"7", []byte(encode(startRecord{OpID: "7", Members: []nodeRecord{{Name: "n1", Key: "n1", Fence: 3}}, Cmd: "verify", PassNum: "1", Timeout: 60})))

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdmain"
 	"go.uber.org/goleak"
@@ -107,9 +108,8 @@ func (c *cluster) learner() string {
 		}
 		return err
 	})
-	if _, err := client.MemberAddAsLearner(c.t.Context(), []string{peer}); err != nil {
-		c.t.Fatal(err)
-	}
+	_, err := client.MemberAddAsLearner(c.t.Context(), []string{peer})
+	require.NoError(c.t, err)
 	start(c.t, etcdRole, "--name", "learner", "--data-dir", filepath.Join(c.dir, "learner"),
 		"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--listen-client-urls", "http://"+endpoint, "--advertise-client-urls", "http://"+endpoint,
 		"--initial-cluster", "m0=http://"+c.host+"1:2380,learner="+peer, "--initial-cluster-state", "existing", "--unsafe-no-fsync", "--log-level", "error")
@@ -149,9 +149,7 @@ func (c *cluster) etcd() Etcd { return Etcd{Endpoints: c.endpoints()} }
 func (c *cluster) client() *clientv3.Client {
 	c.t.Helper()
 	client, err := clientv3.New(clientv3.Config{Endpoints: c.endpoints(), Logger: zap.NewNop()})
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	c.t.Cleanup(func() { _ = client.Close() })
 	return client
 }
@@ -159,9 +157,7 @@ func (c *cluster) client() *clientv3.Client {
 func (c *cluster) caller() *Caller {
 	c.t.Helper()
 	caller, err := Call(c.t.Context(), c.etcd())
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	c.t.Cleanup(caller.Close)
 	return caller
 }
@@ -172,9 +168,7 @@ func (c *cluster) value(key string) string {
 	ctx, cancel := context.WithTimeout(c.t.Context(), 20*time.Second)
 	defer cancel()
 	resp, err := c.client().Get(ctx, key)
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 	for _, kv := range resp.Kvs {
 		return string(kv.Value)
 	}
@@ -184,9 +178,8 @@ func (c *cluster) value(key string) string {
 // put puts as a script would.
 func (c *cluster) put(key, value string) {
 	c.t.Helper()
-	if _, err := c.client().Put(c.t.Context(), key, value); err != nil {
-		c.t.Fatal(err)
-	}
+	_, err := c.client().Put(c.t.Context(), key, value)
+	require.NoError(c.t, err)
 }
 
 // eventually waits, a minute at most, until the condition holds.
@@ -263,9 +256,7 @@ func (p *process) start() {
 		Path: reexec.Self(), Args: p.args, Stdout: p.out, Stderr: p.out,
 		SysProcAttr: &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}, // also where the test is killed
 	}
-	if err := p.cmd.Start(); err != nil {
-		p.t.Fatal(err)
-	}
+	require.NoError(p.t, p.cmd.Start())
 }
 
 func (p *process) kill() {
@@ -277,9 +268,7 @@ func (p *process) kill() {
 
 func (p *process) signal(s syscall.Signal) {
 	p.t.Helper()
-	if err := p.cmd.Process.Signal(s); err != nil {
-		p.t.Fatal(err)
-	}
+	require.NoError(p.t, p.cmd.Process.Signal(s))
 }
 
 // shortLease is for tests that wait for a lease to expire: as short as etcd gives one.
@@ -339,9 +328,7 @@ func (c *cluster) workers(n int) (roots []string) {
 func (c *cluster) root(name string) string {
 	c.t.Helper()
 	dir := filepath.Join(c.t.TempDir(), name)
-	if err := os.Mkdir(dir, 0o755); err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, os.Mkdir(dir, 0o755))
 	return dir
 }
 

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
@@ -55,9 +57,7 @@ func (c *cluster) traffic(members ...int) (sum traffic) {
 
 func (c *cluster) must(err error) {
 	c.t.Helper()
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	require.NoError(c.t, err)
 }
 
 var largeFleet = flag.Int("workers", 2000, "the size of the fleet that BenchmarkLargeFleet compares with 200 workers")

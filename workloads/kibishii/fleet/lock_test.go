@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
@@ -17,9 +19,7 @@ func TestLocked(t *testing.T) {
 	root := c.root("data")
 	c.worker(Worker{Node: "n1", Roots: []string{root}, Lease: 6 * time.Second}) // it waits that long for a lock
 	unlock, err := lockRoot(t.Context(), root, time.Second)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	spec := kibishii.Spec{Levels: 1, Files: 2, Length: 1024, BlockSize: 1024, Pass: 1}
 	op, err := c.caller().Do(t.Context(), Command{Cmd: kibishii.CmdGenerate, Spec: spec})
 	if err != nil || op.Status != Failed || len(op.Nodes) != 1 || op.Nodes[0].Result == nil || !strings.Contains(op.Nodes[0].Result.Error, "another process still works on it") {
@@ -35,9 +35,7 @@ func TestLocked(t *testing.T) {
 func TestLockIsWaitedFor(t *testing.T) {
 	root := t.TempDir()
 	unlock, err := lockRoot(t.Context(), root, time.Second)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	over, cancel := context.WithCancelCause(t.Context())
 	why := errors.New("over")
 	cancel(why)

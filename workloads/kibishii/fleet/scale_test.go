@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -33,9 +34,8 @@ func hundred(c *cluster, n int) *Caller {
 	caller := c.caller()
 	waiting, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
-	if _, err := caller.Await(waiting, n); err != nil {
-		c.t.Fatal(err)
-	}
+	_, err := caller.Await(waiting, n)
+	require.NoError(c.t, err)
 	return caller
 }
 
@@ -51,9 +51,7 @@ func TestHundredWorkers(t *testing.T) {
 			t.Errorf("%s", encode(op.Standing))
 		}
 		resp, err := c.client().Get(t.Context(), "x")
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		writes := resp.Header.Revision - op.CommandRev
 		beside := int64(op.Ended.Sub(op.Put)/statusInterval) * n
 		t.Logf("%s: %v, %d writes, %.2f a worker", cmd, op.Ended.Sub(op.Put).Round(time.Millisecond), writes, float64(writes)/n)
@@ -61,9 +59,7 @@ func TestHundredWorkers(t *testing.T) {
 			t.Errorf("%s: %d writes for %d workers, want at most %d a worker", cmd, writes, n, most)
 		}
 		ops, err := c.client().Get(t.Context(), opsPrefix+op.OpID)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if v := ops.Kvs[0].Version; v < 2 || v > n {
 			t.Errorf("%s: the operation's key was written %d times", cmd, v)
 		}

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -41,9 +43,7 @@ func TestShellCallers(t *testing.T) {
 		}
 	}
 	manifest, err := os.ReadFile(testenv.Path("deploy/kibishii/base/workers.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	probe := regexp.MustCompile(`command: \[sh, -c, '(.+)'\]`).FindSubmatch(manifest)
 	if probe == nil {
 		t.Fatal("the manifest has no probe")
@@ -60,9 +60,7 @@ func TestShellCallers(t *testing.T) {
 	call("generate.sh", 0, velero...)
 	call("verify.sh", 0, velero...)
 	call("verify.sh", 0, "2", "10", "10", "1024", "1024", "0", "2") // three workers are enough for two
-	if err := os.Remove(filepath.Join(roots[2], "dir3", "file3")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(filepath.Join(roots[2], "dir3", "file3")))
 	call("verify.sh", 1, velero...)
 	call("generate.sh", 0, velero...)
 	call("verify.sh", 0, velero...)
@@ -74,9 +72,7 @@ func TestShellCallers(t *testing.T) {
 // runManualExample sends the manual's command, whose opID is a date and time, and reads its state as the manual does.
 func runManualExample(t *testing.T, c *cluster) {
 	page, err := os.ReadFile(testenv.Path("docs/tasks/load.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	example := regexp.MustCompile("(?m)^etcdctl put [^`]+").Find(page) // up to the end of its block
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

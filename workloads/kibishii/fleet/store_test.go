@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -23,9 +24,7 @@ func TestPromptErrorsDoNotRaiseTheTimeout(t *testing.T) {
 		}
 		return nil
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 }
 
 func TestElectionEndsAnUnansweredRequest(t *testing.T) {
@@ -33,9 +32,8 @@ func TestElectionEndsAnUnansweredRequest(t *testing.T) {
 	s := c.caller().store
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if _, err := s.get(ctx, controlKey); err != nil {
-		t.Fatal(err)
-	}
+	_, err := s.get(ctx, controlKey)
+	require.NoError(t, err)
 	newLeader, err := s.untilNewLeader(ctx, func(ctx context.Context) error {
 		c.members[c.leader()].kill()
 		<-ctx.Done()
@@ -67,9 +65,7 @@ func TestStallIncludesTheWaitForTheCommand(t *testing.T) {
 		return new(net.Dialer).DialContext(ctx, network, address)
 	}
 	caller, err := Call(t.Context(), e)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer caller.Close()
 	op := c.do(caller, Command{Cmd: kibishii.CmdVerify}, Success)
 	if waited := op.Acknowledged.Sub(op.Put); op.StoodStill < waited {

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
 
@@ -37,9 +39,7 @@ func TestWorkerThatComesBackVerifiesFirst(t *testing.T) {
 		t.Errorf("after a missed pass, it verified %+v", r.Recheck)
 	}
 	stop()
-	if err := os.Remove(filepath.Join(w.Roots[0], "file0")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(filepath.Join(w.Roots[0], "file0")))
 	c.worker(w)
 	for pass := int32(5); pass <= 6; pass++ { // the first result may never reach the caller
 		if r := run(kibishii.CmdGenerate, pass, 4, Failed); r.Recheck.MissingFiles != 1 || r.GeneratedFiles > 0 {

@@ -3,6 +3,8 @@ package launch
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -11,9 +13,7 @@ func TestOnlyDifferentShardsShareADirectory(t *testing.T) {
 	dir := t.TempDir()
 	for _, first := range shards {
 		unlock, err := Claim(dir, []string{"etcd"}, first)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, second := range shards {
 			unlock, err := Lock(dir, second)
 			if err == nil {
@@ -31,9 +31,7 @@ func TestOnlyDifferentShardsShareADirectory(t *testing.T) {
 func TestFailedClaimLeavesTheDirectoryUsable(t *testing.T) {
 	dir := t.TempDir()
 	unlock, err := Lock(dir, matrix.Shard{}) // and then the disk was full
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	unlock()
 	for _, command := range []string{"etcd", "another", "etcd"} {
 		err := claimBriefly(dir, []string{command})

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -20,9 +22,7 @@ import (
 func TestPlansAreRefusedByName(t *testing.T) {
 	planned := func(fault string, flags plan.Flags) *plan.Plan {
 		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: fault}, flags)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		return p
 	}
 	without := []Finding{
@@ -73,13 +73,9 @@ func TestRefusedCommandIsStartedAgainAsRoot(t *testing.T) {
 		os.Exit(1)
 	}
 	echo, err := exec.LookPath("echo")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	binary, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	cmd := exec.Command(binary, "-test.run=^"+t.Name()+"$", "two words")
 	cmd.Env = append(os.Environ(), asRootVariable+"="+echo)
 	out, err := cmd.CombinedOutput()

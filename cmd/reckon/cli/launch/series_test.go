@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -29,20 +31,14 @@ func claimBriefly(location string, command []string) error {
 func TestClaim(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "runs")
 	for range 2 {
-		if err := claimBriefly(dir, []string{"etcd", "simple"}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, claimBriefly(dir, []string{"etcd", "simple"}))
 	}
 	err := claimBriefly(dir, []string{"etcd", "wan"})
 	if err == nil || !strings.Contains(err.Error(), "or repeat that plan: reckon etcd simple") {
 		t.Error(err)
 	}
-	if err := os.Remove(filepath.Join(dir, commandFile)); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(dir, "notes"), nil, 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Remove(filepath.Join(dir, commandFile)))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "notes"), nil, 0o666))
 	if err := claimBriefly(dir, []string{"etcd", "simple"}); err == nil {
 		t.Error("a directory with other files is taken")
 	}
@@ -59,19 +55,13 @@ func TestANewerReckonAloneSetsNoInvalidRunAside(t *testing.T) {
 		"an invalid run of another file": {results.StatusInvalid, map[string]string{"series.go": "a former sum"}, false},
 	} {
 		location := filepath.Join(t.TempDir(), "runs")
-		if err := claimBriefly(location, []string{"etcd"}); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, claimBriefly(location, []string{"etcd"}))
 		run, err := results.Create(filepath.Join(location, "seed-1"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		file := results.PlanFile{Versions: map[string]string{"system": results.Simulated, plan.SimVersionKey: "7"}}
 		file.Origin.Inputs = tc.inputs
 		err = errors.Join(run.WritePlan(file), run.WriteSummary(results.Summary{Verdict: tc.verdict}), run.Close())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if err := claimBriefly(location, []string{"etcd"}); (err != nil) != tc.isRefused {
 			t.Errorf("%s: got %v, want a refusal: %t", name, err, tc.isRefused)
 		}
@@ -84,17 +74,13 @@ func TestANewerReckonAloneSetsNoInvalidRunAside(t *testing.T) {
 func TestTheOfferedCommandIsQuoted(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "runs")
 	command := []string{"etcd", "--faults=leader at=1s; pause"}
-	if err := claimBriefly(dir, command); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, claimBriefly(dir, command))
 	const want = "reckon etcd --faults='leader at=1s; pause'"
 	if err := claimBriefly(dir, command[:1]); err == nil || !strings.HasSuffix(err.Error(), want) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 	unquoted := []byte("reckon etcd --faults=leader at=1s; pause\n") // as earlier releases wrote it
-	if err := os.WriteFile(filepath.Join(dir, commandFile), unquoted, 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, commandFile), unquoted, 0o666))
 	if err := claimBriefly(dir, command); err != nil {
 		t.Errorf("the series of an earlier release does not go on: %v", err)
 	}
@@ -106,22 +92,16 @@ func TestSeriesBelongsToTheOwner(t *testing.T) {
 	for _, name := range []string{"claimed", "unclaimed"} {
 		location := filepath.Join(home, name, "runs", "one")
 		if name == "claimed" {
-			if err := claimBriefly(location, []string{"etcd", "simple"}); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, claimBriefly(location, []string{"etcd", "simple"}))
 		}
 		made := func(context.Context) error { return os.Mkdir(filepath.Join(location, "seed-1"), 0o777) }
-		if err := Series(&series.Series{Location: location}, made); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, Series(&series.Series{Location: location}, made))
 	}
 }
 
 func TestSeeds(t *testing.T) {
 	shard, err := matrix.ParseShard("2/2")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	all := Seeds([]string{"etcd"}, 7, 3, shard)
 	for i, name := range []string{"seed-7", "seed-8", "seed-9"} {
 		if p := all[i]; p.Name != name || p.Elsewhere != (i != 1) || strings.Join(p.Args, " ") != "etcd --"+strings.Replace(name, "-", "=", 1) {

@@ -1,14 +1,16 @@
 package shell
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
 
 func TestRequestHasTheGivenSize(t *testing.T) {
 	const headerBytes = 8
 	for _, size := range []int{0, 1, 7, 8, 56} {
 		b, err := echoRequest(1, size)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := len(b) - headerBytes; got != size {
 			t.Errorf("-s %d: the request has %d bytes of data", size, got)
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -78,9 +79,8 @@ func newFake(t *testing.T) *fake {
 		f.hosts = append(f.hosts, plan.Host{Name: name, Addr: netip.AddrFrom4([4]byte{10, 1, 0, byte(i + 1)}), Role: role})
 	}
 	var err error
-	if f.net, err = link.NewNet(t.Context(), nowhere{}, baseline); err != nil {
-		t.Fatal(err)
-	}
+	f.net, err = link.NewNet(t.Context(), nowhere{}, baseline)
+	require.NoError(t, err)
 	return f
 }
 

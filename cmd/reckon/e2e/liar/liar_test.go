@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/server/v3/embed"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -86,25 +87,25 @@ func try(t *testing.T, lie Lie, rate float64, number uint64) (told int, verdicts
 	proxied := reckon.Member{Name: "n1", Addr: netip.MustParseAddr(host + "1")}
 	startEtcd(t, store.Addr.String())
 	conn, err := grpc.NewClient(store.Addr.String()+":2379", grpc.WithTransportCredentials(insecure.NewCredentials()))
-	must(t, err)
+	require.NoError(t, err)
 	defer conn.Close()
 	l, err := net.Listen("tcp", proxied.Addr.String()+":2379")
-	must(t, err)
+	require.NoError(t, err)
 	p := New(conn, lie, rate, number)
 	defer p.Serve(l).Stop()
 
 	w, err := reckon.Systems.Lookup("etcd")
-	must(t, err)
+	require.NoError(t, err)
 	system := w.New(pflag.NewFlagSet("etcd", pflag.ContinueOnError))
 	dial := new(net.Dialer).DialContext
 	client, err := system.Dial(t.Context(), []reckon.Member{proxied}, dial)
-	must(t, err)
+	require.NoError(t, err)
 	defer client.Close()
 
 	h := offer(t, client, number)
 	var newest int64
 	for c, err := range system.(reckon.Historian).Changes(t.Context(), store, dial) {
-		must(t, err)
+		require.NoError(t, err)
 		h.Changes = append(h.Changes, c)
 		newest = c.Revision
 	}
@@ -128,10 +129,10 @@ func offer(t *testing.T, client reckon.Client, number uint64) *history.History {
 	var processes load.Processes
 	for _, name := range []string{"watch", "lease", "lock"} {
 		w, err := reckon.Workloads.Lookup(name)
-		must(t, err)
+		require.NoError(t, err)
 		fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 		workload := w.New(fs)
-		must(t, fs.Parse(map[string][]string{"watch": {"--rate=300", "--max-key=19", "--watchers=3"}, "lease": {"--leases=10", "--lease-ttl=2"}, "lock": {"--lock-rate=100", "--locks=5"}}[name]))
+		require.NoError(t, fs.Parse(map[string][]string{"watch": {"--rate=300", "--max-key=19", "--watchers=3"}, "lease": {"--leases=10", "--lease-ttl=2"}, "lock": {"--lock-rate=100", "--locks=5"}}[name]))
 		starter, _ := workload.(reckon.WatchStarter)
 		for i := 0; starter != nil && i < len(starter.Watches(s, 0)); i++ {
 			x := starter.Watches(s, 0)[i]
@@ -197,19 +198,12 @@ func startEtcd(t *testing.T, address string) {
 	c.ListenPeerUrls, c.AdvertisePeerUrls = endpoint(2380), endpoint(2380)
 	c.InitialCluster = c.InitialClusterFromName(c.Name)
 	e, err := embed.StartEtcd(c)
-	must(t, err)
+	require.NoError(t, err)
 	t.Cleanup(e.Close)
 	select {
 	case <-e.Server.ReadyNotify():
 	case <-time.After(time.Minute):
 		t.Fatal("etcd is not ready after a minute")
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 
@@ -270,11 +264,11 @@ func TestTable(t *testing.T) {
 	fmt.Fprintf(&b, "\n%d runs a cell. None of %d runs without a lie was called invalid. Measured on %d cores.\n",
 		*runs, *runs*len(rates), runtime.NumCPU())
 	page, err := os.ReadFile(tableFile)
-	must(t, err)
+	require.NoError(t, err)
 	before, rest, found := strings.Cut(string(page), "<!-- liars -->\n")
 	_, after, ended := strings.Cut(rest, "<!-- liars end -->\n")
 	if !found || !ended {
 		t.Fatalf("%s has no place for the table", tableFile)
 	}
-	must(t, os.WriteFile(tableFile, []byte(before+"<!-- liars -->\n"+b.String()+"<!-- liars end -->\n"+after), 0o666))
+	require.NoError(t, os.WriteFile(tableFile, []byte(before+"<!-- liars -->\n"+b.String()+"<!-- liars end -->\n"+after), 0o666))
 }

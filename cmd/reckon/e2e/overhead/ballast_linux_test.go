@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 )
 
@@ -45,9 +46,7 @@ func ballasted(b *testing.B, l load, plain, run result) result {
 	p := exec.Command("/proc/self/exe")
 	p.Args = []string{ballastRole, fmt.Sprint(max(0, extra.Seconds()/l.Seconds))}
 	p.SysProcAttr = &unix.SysProcAttr{Pdeathsig: unix.SIGKILL}
-	if err := p.Start(); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, p.Start())
 	defer func() {
 		_ = p.Process.Kill()
 		_ = p.Wait()

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -32,14 +33,10 @@ func BenchmarkDisks(b *testing.B) {
 		testenv.Skip(b, err)
 	}
 	reg, err := reckon.Systems.Lookup("etcd")
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	system := reg.New(pflag.NewFlagSet("etcd", pflag.ContinueOnError))
 	h, err := host.New("n1")
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	defer h.Close()
 	for range b.N {
 		rates := map[string][]float64{}
@@ -65,23 +62,17 @@ func puts(b *testing.B, system reckon.System, h *host.Host, kind string) float64
 		}
 		for _, d := range []string{c.At, c.Device} {
 			if d != "" {
-				if err := os.Mkdir(d, 0o755); err != nil {
-					b.Fatal(err)
-				}
+				require.NoError(b, os.Mkdir(d, 0o755))
 			}
 		}
 		v, err := volume.New(c)
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		defer v.Close()
 		m.Dir = v.Dir()
 	}
 	c := system.Command(m, []reckon.Member{m})
 	p, err := h.Start(host.Command{Path: c.Path, Args: c.Args, Env: c.Env, Stdout: io.Discard, Stderr: io.Discard})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	defer p.Kill()
 	ctx, cancel := context.WithTimeout(b.Context(), 30*time.Second)
 	defer cancel()
@@ -89,14 +80,10 @@ func puts(b *testing.B, system reckon.System, h *host.Host, kind string) float64
 		if st, err := system.Status(ctx, m, h.Dial); err == nil && st.Ready {
 			break
 		}
-		if ctx.Err() != nil {
-			b.Fatal("etcd does not start")
-		}
+		require.NoError(b, ctx.Err(), "etcd does not start")
 	}
 	client, err := system.Dial(ctx, []reckon.Member{m}, h.Dial)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	defer client.Close()
 	var done atomic.Int64
 	var all sync.WaitGroup

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
@@ -41,18 +43,14 @@ func BenchmarkDrafts(b *testing.B) {
 func runDrafts(b *testing.B, program, reports string, cells int) []string {
 	const configurations = 4
 	text, err := os.ReadFile(testenv.Path("examples/failover.yaml"))
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	text = regexp.MustCompile(`(?m)^repeats:.*`).ReplaceAll(text, fmt.Append(nil, "repeats: ", cells/configurations))
 	if reports == "all" { // earlier releases lack the key
 		text = regexp.MustCompile(`(?m)^reports:.*`).ReplaceAll(text, nil)
 	}
 	dir := b.TempDir()
 	defer os.RemoveAll(dir)
-	if err := os.WriteFile(filepath.Join(dir, "failover.yaml"), text, 0o666); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, os.WriteFile(filepath.Join(dir, "failover.yaml"), text, 0o666))
 	cmd := exec.Command(program, "matrix", "failover.yaml", "--simulate", "--result-location", "matrix")
 	cmd.Dir = dir
 	began := time.Now()
@@ -81,8 +79,6 @@ func treeSize(b *testing.B, dir string) (bytes int64) {
 		}
 		return err
 	})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	return bytes
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
@@ -110,9 +112,7 @@ func (c growthCase) leastCPU(b *testing.B, dir string, n int) (least time.Durati
 			least = cpu
 		}
 		for _, output := range []string{"merged", "plots", "public"} {
-			if err := os.RemoveAll(filepath.Join(dir, output)); err != nil {
-				b.Fatal(err)
-			}
+			require.NoError(b, os.RemoveAll(filepath.Join(dir, output)))
 		}
 	}
 	return least
@@ -177,9 +177,7 @@ func withExposedRuns(b *testing.B, dir string, n int) string {
 	commandCPU(b, dir, "simulate etcd simple uniform none --duration 1s --result-location original-"+runs)
 	for i := range n {
 		run := filepath.Join(dir, runs, fmt.Sprint(i))
-		if err := os.CopyFS(run, os.DirFS(filepath.Join(dir, "original-"+runs))); err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, os.CopyFS(run, os.DirFS(filepath.Join(dir, "original-"+runs))))
 		path := filepath.Join(run, results.PlanName)
 		plan, err := os.ReadFile(path)
 		before, after, found := strings.Cut(string(plan), `"client-cmd": null`)
@@ -192,17 +190,14 @@ func withExposedRuns(b *testing.B, dir string, n int) string {
 }
 
 func writeInput(b *testing.B, path, content string) {
-	if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, os.WriteFile(path, []byte(content), 0o666))
 }
 
 // commandCPU runs reckon in the directory, and returns its user and system time.
 func commandCPU(b *testing.B, dir, args string) time.Duration {
 	cmd := exec.Command(binary(b), strings.Fields(args)...)
 	cmd.Dir = dir
-	if out, err := cmd.CombinedOutput(); err != nil {
-		b.Fatalf("reckon %s: %v\n%s", args, err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(b, err, "reckon %s: %v\n%s", args, err, out)
 	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"golang.org/x/sys/unix"
@@ -59,15 +60,11 @@ type cluster struct {
 // start starts a cluster of so many members.
 func start(b *testing.B, n int) *cluster {
 	reg, err := reckon.Systems.Lookup("etcd")
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	system := reg.New(pflag.NewFlagSet("", pflag.ContinueOnError))
 	dir := b.TempDir()
 	log, err := os.Create(filepath.Join(dir, "log"))
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	defer log.Close() // the members have it too
 	var all []reckon.Member
 	for i := 1; i <= n; i++ {
@@ -83,9 +80,7 @@ func start(b *testing.B, n int) *cluster {
 		p.Args = c.Args
 		p.Stderr = log
 		p.SysProcAttr = &unix.SysProcAttr{Pdeathsig: unix.SIGKILL}
-		if err := p.Start(); err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, p.Start())
 		cluster.processes = append(cluster.processes, p)
 		cluster.endpoints = append(cluster.endpoints, "http://"+m.Addr.String()+":2379")
 	}
@@ -116,13 +111,9 @@ func loopback(b *testing.B, l load) result {
 	client.Stderr = os.Stderr
 	in, inErr := client.StdinPipe()
 	out, outErr := client.StdoutPipe()
-	if err := errors.Join(inErr, outErr); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, errors.Join(inErr, outErr))
 	meter := startMeter()
-	if err := client.Start(); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, client.Start())
 	var o offered
 	sendErr := json.NewEncoder(in).Encode(plainJob{Load: l, Endpoints: members.endpoints})
 	readErr := json.NewDecoder(out).Decode(&o)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
@@ -106,9 +107,8 @@ const tenths = 10
 // binary returns the path of the reckon that is measured.
 func binary(b *testing.B) string {
 	path := testenv.Path("bin/reckon")
-	if _, err := os.Stat(path); err != nil {
-		b.Fatalf("%v: make build makes it", err)
-	}
+	_, err := os.Stat(path)
+	require.NoError(b, err, "make build makes it")
 	return path
 }
 
@@ -217,9 +217,7 @@ func publish(b *testing.B, name, text string) {
 		return
 	}
 	old, err := os.ReadFile(*doc)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	begins := "<!-- " + name + " -->\n"
 	ends := "<!-- end -->"
 	before, rest, found := strings.Cut(string(old), begins)
@@ -230,7 +228,5 @@ func publish(b *testing.B, name, text string) {
 	if testing.Short() {
 		return
 	}
-	if err := os.WriteFile(*doc, []byte(before+begins+"\n"+text+"\n"+ends+after), 0o666); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, os.WriteFile(*doc, []byte(before+begins+"\n"+text+"\n"+ends+after), 0o666))
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -49,9 +50,8 @@ func (c *peakClient) signal(b *testing.B, s unix.Signal) {
 // startProcess starts a process that ends with the benchmark.
 func startProcess(b *testing.B, cmd *exec.Cmd) (pid int) {
 	cmd.SysProcAttr = &unix.SysProcAttr{Pdeathsig: unix.SIGKILL}
-	if err := cmd.Start(); err != nil {
-		b.Fatalf("%v: make bench-peak builds it", err)
-	}
+	err := cmd.Start()
+	require.NoError(b, err, "make bench-peak builds it")
 	b.Cleanup(func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
@@ -75,14 +75,10 @@ func startDriver(b *testing.B, name, program string, members *cluster) *peakClie
 		"link-latency": {"0"}, "duration": {"1h"}, "write-ratio": {"1"}, "payload-size": {strconv.Itoa(peakValueSize)},
 		"arrival-process": {"closed"}, "in-flight": {strconv.Itoa(peakCallers)},
 	})
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	p.Members = members.members
 	dir, err := results.Create(filepath.Join(b.TempDir(), "run"))
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	b.Cleanup(func() { _ = dir.Close() })
 	c := &peakClient{name: name, recorder: &recorder{b: b, dir: dir}}
 
@@ -101,19 +97,13 @@ func startDriver(b *testing.B, name, program string, members *cluster) *peakClie
 			<-b.Context().Done() // which keeps the pipes open
 		},
 	})
-	if err := pool.Start(); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, pool.Start())
 	b.Cleanup(pool.Close)
 	<-started
 	c.pid = startProcess(b, cmd)
-	if err := pool.Ready(b.Context()); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, pool.Ready(b.Context()))
 	c.signal(b, unix.SIGSTOP)
-	if err := pool.Load(clock.NewMonotonic(epoch).Now()); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, pool.Load(clock.NewMonotonic(epoch).Now()))
 	return c
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"golang.org/x/sync/errgroup"
@@ -103,9 +104,7 @@ func newSliceMeter(b *testing.B, members *cluster) *sliceMeter {
 	m := &sliceMeter{b: b, members: members}
 	for _, endpoint := range members.endpoints {
 		c, err := clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop()})
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		b.Cleanup(func() { _ = c.Close() })
 		preload(c)
 		m.clients = append(m.clients, c)
@@ -162,15 +161,13 @@ func (m *sliceMeter) drain() (puts int64) {
 func (m *sliceMeter) compact() {
 	ctx, cancel := context.WithTimeout(m.b.Context(), time.Minute)
 	defer cancel()
-	if _, err := m.clients[0].Compact(ctx, m.revision, clientv3.WithCompactPhysical()); err != nil {
-		m.b.Fatalf("compact: %v", err)
-	}
+	_, err := m.clients[0].Compact(ctx, m.revision, clientv3.WithCompactPhysical())
+	require.NoError(m.b, err, "compact")
 	// A member runs its compactions in order, so the answer to a second one shows that the first has ended there.
 	for _, c := range m.clients[1:] {
 		m.drain()
-		if _, err := c.Compact(ctx, m.revision, clientv3.WithCompactPhysical()); err != nil {
-			m.b.Fatalf("compact: %v", err)
-		}
+		_, err := c.Compact(ctx, m.revision, clientv3.WithCompactPhysical())
+		require.NoError(m.b, err, "compact")
 	}
 }
 
@@ -186,8 +183,7 @@ func cpuTime(b *testing.B, pid int) time.Duration {
 	const schedulerClock = 2
 	clock := int32(^pid<<3 | schedulerClock) // as clock_getcpuclockid(3) computes it
 	var t unix.Timespec
-	if err := unix.ClockGettime(clock, &t); err != nil {
-		b.Fatalf("read the CPU time of process %d: %v", pid, err)
-	}
+	err := unix.ClockGettime(clock, &t)
+	require.NoError(b, err, "read the CPU time of process %d", pid)
 	return time.Duration(t.Nano())
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/reckontest/judgetest"
@@ -23,9 +25,7 @@ func BenchmarkRecords(b *testing.B) {
 		for _, n := range testenv.Sized([]int{100_000, 1_000_000, 10_000_000}, []int{10_000}) {
 			dir := judgetest.Record(b, n)
 			rows = append(rows, costs(b, "`reckon check`", n, "check", dir.Path()))
-			if err := os.RemoveAll(dir.Path()); err != nil {
-				b.Fatal(err)
-			}
+			require.NoError(b, os.RemoveAll(dir.Path()))
 		}
 		n := testenv.Sized(1_000_000, 2000)
 		rows = append(rows, costs(b, "`reckon simulate --record-only`", n, "simulate", "etcd", "simple", "uniform", "none", "--rate", "1000", "--duration", fmt.Sprint(n/1000, "s"),
@@ -40,9 +40,8 @@ func BenchmarkRecords(b *testing.B) {
 func costs(b *testing.B, name string, operations int, args ...string) []string {
 	cmd := exec.Command(binary(b), args...)
 	began := time.Now()
-	if out, err := cmd.CombinedOutput(); err != nil {
-		b.Fatalf("%s: %v\n%s", name, err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	require.NoError(b, err, "%s: %v\n%s", name, err, out)
 	took := time.Since(began)
 	used := cmd.ProcessState.SysUsage().(*syscall.Rusage)
 	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()

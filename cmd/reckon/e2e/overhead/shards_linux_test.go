@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -69,9 +71,7 @@ func runShards(b *testing.B, system string, cells, shards int) shardedRun {
 	file := filepath.Join(dir, "matrix.yaml")
 	text := fmt.Sprintf("{system: %s, topology: simple, workload: uniform, fault: none, repeats: %d, flags: {duration: %vs, rate: 20, link-latency: 1ms}}\n",
 		system, cells, *seconds)
-	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, os.WriteFile(file, []byte(text), 0o666))
 	whole := filepath.Join(dir, "whole")
 	merge := []string{"merge", "--output", whole}
 	began := time.Now()
@@ -80,9 +80,7 @@ func runShards(b *testing.B, system string, cells, shards int) shardedRun {
 		part := filepath.Join(dir, strconv.Itoa(i))
 		merge = append(merge, part)
 		cmd := exec.Command(binary(b), "matrix", file, "--shard", fmt.Sprintf("%d/%d", i+1, shards), "--result-location", part)
-		if err := cmd.Start(); err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, cmd.Start())
 		running = append(running, cmd)
 	}
 	var r shardedRun
@@ -90,9 +88,7 @@ func runShards(b *testing.B, system string, cells, shards int) shardedRun {
 		r.wait(b, cmd)
 	}
 	join := exec.Command(binary(b), merge...)
-	if err := join.Start(); err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, join.Start())
 	r.wait(b, join)
 	r.took = time.Since(began)
 	r.medians(b, whole)
@@ -111,18 +107,14 @@ func (r *shardedRun) wait(b *testing.B, cmd *exec.Cmd) {
 // medians works out how long a cell took before its load and after it.
 func (r *shardedRun) medians(b *testing.B, whole string) {
 	dir, err := campaign.Open(whole)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	var before, after []float64
 	for _, c := range dir.Index.Cells {
 		if c.Outcome == nil {
 			b.Fatalf("%s is %s", c.Name, c.State)
 		}
 		run, err := recorded(dir.Path(index.CellsDir, c.Name), load{Seconds: *seconds})
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		until := run.Start.Sub(c.Outcome.Started).Seconds()
 		before = append(before, until)
 		after = append(after, c.Outcome.Took-until-*seconds)

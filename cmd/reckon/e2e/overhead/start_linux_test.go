@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/reckon/machine/hosttest"
@@ -66,13 +68,9 @@ func timeOutsideLoad(b *testing.B, program string, nodes int) [3]float64 {
 		b.Fatalf("%v: %v\n%s", run, err, out)
 	}
 	record, err := results.Open(dir)
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	s, err := record.ReadSummary()
-	if err != nil {
-		b.Fatal(err)
-	}
+	require.NoError(b, err)
 	at := map[history.PhaseName]float64{}
 	for _, p := range s.Phases {
 		at[p.Name] = p.At

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -32,23 +33,17 @@ var (
 func recorded(t *testing.T, s Study, dir, shard string) []string {
 	t.Helper()
 	c := call{Study: s, shard: shard, location: dir}
-	if err := c.run(io.Discard, io.Discard); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, c.run(io.Discard, io.Discard))
 	return lines(t, dir)
 }
 
 func lines(t *testing.T, dir string) (all []string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "runs-*.tsv"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, f := range files {
 		b, err := os.ReadFile(f)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		all = append(all, strings.Split(strings.TrimSpace(string(b)), "\n")[2:]...)
 	}
 	slices.Sort(all)
@@ -76,12 +71,8 @@ func TestStudiesRepeat(t *testing.T) {
 
 	file := filepath.Join(merged, "runs-2-of-3.tsv")
 	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, b[:len(b)*2/3], 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, b[:len(b)*2/3], 0o666))
 	if d := cmp.Diff(whole, recorded(t, s, merged, "2/3")); d != "" {
 		t.Errorf("a study that was killed and continued comes to something else (-whole +continued):\n%s", d)
 	}
@@ -120,18 +111,12 @@ func outcomes(t *testing.T, name string) map[run]outcome {
 	dir := filepath.Join("testdata", name)
 	if golden.Updating() {
 		r, err := open(dir, s, matrix.Shard{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		c := call{Study: s}
-		if err := errors.Join(simulate.SimulateStudy(t.Context(), missing(s.Runs(), matrix.Shard{}, r.done), c.one, r.add, io.Discard), r.Close()); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(simulate.SimulateStudy(t.Context(), missing(s.Runs(), matrix.Shard{}, r.done), c.one, r.add, io.Discard), r.Close()))
 	}
 	r, err := read(dir, s)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if n := len(s.Runs()); len(r.done) != n {
 		t.Fatalf("%s has %d runs of %d; run TestTheoryHolds with -update", dir, len(r.done), n)
 	}
@@ -223,8 +208,6 @@ func TestTables(t *testing.T) {
 func TestDocumentation(t *testing.T) {
 	t.Parallel()
 	cases, err := caseTable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	golden.CheckPart(t, testenv.Path("docs/studies/atlas.md"), "<!-- cases -->\n", "<!-- cases end -->", cases)
 }

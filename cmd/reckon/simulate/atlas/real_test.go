@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv/golden"
 	"github.com/reckon-bench/reckon/reckon/sim/digraph"
@@ -33,9 +35,7 @@ func measured(t *testing.T, dir string) string {
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		s, err := d.ReadSummary()
 		if errors.Is(err, fs.ErrNotExist) { // it is still running
 			continue
@@ -54,14 +54,10 @@ const realSample = 20
 // Real clusters kept or changed their leader as theory says.
 func TestRealSample(t *testing.T) {
 	if golden.Updating() && *realRuns != "" {
-		if err := os.WriteFile(realFile, []byte(measured(t, *realRuns)), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(realFile, []byte(measured(t, *realRuns)), 0o666))
 	}
 	text, err := os.ReadFile(realFile)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	lines, ok := strings.CutPrefix(string(text), realHead)
 	if !ok {
 		t.Fatalf("%s has other columns", realFile)

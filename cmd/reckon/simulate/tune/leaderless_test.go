@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
@@ -26,27 +27,19 @@ func TestTheSearchGoesOnAfterASettingWithoutALeader(t *testing.T) {
 		t.Skip("simulates half an hour, and draws a figure")
 	}
 	fsyncs := filepath.Join(t.TempDir(), "fsync.txt")
-	if err := os.WriteFile(fsyncs, []byte("fsync (ms)\n400\n500\n600\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(fsyncs, []byte("fsync (ms)\n400\n500\n600\n"), 0o644))
 	var o Options
 	fs := pflag.NewFlagSet("tune", pflag.ContinueOnError)
 	o.Bind(fs)
 	err := fs.Parse([]string{
 		"--quick", "--election-timeouts=100ms,5s", "--calm=10m", "--runs=5", "--disk-distribution=" + fsyncs,
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
 	p, err := plan.Approximated(args, plan.Flags{"link-latency": {"1ms"}, "max-key": {"9"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var out strings.Builder
-	if err := o.Run(&out, t.Output(), p, filepath.Join(t.TempDir(), "study")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, o.Run(&out, t.Output(), p, filepath.Join(t.TempDir(), "study")))
 	for _, want := range []string{"kept no leader", "--election-timeout=5000"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("got\n%s\nwant %q", &out, want)

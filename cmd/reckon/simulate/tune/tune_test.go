@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -113,9 +114,7 @@ func TestWhatIsTried(t *testing.T) {
 		u := &tuner{args: p.Args, given: plan.Flags{}}
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		u.Bind(fs)
-		if err := errors.Join(fs.Parse(c.args), u.plan(p)); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, errors.Join(fs.Parse(c.args), u.plan(p)))
 		if n := len(u.trials()); u.floor != 300*time.Millisecond || u.setups[0].Election != c.first ||
 			len(u.setups) != c.settings || n != c.trials {
 			t.Errorf("%v: the floor is %v; %d runs of %v", c.args, u.floor, n, u.setups)
@@ -128,9 +127,7 @@ func planOf(t *testing.T, latency string) *plan.Plan {
 	t.Helper()
 	args := plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"}
 	p, err := plan.Simulated(args, plan.Flags{"link-latency": {latency}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	p.Given = []string{"link-latency"}
 	return p
 }
@@ -144,9 +141,7 @@ func TestQuickStudy(t *testing.T) {
 		flush: 50 * time.Millisecond, shard: "all",
 	}
 	var out, progress strings.Builder
-	if err := o.Run(&out, &progress, planOf(t, "2ms"), t.TempDir()); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, o.Run(&out, &progress, planOf(t, "2ms"), t.TempDir()))
 	text := progress.String() + out.String()
 	for want, there := range map[string]bool{
 		"first answer: an election timeout of 2s": true, "\n100ms             10ms ": true, "\n3s ": false,
@@ -167,9 +162,7 @@ func TestStudy(t *testing.T) {
 	said := func(dir string) string {
 		t.Helper()
 		var out strings.Builder
-		if err := o.Run(&out, io.Discard, p, dir); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, o.Run(&out, io.Discard, p, dir))
 		text, _, _ := strings.Cut(out.String(), "figure:")
 		return text
 	}
@@ -198,9 +191,7 @@ func TestStudy(t *testing.T) {
 // that fsync.
 func TestRareLongFsyncs(t *testing.T) {
 	tuner := &tuner{args: planOf(t, "2ms").Args, given: plan.Flags{"link-latency": {"2ms"}}}
-	if err := tuner.fsyncs.Set("1ms-2ms:99,400ms-500ms:1"); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, tuner.fsyncs.Set("1ms-2ms:99,400ms-500ms:1"))
 	for election, stable := range map[time.Duration]bool{100 * time.Millisecond: false, 2 * time.Second: true} {
 		setup := Setup{Election: election, Heartbeat: election / 10, PreVote: true}
 		changes, err := tuner.simulateTrial(t.Context(), trial{Setup: setup, seed: 1})

@@ -5,11 +5,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/results"
-
-	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
@@ -19,13 +20,9 @@ import (
 func TestNamedRegions(t *testing.T) {
 	p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"},
 		plan.Flags{"duration": {"6s"}, "wan-regions": {"frankfurt,london,madrid"}, "seed": {"1"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	runs, err := simulateAll(t.Context(), p, 2, sim.Machine{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, s := range runs {
 		if s.Verdict != results.StatusValid {
 			t.Errorf("%s: %s", s.Verdict, s.Reason)
@@ -37,18 +34,12 @@ func TestNamedRegions(t *testing.T) {
 func TestCalibrate(t *testing.T) {
 	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"},
 		plan.Flags{"duration": {"6s"}, "rate": {"50"}, "seed": {"1"}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, wait := range []time.Duration{0, 12 * time.Millisecond} {
 		runs, err := simulateAll(t.Context(), p, 16, sim.Machine{Wait: wait})
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		m, err := calibrate(t.Context(), p, runs)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if off := math.Abs(float64(m.Wait - wait)); m.Flush != 0 || off > float64(2*time.Millisecond) {
 			t.Errorf("found %+v, want a wait of %v", m, wait)
 		}

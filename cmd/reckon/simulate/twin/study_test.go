@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -13,9 +15,7 @@ import (
 func TestStudyCoversBuiltInEtcd(t *testing.T) {
 	const study = "docs/studies/twin.md"
 	page, err := os.ReadFile(testenv.Path(study))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	measured := regexp.MustCompile(`(?m)^Measured.* with etcd (\S+) on `).FindSubmatch(page)
 	if measured == nil {
 		t.Fatalf("%s names no version of etcd", study)

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -141,13 +143,9 @@ func TestWorstValuesAreRecounted(t *testing.T) {
 func TestWorstValuesSurviveTheSummarysFile(t *testing.T) {
 	s := validSummary(t, withLaterCuts(failing(12, 14, anyOp), 29.5))
 	text, err := json.Marshal(s)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var read results.Summary
-	if err := json.Unmarshal(text, &read); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, json.Unmarshal(text, &read))
 	const limits = "unanswered{kind=read} during < 15%; p90 all during < 1s; unanswered during < 25%"
 	if got, want := applyAll(t, read, limits), applyAll(t, s, limits); fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("got %v, want %v", got, want)

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -143,9 +145,7 @@ func TestProcedureTimeLeavesOutPlannedWaits(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			anyLimit, err := measure.ParseThreshold("procedure time < 999m")
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			o := measure.From(withProcedures(tc.steps...).summarise(t))
 			want := check.Valid
 			switch got := anyLimit.Measure.Read(o).Low / 1e3; {

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/show/pagetest"
 )
 
@@ -16,9 +18,7 @@ import (
 func TestAudit(t *testing.T) {
 	b := All()[0]
 	open, err := Find("22214")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	a := Audit{System: "etcd@v3.5.4", Version: "etcd 3.5.4", Began: time.Unix(1e9, 0), Took: time.Minute, Findings: []Finding{
 		{Bug: b, Tally: Tally{Found: 1, Runs: 2}, Evidence: "a <b> | c", Run: "one"},
 		{Bug: b, Tally: Tally{Runs: 2}, Run: "two"},
@@ -26,9 +26,7 @@ func TestAudit(t *testing.T) {
 		{Bug: b, Refused: "no such flag"},
 	}}
 	tests, err := a.JUnit()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var suites struct {
 		Tests    int `xml:"tests,attr"`
 		Failures int `xml:"failures,attr"`
@@ -38,9 +36,7 @@ func TestAudit(t *testing.T) {
 		t.Errorf("junit.xml: %+v, %v", suites, err)
 	}
 	page, err := a.Page()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, want := range []string{"1 found", "a &lt;b&gt; | c", `href="one/report.html"`, "no such flag", "v3.5.2: 3 of 3", "control: 0 of 3"} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page lacks %q", want)
@@ -56,9 +52,7 @@ func TestAudit(t *testing.T) {
 		t.Errorf("%d lines for 4 bugs", n)
 	}
 	path := filepath.Join(t.TempDir(), "audit.html")
-	if err := os.WriteFile(path, page, 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, page, 0o666))
 	browser := pagetest.Start(t)
 	for name, w := range pagetest.Windows() {
 		p := browser.Open(t, "file://"+path, w)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/mod/semver"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -48,9 +49,7 @@ func TestBugs(t *testing.T) {
 				t.Error("no run of its control")
 			}
 			p, err := plan.New(b.Args(b.Affected), b.Given())
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if _, err := plan.New(b.Controlled(), b.With(b.Controlled()).Given()); err != nil {
 				t.Errorf("its control: %v", err)
 			}

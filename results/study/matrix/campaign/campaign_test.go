@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"golang.org/x/net/html"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -58,10 +59,10 @@ func run(t *testing.T, text string, o Options, comes func(*index.Cell, int) *res
 	t.Helper()
 	f, cells := parsed(t, text)
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	s := &starter{t: t, dir: d, comes: comes, tried: map[string]int{}}
 	o.Start = s.start
-	must(t, d.Run(t.Context(), o))
+	require.NoError(t, d.Run(t.Context(), o))
 	return d, s
 }
 
@@ -94,8 +95,8 @@ func TestCrashAndRetry(t *testing.T) {
 	}
 	// Resumed, nothing that is finished is run again, a crash neither.
 	again, err := Resume(d.Path())
-	must(t, err)
-	must(t, again.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
+	require.NoError(t, err)
+	require.NoError(t, again.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
 		t.Errorf("%s was run again", c.Name)
 		return Exit{}
 	}}))
@@ -107,10 +108,10 @@ func TestInterruptedRetry(t *testing.T) {
 	for _, adopted := range []bool{false, true} {
 		f, cells := parsed(t, small)
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-		must(t, err)
+		require.NoError(t, err)
 		ctx, cancel := context.WithCancel(t.Context())
 		tries := 0
-		must(t, d.Run(ctx, Options{Jobs: 1, RetryInconclusive: 1, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
+		require.NoError(t, d.Run(ctx, Options{Jobs: 1, RetryInconclusive: 1, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
 			if tries++; tries == 1 {
 				s := ran(results.StatusInconclusive, 100, new(1.0))
 				record(t, d, c, s)
@@ -120,7 +121,7 @@ func TestInterruptedRetry(t *testing.T) {
 			return Exit{}
 		}}))
 		again, err := Open(d.Path())
-		must(t, err)
+		require.NoError(t, err)
 		c := again.Index.InOrder()[0]
 		if len(c.Attempts) != 1 || c.State != index.Waiting {
 			t.Errorf("%s, tried before: %v", c.State, c.Attempts)
@@ -129,9 +130,9 @@ func TestInterruptedRetry(t *testing.T) {
 			record(t, d, c, invented(c))
 		}
 		again, err = Resume(d.Path())
-		must(t, err)
+		require.NoError(t, err)
 		s := &starter{t: t, dir: again, comes: func(c *index.Cell, _ int) *results.Summary { s := invented(c); return &s }, tried: map[string]int{}}
-		must(t, again.Run(t.Context(), Options{Jobs: 1, Start: s.start}))
+		require.NoError(t, again.Run(t.Context(), Options{Jobs: 1, Start: s.start}))
 		if c := again.Index.InOrder()[0]; c.Outcome == nil || len(c.Outcome.Attempts) != 1 || len(c.Attempts) != 0 {
 			t.Errorf("resumed: %+v, and not finished: %v", c.Outcome, c.Attempts)
 		}
@@ -142,7 +143,7 @@ func TestInterruptedRetry(t *testing.T) {
 func TestJobs(t *testing.T) {
 	f, cells := parsed(t, small)
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	s := &starter{t: t, dir: d, tried: map[string]int{}, comes: func(c *index.Cell, attempt int) *results.Summary {
 		s := invented(c)
 		if s.Verdict = results.StatusValid; c.Number%2 == 0 && attempt == 1 {
@@ -154,7 +155,7 @@ func TestJobs(t *testing.T) {
 	var once sync.Once
 	two := make(chan struct{})
 	told := 0
-	must(t, d.Run(t.Context(), Options{Jobs: 2, RetryInconclusive: 1, Watch: func(*index.Cell) { told++ }, Start: func(ctx context.Context, c *index.Cell, dir, log string) Exit {
+	require.NoError(t, d.Run(t.Context(), Options{Jobs: 2, RetryInconclusive: 1, Watch: func(*index.Cell) { told++ }, Start: func(ctx context.Context, c *index.Cell, dir, log string) Exit {
 		n := under.Add(1)
 		defer under.Add(-1)
 		for m := most.Load(); n > m && !most.CompareAndSwap(m, n); m = most.Load() {
@@ -172,7 +173,7 @@ func TestJobs(t *testing.T) {
 		t.Errorf("%d at a time, %d turns; %s: %s", most.Load(), told, x.Verdict, x.Reason)
 	}
 	again, err := Open(d.Path())
-	must(t, err)
+	require.NoError(t, err)
 	for _, c := range again.Index.Cells {
 		if len(c.Outcome.Attempts) != (c.Number+1)%2 {
 			t.Errorf("%s was tried before: %v", c.Name, c.Outcome.Attempts)
@@ -206,21 +207,21 @@ func TestMergeIsTheWhole(t *testing.T) {
 		parts = append(parts, part.Path())
 	}
 	joined, err := Merge(filepath.Join(root, "joined"), parts)
-	must(t, err)
+	require.NoError(t, err)
 	a, err := report.CSV(whole.Index)
-	must(t, err)
+	require.NoError(t, err)
 	b, err := report.CSV(joined.Index)
-	must(t, err)
+	require.NoError(t, err)
 	if string(a) != string(b) {
 		t.Errorf("whole\n%s\njoined\n%s", a, b)
 	}
 	again, err := Open(joined.Path())
-	must(t, err)
+	require.NoError(t, err)
 	if len(again.Index.Notes) > 0 || again.Index.Verdict != whole.Index.Verdict {
 		t.Errorf("joined: %s, %q", again.Index.Verdict, again.Index.Notes)
 	}
 	part, err := Merge(filepath.Join(root, "part"), []string{parts[0], parts[2]})
-	must(t, err)
+	require.NoError(t, err)
 	if part.Index.Verdict != results.StatusUnknown || !slices.Equal(part.Index.Notes, []string{"shard 2/3 is missing"}) {
 		t.Errorf("without the second shard: %s, %q", part.Index.Verdict, part.Index.Notes)
 	}
@@ -230,14 +231,14 @@ func TestMergeIsTheWhole(t *testing.T) {
 func TestShardWithoutDirectories(t *testing.T) {
 	f, cells := parsed(t, small)
 	empty, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{Index: 2, Of: 2}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	for _, sub := range []string{index.CellsDir, index.LogsDir} {
-		must(t, os.Remove(empty.Path(sub)))
+		require.NoError(t, os.Remove(empty.Path(sub)))
 	}
 	_, err = Merge(filepath.Join(t.TempDir(), "joined"), []string{finished(t, filepath.Join(t.TempDir(), "one"), small, matrix.Shard{Index: 1, Of: 2}).Path(), empty.Path()})
-	must(t, err)
+	require.NoError(t, err)
 	_, err = Resume(empty.Path())
-	must(t, err)
+	require.NoError(t, err)
 	for _, sub := range []string{index.CellsDir, index.LogsDir} {
 		if _, err := os.Stat(empty.Path(sub)); err != nil {
 			t.Errorf("resumed: %v", err)
@@ -254,9 +255,9 @@ func TestTableIsRectangular(t *testing.T) {
 		return &s
 	})
 	b, err := os.ReadFile(d.Path(index.CSVFile))
-	must(t, err)
+	require.NoError(t, err)
 	rows, err := csv.NewReader(strings.NewReader(string(b))).ReadAll() // refuses rows of different lengths
-	must(t, err)
+	require.NoError(t, err)
 	if len(rows) != 9 {
 		t.Errorf("%d rows", len(rows))
 	}
@@ -271,7 +272,7 @@ func TestJUnit(t *testing.T) {
 		return &s
 	})
 	b, err := os.ReadFile(d.Path(index.JUnitFile))
-	must(t, err)
+	require.NoError(t, err)
 	var got struct {
 		Failures int `xml:"failures,attr"`
 		Errors   int `xml:"errors,attr"`
@@ -282,7 +283,7 @@ func TestJUnit(t *testing.T) {
 			} `xml:"failure"`
 		} `xml:"testsuite>testcase"`
 	}
-	must(t, xml.Unmarshal(b, &got))
+	require.NoError(t, xml.Unmarshal(b, &got))
 	if got.Failures != 1 || got.Errors != 2 || len(got.Cases) != 8 {
 		t.Errorf("%d failures, %d errors, %d cases", got.Failures, got.Errors, len(got.Cases))
 	}
@@ -298,7 +299,7 @@ func TestJUnitRerunsTheRecordOfAnOlderKey(t *testing.T) {
 		return new(ran(results.StatusValid, 50, new(1.0)))
 	})
 	b, err := os.ReadFile(d.Path(index.JUnitFile))
-	must(t, err)
+	require.NoError(t, err)
 	if want := "rerun: reckon rerun cells/"; !strings.Contains(string(b), want) {
 		t.Errorf("got\n%s\nwant %q", b, want)
 	}
@@ -320,10 +321,10 @@ func TestPageLinks(t *testing.T) {
 func linksOf(t *testing.T, d *Dir) map[string]int {
 	t.Helper()
 	f, err := os.Open(d.Report())
-	must(t, err)
+	require.NoError(t, err)
 	defer f.Close()
 	doc, err := html.Parse(f)
-	must(t, err)
+	require.NoError(t, err)
 	linked := map[string]int{}
 	for n := range doc.Descendants() {
 		for _, a := range n.Attr {
@@ -349,15 +350,15 @@ func TestMergeReadsTheRuns(t *testing.T) {
 	d := finished(t, filepath.Join(root, "1"), small, matrix.Shard{Index: 1, Of: 2})
 	c := d.Index.Cells[0]
 	run, err := results.Open(d.Path(index.CellsDir, c.Name))
-	must(t, err)
+	require.NoError(t, err)
 	s, err := run.ReadSummary()
-	must(t, err)
+	require.NoError(t, err)
 	s.Verdict = results.StatusInvalid
 	s.Reason = "Violated: durable."
-	must(t, run.WriteSummary(s))
+	require.NoError(t, run.WriteSummary(s))
 
 	joined, err := Merge(filepath.Join(root, "joined"), []string{d.Path()})
-	must(t, err)
+	require.NoError(t, err)
 	if got := joined.Index.Counts[results.StatusInvalid]; got != 1 || joined.Index.Verdict != results.StatusInvalid || joined.Index.Unfinished != 4 {
 		t.Errorf("%s: %s", joined.Index.Verdict, joined.Index.Reason)
 	}
@@ -365,7 +366,7 @@ func TestMergeReadsTheRuns(t *testing.T) {
 		t.Errorf("notes: %s", notes)
 	}
 	b, err := os.ReadFile(joined.Path(index.JUnitFile))
-	must(t, err)
+	require.NoError(t, err)
 	if n := strings.Count(string(b), "not finished: waiting"); n != 4 || !strings.Contains(string(b), `errors="4"`) {
 		t.Errorf("%d cells did not run:\n%s", n, b)
 	}
@@ -384,7 +385,7 @@ func TestMergeKnowsTheElectionTimeout(t *testing.T) {
 		return &s
 	})
 	joined, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()})
-	must(t, err)
+	require.NoError(t, err)
 	for name, x := range map[string]*index.Index{"run": d.Index, "merged": joined.Index} {
 		for i, want := range []index.Thresholds{index.ThresholdsKept, index.ThresholdMissed} {
 			if o := x.Cells[i].Outcome; o == nil || o.Thresholds != want {
@@ -399,9 +400,9 @@ func TestMergeKeepsTodaysThresholdsBesideAnOlderShard(t *testing.T) {
 	older := finished(t, filepath.Join(root, "1"), small, matrix.Shard{Index: 1, Of: 2})
 	newer := finished(t, filepath.Join(root, "2"), small, matrix.Shard{Index: 2, Of: 2})
 	older.Index.Basis.StrictThresholds = false
-	must(t, older.Write())
+	require.NoError(t, older.Write())
 	joined, err := Merge(filepath.Join(root, "joined"), []string{older.Path(), newer.Path()})
-	must(t, err)
+	require.NoError(t, err)
 	if !joined.Index.Basis.StrictThresholds {
 		t.Error("got the older shard's rules for thresholds, want today's")
 	}

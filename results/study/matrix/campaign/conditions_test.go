@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -17,7 +19,7 @@ import (
 // notesAfter makes the matrix's missing runs, each changed by edit, and returns its notes.
 func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, *results.Summary)) string {
 	t.Helper()
-	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
+	require.NoError(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
 		s := invented(c)
 		file := results.PlanFile{Args: c.Args, Seed: c.Seed, Flags: c.Plan().Flags}
 		s.Verdict = results.StatusValid
@@ -28,10 +30,10 @@ func notesAfter(t *testing.T, d *Dir, edit func(*index.Cell, *results.PlanFile, 
 		file.PlanVersion = results.PlanVersion
 		edit(c, &file, &s)
 		run, err := results.Create(dir)
-		must(t, err)
-		must(t, run.WritePlan(file))
-		must(t, run.WriteSummary(s))
-		must(t, os.WriteFile(run.Path("report.html"), nil, 0o666))
+		require.NoError(t, err)
+		require.NoError(t, run.WritePlan(file))
+		require.NoError(t, run.WriteSummary(s))
+		require.NoError(t, os.WriteFile(run.Path("report.html"), nil, 0o666))
 		return Exit{}
 	}}))
 	return strings.Join(d.Index.Notes, "\n")
@@ -49,7 +51,7 @@ func TestEveryTableWarnsOfOtherDisks(t *testing.T) {
 	} {
 		f, cells := parsed(t, studyHead+"flags: {rate: [10, 20]}\nrepeats: 4\nthresholds: ["+tc.threshold+"]")
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, tc.shard, "test")
-		must(t, err)
+		require.NoError(t, err)
 		notes := notesAfter(t, d, func(c *index.Cell, _ *results.PlanFile, s *results.Summary) {
 			s.Setup = &results.Setup{Disk: map[string]string{"10": "dir", "20": "block"}[c.Flags["rate"][0]]}
 		})
@@ -63,7 +65,7 @@ func TestTheWarningOnLeadersNamesBlocksIfTheyAreOff(t *testing.T) {
 	for text, want := range map[string]bool{"": false, "thresholds: [outage < 1s]": true} {
 		f, cells := parsed(t, studyHead+"flags: {rate: [10, 20]}\n"+text)
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-		must(t, err)
+		require.NoError(t, err)
 		d.Index.Note("Warning: the runs also differ in what a shard found.")
 		notes := notesAfter(t, d, func(c *index.Cell, _ *results.PlanFile, s *results.Summary) {
 			s.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", c.Number)}
@@ -88,18 +90,18 @@ func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 		}
 		f, cells := simulatedFile(t, text)
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-		must(t, err)
+		require.NoError(t, err)
 		notes := notesAfter(t, d, withOlder(older))
 		if got, want := strings.Contains(notes, "To simulate the older cells again"), wantKept < 4; got != want {
 			t.Errorf("%d older runs: got the notes %q, want a warning: %v", older, notes, want)
 		}
 		d, err = OpenToRevise(d.Path())
-		must(t, err)
+		require.NoError(t, err)
 		r, err := d.Revise(simulatedFile(t, text+" # a comment"))
-		must(t, err)
-		must(t, r.Apply())
+		require.NoError(t, err)
+		require.NoError(t, r.Apply())
 		d, err = Resume(d.Path())
-		must(t, err)
+		require.NoError(t, err)
 		if notes := notesAfter(t, d, withOlder(0)); len(r.Kept) != wantKept || strings.Contains(notes, "Warning") {
 			t.Errorf("%d older runs: kept %d, want %d and no warning in %q", older, len(r.Kept), wantKept, notes)
 		}
@@ -114,7 +116,7 @@ func TestRevisionRunsOlderLeaseCellsOfAMixedMatrixAgain(t *testing.T) {
 		text := "system: etcd\ntopology: simple\nfault: none\nrepeats: 4\nworkload: " + tc.workload
 		f, cells := parsed(t, text)
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-		must(t, err)
+		require.NoError(t, err)
 		notes := notesAfter(t, d, func(c *index.Cell, file *results.PlanFile, _ *results.Summary) {
 			file.LoadVersion = 3
 			if c.Repeat <= tc.older {
@@ -126,12 +128,12 @@ func TestRevisionRunsOlderLeaseCellsOfAMixedMatrixAgain(t *testing.T) {
 			t.Errorf("%+v: got the notes %q, want a warning: %v", tc, notes, want)
 		}
 		d, err = OpenToRevise(d.Path())
-		must(t, err)
+		require.NoError(t, err)
 		r, err := d.Revise(parsed(t, text+" # a comment"))
-		must(t, err)
+		require.NoError(t, err)
 		if len(r.Kept) != tc.wantKept {
 			t.Errorf("%+v: kept %d runs", tc, len(r.Kept))
 		}
-		must(t, r.Apply())
+		require.NoError(t, r.Apply())
 	}
 }

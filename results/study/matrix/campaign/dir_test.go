@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
@@ -15,7 +17,7 @@ func TestIndexIsEncodedAsAWholeWouldBe(t *testing.T) {
 			c.Outcome = index.Judge(c, invented(c))
 		}
 		want, err := json.MarshalIndent(x, "", " ")
-		must(t, err)
+		require.NoError(t, err)
 		if got, err := encodeIndex(x); err != nil || string(got) != string(want)+"\n" {
 			t.Errorf("%d cells: got %s and %v, want %s", n, got, err, want)
 		}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
@@ -39,11 +41,11 @@ const markupKey = "<b>|*/"
 func runDrill(t *testing.T, text string, shard matrix.Shard, plan *drill.Drill) (d *Dir, order []string) {
 	f, cells := parsed(t, text)
 	d, err := Create(filepath.Join(t.TempDir(), "d"), f, cells, shard, "test")
-	must(t, err)
+	require.NoError(t, err)
 	if plan != nil {
-		must(t, drill.WritePlan(d.Path(), plan))
+		require.NoError(t, drill.WritePlan(d.Path(), plan))
 	}
-	must(t, d.Run(t.Context(), Options{Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
+	require.NoError(t, d.Run(t.Context(), Options{Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
 		s := invented(c)
 		finding := apprecord.Watches.Kept()
 		s.Verdict = results.StatusValid
@@ -60,11 +62,11 @@ func runDrill(t *testing.T, text string, shard matrix.Shard, plan *drill.Drill) 
 		}
 		record(t, d, c, s)
 		run, err := results.Open(d.Path(index.CellsDir, c.Name))
-		must(t, err)
+		require.NoError(t, err)
 		for _, e := range finding.Events() {
-			must(t, run.Event(e))
+			require.NoError(t, run.Event(e))
 		}
-		must(t, run.Close())
+		require.NoError(t, run.Close())
 		return Exit{}
 	}}))
 	return d, order
@@ -90,7 +92,7 @@ func TestEveryOutputOfADrillHasItsProblems(t *testing.T) {
 			first, _ := runDrill(t, c.text, matrix.Shard{Index: 1, Of: 2}, c.plan)
 			second, _ := runDrill(t, c.text, matrix.Shard{Index: 2, Of: 2}, c.plan)
 			merged, err := Merge(filepath.Join(t.TempDir(), "merged"), []string{first.Path(), second.Path()})
-			must(t, err)
+			require.NoError(t, err)
 			for _, d := range []*Dir{whole, merged} {
 				wantInEveryOutput(t, d, "app on c1 lost "+markupKey, "cut-off, compacted", apprecord.Watches.Remedy(), c.repeat,
 					"broke the rule updates", "an older run's sentence", "--bump-revision")
@@ -105,7 +107,7 @@ func wantInEveryOutput(t *testing.T, d *Dir, texts ...string) {
 	outputs := map[string]string{"the terminal": terminal.String()}
 	for _, name := range []string{index.PageFile, index.JUnitFile, index.SummaryFile} {
 		text, err := os.ReadFile(d.Path(name))
-		must(t, err)
+		require.NoError(t, err)
 		if name != index.JUnitFile && strings.Contains(string(text), markupKey) {
 			t.Errorf("%s does not escape the key", name)
 		}

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -16,15 +18,15 @@ import (
 func FuzzIndex(f *testing.F) {
 	file, cells := parsed(f, small)
 	d, err := Create(filepath.Join(f.TempDir(), "m"), file, cells, matrix.Shard{}, "test")
-	must(f, err)
+	require.NoError(f, err)
 	b, err := os.ReadFile(d.Path(index.IndexFile))
-	must(f, err)
+	require.NoError(f, err)
 	f.Add(b)
 	for _, cells := range []string{`[null]`, `[{}]`, `[{"name":"x","state":"finished"}]`, `null`} {
 		f.Add([]byte(`{"version":1,"sha256":"` + file.Sum() + `","cells":` + cells + `}`))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		must(t, os.WriteFile(d.Path(index.IndexFile), text, 0o600))
+		require.NoError(t, os.WriteFile(d.Path(index.IndexFile), text, 0o600))
 		got, err := Open(d.Path())
 		if err != nil {
 			return
@@ -38,9 +40,8 @@ func FuzzIndex(f *testing.F) {
 			t.Fatalf("no cell was run, and %q is valid", text)
 		}
 		for _, file := range report.Files(report.NewTable(got.Index, nil, "")) {
-			if _, err := file.Render(got.Index); err != nil {
-				t.Fatal(err)
-			}
+			_, err := file.Render(got.Index)
+			require.NoError(t, err)
 		}
 	})
 }

@@ -7,14 +7,15 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
+	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
-
-	_ "github.com/reckon-bench/reckon/faults"
 	_ "github.com/reckon-bench/reckon/systems/etcd"
 	_ "github.com/reckon-bench/reckon/systems/memory"
 	_ "github.com/reckon-bench/reckon/topologies"
@@ -33,21 +34,14 @@ seed: 7
 
 var keep = flag.String("keep", "", "a directory to keep the matrix of a thousand cells in, to look at its page")
 
-func must(tb testing.TB, err error) {
-	tb.Helper()
-	if err != nil {
-		tb.Fatal(err)
-	}
-}
-
 // parsed returns the file with its cells, planned.
 func parsed(tb testing.TB, text string) (*matrix.File, []*matrix.Cell) {
 	tb.Helper()
 	f, err := matrix.ParseStored("m.yaml", []byte(text))
-	must(tb, err)
+	require.NoError(tb, err)
 	cells, err := f.Cells()
-	must(tb, err)
-	must(tb, f.Plan(cells))
+	require.NoError(tb, err)
+	require.NoError(tb, f.Plan(cells))
 	return f, cells
 }
 
@@ -90,16 +84,16 @@ func invented(c *index.Cell) results.Summary {
 func record(tb testing.TB, d *Dir, c *index.Cell, s results.Summary) {
 	tb.Helper()
 	run, err := results.Create(d.Path(index.CellsDir, c.Name))
-	must(tb, err)
+	require.NoError(tb, err)
 	plan := results.PlanFile{Args: c.Args, Seed: c.Seed, Versions: results.ThisVersions()}
 	plan.PlanVersion = results.PlanVersion
 	plan.Origin.Inputs = conditions.NamedInputs(c.Flags)
 	if p := c.Plan(); p != nil {
 		plan.Flags = p.Flags
 	}
-	must(tb, run.WritePlan(plan))
-	must(tb, run.WriteSummary(s))
-	must(tb, os.WriteFile(run.Path("report.html"), []byte("<!DOCTYPE html>"), 0o666))
+	require.NoError(tb, run.WritePlan(plan))
+	require.NoError(tb, run.WriteSummary(s))
+	require.NoError(tb, os.WriteFile(run.Path("report.html"), []byte("<!DOCTYPE html>"), 0o666))
 }
 
 // finished makes a matrix whose cells are all finished, with invented runs.
@@ -107,14 +101,14 @@ func finished(tb testing.TB, path, text string, shard matrix.Shard) *Dir {
 	tb.Helper()
 	f, cells := parsed(tb, text)
 	d, err := Create(path, f, cells, shard, "test")
-	must(tb, err)
+	require.NoError(tb, err)
 	for _, c := range d.Index.Cells {
 		s := invented(c)
 		record(tb, d, c, s)
 		c.State, c.Outcome = index.Finished, index.Judge(c, s)
 		c.Outcome.Report = true
 	}
-	must(tb, d.Write())
+	require.NoError(tb, d.Write())
 	return d
 }
 
@@ -149,9 +143,7 @@ func BenchmarkOpen(b *testing.B) {
 	d := largeMatrix(b)
 	for b.Loop() {
 		again, err := Open(d.Path())
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		if n := len(again.Index.Cells); n < 1000 || again.Index.Unfinished > 0 {
 			b.Fatal(n, again.Index.Unfinished)
 		}
@@ -162,6 +154,6 @@ func BenchmarkOpen(b *testing.B) {
 func BenchmarkWrite(b *testing.B) {
 	d := largeMatrix(b)
 	for b.Loop() {
-		must(b, d.Write())
+		require.NoError(b, d.Write())
 	}
 }

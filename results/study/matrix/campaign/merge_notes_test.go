@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
@@ -18,11 +20,11 @@ func TestAMergeNamesTheShardOfANoteThatOthersLack(t *testing.T) {
 		if i == 2 {
 			part.Index.Note("of one")
 		}
-		must(t, part.Write())
+		require.NoError(t, part.Write())
 		parts = append(parts, part.Path())
 	}
 	joined, err := Merge(filepath.Join(root, "joined"), parts)
-	must(t, err)
+	require.NoError(t, err)
 	if got, want := joined.Index.Notes, []string{"of all", "shard2: of one"}; !slices.Equal(got, want) {
 		t.Errorf("got the notes %q, want %q", got, want)
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -19,12 +21,12 @@ func TestOnlyAFinishedMatrixKeepsFormerRulesOfThresholds(t *testing.T) {
 	}{
 		"finished": {func(d *Dir) (*Dir, error) { return Resume(d.Path()) }, "ttr < 9s" + results.ValueOnly},
 		"unfinished": {func(d *Dir) (*Dir, error) {
-			must(t, os.RemoveAll(d.Path(index.CellsDir, d.Index.Cells[1].Name)))
+			require.NoError(t, os.RemoveAll(d.Path(index.CellsDir, d.Index.Cells[1].Name)))
 			return Resume(d.Path())
 		}, "ttr < 9s"},
 		"planned for a retry": {func(d *Dir) (*Dir, error) {
 			d, err := Resume(d.Path())
-			must(t, err)
+			require.NoError(t, err)
 			return d, d.Plan()
 		}, "ttr < 9s"},
 		"edited": {func(d *Dir) (*Dir, error) {
@@ -37,9 +39,9 @@ func TestOnlyAFinishedMatrixKeepsFormerRulesOfThresholds(t *testing.T) {
 	} {
 		d := finished(t, filepath.Join(t.TempDir(), "m"), text, matrix.Shard{})
 		d.Index.Basis = nil
-		must(t, d.Write())
+		require.NoError(t, d.Write())
 		d, err := tc.open(d)
-		must(t, err)
+		require.NoError(t, err)
 		if got := d.Index.Cells[1].ThresholdArguments(); !slices.Equal(got, []string{"--threshold=" + tc.want}) {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
 		}
@@ -55,12 +57,12 @@ func TestOnlyAFinishedMatrixKeepsADroppedLimit(t *testing.T) {
 		if isOlder {
 			d.Index.Basis.OverlapsApply = false
 		}
-		must(t, d.Write())
+		require.NoError(t, d.Write())
 		return d
 	}
 	expect := func(what string, want index.Thresholds, d *Dir, err error) {
 		t.Helper()
-		must(t, err)
+		require.NoError(t, err)
 		isValid := func(c *index.Cell) bool { return c.Outcome != nil && c.Outcome.Verdict == results.StatusValid }
 		if got := d.Index.Cells[slices.IndexFunc(d.Index.Cells, isValid)].Outcome.Thresholds; got != want {
 			t.Errorf("%s: got the thresholds %s, want %s", what, got, want)
@@ -82,7 +84,7 @@ func TestOnlyAFinishedMatrixKeepsADroppedLimit(t *testing.T) {
 	if !edited.Basis().OverlapsApply {
 		t.Error("an edited older one: got only the later limit, want both")
 	}
-	must(t, os.RemoveAll(older.Path(index.CellsDir, older.Index.Cells[1].Name)))
+	require.NoError(t, os.RemoveAll(older.Path(index.CellsDir, older.Index.Cells[1].Name)))
 	d, err = Resume(older.Path())
 	expect("an unfinished older one", index.ThresholdMissed, d, err)
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -32,7 +34,7 @@ func planOfCommand(t *testing.T, c *matrix.Cell) *plan.Plan {
 		newPlan = plan.Simulated
 	}
 	p, err := newPlan(c.Args, flags)
-	must(t, err)
+	require.NoError(t, err)
 	return p
 }
 
@@ -41,11 +43,11 @@ func placeboCells(t *testing.T, simulated bool, keys, flags string) (*matrix.Fil
 	t.Helper()
 	const text = "{system: etcd, workload: uniform, %s, flags: {%s, rate: 30, max-key: 9, payload-size: [10, 11]}}"
 	f, err := matrix.Parse("placebo.yaml", fmt.Appendf(nil, text, keys, flags))
-	must(t, err)
+	require.NoError(t, err)
 	f.Simulated = simulated
 	cells, err := f.Cells()
-	must(t, err)
-	must(t, f.Plan(cells))
+	require.NoError(t, err)
+	require.NoError(t, f.Plan(cells))
 	return f, cells
 }
 
@@ -114,12 +116,12 @@ func TestRowsOfOtherFaultsAndSizesShareTheirTargets(t *testing.T) {
 func simulatePlacebo(t *testing.T, keys, flags string) map[string][]report.Entry {
 	f, cells := placeboCells(t, true, keys+", repeats: 3", flags)
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	hits := make([]string, len(cells))
 	notes := notesAfter(t, d, func(c *index.Cell, file *results.PlanFile, summary *results.Summary) {
 		p := planOfCommand(t, c.Cell)
 		s, err := sim.New(p)
-		must(t, err)
+		require.NoError(t, err)
 		defer s.Close()
 		_ = s.RunPlan() // what it found is in the record
 		*file = results.NewSimulatedFile(p, d.Path())

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -16,10 +18,10 @@ import (
 // recordWithoutReport writes the run of a process that died while it drew its report.
 func recordWithoutReport(t *testing.T, d *Dir, c *index.Cell, s results.Summary) {
 	record(t, d, c, s)
-	must(t, os.Remove(d.Path(index.CellsDir, c.Name, results.ReportFile)))
+	require.NoError(t, os.Remove(d.Path(index.CellsDir, c.Name, results.ReportFile)))
 	for _, name := range []string{results.OpsFile, results.EventsFile} { // a pruned run needs no report
 		lines := bytes.Repeat([]byte("{}\n"), s.Ops.Offered)
-		must(t, os.WriteFile(d.Path(index.CellsDir, c.Name, name), lines, 0o666))
+		require.NoError(t, os.WriteFile(d.Path(index.CellsDir, c.Name, name), lines, 0o666))
 	}
 }
 
@@ -42,7 +44,7 @@ func TestAFailedRunCountsWithoutItsReport(t *testing.T) {
 	} {
 		f, cells := parsed(t, "{system: etcd, topology: simple, workload: uniform, fault: leader}")
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-		must(t, err)
+		require.NoError(t, err)
 		c := d.Index.Cells[0]
 		attempts := 0
 		start := func(context.Context, *index.Cell, string, string) Exit {
@@ -53,7 +55,7 @@ func TestAFailedRunCountsWithoutItsReport(t *testing.T) {
 			recordWithoutReport(t, d, c, s)
 			return Exit{Status: -1, Why: "signal: killed"}
 		}
-		must(t, d.Run(t.Context(), Options{Jobs: 1, RetryInconclusive: 1, Start: start}))
+		require.NoError(t, d.Run(t.Context(), Options{Jobs: 1, RetryInconclusive: 1, Start: start}))
 		if counts := attempts == 1 && c.Outcome.Metrics != nil; counts != tc.counts || c.Outcome.Report {
 			t.Errorf("%s: got %d attempts and %+v, want that it counts: %t", tc.name, attempts, c.Outcome, tc.counts)
 		}
@@ -69,8 +71,8 @@ func TestARevisionLeavesNoReportOfTheFormerFile(t *testing.T) {
 	d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
 	f, cells := parsed(t, small+"\n# edited\n")
 	r, err := d.Revise(f, cells)
-	must(t, err)
-	must(t, r.Apply())
+	require.NoError(t, err)
+	require.NoError(t, r.Apply())
 	for _, name := range []string{index.JUnitFile, index.SummaryFile, index.PageFile, index.CSVFile} {
 		if _, err := os.Stat(d.Path(name)); err == nil {
 			t.Errorf("%s is still there", name)

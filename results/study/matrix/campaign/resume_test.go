@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -21,23 +23,23 @@ import (
 func TestResumeAdopts(t *testing.T) {
 	f, cells := parsed(t, small)
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	whole := d.Index.Cells[2]
 	half := d.Index.Cells[3]
 	other := d.Index.Cells[4]
 	record(t, d, whole, invented(whole))
 	record(t, d, half, invented(half))
-	must(t, os.Remove(d.Path(index.CellsDir, half.Name, "summary.json")))
+	require.NoError(t, os.Remove(d.Path(index.CellsDir, half.Name, "summary.json")))
 	s := invented(other)
 	s.Seed++
 	record(t, d, other, s) // a run, but not of this cell
 	opened, err := Open(d.Path())
-	must(t, err)
+	require.NoError(t, err)
 	if want := half.Name + ": its run is incomplete and was ignored"; !slices.Contains(opened.Index.Notes, want) {
 		t.Errorf("notes %q", opened.Index.Notes)
 	}
 	again, err := Resume(d.Path())
-	must(t, err)
+	require.NoError(t, err)
 	for _, c := range again.Index.Cells {
 		if (c.State == index.Finished) != (c.Name == whole.Name) {
 			t.Errorf("%s is %s", c.Name, c.State)
@@ -59,9 +61,9 @@ func TestResumeReadsFinishedRuns(t *testing.T) {
 	c.Outcome.Metrics.Censored = true
 	c.Outcome.Took = 7
 	c.Outcome.Attempts = []index.Attempt{{Verdict: results.StatusInconclusive}}
-	must(t, d.writeIndex())
+	require.NoError(t, d.writeIndex())
 	again, err := Resume(d.Path())
-	must(t, err)
+	require.NoError(t, err)
 	o := again.Index.Cells[0].Outcome
 	if *o.Metrics.Unavailability != want || o.Metrics.Censored || o.Took != 7 || len(o.Attempts) != 1 {
 		t.Errorf("%+v, after %v s and %d attempts; want an outage of %v ms", o.Metrics, o.Took, len(o.Attempts), want)
@@ -89,10 +91,10 @@ func TestInterruptedRuns(t *testing.T) {
 	} {
 		f, cells := parsed(t, small)
 		d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-		must(t, err)
+		require.NoError(t, err)
 		ctx, cancel := context.WithCancel(t.Context())
 		var c *index.Cell
-		must(t, d.Run(ctx, Options{Jobs: 1, Start: func(_ context.Context, next *index.Cell, _, _ string) Exit {
+		require.NoError(t, d.Run(ctx, Options{Jobs: 1, Start: func(_ context.Context, next *index.Cell, _, _ string) Exit {
 			c = next
 			c.MustFail = tc.mustFail
 			s := invented(c)
@@ -122,17 +124,17 @@ func TestInterruptedRuns(t *testing.T) {
 func TestExactSystem(t *testing.T) {
 	f, cells := parsed(t, "{system: etcd@v3.5, topology: simple, workload: uniform, fault: none, repeats: 3}")
 	for _, c := range cells {
-		must(t, c.Pin("etcd@v3.5.2"))
+		require.NoError(t, c.Pin("etcd@v3.5.2"))
 	}
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	for i, system := range []string{"etcd@v3.5.2", "etcd@v3.5.3"} {
 		s := invented(d.Index.Cells[i])
 		s.Args = append([]string{system}, s.Args[1:]...)
 		record(t, d, d.Index.Cells[i], s)
 	}
 	again, err := Resume(d.Path())
-	must(t, err)
+	require.NoError(t, err)
 	for i, want := range []index.State{index.Finished, index.Waiting, index.Waiting} {
 		c := again.Index.Cells[i]
 		if c.State != want || c.Args.System != "etcd@v3.5" || c.Arguments()[0] != "etcd@v3.5.2" || c.Plan().Args.System != "etcd@v3.5.2" {
@@ -140,7 +142,7 @@ func TestExactSystem(t *testing.T) {
 		}
 	}
 	joined, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()})
-	must(t, err)
+	require.NoError(t, err)
 	if c := joined.Index.Cells[2]; c.System != "etcd@v3.5.2" {
 		t.Errorf("joined, the cell that is left is of %q", c.System)
 	}
@@ -150,11 +152,11 @@ func TestExactSystem(t *testing.T) {
 func TestOpenRefuses(t *testing.T) {
 	d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
 	d.Index.Cells[1].Seed++
-	must(t, d.writeIndex())
+	require.NoError(t, d.writeIndex())
 	if _, err := Resume(d.Path()); err == nil || !strings.Contains(err.Error(), "does not match its matrix.yaml") {
 		t.Errorf("a changed seed gave %v", err)
 	}
-	must(t, os.WriteFile(d.Path(index.MatrixFile), []byte(small+"# changed\n"), 0o666))
+	require.NoError(t, os.WriteFile(d.Path(index.MatrixFile), []byte(small+"# changed\n"), 0o666))
 	if _, err := Open(d.Path()); err == nil || !strings.Contains(err.Error(), "was changed since it was begun") {
 		t.Errorf("a changed file gave %v", err)
 	}
@@ -166,7 +168,7 @@ func TestOpenRefusesEmptyCells(t *testing.T) {
 	for _, cells := range []string{"[null]", "[{}]", `[{"state": "finished"}, null]`} {
 		d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
 		text := fmt.Sprintf(`{"version": %d, "sha256": %q, "shard": "1/1", "cells": %s}`, index.Version, d.Index.Sum, cells)
-		must(t, os.WriteFile(d.Path(index.IndexFile), []byte(text), 0o666))
+		require.NoError(t, os.WriteFile(d.Path(index.IndexFile), []byte(text), 0o666))
 		for what, open := range map[string]func() error{
 			"open":   func() error { _, err := Open(d.Path()); return err },
 			"resume": func() error { _, err := Resume(d.Path()); return err },
@@ -185,11 +187,11 @@ func interrupted(t *testing.T) *Dir {
 	t.Helper()
 	f, cells := parsed(t, small)
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	var both sync.WaitGroup
 	both.Add(2)
-	must(t, d.Run(ctx, Options{Jobs: 2, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
+	require.NoError(t, d.Run(ctx, Options{Jobs: 2, Start: func(_ context.Context, c *index.Cell, _, _ string) Exit {
 		both.Done()
 		both.Wait()
 		if c.Order == 2 {
@@ -218,15 +220,15 @@ func TestLaterSessionRetriesInconclusiveRuns(t *testing.T) {
 	})
 	for session, want := range []int{1, 0} { // cells with an inconclusive verdict that are left
 		again, err := Resume(d.Path())
-		must(t, err)
+		require.NoError(t, err)
 		s := &starter{t: t, dir: again, comes: func(c *index.Cell, _ int) *results.Summary { s := invented(c); return &s }, tried: map[string]int{}}
-		must(t, again.Run(t.Context(), Options{Jobs: 1, RetryInconclusive: 1, Within: time.Nanosecond, Start: s.start}))
+		require.NoError(t, again.Run(t.Context(), Options{Jobs: 1, RetryInconclusive: 1, Within: time.Nanosecond, Start: s.start}))
 		if len(s.tried) != 1 || again.Index.Unfinished != want {
 			t.Errorf("session %d ran %v and left %d, want one run and %d left", session+1, s.tried, again.Index.Unfinished, want)
 		}
 	}
 	last, err := Open(d.Path())
-	must(t, err)
+	require.NoError(t, err)
 	for _, c := range last.Index.Cells[:2] {
 		if o := c.Outcome; o.Verdict == results.StatusInconclusive || len(o.Attempts) != 1 {
 			t.Errorf("%s: %s after %d earlier attempts", c.Name, o.Verdict, len(o.Attempts))

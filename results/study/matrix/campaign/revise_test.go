@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -29,7 +31,7 @@ func newStudy(t *testing.T, text string, shard matrix.Shard) string {
 	t.Helper()
 	f, cells := parsed(t, text)
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, shard, "test")
-	must(t, err)
+	require.NoError(t, err)
 	runMissing(t, d.Path())
 	return d.Path()
 }
@@ -38,18 +40,18 @@ func newStudy(t *testing.T, text string, shard matrix.Shard) string {
 func runMissing(t *testing.T, path string) (d *Dir, made int) {
 	t.Helper()
 	d, err := Resume(path)
-	must(t, err)
-	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, log string) Exit {
+	require.NoError(t, err)
+	require.NoError(t, d.Run(t.Context(), Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, log string) Exit {
 		made++
 		s := invented(c)
 		s.Verdict = results.StatusValid
 		s.Inconclusive = nil
 		record(t, d, c, s)
-		must(t, os.WriteFile(filepath.Join(dir, markerFile), []byte(configuration(c.Cell)), 0o666))
-		must(t, os.WriteFile(log, fmt.Append(nil, c.Seed), 0o666))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, markerFile), []byte(configuration(c.Cell)), 0o666))
+		require.NoError(t, os.WriteFile(log, fmt.Append(nil, c.Seed), 0o666))
 		return Exit{}
 	}}))
-	must(t, d.Plan())
+	require.NoError(t, d.Plan())
 	for _, c := range d.Index.Cells {
 		madeFor, _ := os.ReadFile(d.Path(index.CellsDir, c.Name, markerFile))
 		log, _ := os.ReadFile(d.Path(index.LogsDir, c.Name+".log"))
@@ -67,14 +69,14 @@ func runMissing(t *testing.T, path string) (d *Dir, made int) {
 func revisionTo(t *testing.T, path, text string) *Revision {
 	t.Helper()
 	d, err := OpenToRevise(path)
-	must(t, err)
+	require.NoError(t, err)
 	r, err := d.Revise(parsed(t, text))
-	must(t, err)
+	require.NoError(t, err)
 	return r
 }
 
 func countRuns(t *testing.T, path string) (n int) {
-	must(t, filepath.WalkDir(path, func(_ string, e fs.DirEntry, err error) error {
+	require.NoError(t, filepath.WalkDir(path, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && e.Name() == markerFile {
 			n++
 		}
@@ -104,7 +106,7 @@ func TestRevisionMakesOnlyMissingRuns(t *testing.T) {
 		edited = strings.ReplaceAll(edited, "nodes", "number-nodes")
 		path := newStudy(t, studyHead+first, matrix.Shard{})
 		r := revisionTo(t, path, studyHead+edited)
-		must(t, r.Apply())
+		require.NoError(t, r.Apply())
 		d, made := runMissing(t, path)
 		if got := [3]int{len(r.Kept), made, r.SetAside}; got != want {
 			t.Errorf("%q: kept, made and set aside %v, want %v", edited, got, want)
@@ -121,11 +123,11 @@ func TestRevisionMakesOnlyMissingRuns(t *testing.T) {
 			seeds[fresh[i].Seed] = c.Seed
 		}
 		merged, err := Merge(filepath.Join(t.TempDir(), "merged"), []string{path})
-		must(t, err)
+		require.NoError(t, err)
 		if _, made := runMissing(t, merged.Path()); made > 0 {
 			t.Errorf("%q: after a merge, %d runs were made again", edited, made)
 		}
-		must(t, revisionTo(t, path, studyHead+first).Apply())
+		require.NoError(t, revisionTo(t, path, studyHead+first).Apply())
 		if _, again := runMissing(t, path); again > 0 || countRuns(t, path) != 4+made {
 			t.Errorf("%q: undoing it made %d runs and left %d, want 0 and %d", edited, again, countRuns(t, path), 4+made)
 		}
@@ -168,7 +170,7 @@ func TestKilledRevisionsLoseNothing(t *testing.T) {
 				err = replayJournal(path, killSoon())
 			}
 			_, err = OpenToRevise(path)
-			must(t, err)
+			require.NoError(t, err)
 			if runMissing(t, path); countRuns(t, path) != len(asked) {
 				t.Fatalf("seed %d, edit %d: got %d runs, want %d", seed, edit, countRuns(t, path), len(asked))
 			}
@@ -179,7 +181,7 @@ func TestKilledRevisionsLoseNothing(t *testing.T) {
 func TestChangedInputsAreNotMixedSilently(t *testing.T) {
 	t.Chdir(t.TempDir())
 	setDelay := func(ms int) {
-		must(t, os.WriteFile("regions.csv", fmt.Appendf(nil, ",a,b\na,0,%d\nb,%[1]d,0\n", ms), 0o666))
+		require.NoError(t, os.WriteFile("regions.csv", fmt.Appendf(nil, ",a,b\na,0,%d\nb,%[1]d,0\n", ms), 0o666))
 	}
 	const text = "{system: memory, topology: wan, workload: uniform, fault: none, " +
 		"flags: {number-nodes: 2, wan-matrix: regions.csv}, repeats: 2}"
@@ -188,7 +190,7 @@ func TestChangedInputsAreNotMixedSilently(t *testing.T) {
 	for _, step := range []struct{ delay, made int }{{30, 2}, {20, 0}} {
 		setDelay(step.delay)
 		r := revisionTo(t, path, fmt.Sprint(text, " # ", step.delay))
-		must(t, r.Apply())
+		require.NoError(t, r.Apply())
 		_, made := runMissing(t, path)
 		if made != step.made || !slices.Contains(r.Warnings, "regions.csv has changed; that sets aside 2 runs") {
 			t.Errorf("at %d ms: made %d runs with the warnings %q, want %d and one",
@@ -197,14 +199,14 @@ func TestChangedInputsAreNotMixedSilently(t *testing.T) {
 	}
 	// An unchanged matrix file keeps its runs, and says that they differ.
 	d, err := Resume(path)
-	must(t, err)
-	must(t, os.RemoveAll(d.Path(index.CellsDir, d.Index.Cells[0].Name)))
+	require.NoError(t, err)
+	require.NoError(t, os.RemoveAll(d.Path(index.CellsDir, d.Index.Cells[0].Name)))
 	setDelay(40)
 	d, err = Resume(path)
-	must(t, err)
+	require.NoError(t, err)
 	s := &starter{t: t, dir: d, tried: map[string]int{}}
 	s.comes = func(c *index.Cell, _ int) *results.Summary { return new(invented(c)) }
-	must(t, d.Run(t.Context(), Options{Jobs: 1, Start: s.start}))
+	require.NoError(t, d.Run(t.Context(), Options{Jobs: 1, Start: s.start}))
 	if notes := strings.Join(d.Index.Notes, "\n"); len(s.tried) != 1 ||
 		!strings.Contains(notes, "different versions of regions.csv: 1 with") {
 		t.Errorf("got the runs %v and the notes %q, want one run and a note", s.tried, notes)
@@ -214,17 +216,17 @@ func TestChangedInputsAreNotMixedSilently(t *testing.T) {
 func TestRevisionKeepsAttemptsAndVersions(t *testing.T) {
 	const head = "system: etcd@v3.5\ntopology: simple\nworkload: uniform\nfault: none\n"
 	f, cells := parsed(t, head)
-	must(t, cells[0].Pin("etcd@v3.5.2"))
+	require.NoError(t, cells[0].Pin("etcd@v3.5.2"))
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	record(t, d, d.Index.Cells[0], invented(d.Index.Cells[0]))
 	where, err := d.series().SetAside(cells[0].Name)
-	must(t, err)
+	require.NoError(t, err)
 	d.Index.Cells[0].Attempts = []index.Attempt{{Dir: where}}
-	must(t, d.writeIndex())
-	must(t, revisionTo(t, d.Path(), head+"repeats: 10").Apply())
+	require.NoError(t, d.writeIndex())
+	require.NoError(t, revisionTo(t, d.Path(), head+"repeats: 10").Apply())
 	d, err = Resume(d.Path())
-	must(t, err)
+	require.NoError(t, err)
 	first := d.Index.Cells[0]
 	last := d.Index.Cells[9]
 	if _, err := os.Stat(d.Path(first.Attempts[0].Dir, results.PlanName)); err != nil || first.Name == cells[0].Name {
@@ -238,7 +240,7 @@ func TestRevisionKeepsAttemptsAndVersions(t *testing.T) {
 func TestShardKeepsItsCells(t *testing.T) {
 	const text = studyHead + "flags: {rate: [10, 20, 30]}\n"
 	d, err := OpenToRevise(newStudy(t, text, matrix.Shard{Index: 1, Of: 2}))
-	must(t, err)
+	require.NoError(t, err)
 	edits := map[string]bool{"thresholds: [p50 < 1s]": true, "repeats: 2": false}
 	for _, edit := range slices.Sorted(maps.Keys(edits)) {
 		if _, err := d.Revise(parsed(t, text+edit)); (err == nil) != edits[edit] {

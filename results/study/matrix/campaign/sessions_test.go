@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -33,7 +35,7 @@ const studySeed = 77 // as from --seed
 
 func (s *randomStudy) editInput() {
 	s.roundTrip = 10 * (1 + s.rng.IntN(3))
-	must(s, os.WriteFile("regions.csv", fmt.Appendf(nil, "rtt,a,b\na,0,%d\nb,%[1]d,0\n", s.roundTrip), 0o666))
+	require.NoError(s, os.WriteFile("regions.csv", fmt.Appendf(nil, "rtt,a,b\na,0,%d\nb,%[1]d,0\n", s.roundTrip), 0o666))
 }
 
 func (s *randomStudy) randomFile() *matrix.File {
@@ -41,14 +43,14 @@ func (s *randomStudy) randomFile() *matrix.File {
 	f, err := matrix.Parse("m.yaml", fmt.Appendf(nil, "{system: memory, topology: wan, workload: uniform, "+
 		"fault: none, flags: {number-nodes: 2, duration: 2s, wan-matrix: regions.csv, rate: %s}, repeats: %d}",
 		rates, 1+s.rng.IntN(2)))
-	must(s, err)
+	require.NoError(s, err)
 	return f
 }
 
 func (s *randomStudy) plan(f *matrix.File) []*matrix.Cell {
 	cells, err := f.Cells()
-	must(s, err)
-	must(s, f.Plan(cells))
+	require.NoError(s, err)
+	require.NoError(s, f.Plan(cells))
 	return cells
 }
 
@@ -56,14 +58,14 @@ func (s *randomStudy) plan(f *matrix.File) []*matrix.Cell {
 func (s *randomStudy) revise() {
 	f := s.randomFile()
 	if s.rng.IntN(2) == 0 {
-		must(s, os.WriteFile(filepath.Join(s.path, index.MatrixFile), f.Text, 0o666))
+		require.NoError(s, os.WriteFile(filepath.Join(s.path, index.MatrixFile), f.Text, 0o666))
 	}
 	d, err := OpenToRevise(s.path)
-	must(s, err)
+	require.NoError(s, err)
 	d.Adapt(f)
 	r, err := d.Revise(f, s.plan(f))
-	must(s, err)
-	must(s, r.Apply())
+	require.NoError(s, err)
+	require.NoError(s, r.Apply())
 }
 
 // makeRun records a run as its process would: it reads the input again.
@@ -71,32 +73,32 @@ func (s *randomStudy) makeRun(c *index.Cell, dir string, isInterrupted bool) {
 	flags := maps.Clone(c.Flags)
 	flags["seed"] = []string{fmt.Sprint(c.Seed)}
 	p, err := plan.New(c.Args, flags)
-	must(s, err)
+	require.NoError(s, err)
 	p.Origin.Inputs = conditions.NamedInputs(c.Flags)
 	run, err := results.Create(dir)
-	must(s, err)
+	require.NoError(s, err)
 	summary := invented(c)
 	summary.Verdict = results.StatusValid
 	summary.Inconclusive = nil
 	summary.Interrupted = isInterrupted
-	must(s, run.WritePlan(results.NewPlanFile(p, dir)))
-	must(s, run.WriteSummary(summary))
-	must(s, run.WriteFile(results.ReportFile, []byte("<!DOCTYPE html>")))
-	must(s, run.WriteFile(markerFile, fmt.Append(nil, s.roundTrip)))
+	require.NoError(s, run.WritePlan(results.NewPlanFile(p, dir)))
+	require.NoError(s, run.WriteSummary(summary))
+	require.NoError(s, run.WriteFile(results.ReportFile, []byte("<!DOCTYPE html>")))
+	require.NoError(s, run.WriteFile(markerFile, fmt.Append(nil, s.roundTrip)))
 	s.made++
 }
 
 // resume runs a session, during which the input may change. It may be interrupted, or lose its index as if killed.
 func (s *randomStudy) resume() {
 	d, err := Resume(s.path)
-	must(s, err)
+	require.NoError(s, err)
 	s.planned = s.roundTrip
 	s.check(d)
 	before, err := os.ReadFile(d.Path(index.IndexFile))
-	must(s, err)
+	require.NoError(s, err)
 	ctx, interrupt := context.WithCancel(s.Context())
 	defer interrupt()
-	must(s, d.Run(ctx, Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
+	require.NoError(s, d.Run(ctx, Options{Jobs: 1, Start: func(_ context.Context, c *index.Cell, dir, _ string) Exit {
 		isInterrupted := s.rng.IntN(5) == 0
 		s.makeRun(c, dir, isInterrupted)
 		if isInterrupted {
@@ -108,7 +110,7 @@ func (s *randomStudy) resume() {
 	}}))
 	s.check(d)
 	if s.rng.IntN(4) == 0 {
-		must(s, os.WriteFile(d.Path(index.IndexFile), before, 0o666))
+		require.NoError(s, os.WriteFile(d.Path(index.IndexFile), before, 0o666))
 	}
 }
 
@@ -130,7 +132,7 @@ func (s *randomStudy) check(d *Dir) {
 			s.Fatalf("%s has the run of another cell, or none", c.Name)
 		}
 		roundTrip, err := os.ReadFile(d.Path(index.CellsDir, c.Name, markerFile))
-		must(s, err)
+		require.NoError(s, err)
 		runsByRoundTrip[string(roundTrip)]++
 		finished++
 	}
@@ -158,7 +160,7 @@ func TestRandomSessionsAgreeWithTheirRuns(t *testing.T) {
 			f := s.randomFile()
 			f.Seed = studySeed
 			_, err := Create(s.path, f, s.plan(f), matrix.Shard{}, "test")
-			must(t, err)
+			require.NoError(t, err)
 			for range 8 {
 				if s.rng.IntN(2) == 0 {
 					s.editInput()
@@ -176,10 +178,10 @@ func TestRandomSessionsAgreeWithTheirRuns(t *testing.T) {
 func TestMergeAdoptsRuns(t *testing.T) {
 	f, cells := parsed(t, small)
 	d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{Index: 1, Of: 2}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	record(t, d, d.Index.Cells[0], invented(d.Index.Cells[0]))
 	merged, err := Merge(filepath.Join(t.TempDir(), "merged"), []string{d.Path()})
-	must(t, err)
+	require.NoError(t, err)
 	if x := merged.Index; len(x.Cells) != len(cells) || x.Unfinished != len(cells)-1 || x.OtherCells != nil {
 		t.Errorf("got %d cells of which %d are unfinished, want %d and one run", len(x.Cells), x.Unfinished, len(cells))
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -15,11 +17,11 @@ func TestTheHeadlineNamesIncompleteShards(t *testing.T) {
 	whole := finished(t, newPath(), small, matrix.Shard{Index: 1, Of: 4})
 	f, cells := parsed(t, small)
 	cancelled, err := Create(newPath(), f, cells, matrix.Shard{Index: 3, Of: 4}, "test")
-	must(t, err)
+	require.NoError(t, err)
 	merged, err := Merge(newPath(), []string{cancelled.Path(), whole.Path()})
-	must(t, err)
+	require.NoError(t, err)
 	stored, err := Open(merged.Path())
-	must(t, err)
+	require.NoError(t, err)
 	x := stored.Index
 	x.Settle()
 	const want = "6 not finished. Shards 2/4 and 4/4 are missing. Shard 3/4 is not finished."
@@ -42,16 +44,16 @@ func TestAMergeOfShardsNotesFilesWithoutHashes(t *testing.T) {
 		d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{Index: i + 1, Of: 2})
 		for _, c := range d.Index.Cells {
 			run, err := results.Open(d.Path(index.CellsDir, c.Name))
-			must(t, err)
+			require.NoError(t, err)
 			plan := d.readPlan(c.Name)
 			plan.Origin.Withheld = map[string]string{"app.sh": ""}
-			must(t, run.WritePlan(*plan))
+			require.NoError(t, run.WritePlan(*plan))
 		}
 		shards = append(shards, d.Path())
 	}
 	for n, want := range map[int]bool{1: false, 2: true} {
 		merged, err := Merge(filepath.Join(t.TempDir(), "m"), shards[:n])
-		must(t, err)
+		require.NoError(t, err)
 		if notes := strings.Join(merged.Index.Notes, "\n"); strings.Contains(notes, "no hash of app.sh") != want {
 			t.Errorf("%d shards: got the notes %q, want one on app.sh: %v", n, notes, want)
 		}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -36,10 +38,10 @@ func TestWhichRevisionsKeepAViolation(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			must(t, os.WriteFile("etcd", []byte("a new build"), 0o666))
+			require.NoError(t, os.WriteFile("etcd", []byte("a new build"), 0o666))
 			f, cells := simulatedFile(t, tc.begun)
 			d, err := Create(filepath.Join(t.TempDir(), "m"), f, cells, matrix.Shard{}, "test")
-			must(t, err)
+			require.NoError(t, err)
 			notesAfter(t, d, func(c *index.Cell, file *results.PlanFile, s *results.Summary) {
 				file.Backend = results.Simulated
 				file.Versions[plan.SimVersionKey] = fmt.Sprint(plan.SimVersion)
@@ -50,12 +52,12 @@ func TestWhichRevisionsKeepAViolation(t *testing.T) {
 				}
 			})
 			d, err = OpenToRevise(d.Path())
-			must(t, err)
+			require.NoError(t, err)
 			r, err := d.Revise(simulatedFile(t, tc.edited+"# a comment"))
-			must(t, err)
-			must(t, r.Apply())
+			require.NoError(t, err)
+			require.NoError(t, r.Apply())
 			d, err = Resume(d.Path())
-			must(t, err)
+			require.NoError(t, err)
 			d.noteConditions()
 			old := d.Index.Cells[0]
 			if got := old.Verdict() == results.StatusInvalid; got != tc.isKept {
@@ -76,10 +78,10 @@ func TestWhichRevisionsKeepAViolation(t *testing.T) {
 func simulatedFile(t *testing.T, text string) (*matrix.File, []*matrix.Cell) {
 	t.Helper()
 	f, err := matrix.Parse("m.yaml", []byte(text))
-	must(t, err)
+	require.NoError(t, err)
 	f.Simulated = true
 	cells, err := f.Cells()
-	must(t, err)
-	must(t, f.Plan(cells))
+	require.NoError(t, err)
+	require.NoError(t, f.Plan(cells))
 	return f, cells
 }

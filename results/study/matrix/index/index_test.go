@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -12,13 +14,6 @@ import (
 	_ "github.com/reckon-bench/reckon/topologies"
 	_ "github.com/reckon-bench/reckon/workloads"
 )
-
-func must(tb testing.TB, err error) {
-	tb.Helper()
-	if err != nil {
-		tb.Fatal(err)
-	}
-}
 
 // ran returns a run of 100 operations, one injection, and the verdict.
 func ran(v results.Status, ok int, ttr *float64) results.Summary {
@@ -91,9 +86,9 @@ func planned(t *testing.T, thresholds string, fail bool) *Cell {
 func parsed(t *testing.T, text string) []*Cell {
 	t.Helper()
 	f, err := matrix.ParseStored("m.yaml", []byte(text))
-	must(t, err)
+	require.NoError(t, err)
 	cells, err := f.Cells()
-	must(t, err)
+	require.NoError(t, err)
 	return Cells(cells)
 }
 
@@ -186,14 +181,10 @@ func TestNothingIsKeptWithoutAFault(t *testing.T) {
 	for faults, want := range map[string]Thresholds{"none": ThresholdsUnknown, "[none, leader]": ThresholdsKept} {
 		text := "{system: memory, topology: simple, workload: uniform, fault: " + faults + ", thresholds: [ttr < 2s]}"
 		f, err := matrix.Parse("m.yaml", []byte(text))
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		f.Continue(&matrix.Basis{})
 		cells, err := f.Cells()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if o := Judge(Cells(cells)[0], calm); o.Thresholds != want {
 			t.Errorf("faults %s: thresholds are %s, want %s", faults, o.Thresholds, want)
 		}

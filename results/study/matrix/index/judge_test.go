@@ -7,6 +7,8 @@ import (
 	"testing"
 	"weak"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -34,14 +36,14 @@ func TestCauseIsNoCheckWithoutAGuarantee(t *testing.T) {
 		{Name: "durable", Verdict: check.Invalid, Detail: "a lost write"},
 	}
 	written, err := json.Marshal(Judge(planned(t, "", false), s))
-	must(t, err)
+	require.NoError(t, err)
 	for name, text := range map[string]string{
 		"as written":   string(written),
 		"an old index": strings.Replace(string(written), `,"not_guaranteed":true`, "", 1),
 		"other words":  strings.Replace(string(written), check.Control, "", 1),
 	} {
 		var o Outcome
-		must(t, json.Unmarshal([]byte(text), &o))
+		require.NoError(t, json.Unmarshal([]byte(text), &o))
 		if got := o.Cause(); !strings.HasSuffix(got, "a lost write") {
 			t.Errorf("%s: got %q, want the lost write", name, got)
 		}

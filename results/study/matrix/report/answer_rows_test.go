@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -72,9 +74,9 @@ func TestRowsAreGroupedByTopology(t *testing.T) {
 		},
 	} {
 		f, err := matrix.Parse("m.yaml", []byte("{topology: [simple, wan], workload: uniform, "+tc.keys+"}"))
-		must(t, err)
+		require.NoError(t, err)
 		cells, err := f.Cells()
-		must(t, err)
+		require.NoError(t, err)
 		table := NewTable(&index.Index{Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells)}, nil, "")
 		var parts []string
 		for _, section := range table.Sections(len(cells)) {

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	_ "github.com/reckon-bench/reckon/faults"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -24,19 +26,12 @@ import (
 // An edit changes the summary of the nth cell of a matrix, from 0.
 type edit func(n int, s *results.Summary)
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func planMatrix(t *testing.T, keys string) (*matrix.File, *index.Index) {
 	t.Helper()
 	f, err := matrix.Parse("m.yaml", []byte("{system: etcd, topology: wan, workload: uniform, "+keys+"}"))
-	must(t, err)
+	require.NoError(t, err)
 	cells, err := f.Cells()
-	must(t, err)
+	require.NoError(t, err)
 	return f, &index.Index{Dimensions: matrix.Dimensions(cells), Cells: index.Cells(cells), Aliases: f.Aliases}
 }
 
@@ -55,7 +50,7 @@ func tableOf(t *testing.T, keys string, change edit, gated ...string) *Table {
 		c.State, c.Outcome = index.Finished, index.Judge(c, s)
 		dir := filepath.Join(root, index.CellsDir, c.Name)
 		content, err := json.Marshal(s)
-		must(t, errors.Join(err, os.MkdirAll(dir, 0o777),
+		require.NoError(t, errors.Join(err, os.MkdirAll(dir, 0o777),
 			os.WriteFile(filepath.Join(dir, results.SummaryFile), content, 0o666),
 			os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666)))
 	}

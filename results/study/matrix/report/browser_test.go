@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
@@ -68,13 +70,9 @@ func varied() *index.Index {
 func TestThePageInABrowser(t *testing.T) {
 	b := pagetest.Start(t)
 	page, err := plainPage(varied())
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	path := filepath.Join(t.TempDir(), index.PageFile)
-	if err := os.WriteFile(path, page, 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(path, page, 0o666))
 	for name, w := range pagetest.Windows() {
 		t.Run(name, func(t *testing.T) {
 			p := b.Open(t, "file://"+path, w)

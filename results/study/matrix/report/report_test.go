@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -60,9 +62,7 @@ func TestOrderOfThePage(t *testing.T) {
 	x.Drawings = map[string][]byte{x.Figures[0]: []byte("<svg/>"), x.Figures[1]: {}, x.Figures[2]: {}}
 	x.Captions = map[string]string{x.Figures[0]: "It shows <b>.\nRuns: 24.\n"}
 	page, err := plainPage(x)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	parts := []string{
 		"Not passed", "It shows &lt;b&gt;.", "Runs: 24.", "<img", `overview.svg"><img`, `aria-label="Results"`, "Every run",
 		"old.svg",
@@ -113,13 +113,9 @@ func TestPageCountsWhatIsNotDrawn(t *testing.T) {
 func column(t *testing.T, x *index.Index, name string) string {
 	t.Helper()
 	b, err := CSV(x)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	rows, err := csv.NewReader(bytes.NewReader(b)).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	i := slices.Index(rows[0], name)
 	if i < 0 {
 		t.Fatalf("there is no column %s", name)
@@ -170,9 +166,7 @@ func TestSummariesNameTheCause(t *testing.T) {
 	x := varied()
 	summary := markdownWith(x, NewTable(x, nil, ""))
 	page, err := plainPage(x)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, b := range [][]byte{summary, page} {
 		if !bytes.Contains(b, []byte("n1 ended by itself: exit status 3, after: panic: &lt;out> of")) && !bytes.Contains(b, []byte("n1 ended by itself: exit status 3, after: panic: &lt;out&gt; of *luck*")) {
 			t.Errorf("the cause is not in %.3000s", b)

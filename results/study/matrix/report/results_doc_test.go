@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -15,19 +17,13 @@ import (
 // docs/reference/files.md names every column of matrix.csv, except those that are named after a measure.
 func TestColumnsAreDocumented(t *testing.T) {
 	doc, err := os.ReadFile(testenv.Path("docs/reference/files.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(doc), "\n## matrix.csv\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	b, err := CSV(&index.Index{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	columns, err := csv.NewReader(strings.NewReader(string(b))).Read()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	for _, c := range columns {
 		ofMeasure := slices.ContainsFunc(measure.All(), func(m measure.Measure) bool { return m.Column() == c })
 		if !ofMeasure && !strings.Contains(section, "`"+c+"`") {

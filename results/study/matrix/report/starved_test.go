@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -21,13 +23,9 @@ func TestJUnitHasTheWarnings(t *testing.T) {
 			c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 			c.State, c.Outcome = index.Finished, index.Judge(c, s)
 			ofMatrix, err := jUnit(&index.Index{Cells: []*index.Cell{c}})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			ofRun, err := SingleJUnit(s, time.Time{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for _, text := range [][]byte{ofMatrix, ofRun} {
 				if got := min(1, bytes.Count(text, []byte(warning))); got != want {
 					t.Errorf("%s with %v: got %d warnings, want %d:\n%s", verdict, warnings, got, want, text)
@@ -73,9 +71,7 @@ func TestCellsThatDidNotPassComeFirst(t *testing.T) {
 	x.Baseline = &index.Baseline{Gate: true, Matrices: 3, Notes: []string{"a note of the gate"}}
 	for name, render := range map[string]func(*index.Index) ([]byte, error){"page": plainPage, "summary": plainMarkdown} {
 		text, err := render(x)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		before, after, _ := strings.Cut(string(text), "Not passed")
 		for _, later := range []string{"a note of the gate", "a note of the matrix", "exit status 3"} {
 			if strings.Contains(before, later) || !strings.Contains(after, later) {

@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestEachKindOfMutantIsWrittenAndListed(t *testing.T) {
@@ -19,9 +21,7 @@ func f(n int) {
 `
 	var list strings.Builder
 	got, err := (&mutator{list: &list}).mutate("p.go", []byte(source))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := strings.NewReplacer(
 		"package p", "package p"+switchImport,
 		"n < 2", "mutant.Negate(1, mutant.Replace(2, n < 2, n<=2))",

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // TestTrials: each store and setting has a row, each fault a column; runs that are inconclusive do not count,
@@ -68,20 +70,15 @@ func TestRecordOfPasses(t *testing.T) {
 	matrix := func(rows ...string) string {
 		path := filepath.Join(dir, "matrix.csv")
 		text := "number," + strings.Join(recordColumns, ",") + "\n" + strings.Join(rows, "\n") + "\n"
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		return path
 	}
 	first := matrix("1,1,a,finished,harness,,,,leader,,,,,,,,,,", "2,2,b,finished,valid,,,,pause,,900,false,,,,,0,0,valid", "3,3,c,waiting,,,,,isolate,,,,,,,,,,")
-	if _, err := recordTrials(record, []string{first}); err != nil {
-		t.Fatal(err)
-	}
+	_, err := recordTrials(record, []string{first})
+	require.NoError(t, err)
 	next := matrix("1,1,a,finished,valid,,,,leader,,1500,false,,,,,0,0,valid", "1,4,a,finished,valid,,,,leader,,2500,false,,,,,0,0,valid")
 	rows, err := recordTrials(record, []string{next})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	again, err := recordTrials(record, nil)
 	if err != nil || !slices.EqualFunc(rows, again, slices.Equal) {
 		t.Errorf("it returned %q, and has %q, %v", rows, again, err)

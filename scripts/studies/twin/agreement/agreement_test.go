@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestDifferences(t *testing.T) {
@@ -31,9 +33,7 @@ func TestDifferences(t *testing.T) {
 
 func TestRecordedRunsBelongToTheLines(t *testing.T) {
 	samples, err := readSamples(strings.NewReader(recorded))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var again strings.Builder
 	if err := writeSamples(&again, allLines(), samples); err != nil || again.String() != recorded {
 		t.Errorf("real.csv changes when it is written again (error: %v)", err)

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -117,9 +119,7 @@ func TestAVariableWithManyAssignmentsIsOpen(t *testing.T) {
 		strings.Repeat("N=\nx $N\n", 101) + "N=--max-wals=3\netcd --name a $N": overused,
 	} {
 		c, err := Parse([]byte(file), knownFlags(), around)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if got := c.Members[0].Setting("max-wals"); got.Value() != "3" || got.Problem != want {
 			t.Errorf("%.20q: got %+v, want the value 3 and the problem %q", file, got, want)
 		}

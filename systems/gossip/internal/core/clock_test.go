@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // TestClockOfAMemberThatStartsAlone: what it writes before it knows of any other clock is stamped again
@@ -29,9 +31,8 @@ func TestClockOfAMemberThatStartsAlone(t *testing.T) {
 				by         *host
 				key, value string
 			}{{other, "k0", "first"}, {alone, "k1", "first"}, {alone, "k0", "later"}, {other, "k1", "later"}, {alone, "k2", "only"}, {alone, "k3", ""}} {
-				if w.write(o.by, o.key, o.value); o.by.node.Ready() != nil {
-					t.Fatal(o.by.node.Ready())
-				}
+				w.write(o.by, o.key, o.value)
+				require.NoError(t, o.by.node.Ready())
 				w.run(2 * time.Second)
 			}
 			if again {

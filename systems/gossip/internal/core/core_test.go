@@ -4,6 +4,8 @@ import (
 	"flag"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 var (
@@ -128,9 +130,8 @@ func TestWorlds(t *testing.T) {
 			for seed := *first; seed < *first+n; seed++ {
 				s := usual()
 				c.spec(&s)
-				if err := newWorld(uint64(seed), s).live(); err != nil {
-					t.Fatalf("seed %d: %v", seed, err)
-				}
+				err := newWorld(uint64(seed), s).live()
+				require.NoError(t, err, "seed %d", seed)
 			}
 		})
 	}

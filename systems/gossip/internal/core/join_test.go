@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -34,9 +36,8 @@ func newJoiner(t *testing.T, forgotten bool, off int64) (*world, *host) {
 		w.start(h)
 		w.run(3 * time.Second)
 	}
-	if o := w.write(h, "k0", "mine"); o.err != nil {
-		t.Fatal(o.err)
-	}
+	o := w.write(h, "k0", "mine")
+	require.NoError(t, o.err)
 	w.run(time.Second)
 	if forgotten {
 		w.do(first, first.node.Forget(w.time(first), 98, h.node.id))
@@ -139,9 +140,8 @@ func TestTwoOfOneName(t *testing.T) {
 		w.start(h)
 		for range 300 {
 			w.run(100 * time.Millisecond)
-			if err := old.node.Ready(); err != nil {
-				t.Fatalf("%s: the member that was there: %v", name, err)
-			}
+			err := old.node.Ready()
+			require.NoError(t, err, "%s: the member that was there", name)
 		}
 		const why = "is called "
 		answered := strings.Contains(h.node.Ready().Error(), "the member at "+old.name+" "+why)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // calmWorld has nothing go wrong but what the test does.
@@ -35,9 +37,7 @@ func (w *world) add(join string) *host {
 
 func (w *world) settled(t *testing.T) {
 	t.Helper()
-	if err := w.settle(20 * time.Second); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, w.settle(20*time.Second))
 }
 
 func (w *world) value(h *host, key string) string {
@@ -335,9 +335,7 @@ func TestBusyRefuses(t *testing.T) {
 func TestForeignCluster(t *testing.T) {
 	w := calmWorld(1)
 	n, err := New(Config{Cluster: "other", Self: Member{Name: "x", Addr: "x"}, Join: []string{"n1"}, Symbols: 64}, w.rng)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	n.Start(w.time(w.hosts[0]))
 	h := w.hosts[0]
 	if _, err := h.node.Message(w.time(h), n.header(msgHello)); !errors.Is(err, errForeign) || h.node.Counters.Foreign != 1 {
@@ -380,9 +378,7 @@ func FuzzLoad(f *testing.F) {
 	f.Add(recordCeiling(7))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		n, err := New(Config{Symbols: 16}, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if err := n.Load(b); err == nil && len(b) == 0 {
 			t.Error("nothing was taken for a record")
 		}

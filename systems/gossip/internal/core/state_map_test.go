@@ -7,15 +7,15 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 	"github.com/reckon-bench/reckon/systems/gossip/internal/recon"
 )
 
 func newMap(t testing.TB) *Map {
 	index, err := recon.New("riblt", 1, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return NewMap(42, index)
 }
 

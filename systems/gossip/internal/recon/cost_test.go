@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -21,9 +22,7 @@ var figure = flag.String("figure", "", "have BenchmarkCosts draw them into this 
 func BenchmarkCosts(b *testing.B) {
 	for b.Loop() {
 		costs, err := reconciliations()
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 		if *figure == "" {
 			continue
 		}
@@ -31,9 +30,7 @@ func BenchmarkCosts(b *testing.B) {
 		if err == nil {
 			err = os.WriteFile(*figure, svg, 0o644)
 		}
-		if err != nil {
-			b.Fatal(err)
-		}
+		require.NoError(b, err)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -14,12 +16,10 @@ import (
 func pair(t testing.TB, method string, rng *rand.Rand, common, mine, theirs, symbols int) (local, remote Index, onlyRemote, onlyLocal []uint64) {
 	salt := rng.Uint64()
 	var err error
-	if local, err = New(method, salt, symbols); err != nil {
-		t.Fatal(err)
-	}
-	if remote, err = New(method, salt, symbols); err != nil {
-		t.Fatal(err)
-	}
+	local, err = New(method, salt, symbols)
+	require.NoError(t, err)
+	remote, err = New(method, salt, symbols)
+	require.NoError(t, err)
 	for range common {
 		id := rng.Uint64()
 		local.Add(id)
@@ -107,9 +107,8 @@ func FuzzFiltered(f *testing.F) {
 		if !ok {
 			t.Fatal("symbols can be filtered")
 		}
-		if _, _, err := exchange(finder, filteredView{r.View(), Filters(ids[1]), finder}); err != nil {
-			t.Fatal(err)
-		}
+		_, _, err := exchange(finder, filteredView{r.View(), Filters(ids[1]), finder})
+		require.NoError(t, err)
 		remote, local := finder.Difference()
 		slices.Sort(remote)
 		slices.Sort(local)
@@ -143,9 +142,8 @@ func FuzzDifference(f *testing.F) {
 			rng := rand.New(rand.NewPCG(seed, 1))
 			l, r, onlyRemote, onlyLocal := pair(t, method, rng, int(common%4096), int(mine%1024), int(theirs%1024), 8192)
 			finder := l.Find(int(seed % 64))
-			if _, _, err := exchange(finder, r.View()); err != nil {
-				t.Fatalf("%s: %v", method, err)
-			}
+			_, _, err := exchange(finder, r.View())
+			require.NoError(t, err, method)
 			remote, local := finder.Difference()
 			remote = slices.Clone(remote)
 			local = slices.Clone(local)
@@ -193,9 +191,8 @@ func TestViewsDoNotChange(t *testing.T) {
 			l.Add(rng.Uint64())
 			r.Add(rng.Uint64())
 		}
-		if _, _, err := exchange(finder, view); err != nil {
-			t.Fatalf("%s: %v", method, err)
-		}
+		_, _, err := exchange(finder, view)
+		require.NoError(t, err, method)
 		if remote, local := finder.Difference(); len(remote) != len(onlyRemote) || len(local) != 0 {
 			t.Errorf("%s: found %d and %d, want %d and 0", method, len(remote), len(local), len(onlyRemote))
 		}
@@ -224,9 +221,7 @@ func TestBytesOfStaleKeys(t *testing.T) {
 				l, r, onlyRemote, onlyLocal := pair(t, method, rng, common, stale, stale, 65536)
 				ids := sides(onlyRemote, onlyLocal, rand.New(rand.NewPCG(6, uint64(stale))), common)
 				_, bytes, trips, err := find(l, r, ids, expected)
-				if err != nil {
-					t.Fatal(err)
-				}
+				require.NoError(t, err)
 				cost[method] = max(cost[method], float64(bytes)/float64(stale))
 				t.Logf("%6d stale, %6d expected: %-6s %8.1f B a stale key, %d round trips", stale, expected, method, float64(bytes)/float64(stale), trips)
 			}
