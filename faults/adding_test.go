@@ -45,9 +45,9 @@ func TestAddingAFault(t *testing.T) {
 	// A contributor may copy this method from an older fault.
 	overlay.Replace[copiedFile] = write("copied.go", "package faults\n\nfunc (stall) HealsItself() bool { return true }\n")
 	transcripts := blocksOf(string(text), "txt")
-	if len(overlay.Replace) < 4 || len(transcripts) != 2 {
-		t.Fatalf("%s has %d files and %d transcripts", page, len(overlay.Replace), len(transcripts))
-	}
+	require.GreaterOrEqual(t, len(overlay.Replace), 4,
+		"%s has %d files and %d transcripts", page, len(overlay.Replace), len(transcripts))
+	require.Len(t, transcripts, 2, "%s has %d files and %d transcripts", page, len(overlay.Replace), len(transcripts))
 	if !strings.HasPrefix(transcripts[1], transcripts[0]) {
 		t.Errorf("the transcript begins with\n%s\nand ends as\n%s", transcripts[0], transcripts[1])
 	}

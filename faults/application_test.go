@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -52,8 +53,7 @@ func TestGraceIsShortenedOnlyIfClientsMayWatch(t *testing.T) {
 		s.HasWorkers = c.workers
 		first := firstInjection(t, s, "rolling", "--signal=term")
 		want := c.watches || c.workers
-		if strings.Contains(first.Name, "SIGKILL after") != want || (first.ShortGrace > 0) != want {
-			t.Errorf("%+v: got %q with a grace period of %v, want a shortened one: %v", c, first.Name, first.ShortGrace, want)
-		}
+		assert.Equal(t, want, strings.Contains(first.Name, "SIGKILL after"), "%+v: want a shortened one: %v", c, want)
+		assert.Equal(t, want, first.ShortGrace > 0, "%+v: want a shortened one: %v", c, want)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -39,9 +40,8 @@ func TestChaosMeshManifestsAreRefused(t *testing.T) {
 		{[]string{kill, "kind: a: b\n"}, "line 5: "},
 	} {
 		manifest := strings.Join(tc.documents, "---\n")
-		if _, err := countInjections(file(t, manifest)); err == nil || !strings.Contains(err.Error(), tc.want) {
-			t.Errorf("%s\ngot %v, want an error with %s", manifest, err, tc.want)
-		}
+		_, err := countInjections(file(t, manifest))
+		assert.ErrorContains(t, err, tc.want, manifest)
 	}
 }
 

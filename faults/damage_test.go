@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/worker"
@@ -37,17 +38,18 @@ func (files fileTree) write(t *testing.T, dir string) {
 func checkTree(t *testing.T, dir string, want fileTree) {
 	t.Helper()
 	names, err := listFiles(dir)
-	if wantNames := slices.Sorted(maps.Keys(want)); err != nil || !slices.Equal(names, wantNames) {
-		t.Fatalf("got the files %v, %v, want %v", names, err, wantNames)
-	}
+	wantNames := slices.Sorted(maps.Keys(want))
+	require.NoError(t, err)
+	require.True(t, slices.Equal(names, wantNames), "got the files %v, %v, want %v", names, err, wantNames)
 	for _, name := range names {
 		path := filepath.Join(dir, name)
-		if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, want[name]) {
-			t.Errorf("%s: got %.40q, %v, want %.40q", name, got, err, want[name])
-		}
+		got, err := os.ReadFile(path)
+		assert.NoError(t, err, name)
+		assert.True(t, bytes.Equal(got, want[name]), "%s: got %.40q, %v, want %.40q", name, got, err, want[name])
 		info, err := os.Stat(path)
-		if err != nil || (!info.ModTime().Equal(treeModTime) && !strings.HasSuffix(name, "-stray")) {
-			t.Errorf("%s: its modification time changed, %v", name, err)
+		if assert.NoError(t, err, name) {
+			assert.False(t, !info.ModTime().Equal(treeModTime) && !strings.HasSuffix(name, "-stray"),
+				"%s: its modification time changed, %v", name, err)
 		}
 	}
 }
@@ -108,9 +110,9 @@ func TestDamageChangesExactlyWhatItSays(t *testing.T) {
 			files.write(t, dir)
 			fileTree{".state": a}.write(t, dir)
 			detail, evidence, err := tc.damage.apply(dir, namedWorker{})
-			if detail != tc.detail || evidence == "" || err != nil {
-				t.Fatalf("got %q, %q, %v", detail, evidence, err)
-			}
+			require.Equal(t, tc.detail, detail)
+			require.NotEmpty(t, evidence)
+			require.NoError(t, err)
 			maps.Copy(files, tc.changed)
 			maps.DeleteFunc(files, func(_ string, content []byte) bool { return content == nil })
 			checkTree(t, dir, files)
@@ -131,9 +133,9 @@ func TestLostWriteRestoresTheFirstChangedBlock(t *testing.T) {
 		_, err := d.saveContents(dir)
 		require.NoError(t, err)
 		fileTree{"a": patched(old, changedAt, []byte{255})}.write(t, dir)
-		if got, _, err := d.apply(dir, namedWorker{}); got != detail || err != nil {
-			t.Errorf("got %q, %v, want %q", got, err, detail)
-		}
+		got, _, err := d.apply(dir, namedWorker{})
+		assert.Equal(t, detail, got, "%q", detail)
+		assert.NoError(t, err, "%q", detail)
 		checkTree(t, dir, fileTree{"a": old, "b": same, "c": old})
 	}
 }
@@ -154,9 +156,7 @@ func TestDamageNeedsSuitableFiles(t *testing.T) {
 		dir := t.TempDir()
 		tc.files.write(t, dir)
 		_, _, err := damage{kind: tc.kind}.apply(dir, namedWorker{})
-		if err == nil || !strings.Contains(err.Error(), tc.want) {
-			t.Errorf("%s: got %v, want %s", tc.kind, err, tc.want)
-		}
+		assert.ErrorContains(t, err, tc.want, tc.kind)
 		checkTree(t, dir, tc.files)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -279,9 +280,10 @@ func TestExampleTimeline(t *testing.T) {
 	}
 	written, injections := plan(testenv.Path("examples/timeline.yaml"))
 	again, same := plan(written)
-	if again != written || same != injections {
-		t.Errorf("%s\nwrites itself down as\n%s\nand does\n%s\nnot\n%s", written, again, same, injections)
-	}
+	assert.Equal(t, written, again,
+		"%s\nwrites itself down as\n%s\nand does\n%s\nnot\n%s", written, again, same, injections)
+	assert.Equal(t, injections, same,
+		"%s\nwrites itself down as\n%s\nand does\n%s\nnot\n%s", written, again, same, injections)
 	if n := strings.Count(injections, "\n"); n != 12 {
 		t.Errorf("%d injections:\n%s", n, injections)
 	}
@@ -313,8 +315,9 @@ func TestNodesAreHeldAtOnce(t *testing.T) {
 			t.Errorf("%s holds %v, %v", name, g.held, err)
 			continue
 		}
-		if err := in.Heal(t.Context()); err != nil || len(g.held) != 0 {
-			t.Errorf("%s does not let go: %v", name, err)
+		err = in.Heal(t.Context())
+		if assert.NoError(t, err, "%s does not let go", name) {
+			assert.Empty(t, g.held, "%s does not let go", name)
 		}
 	}
 }
@@ -326,8 +329,8 @@ func TestEveryFaultValidatesItsTarget(t *testing.T) {
 			s := setting(5, time.Minute)
 			s.Target = target
 			n, ok := w.New(pflag.NewFlagSet(w.Name, pflag.ContinueOnError)).(reckon.Validator)
-			if !ok || n.Validate(s) == nil {
-				t.Errorf("%s takes the target %s", w.Name, target)
+			if assert.True(t, ok, "%s takes the target %s", w.Name, target) {
+				assert.Error(t, n.Validate(s), "%s takes the target %s", w.Name, target)
 			}
 		}
 	}

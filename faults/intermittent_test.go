@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -33,14 +34,13 @@ func TestJitterSpreadsLengthsAroundTheMTBF(t *testing.T) {
 			if got := f.(plan.InjectionCounter).Injections(s); got != len(planned) {
 				t.Errorf("%d %%, seed %d: counted %d injections, planned %d", percent, s.Seed, got, len(planned))
 			}
-			if from, to := planned[0].From, planned[len(planned)-1].To; from != 20*time.Minute || to > 40*time.Minute {
-				t.Errorf("%d %%, seed %d: got cuts from %v to %v, want the middle third", percent, s.Seed, from, to)
-			}
+			from, to := planned[0].From, planned[len(planned)-1].To
+			assert.Equal(t, 20*time.Minute, from, "%d %%, seed %d: want the middle third", percent, s.Seed)
+			assert.LessOrEqual(t, to, 40*time.Minute, "%d %%, seed %d: want the middle third", percent, s.Seed)
 			lengths := cutsAndPauses(planned)
 			for _, got := range []time.Duration{time.Second - slices.Min(lengths), slices.Max(lengths) - time.Second} {
-				if got > spread || got < spread*9/10 {
-					t.Errorf("%d %%, seed %d: lengths deviate by up to %v, want %v", percent, s.Seed, got, spread)
-				}
+				assert.LessOrEqual(t, got, spread, "%d %%, seed %d", percent, s.Seed)
+				assert.GreaterOrEqual(t, got, spread*9/10, "%d %%, seed %d", percent, s.Seed)
 			}
 		}
 	}

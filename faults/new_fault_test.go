@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -83,13 +85,15 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 		original := testenv.Path(name)
 		return linesBeyond(t, written, original), linesBeyond(t, original, written)
 	}
-	if added, removed := changed(table); len(removed) != 0 || len(added) != 1 || added[0] != "| `brand-new` | is injected, and does nothing |  |" {
-		t.Errorf("the table gains %q and loses %q", added, removed)
+	added, removed := changed(table)
+	assert.Empty(t, removed, "the table gains %q and loses %q", added, removed)
+	if assert.Len(t, added, 1, "the table gains %q and loses %q", added, removed) {
+		assert.Equal(t, "| `brand-new` | is injected, and does nothing |  |", added[0],
+			"the table gains %q and loses %q", added, removed)
 	}
 	names, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(names) < 20 {
-		t.Fatal(names, err)
-	}
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, len(names), 20)
 	for _, name := range names {
 		added, _ := changed("faults/" + name)
 		for _, line := range added { // an error lists every fault
@@ -105,9 +109,8 @@ func linesBeyond(t *testing.T, one, other string) (all []string) {
 	t.Helper()
 	a, err := os.ReadFile(one)
 	b, berr := os.ReadFile(other)
-	if err != nil || berr != nil {
-		t.Fatal(err, berr)
-	}
+	require.NoError(t, err)
+	require.NoError(t, berr)
 	known := map[string]bool{}
 	for line := range strings.Lines(string(b)) {
 		known[line] = true

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/worker"
@@ -52,8 +54,12 @@ func TestPowerCutsWaitForAWorkersWritesWithinTheLoad(t *testing.T) {
 		f := powerCut{times: optionalCount{n: times, given: times > 0}, off: time.Second}
 		for i, cut := range f.Strikes(s, rand.New(rand.NewPCG(1, 2))) {
 			_, err := cut.Inject(t.Context(), w)
-			if err != nil || w.waits != i+1 || w.cuts != i+1 || w.waited <= 0 || cut.To+w.waited > s.Duration {
-				t.Errorf("cut %d of %d: %+v, %v", i+1, times, w, err)
+			if assert.NoError(t, err, "cut %d of %d", i+1, times) {
+				assert.Equal(t, i+1, w.waits, "cut %d of %d", i+1, times)
+				assert.Equal(t, i+1, w.cuts, "cut %d of %d", i+1, times)
+				if assert.Positive(t, w.waited, "cut %d of %d", i+1, times) {
+					assert.LessOrEqual(t, cut.To+w.waited, s.Duration, "cut %d of %d", i+1, times)
+				}
 			}
 		}
 	}

@@ -3,6 +3,8 @@ package faults
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // The line that breaks a timeline is named, wherever it is, also in a file so long that one reading
@@ -43,9 +45,9 @@ func TestTimelineIsRecordedInFull(t *testing.T) {
 	if got := read.String(); got != "" {
 		t.Errorf("without entries: got %s", got)
 	}
-	if err := read.Set(text); err != nil || read.String() != want {
-		t.Errorf("got %s, %v, want %s", &read, err, want)
-	}
+	err := read.Set(text)
+	assert.NoError(t, err)
+	assert.Equal(t, want, read.String())
 	if err := read.Set("{fault: pause, within: 3}"); err == nil {
 		t.Error(`"within" is accepted without "when"`)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -65,9 +66,8 @@ func TestMistakesInLinesAreExplained(t *testing.T) {
 		{"my faults.yaml", "no such file"},
 		{"leader faults.yaml", "no such file"},
 	} {
-		if err := new(timeline).Set(tc.line); err == nil || !strings.Contains(err.Error(), tc.want) {
-			t.Errorf("%q: got %v, want %q", tc.line, err, tc.want)
-		}
+		err := new(timeline).Set(tc.line)
+		assert.ErrorContains(t, err, tc.want, "%q", tc.line)
 	}
 }
 
@@ -99,9 +99,8 @@ func TestSyntaxWarnings(t *testing.T) {
 		{"pause; lossy loss=1 loss=2", "entry 2: loss is given more than once"},
 	} {
 		got := strings.Join(mustRead(t, tc.line).SyntaxWarnings(), "\n")
-		if !strings.Contains(got, tc.want) || (got == "") != (tc.want == "") {
-			t.Errorf("%s: got %q, want %q", tc.line, got, tc.want)
-		}
+		assert.Contains(t, got, tc.want, tc.line)
+		assert.Equal(t, tc.want == "", got == "", tc.line)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -104,8 +105,9 @@ func TestConstrainedNeedsAWriteBetweenItsCuts(t *testing.T) {
 		_, err := planned[0].Inject(t.Context(), c)
 		require.NoError(t, err)
 		in, err := planned[1].Inject(t.Context(), c)
-		if err != nil || in.Ineffective == writes || !slices.Contains(c.notes, "await a write after 90ms for 2.5s") {
-			t.Errorf("with writes %v: got %+v, %v after %q", writes, in, err, c.notes)
+		if assert.NoError(t, err, "with writes %v", writes) {
+			assert.NotEqual(t, writes, in.Ineffective, "with writes %v", writes)
+			assert.Contains(t, c.notes, "await a write after 90ms for 2.5s", "with writes %v", writes)
 		}
 	}
 }
@@ -142,8 +144,8 @@ func TestOnlyALostWriteWaitsForTwoPasses(t *testing.T) {
 		w := &twoPasses{fakeWorker{name: "c1", tree: t.TempDir()}}
 		c := withWorkers{&cluster{}, []worker.Worker{w}}
 		_, err := f.Strikes(s, seed.Stream(1, "test"))[0].Inject(t.Context(), c)
-		if err != nil || len(w.notes) != want {
-			t.Errorf("%s: got %d passes, %v, want %d", kind, len(w.notes), err, want)
+		if assert.NoError(t, err, kind) {
+			assert.Len(t, w.notes, want, kind)
 		}
 	}
 }

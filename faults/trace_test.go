@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -108,14 +109,13 @@ func TestMahimahiBeginsAgain(t *testing.T) {
 		{long.String(), "0s rate 1.308 Mbit/s; 1s rate 120 kbit/s; 2s rate 1.32 Mbit/s; 3s rate 120 kbit/s; 4s rate 1.32 Mbit/s"},
 	} {
 		trace, err := traceOf(t, tc.text)
-		if got := spans(trace, 5*time.Second); err != nil || got != tc.want {
-			t.Errorf("%.20q is %s, %v; want %s", tc.text, got, err, tc.want)
-		}
+		got := spans(trace, 5*time.Second)
+		assert.NoError(t, err, "%.20q", tc.text)
+		assert.Equal(t, tc.want, got, "%.20q", tc.text)
 	}
 	for text, want := range map[string]string{"0\n": "has a length of 0", "5\n3\n": "want the milliseconds in order", "1\nx\n": "line 2: want milliseconds", "99999999\n": "longer than a day"} {
-		if _, err := traceOf(t, text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %s", text, err, want)
-		}
+		_, err := traceOf(t, text)
+		assert.ErrorContains(t, err, want, "%q", text)
 	}
 }
 
@@ -145,9 +145,9 @@ func TestTraceSpans(t *testing.T) {
 		for _, s := range trace.spansWithin(10*time.Second, tc.to) {
 			all = append(all, fmt.Sprintf("%v-%v %v", s.from, s.to, s.shape))
 		}
-		if got := strings.Join(all, "; "); err != nil || got != tc.want {
-			t.Errorf("%q until %v: got %s, %v, want %s", tc.text, tc.to, got, err, tc.want)
-		}
+		got := strings.Join(all, "; ")
+		assert.NoError(t, err, "%q until %v", tc.text, tc.to)
+		assert.Equal(t, tc.want, got, "%q until %v", tc.text, tc.to)
 	}
 }
 
@@ -174,13 +174,12 @@ func TestInvalidTraces(t *testing.T) {
 		"time,rate\n0,1000\n":                 "at most 1000 bit/s",
 		fmt.Sprint(24*60*60*1000+1, "\n"):     "line 1: longer than a day",
 	} {
-		if _, err := traceOf(t, text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want %s", text, err, want)
-		}
+		_, err := traceOf(t, text)
+		assert.ErrorContains(t, err, want, "%q", text)
 	}
-	if perSecond, _, err := countPackets("86400000"); err != nil || len(perSecond) != 86401 {
-		t.Errorf("a Mahimahi trace of exactly a day: got %d seconds, %v", len(perSecond), err)
-	}
+	perSecond, _, err := countPackets("86400000")
+	assert.NoError(t, err, "a Mahimahi trace of exactly a day")
+	assert.Len(t, perSecond, 86401, "a Mahimahi trace of exactly a day")
 }
 
 // FuzzLinkTrace holds that what is taken is recorded as what means the same, and that a fault's parts
@@ -195,14 +194,17 @@ func FuzzLinkTrace(f *testing.F) {
 		if os.WriteFile(path, b, 0o666) != nil || one.Set(path) != nil {
 			return
 		}
-		if err := again.Set(one.String()); err != nil || again.String() != one.String() || spans(&again, time.Minute) != spans(&one, time.Minute) {
-			t.Fatalf("%q is recorded as %q, and that as %q, %v", b, one.text, again.text, err)
-		}
+		err := again.Set(one.String())
+		require.NoError(t, err, "%q is recorded as %q, and that as %q, %v", b, one.text, again.text, err)
+		require.Equal(t, one.String(), again.String(),
+			"%q is recorded as %q, and that as %q, %v", b, one.text, again.text, err)
+		require.Equal(t, spans(&one, time.Minute), spans(&again, time.Minute),
+			"%q is recorded as %q, and that as %q, %v", b, one.text, again.text, err)
 		last := time.Duration(0)
 		for _, s := range one.spansWithin(0, time.Minute) {
-			if s.from < last || s.to <= s.from || s.to > time.Minute {
-				t.Fatalf("%q has a part from %v to %v after %v", b, s.from, s.to, last)
-			}
+			require.GreaterOrEqual(t, s.from, last, "%q has a part from %v to %v after %v", b, s.from, s.to, last)
+			require.Greater(t, s.to, s.from, "%q has a part from %v to %v after %v", b, s.from, s.to, last)
+			require.LessOrEqual(t, s.to, time.Minute, "%q has a part from %v to %v after %v", b, s.from, s.to, last)
 			last = s.to
 		}
 	})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -25,9 +26,9 @@ func TestEveryFaultDescribesItself(t *testing.T) {
 		if !w.BuiltIn {
 			t.Errorf("%s must call register, not reckon.Faults.Register", w.Name)
 		}
-		if w.Summary == "" || len(w.Summary) > 54 {
-			t.Errorf("%s needs a Summary of at most 54 characters, got %q", w.Name, w.Summary)
-		}
+		assert.NotEmpty(t, w.Summary, "%s needs a Summary of at most 54 characters, got %q", w.Name, w.Summary)
+		assert.LessOrEqual(t, len(w.Summary), 54,
+			"%s needs a Summary of at most 54 characters, got %q", w.Name, w.Summary)
 		if got := trait.GroupOf(w.Name).Name; got != cmp.Or(string(w.Group), "other") {
 			t.Errorf("%s is listed under %q, want %q", w.Name, got, w.Group)
 		}
@@ -64,9 +65,8 @@ func TestFaultsHealThemselves(t *testing.T) {
 			continue
 		}
 		claims++
-		if !healsInTime(w.Name, f) || trait.Has(w.Name, reckon.Irreversible) {
-			t.Errorf("%s claims to heal itself, and does not", w.Name)
-		}
+		assert.True(t, healsInTime(w.Name, f), "%s claims to heal itself, and does not", w.Name)
+		assert.False(t, trait.Has(w.Name, reckon.Irreversible), "%s claims to heal itself, and does not", w.Name)
 	}
 	if claims < 15 {
 		t.Errorf("got %d faults that heal themselves, want at least 15", claims)

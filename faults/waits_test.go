@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -68,8 +69,8 @@ func TestWhatWaits(t *testing.T) {
 				if k.Once.String() != want.String() {
 					t.Errorf("%q waits for %q, want %q", k.Name, k.Once, want)
 				}
-				if want == change && part == "kill" && k.Within != 7*time.Second {
-					t.Errorf("%q waits for %v", k.Name, k.Within)
+				if want == change && part == "kill" {
+					assert.Equal(t, 7*time.Second, k.Within, "%q waits for %v", k.Name, k.Within)
 				}
 			}
 		}
@@ -88,8 +89,9 @@ func TestTwoVersions(t *testing.T) {
 		"upgrade to-version=v3.6 at=10s for=15s; upgrade to-version=v3.6 at=35s for=15s":       "",
 	} {
 		f := made(t, "timeline", "faults="+faults).(reckon.Validator)
-		if err := f.Validate(s); (err != nil) != (want != "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v", faults, err)
+		err := f.Validate(s)
+		if assert.Equal(t, want != "", err != nil, faults) {
+			assert.False(t, err != nil && !strings.Contains(err.Error(), want), "%s: %v", faults, err)
 		}
 		recorded := s
 		recorded.Recorded = true
@@ -107,8 +109,9 @@ func TestRandomWindow(t *testing.T) {
 		require.NoError(t, f.(reckon.Validator).Validate(s))
 		for _, k := range f.Strikes(s, seed.Stream(1, "fault random")) {
 			all = append(all, fmt.Sprintf("%s %v-%v", k.Word, k.From, k.To))
-			if s.FaultAt != nil && (k.From < *s.FaultAt || k.To > *s.FaultAt+*s.FaultFor) {
-				t.Errorf("%s: from %v to %v", k.Word, k.From, k.To)
+			if s.FaultAt != nil {
+				assert.GreaterOrEqual(t, k.From, *s.FaultAt, k.Word)
+				assert.LessOrEqual(t, k.To, *s.FaultAt+*s.FaultFor, k.Word)
 			}
 		}
 		return all
@@ -134,9 +137,8 @@ func TestRandomWindow(t *testing.T) {
 		t.Error(err)
 	}
 	for _, k := range f.Strikes(s, seed.Stream(1, "")) {
-		if k.From < 0 || k.To > s.Duration {
-			t.Errorf("on record: from %v to %v", k.From, k.To)
-		}
+		assert.GreaterOrEqual(t, k.From, time.Duration(0), "on record")
+		assert.LessOrEqual(t, k.To, s.Duration, "on record")
 	}
 }
 
@@ -155,8 +157,9 @@ func TestSecondJitter(t *testing.T) {
 		t.Helper()
 		for name, f := range faults {
 			err := f.(reckon.Validator).Validate(s)
-			if (err != nil) != want || err != nil && !strings.Contains(err.Error(), "two jitters") {
-				t.Errorf("%s, %s: %v", name, when, err)
+			if assert.Equal(t, want, err != nil, "name %s, when %s", name, when) {
+				assert.False(t, err != nil && !strings.Contains(err.Error(), "two jitters"),
+					"%s, %s: %v", name, when, err)
 			}
 		}
 	}

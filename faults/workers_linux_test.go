@@ -5,12 +5,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -99,9 +98,7 @@ func TestNothingToDamage(t *testing.T) {
 	} {
 		w := &fakeWorker{name: "c1", tree: c.tree}
 		_, err := injectionsOf(t, "corrupt-data", plan.Flags{"corrupt": {c.kind}}, 1)[0].Inject(t.Context(), withWorkers{&cluster{}, []worker.Worker{w}})
-		if err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: %v, want %q", c.kind, err, c.want)
-		}
+		assert.ErrorContains(t, err, c.want, c.kind)
 	}
 }
 
@@ -109,8 +106,10 @@ func TestKillWorker(t *testing.T) {
 	w := &fakeWorker{name: "c1"}
 	s := injectionsOf(t, "kill-worker", nil, 1)[0]
 	in, err := s.Inject(t.Context(), withWorkers{&cluster{}, []worker.Worker{w}})
-	if err = errors.Join(err, in.Heal(t.Context())); err != nil || in.Detail != "killed worker c1" || !slices.Equal(w.notes, []string{"busy", "killed", "restarted"}) {
-		t.Errorf("%s, %v, %v", in.Detail, w.notes, err)
+	err = errors.Join(err, in.Heal(t.Context()))
+	if assert.NoError(t, err) {
+		assert.Equal(t, "killed worker c1", in.Detail)
+		assert.Equal(t, []string{"busy", "killed", "restarted"}, w.notes)
 	}
 }
 
@@ -122,9 +121,7 @@ func TestFaultsThatNeedWorkers(t *testing.T) {
 		w, err := reckon.Faults.Lookup(name)
 		require.NoError(t, err)
 		err = w.New(pflag.NewFlagSet(name, pflag.ContinueOnError)).(reckon.Validator).Validate(s)
-		if err == nil || !strings.Contains(err.Error(), "use kibishii or filetree") {
-			t.Errorf("%s: %v", name, err)
-		}
+		assert.ErrorContains(t, err, "use kibishii or filetree", name)
 		if _, err := injectionsOf(t, name, nil, 1)[0].Inject(t.Context(), &cluster{}); err == nil {
 			t.Errorf("%s is injected where no worker is", name)
 		}

@@ -1,9 +1,9 @@
 package reckon
 
 import (
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -20,13 +20,11 @@ func TestParse(t *testing.T) {
 		{"uprobe main.(*T).f", "uprobe main.(*T).f"},
 	} {
 		got, err := ParseTrigger(c.text)
-		if err != nil || got.String() != c.want {
-			t.Errorf("%q is %q (%v), want %q", c.text, got, err, c.want)
-		}
+		assert.NoError(t, err, "%q", c.text)
+		assert.Equal(t, c.want, got.String(), "%q", c.text)
 		again, err := ParseTrigger(got.String())
-		if err != nil || again.String() != got.String() {
-			t.Errorf("%q is read again as %q (%v)", got, again, err)
-		}
+		assert.NoError(t, err, "%q is read again as %q (%v)", got, again, err)
+		assert.Equal(t, got.String(), again.String(), "%q is read again as %q (%v)", got, again, err)
 	}
 	for _, c := range []struct{ text, want string }{
 		{"", "want leader-change"},
@@ -38,9 +36,8 @@ func TestParse(t *testing.T) {
 		{"log ~", "wants a regular expression"},
 		{"uprobe a b", "wants one function"},
 	} {
-		if got, err := ParseTrigger(c.text); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%q is %q (%v), want an error with %q", c.text, got, err, c.want)
-		}
+		got, err := ParseTrigger(c.text)
+		assert.ErrorContains(t, err, c.want, "c.text %q, got %q", c.text, got)
 	}
 }
 
@@ -53,9 +50,9 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again, err := ParseTrigger(c.String()); err != nil || again.String() != c.String() {
-			t.Errorf("%q is %q, and then %q (%v)", text, c, again, err)
-		}
+		again, err := ParseTrigger(c.String())
+		assert.NoError(t, err, "%q", text)
+		assert.Equal(t, c.String(), again.String(), "%q", text)
 	})
 }
 

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -21,8 +23,7 @@ func TestFlagsMoveAndResizeAFaultsWindow(t *testing.T) {
 		{"both", new(2 * s), new(3 * s), 30 * s, 2 * s, 5 * s},
 	} {
 		from, to := reckon.Setting{Duration: 30 * s, FaultAt: tc.at, FaultFor: tc.length}.Window(10*s, tc.to)
-		if from != tc.wantFrom || to != tc.wantTo {
-			t.Errorf("%s: got %v to %v, want %v to %v", tc.name, from, to, tc.wantFrom, tc.wantTo)
-		}
+		assert.Equal(t, tc.wantFrom, from, tc.name)
+		assert.Equal(t, tc.wantTo, to, tc.name)
 	}
 }

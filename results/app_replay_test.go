@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -41,8 +42,8 @@ func TestFindingsComeFromTheApplicationsRecord(t *testing.T) {
 		has := func(step history.Step) bool {
 			return slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Step == step })
 		}
-		if has(apprecord.RuleUnchecked) != c.replayed || has(apprecord.RuleBroken) == c.replayed || len(notes) != c.notes {
-			t.Errorf("%s: %v %q", name, h.Events, notes)
-		}
+		assert.Equal(t, c.replayed, has(apprecord.RuleUnchecked), name)
+		assert.NotEqual(t, c.replayed, has(apprecord.RuleBroken), name)
+		assert.Len(t, notes, c.notes, name)
 	}
 }

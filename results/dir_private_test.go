@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -57,9 +58,8 @@ func TestPrivateDataIsRemovedOrNamed(t *testing.T) {
 		PrintPrivate(&notes, filepath.Dir(run.Path()))
 		for _, path := range []string{scratch, folder} {
 			_, err := os.Stat(path)
-			if (err == nil) != c.stays || strings.Contains(notes.String(), path) != (c.private && c.stays) {
-				t.Errorf("%+v: %s: %v; the notes are %q", c, path, err, &notes)
-			}
+			assert.Equal(t, c.stays, err == nil, "%+v", c)
+			assert.Equal(t, c.private && c.stays, strings.Contains(notes.String(), path), "%+v", c)
 		}
 	}
 }

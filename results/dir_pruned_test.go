@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check/answers"
@@ -45,9 +46,9 @@ func TestEveryLossIsNamed(t *testing.T) {
 			require.NoError(t, errors.Join(err, CheckRecord(dir)))
 			wantError := func(text string) {
 				t.Helper()
-				if err := CheckRecord(dir); !errors.Is(err, ErrPruned) || !strings.HasSuffix(err.Error(), text) {
-					t.Fatalf("killed %t: got %v, want %q", killed, err, text)
-				}
+				err := CheckRecord(dir)
+				require.ErrorIs(t, err, ErrPruned, "killed %t", killed)
+				require.True(t, strings.HasSuffix(err.Error(), text), "killed %t: got %v, want %q", killed, err, text)
 			}
 			lastLine := bytes.LastIndexByte(bytes.TrimSpace(whole), '\n') + 1
 			for _, size := range []int{len(whole) - 2, lastLine, lastLine / 2, 0} {
@@ -96,9 +97,11 @@ func TestOtherLinesThanTheSummaryHadAreNamed(t *testing.T) {
 		dir := record(t, tc.killed)
 		for _, file := range recordFiles {
 			err := checkEdited(t, dir, file, tc.summarised, tc.now)
-			if got := errors.Is(err, ErrPruned); got != tc.wantKept || (got && !strings.Contains(err.Error(), file)) {
-				t.Errorf("%s, %s: got %v, want an error that names the file: %t", tc.name, file, err, tc.wantKept)
-			}
+			got := errors.Is(err, ErrPruned)
+			assert.Equal(t, tc.wantKept, got,
+				"%s, %s: want an error that names the file: %t", tc.name, file, tc.wantKept)
+			assert.False(t, got && !strings.Contains(err.Error(), file),
+				"%s, %s: got %v, want an error that names the file: %t", tc.name, file, err, tc.wantKept)
 		}
 	}
 	if err := checkEdited(t, record(t, false), OpsFile, gap, same); err != nil {

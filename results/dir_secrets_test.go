@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -30,8 +31,7 @@ func TestEventsLoseAPlainWordUnlessItIsReckons(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, errors.Join(dir.WritePlan(PlanFile{Secrets: secrets}), dir.Event(c.event), dir.Close()))
 		got, err := os.ReadFile(dir.Path(EventsFile))
-		if err != nil || strings.Contains(string(got), "election") != c.keeps {
-			t.Errorf("got %s and %v, want the word kept: %v", got, err, c.keeps)
-		}
+		assert.NoError(t, err, "want the word kept: %v", c.keeps)
+		assert.Equal(t, c.keeps, strings.Contains(string(got), "election"), "want the word kept: %v", c.keeps)
 	}
 }

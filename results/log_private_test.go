@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -89,9 +90,8 @@ func TestTerminalShowsTheLinesBeforeAFailure(t *testing.T) {
 		var out strings.Builder
 		printed := PrintFailedOutput(&out, dir.Path())
 		got := strings.TrimSpace(strings.Join(strings.Split(out.String(), "\n  | ")[1:], ""))
-		if got != tc.want || printed != (tc.want != "") {
-			t.Errorf("%s: got the lines %q (%v), want %q", name, got, printed, tc.want)
-		}
+		assert.Equal(t, tc.want, got, name)
+		assert.Equal(t, tc.want != "", printed, name)
 	}
 }
 
@@ -110,9 +110,9 @@ func TestOutputOfAStoreLosesInheritedSecrets(t *testing.T) {
 		require.NoError(t, errors.Join(err, log.Close(), dir.Close()))
 		for _, name := range []string{"logs/c1.log", OpsFile, EventsFile} {
 			text, err := os.ReadFile(dir.Path(name))
-			if got := !strings.Contains(string(text), secret); got != wantHidden || err != nil {
-				t.Errorf("with --%s, %s hides it: got %v (%v), want %v", flag, name, got, err, wantHidden)
-			}
+			got := !strings.Contains(string(text), secret)
+			assert.Equal(t, wantHidden, got, "with --%s, %s hides it", flag, name)
+			assert.NoError(t, err, "with --%s, %s hides it", flag, name)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -111,9 +112,9 @@ func TestRedactionHidesKeys(t *testing.T) {
 	if got := printed(open(t, false, files)); strings.Count(got, "secret") != 4 {
 		t.Errorf("without redaction:\n%s", got)
 	}
-	if got := printed(open(t, true, files)); strings.Contains(got, "secret") || !strings.Contains(got, "slow took=2s") {
-		t.Errorf("with redaction:\n%s", got)
-	}
+	got := printed(open(t, true, files))
+	assert.NotContains(t, got, "secret")
+	assert.Contains(t, got, "slow took=2s")
 }
 
 func TestOnlyAnOutageWithOneElectionIsSplit(t *testing.T) {
@@ -160,14 +161,16 @@ func TestFailoverOfPinnedClients(t *testing.T) {
 	waited.CatchUp = 200
 	for through, want := range map[string]Election{"n1": waited, "n3": caughtUp, "": caughtUp} {
 		s.Unavailability.Outages = []Outage{{At: [2]float64{1, 5.5}, Through: through}}
-		if got := logs.Failovers(s, nil); len(got) != 1 || got[0] != want {
-			t.Errorf("through %q: got %+v, want %+v", through, got, want)
+		got := logs.Failovers(s, nil)
+		if assert.Len(t, got, 1, "through %q", through) {
+			assert.Equal(t, want, got[0], "through %q", through)
 		}
 	}
 	gap := &Downtime{Scope: OfAll, From: 2.1, Length: 400}
 	want := Election{Leader: "n2", Elected: 2.47, Detection: 250, Voting: 120, CatchUp: 30}
-	if got := logs.Failovers(Summary{}, gap); len(got) != 1 || got[0] != want {
-		t.Errorf("without an outage: got %+v, want %+v", got, want)
+	got := logs.Failovers(Summary{}, gap)
+	if assert.Len(t, got, 1, "without an outage") {
+		assert.Equal(t, want, got[0], "without an outage")
 	}
 }
 
@@ -177,9 +180,9 @@ func FuzzLines(f *testing.F) {
 		logs := open(t, false, map[string]string{"n1.log": log, "n2.log": log, "n2.times": times})
 		last := LogBeginning
 		for line := range FoldLogs(logs.Lines(LogBeginning, LogEnd)) {
-			if line.At < last || strings.ContainsFunc(line.Level+line.Text(80), unicode.IsControl) {
-				t.Fatalf("after %v: %+v", last, line)
-			}
+			require.GreaterOrEqual(t, line.At, last, "after %v", last)
+			require.False(t, strings.ContainsFunc(line.Level+line.Text(80), unicode.IsControl),
+				"after %v: %+v", last, line)
 			last = line.At
 		}
 	})
@@ -210,8 +213,12 @@ func TestDetectionBeforeTheFault(t *testing.T) {
 	} {
 		s := Summary{Injections: tc.injections}
 		s.Findings.Outages = []Downtime{{Scope: OfAll, From: 1, Length: 2000}}
-		if got := logs.Failovers(s, nil); len(got) != 1 || got[0].BeforeFault != tc.want || got[0].Detection != 1350 {
-			t.Errorf("%s: got %+v, want %v ms of a detection of 1,350 ms before the fault", name, got, tc.want)
+		got := logs.Failovers(s, nil)
+		if assert.Len(t, got, 1, "%s: want %v ms of a detection of 1,350 ms before the fault", name, tc.want) {
+			assert.Equal(t, tc.want, got[0].BeforeFault,
+				"%s: want %v ms of a detection of 1,350 ms before the fault", name, tc.want)
+			assert.Equal(t, 1350.0, got[0].Detection,
+				"%s: want %v ms of a detection of 1,350 ms before the fault", name, tc.want)
 		}
 	}
 }

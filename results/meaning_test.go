@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -64,16 +65,20 @@ func TestAStoredRunHasItsOwnLinks(t *testing.T) {
 	edit := withFlag("link-loss", "5")
 
 	dir, ran := runOfAnotherVersion(t, line, edit)
-	if p, f, err := dir.Plan(); err != nil || !maps.Equal(p.Links, ran.Links) || !p.HasOtherLinks || f.Others != nil {
-		t.Errorf("got %#v, other parts %q and %v, want exactly %#v", p.Links[path], f.Others, err, ran.Links[path])
+	p, f, err := dir.Plan()
+	if assert.NoError(t, err) {
+		assert.True(t, maps.Equal(p.Links, ran.Links),
+			"got %#v, other parts %q and %v, want exactly %#v", p.Links[path], f.Others, err, ran.Links[path])
+		assert.True(t, p.HasOtherLinks, "p.Links[path] %#v, ran.Links[path] %#v", p.Links[path], ran.Links[path])
+		assert.Nil(t, f.Others, "p.Links[path] %#v, ran.Links[path] %#v", p.Links[path], ran.Links[path])
 	}
 
 	dir, _ = runOfAnotherVersion(t, line, inVersion2(edit))
-	p, _, err := dir.Plan()
+	p, _, err = dir.Plan()
 	require.NoError(t, err)
-	if got := p.Links[path]; got.String() != ran.Links[path].String() || got.Jitter != 3*time.Millisecond {
-		t.Errorf("from the text: got %s, want %s", got, ran.Links[path])
-	}
+	got := p.Links[path]
+	assert.Equal(t, ran.Links[path].String(), got.String(), "from the text")
+	assert.Equal(t, 3*time.Millisecond, got.Jitter, "from the text")
 }
 
 func TestAStoredRunHasNoNotesOnOtherLinks(t *testing.T) {
@@ -182,7 +187,7 @@ func TestARunWithAnotherDerivedFlagIsAnotherExperiment(t *testing.T) {
 	again, f, err := dir.PlanAgain()
 	require.NoError(t, err)
 	const want = "--op-timeout was 5s, and is now 10.5s"
-	if got := f.Differences(again); !slices.Contains(got, want) || !slices.Contains(f.ChangedParts(), "flags") {
-		t.Errorf("got %q and the changed parts %q, want %q and the flags", got, f.ChangedParts(), want)
-	}
+	got := f.Differences(again)
+	assert.Contains(t, got, want)
+	assert.Contains(t, f.ChangedParts(), "flags")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -53,9 +54,8 @@ func TestBuildVersions(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			release, extension := buildVersions(&tc.info, tc.linked)
-			if release != tc.release || extension != tc.extension {
-				t.Errorf("got %q and %q, want %q and %q", release, extension, tc.release, tc.extension)
-			}
+			assert.Equal(t, tc.release, release)
+			assert.Equal(t, tc.extension, extension)
 		})
 	}
 }
@@ -63,9 +63,9 @@ func TestBuildVersions(t *testing.T) {
 // A user who changes a fault must still be able to check its earlier runs.
 func TestRunOfAnotherExtensionIsOfAnotherVersion(t *testing.T) {
 	f := PlanFile{Versions: ThisVersions(), PlanVersion: PlanVersion}
-	if !f.IsOfThisVersion() || f.Versions["extension"] != "" {
-		t.Errorf("got the versions %v, want those of this program, without an extension", f.Versions)
-	}
+	assert.True(t, f.IsOfThisVersion(),
+		"got the versions %v, want those of this program, without an extension", f.Versions)
+	assert.Empty(t, f.Versions["extension"], "want those of this program, without an extension")
 	f.Versions["extension"] = "example.com/my abc123"
 	if f.IsOfThisVersion() {
 		t.Error("another program's run is of this version")

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -49,11 +50,12 @@ func TestParts(t *testing.T) {
 			}
 			in[o.Key] = i
 		}
-		if n += len(written); txns != 1 || !slices.Equal(changed, written) || h.Events[0].Changes() != len(changed) {
-			t.Errorf("part %d has %d transactions, %d writes, %d changes; collected %d", i, txns, len(written), len(changed), h.Events[0].Changes())
-		}
+		n += len(written)
+		assert.Equal(t, 1, txns, "i %d", i)
+		assert.True(t, slices.Equal(changed, written),
+			"i %d, txns %d, len(written) %d, len(changed) %d", i, txns, len(written), len(changed))
+		assert.Equal(t, len(changed), h.Events[0].Changes(), "i %d", i)
 	}
-	if n != rounds*len(keys) || len(in) != len(keys) {
-		t.Errorf("%d writes of %d keys", n, len(in))
-	}
+	assert.Equal(t, rounds*len(keys), n)
+	assert.Len(t, in, len(keys))
 }

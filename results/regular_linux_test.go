@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -34,13 +35,11 @@ func TestRecordsAreRegularFiles(t *testing.T) {
 			default:
 				_, _, err = d.History()
 			}
-			if err == nil || !strings.Contains(err.Error(), "not a regular file") || !strings.Contains(err.Error(), name) {
-				t.Errorf("%s as %s: %v", what, name, err)
-			}
+			assert.ErrorContains(t, err, "not a regular file", "%s as %s", what, name)
+			assert.ErrorContains(t, err, name, "%s as %s", what, name)
 			if name == OpsFile {
-				if _, err := d.EachOp(nil); err == nil || !strings.Contains(err.Error(), "not a regular file") {
-					t.Errorf("%s as %s, one by one: %v", what, name, err)
-				}
+				_, err := d.EachOp(nil)
+				assert.ErrorContains(t, err, "not a regular file", "%s as %s, one by one", what, name)
 			}
 		}
 	}

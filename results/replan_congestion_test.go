@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -44,9 +45,9 @@ func TestStoredRunsKeepTheirCongestionControl(t *testing.T) {
 			require.NoError(t, err)
 			_, rest, _ := strings.Cut(results.CommandLine(again), "--congestion-control=")
 			inLine, _, _ := strings.Cut(rest, " ")
-			if got := again.Options.CongestionControl; got != tc.want || inLine != tc.wantInLine {
-				t.Errorf("got %q, and %q in the command line; want %q and %q", got, inLine, tc.want, tc.wantInLine)
-			}
+			got := again.Options.CongestionControl
+			assert.Equal(t, tc.want, got)
+			assert.Equal(t, tc.wantInLine, inLine)
 		})
 	}
 }

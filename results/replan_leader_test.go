@@ -2,10 +2,10 @@ package results_test
 
 import (
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -47,9 +47,10 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 			require.NoError(t, err)
 			defer dir.Close()
 			file := results.NewPlanFile(p, dir.Path())
-			if _, isFlag := file.Flags[plan.LeaderFlag]; isFlag || slices.Contains(file.Given, plan.LeaderFlag) {
-				t.Errorf("the preference is among the recorded flags, where it would be an axis")
-			}
+			_, isFlag := file.Flags[plan.LeaderFlag]
+			assert.False(t, isFlag, "the preference is among the recorded flags, where it would be an axis")
+			assert.NotContains(t, file.Given, plan.LeaderFlag,
+				"the preference is among the recorded flags, where it would be an axis")
 			if tc.simulated {
 				file = results.NewSimulatedFile(p, dir.Path())
 			}
@@ -60,16 +61,16 @@ func TestStoredRunsKeepTheirFirstLeader(t *testing.T) {
 			if tc.write != nil {
 				require.NoError(t, tc.write(dir))
 			}
-			if recorded, _, err := dir.Plan(); err != nil || recorded.FirstLeader != tc.wantRecorded {
-				t.Fatalf("recorded plan: got %+v (%v), want the first leader %q", recorded, err, tc.wantRecorded)
-			}
+			recorded, _, err := dir.Plan()
+			require.NoError(t, err, "recorded plan: want the first leader %q", tc.wantRecorded)
+			require.Equal(t, tc.wantRecorded, recorded.FirstLeader,
+				"recorded plan: want the first leader %q", tc.wantRecorded)
 			again, _, err := dir.PlanAgain()
 			require.NoError(t, err)
 			_, rest, _ := strings.Cut(results.CommandLine(again), "--"+plan.LeaderFlag+"=")
-			if inLine, _, _ := strings.Cut(rest, " "); again.FirstLeader != tc.wantAgain || inLine != tc.inLine {
-				t.Errorf("again: got %q, and %q in the command line; want %q and %q",
-					again.FirstLeader, inLine, tc.wantAgain, tc.inLine)
-			}
+			inLine, _, _ := strings.Cut(rest, " ")
+			assert.Equal(t, tc.wantAgain, again.FirstLeader, "again")
+			assert.Equal(t, tc.inLine, inLine, "again")
 		})
 	}
 }
@@ -87,10 +88,9 @@ func TestClientsOfARoleKeepTheirNode(t *testing.T) {
 			for _, rebuild := range []func() (*plan.Plan, results.PlanFile, error){dir.Plan, dir.PlanAgain} {
 				again, _, err := rebuild()
 				require.NoError(t, err)
-				if got := again.Setting.NodeOf("c1"); got != want || again.Leader() != "n2" {
-					t.Errorf("--balance %s --%s %s: got the node %s and the leader %s, want %s and n2",
-						balance, flag, value, got, again.Leader(), want)
-				}
+				got := again.Setting.NodeOf("c1")
+				assert.Equal(t, want, got, "--balance %s --%s %s", balance, flag, value)
+				assert.Equal(t, "n2", again.Leader(), "--balance %s --%s %s", balance, flag, value)
 			}
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestAShellReadsTheJoinedArguments(t *testing.T) {
@@ -14,9 +16,9 @@ func TestAShellReadsTheJoinedArguments(t *testing.T) {
 	}
 	line := ShellJoin(args...)
 	out, err := exec.Command("sh", "-c", `printf '%s\0' `+line).Output()
-	if got := strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00"); err != nil || !slices.Equal(got, args) {
-		t.Errorf("%s: got %q and %v, want %q", line, got, err, args)
-	}
+	got := strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00")
+	assert.NoError(t, err, line)
+	assert.True(t, slices.Equal(got, args), "%s: got %q and %v, want %q", line, got, err, args)
 }
 
 func TestCommandsOfEarlierReleasesAreTheSame(t *testing.T) {

@@ -2,10 +2,10 @@ package results
 
 import (
 	"encoding/json"
-	"reflect"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -29,7 +29,7 @@ func TestUnmeasuredIsNull(t *testing.T) {
 		}
 	}
 	var again Summary
-	if err := json.Unmarshal(b, &again); err != nil || !reflect.DeepEqual(again, nothing) {
-		t.Errorf("%v, %+v, which was %+v", err, again, nothing)
-	}
+	err = json.Unmarshal(b, &again)
+	assert.NoError(t, err)
+	assert.Equal(t, nothing, again)
 }

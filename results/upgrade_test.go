@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -20,9 +21,9 @@ func TestEverySimulatedPlanHasItsVersion(t *testing.T) {
 		`{"link_backend": "netem"}`:                                                 "",
 	} {
 		require.NoError(t, d.WriteFile(PlanName, []byte(text)))
-		if f, err := d.ReadPlan(); err != nil || f.Versions[plan.SimVersionKey] != want {
-			t.Errorf("%s: got %v and %v, want version %q", text, f.Versions, err, want)
-		}
+		f, err := d.ReadPlan()
+		assert.NoError(t, err, text)
+		assert.Equal(t, want, f.Versions[plan.SimVersionKey], text)
 	}
 }
 
@@ -35,9 +36,9 @@ func TestOlderPlansGetTheDefaultsOfNewerFlags(t *testing.T) {
 	} {
 		require.NoError(t, d.WriteFile(PlanName, []byte(`{"flags": {`+flags+`}}`)))
 		f, err := d.ReadPlan()
-		if got := fmt.Sprint(f.Flags["require-leader"], f.Flags["mtbf-jitter"]); err != nil || got != want {
-			t.Errorf("%s: got %s and %v, want %s", flags, got, err, want)
-		}
+		got := fmt.Sprint(f.Flags["require-leader"], f.Flags["mtbf-jitter"])
+		assert.NoError(t, err, flags)
+		assert.Equal(t, want, got, flags)
 	}
 }
 
@@ -51,8 +52,9 @@ func TestOnlyAnOlderSummaryNamesAWrongBranchInItsBrief(t *testing.T) {
 		`{"defects": [], "checks": [{"wrong_branch": true, "brief": ""}]}`: true,
 	} {
 		require.NoError(t, d.WriteFile(SummaryFile, []byte(text)))
-		if s, err := d.ReadSummary(); err != nil || s.Checks[0].WrongBranch != want {
-			t.Errorf("%s: got %+v and %v, want a wrong branch: %t", text, s.Checks, err, want)
+		s, err := d.ReadSummary()
+		if assert.NoError(t, err, "%s: want a wrong branch: %t", text, want) {
+			assert.Equal(t, want, s.Checks[0].WrongBranch, "%s: want a wrong branch: %t", text, want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/server/v3/etcdmain"
 
@@ -41,9 +42,10 @@ func TestSystems(t *testing.T) {
 			t.Parallel()
 			c := systemtest.Start(t, systemtest.New(t, h.system), h.members)
 			client := c.Dial(c.Members...)
-			if op := c.Read(client, "a"); op.Value != "" || op.Version != 0 || op.Revision != 0 {
-				t.Errorf("a key that nobody wrote: %v", op)
-			}
+			op := c.Read(client, "a")
+			assert.Empty(t, op.Value, "a key that nobody wrote")
+			assert.Zero(t, op.Version, "a key that nobody wrote")
+			assert.Zero(t, op.Revision, "a key that nobody wrote")
 			long := strings.Repeat("long", history.AbridgeOver)
 			want := writeThenRead(c, client, [][2]string{{"a", "1"}, {"b", "1"}, {"a", "2"}, {"a", long}, {"b", ""}})
 			for _, m := range c.Members {
@@ -71,9 +73,12 @@ func writeThenRead(c *systemtest.Cluster, client reckon.Client, pairs [][2]strin
 			c.T.Errorf("%v: want revision %d", w, revision+1)
 		}
 		revision = w.Revision
-		if r.Value != value || r.Version != versions[key] || r.Revision != revision {
-			c.T.Errorf("%v of version %d: want version %d of revision %d", r, r.Version, versions[key], revision)
-		}
+		assert.Equal(c.T, value, r.Value,
+			"%v of version %d: want version %d of revision %d", r, r.Version, versions[key], revision)
+		assert.Equal(c.T, versions[key], r.Version,
+			"%v of version %d: want version %d of revision %d", r, r.Version, versions[key], revision)
+		assert.Equal(c.T, revision, r.Revision,
+			"%v of version %d: want version %d of revision %d", r, r.Version, versions[key], revision)
 		if versions[key] == 1 {
 			created[key] = revision
 		}
@@ -139,12 +144,12 @@ func TestPaused(t *testing.T) {
 			p := c.Running["n1"].Process
 			require.NoError(t, p.Signal(syscall.SIGSTOP))
 			c.Eventually("all its threads have stopped", func() error { return stopped(p.Pid) })
-			if op := c.DoWithShortTimeout(client, history.Write); op.Outcome != history.Unknown || op.Via != "n1" {
-				t.Errorf("a write to a paused member: %v", op)
-			}
-			if op := c.DoWithShortTimeout(client, history.Read); op.Outcome != history.Failed || op.Via != "n1" {
-				t.Errorf("a read of a paused member: %v", op)
-			}
+			op := c.DoWithShortTimeout(client, history.Write)
+			assert.Equal(t, history.Unknown, op.Outcome, "a write to a paused member")
+			assert.Equal(t, "n1", op.Via, "a write to a paused member")
+			op = c.DoWithShortTimeout(client, history.Read)
+			assert.Equal(t, history.Failed, op.Outcome, "a read of a paused member")
+			assert.Equal(t, "n1", op.Via, "a read of a paused member")
 			if s, err := c.Status(c.Members[0]); err == nil {
 				t.Errorf("the status of a paused member: %+v", s)
 			}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -35,21 +36,24 @@ func TestCloudMatricesFitTheGlobe(t *testing.T) {
 		l, notes := wanWith(t, "--wan-matrix "+cloud+" --number-nodes "+regions)
 		file, err := os.ReadFile("regions_" + cloud + ".csv")
 		_, year, _ := strings.Cut(notes, "measured in ")
-		if err != nil || year == "" || !regexp.MustCompile(`\d [A-Z][a-z]+ `+year).Match(file) {
-			t.Errorf("%s: got the notes %q (%v), want the year of the date in its file", cloud, notes, err)
+		if assert.NoError(t, err, "%s: %q; want the year of the date in its file", cloud, notes) {
+			if assert.NotEmpty(t, year, "%s: %q; want the year of the date in its file", cloud, notes) {
+				assert.True(t, regexp.MustCompile(`\d [A-Z][a-z]+ `+year).Match(file),
+					"%s: got the notes %q (%v), want the year of the date in its file", cloud, notes, err)
+			}
 		}
 		for path, km := range distances {
-			if got, least := l.Links[path].Delay, km*time.Millisecond/kmPerMillisecond; got < least || got > 3*least {
-				t.Errorf("%s, %s: got %v, want one to three times %v", cloud, path, got, least)
-			}
+			got, least := l.Links[path].Delay, km*time.Millisecond/kmPerMillisecond
+			assert.GreaterOrEqual(t, got, least, "%s, %s: want one to three times %v", cloud, path, least)
+			assert.LessOrEqual(t, got, 3*least, "%s, %s: want one to three times %v", cloud, path, least)
 		}
 		for path, there := range l.Links {
 			back := l.Links[path.Back()]
 			apart := l.Regions[path.From] != l.Regions[path.To]
-			if (there.Delay > 0) != apart || (there.Delay-back.Delay).Abs() > there.Delay/10+5*time.Millisecond {
-				t.Errorf("%s, from %s to %s: got %v, and %v back",
-					cloud, l.Regions[path.From], l.Regions[path.To], there.Delay, back.Delay)
-			}
+			assert.Equal(t, apart, there.Delay > 0,
+				"%s, from %s to %s", cloud, l.Regions[path.From], l.Regions[path.To])
+			assert.LessOrEqual(t, (there.Delay - back.Delay).Abs(), there.Delay/10+5*time.Millisecond,
+				"%s, from %s to %s", cloud, l.Regions[path.From], l.Regions[path.To])
 		}
 	}
 }
@@ -88,8 +92,8 @@ func TestRegionsAreFoundAsPeopleWriteThem(t *testing.T) {
 		args := []string{"--wan-matrix", tc.matrix, "--wan-regions", tc.regions, "--client-regions", tc.clients}
 		require.NoError(t, fs.Parse(args))
 		l, err := topology.Layout()
-		if got := l.Regions["c1"]; got != tc.want && (err == nil || !strings.Contains(err.Error(), tc.want)) {
-			t.Errorf("%q: got c1 in %q and the error %v, want %s", args, got, err, tc.want)
+		if got := l.Regions["c1"]; got != tc.want {
+			assert.ErrorContains(t, err, tc.want, "%q", args)
 		}
 	}
 }

@@ -2,6 +2,9 @@ package topologies
 
 import (
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/input"
 )
@@ -28,8 +31,9 @@ func FuzzRegions(f *testing.F) {
 		}
 		for from := range m.names {
 			for to := range m.names {
-				if d, err := m.delay(from, to, oneWay); err == nil && (d < 0 || d > maxDelay) {
-					t.Fatalf("%q: %v from %s to %s", text, d, m.names[from], m.names[to])
+				if d, err := m.delay(from, to, oneWay); err == nil {
+					require.GreaterOrEqual(t, d, time.Duration(0), "%q", text)
+					require.LessOrEqual(t, d, maxDelay, "%q", text)
 				}
 			}
 		}

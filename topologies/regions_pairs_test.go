@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -77,9 +77,9 @@ func TestListsOfPairs(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "pairs.txt")
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		got, recorded := delays(path)
-		if again, _ := delays(recorded); !strings.Contains(got, want) || again != got {
-			t.Errorf("%q: %s, and %s as recorded; expected %s", text, got, again, want)
-		}
+		again, _ := delays(recorded)
+		assert.Contains(t, got, want, "%q", text)
+		assert.Equal(t, got, again, "%q", text)
 	}
 }
 

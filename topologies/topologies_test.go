@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -34,9 +35,9 @@ func TestSpreadClients(t *testing.T) {
 		for _, c := range l.Clients {
 			nearest = append(nearest, l.Nearest[c])
 		}
-		if got := strings.Join(nearest, " "); got != want || err != nil {
-			t.Errorf("%s: the clients are beside %s, want %s: %v", args, got, want, err)
-		}
+		got := strings.Join(nearest, " ")
+		assert.Equal(t, want, got, args)
+		assert.NoError(t, err, args)
 	}
 }
 
@@ -195,9 +196,8 @@ func TestTablesThatAreRefused(t *testing.T) {
 		require.NoError(t, err)
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		w.New(fs)
-		if err := fs.Set("wan-matrix", path); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %s", text, err, want)
-		}
+		err = fs.Set("wan-matrix", path)
+		assert.ErrorContains(t, err, want, "%q", text)
 	}
 }
 
@@ -208,7 +208,8 @@ func TestNotesOfATable(t *testing.T) {
 	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 	wan := w.New(fs)
 	require.NoError(t, fs.Set("wan-matrix", "rtt,a,b,c;a,,3,100;b,3.5,,342;c,100,341.25,;Total,1,900,2"))
-	if got := wan.(reckon.Noter).Notes(); len(got) != 1 || got[0] != "wan-matrix: 3 regions, round trips of 3 to 342 ms" {
-		t.Errorf("%q", got)
+	got := wan.(reckon.Noter).Notes()
+	if assert.Len(t, got, 1) {
+		assert.Equal(t, "wan-matrix: 3 regions, round trips of 3 to 342 ms", got[0])
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestZonesHaveTheRoundTripsOfTheirRegions(t *testing.T) {
@@ -15,9 +17,9 @@ func TestZonesHaveTheRoundTripsOfTheirRegions(t *testing.T) {
 	} {
 		got, notes := wanWith(t, "--link-loss 1 --wan-regions "+zones)
 		want, _ := wanWith(t, "--link-loss 1 --wan-regions "+regions)
-		if !maps.Equal(got.Links, want.Links) || strings.Contains(notes, "assumed") {
-			t.Errorf("%s: got the links %v and %q, want those of %s", zones, got.Links, notes, regions)
-		}
+		assert.True(t, maps.Equal(got.Links, want.Links),
+			"%s: got the links %v and %q, want those of %s", zones, got.Links, notes, regions)
+		assert.NotContains(t, notes, "assumed", "%s: %s", zones, regions)
 		if first, _, _ := strings.Cut(zones, ","); got.Regions["n1"] != first {
 			t.Errorf("%s: got n1 in %s, want it in its zone", zones, got.Regions["n1"])
 		}
@@ -65,7 +67,7 @@ func TestZonesThatANewRunRefusesHaveALayout(t *testing.T) {
 
 func TestZonesOfAStoredRunKeepTheirNames(t *testing.T) {
 	_, notes := wanWith(t, "--wan-regions us-east-1a,us-east-1b,onprem")
-	if !strings.Contains(notes, "us-east-1a, us-east-1b, onprem are names") || strings.Contains(notes, "assumed") {
-		t.Errorf("got %q, want the typed names and no round trip between zones", notes)
-	}
+	assert.Contains(t, notes, "us-east-1a, us-east-1b, onprem are names",
+		"want the typed names and no round trip between zones")
+	assert.NotContains(t, notes, "assumed", "want the typed names and no round trip between zones")
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/etcdapi"
 )
@@ -27,9 +29,9 @@ func TestAPIPlansEveryKindAndFewLargeValues(t *testing.T) {
 		t.Errorf("got %d different names of requests, want 6000", len(names))
 	}
 	for _, share := range apiMix {
-		if got, want := kinds[share.kind], 60*share.percent; got < want/2 || got > want*2 {
-			t.Errorf("got %d requests of the kind %s, want about %d", got, share.kind, want)
-		}
+		got, want := kinds[share.kind], 60*share.percent
+		assert.GreaterOrEqual(t, got, want/2, "%s", share.kind)
+		assert.LessOrEqual(t, got, want*2, "%s", share.kind)
 	}
 	for kind, want := range map[etcdapi.Kind]int{etcdapi.LargePut: 8, etcdapi.LargeWatch: 2} {
 		if kinds[kind] != want {
@@ -41,7 +43,7 @@ func TestAPIPlansEveryKindAndFewLargeValues(t *testing.T) {
 func TestAPIRefusesAClusterThatOthersUse(t *testing.T) {
 	const want = "needs a cluster of its own"
 	err := (&apiWorkload{rate: 50}).Validate(reckon.Setting{Shared: true})
-	if err == nil || !strings.HasPrefix(err.Error(), want) {
-		t.Errorf("got the error %v, want %q", err, want)
+	if assert.Error(t, err) {
+		assert.True(t, strings.HasPrefix(err.Error(), want), "got the error %v, want %q", err, want)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -43,9 +44,10 @@ func TestEventualLoads(t *testing.T) {
 				}
 				all = append(all, ops...)
 			}
-			if n := len(all); n < 4998 || n > 5002 {
-				t.Errorf("%s: %d operations of %d clients in 100 s at 50 a second", name, n, clients)
-			}
+			n := len(all)
+			assert.GreaterOrEqual(t, n, 4998,
+				"%s: %d operations of %d clients in 100 s at 50 a second", name, n, clients)
+			assert.LessOrEqual(t, n, 5002, "%s: %d operations of %d clients in 100 s at 50 a second", name, n, clients)
 			final := map[string]bool{}
 			for op := range w.(reckon.FinalReader).Final(s) {
 				final[op.Key] = true
@@ -66,9 +68,9 @@ func TestEventualLoads(t *testing.T) {
 				case op.Value == "":
 					deleted[op.Key] = op.Due
 				default:
-					if _, gone := deleted[op.Key]; values[op.Value] || gone {
-						t.Fatalf("%s: %v repeats a value, or follows a deletion", name, op)
-					}
+					_, gone := deleted[op.Key]
+					require.False(t, values[op.Value], "%s: %v repeats a value, or follows a deletion", name, op)
+					require.False(t, gone, name)
 					values[op.Value] = true
 					first[op.Key] = min(op.Due, first[op.Key]+op.Due)
 				}
@@ -76,8 +78,9 @@ func TestEventualLoads(t *testing.T) {
 			if (len(deleted) > 100) != (name == "sessions") {
 				t.Errorf("%s deletes %d keys", name, len(deleted))
 			}
-			if checks := w.Checks(s); len(checks) < 4 || checks[0].Name != "converges" {
-				t.Errorf("%s: checks %v", name, checks)
+			checks := w.Checks(s)
+			if assert.GreaterOrEqual(t, len(checks), 4, name) {
+				assert.Equal(t, "converges", checks[0].Name, name)
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -30,15 +31,14 @@ func TestFirstDamageIsKeptUpToTheLimit(t *testing.T) {
 		}
 		keeping := keepDamagedFiles(content, dir, 10, slog.Default())
 		got, err := keeping(t.Context(), kibishii.CmdVerify, root, kibishii.Spec{}, kibishii.Options{})
-		if err != nil || len(got.Damage) != len(r.Damage) {
-			t.Fatalf("got %v, %v, want the damage %v", got.Damage, err, r.Damage)
-		}
+		require.NoError(t, err)
+		require.Len(t, got.Damage, len(r.Damage))
 	}
 	verify("a", "first", "b", "123456")
 	verify("a", "later", "c", "123456", "d", "12345", "e", "1")
 	for path, want := range map[string]string{"a": "first", "b": "", "c": "", "d": "12345", "e": "", "missing": ""} {
-		if got, err := os.ReadFile(filepath.Join(dir, path)); string(got) != want || (err == nil) != (want != "") {
-			t.Errorf("the copy of %s: got %q, %v, want %q", path, got, err, want)
-		}
+		got, err := os.ReadFile(filepath.Join(dir, path))
+		assert.Equal(t, want, string(got), "the copy of %s", path)
+		assert.Equal(t, want != "", err == nil, "the copy of %s", path)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/worker"
 )
@@ -22,18 +24,18 @@ func FuzzWorkerLines(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		events := 0
 		h := newWorkerHandle(&workerGroup{env: worker.Env{Event: func(e history.Event) {
-			if events++; e.Kind != history.Worked || e.Subject != "c1" {
-				t.Fatalf("%+v", e)
-			}
+			events++
+			require.Equal(t, history.Worked, e.Kind)
+			require.Equal(t, "c1", e.Subject)
 		}}}, "c1")
 		silent := make(chan struct{})
 		h.readOutput(io.NopCloser(bytes.NewReader(text)), silent)
 		<-silent
-		if lines := 1 + strings.Count(string(text), "\n"); events > lines || !h.exited {
-			t.Fatalf("%d events of %d lines; it is gone: %v", events, lines, h.exited)
-		}
-		if h.currentOp != "" && !bytes.Contains(text, []byte("begins")) && !bytes.Contains(text, []byte(`\u`)) {
-			t.Fatalf("it is said to do %q", h.currentOp)
+		lines := 1 + strings.Count(string(text), "\n")
+		require.LessOrEqual(t, events, lines, "%d events of %d lines; it is gone", events, lines)
+		require.True(t, h.exited, "%d events of %d lines; it is gone", events, lines)
+		if h.currentOp != "" && !bytes.Contains(text, []byte("begins")) {
+			require.True(t, bytes.Contains(text, []byte(`\u`)))
 		}
 	})
 }

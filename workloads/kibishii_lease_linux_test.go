@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -51,9 +52,9 @@ func TestTheLinksExplainTheLossOfALeaseThatIsTooShortForThem(t *testing.T) {
 				t.Errorf("%s with a lease of %s: got the warnings %q, want one: %v", name, lease, warnings, tooShort)
 			}
 			r := w.Checks(setting)[0].Run(t.Context(), lost)
-			if got := strings.Contains(r.Detail, "no fault explains"); got == tooShort || r.Name != name {
-				t.Errorf("%s with a lease of %s: got %v, want it explained: %v", name, lease, r, tooShort)
-			}
+			got := strings.Contains(r.Detail, "no fault explains")
+			assert.NotEqual(t, tooShort, got, "%s with a lease of %s: want it explained: %v", name, lease, tooShort)
+			assert.Equal(t, name, r.Name, "%s with a lease of %s: want it explained: %v", name, lease, tooShort)
 		}
 	}
 }

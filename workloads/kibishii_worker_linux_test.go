@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -69,22 +70,22 @@ func TestAWorkerThatWasKilled(t *testing.T) {
 			defer cancel()
 			require.NoError(t, h.Busy(ctx))
 			seen, restart, err := h.Kill(ctx)
-			if err != nil || !strings.Contains(seen, "is gone, in the middle of generate 7") {
-				t.Fatalf("%s, %v", seen, err)
-			}
+			require.NoError(t, err)
+			require.Contains(t, seen, "is gone, in the middle of generate 7")
 			seen, err = restart(ctx)
 			endedAtOnce := c.script == breaks && strings.Contains(seen, "of worker c1 has ended")
-			if err != nil || (!strings.Contains(seen, "of worker c1 runs") && !endedAtOnce) {
-				t.Fatalf("%s, %v", seen, err)
-			}
+			require.NoError(t, err)
+			require.False(t, !strings.Contains(seen, "of worker c1 runs") && !endedAtOnce, "seen %s, err %v", seen, err)
 			if c.script != breaks {
-				if again, err := restart(ctx); err != nil || again != seen || started() != 2 {
-					t.Errorf("healed twice it is %s, where it was %s; %d processes were started; %v", again, seen, started(), err)
-				}
+				again, err := restart(ctx)
+				assert.NoError(t, err)
+				assert.Equal(t, seen, again)
+				assert.Equal(t, 2, started())
 			}
 			seen, err = h.Back(ctx, c.within)
-			if !strings.Contains(seen, c.seen) || (err != nil) != (c.err != "") || err != nil && !strings.Contains(err.Error(), c.err) {
-				t.Errorf("%s, %v", seen, err)
+			assert.Contains(t, seen, c.seen)
+			if assert.Equal(t, c.err != "", err != nil) {
+				assert.False(t, err != nil && !strings.Contains(err.Error(), c.err), "seen %s, err %v", seen, err)
 			}
 		})
 	}
@@ -99,9 +100,9 @@ func TestAWorkerThatIsKilledTwice(t *testing.T) {
 	}
 	require.NoError(t, err)
 	time.AfterFunc(50*time.Millisecond, func() { h.Kill(t.Context()) })
-	if seen, err := h.Back(t.Context(), time.Minute); err != nil || seen != "and was killed again before it was asked" {
-		t.Errorf("%s, %v", seen, err)
-	}
+	seen, err := h.Back(t.Context(), time.Minute)
+	assert.NoError(t, err)
+	assert.Equal(t, "and was killed again before it was asked", seen)
 }
 
 // A worker runs again after its last hold, whichever that is.
@@ -130,9 +131,8 @@ func TestWaitForAWorkersWrites(t *testing.T) {
 		h, _ := newTestMember(t, script)
 		h.group.AwaitWriting(t.Context(), h.name, limit)
 		seen, _, err := h.Kill(t.Context())
-		if err != nil || strings.Contains(seen, "was writing") != (script != works) {
-			t.Errorf("%s: %s, %v", script, seen, err)
-		}
+		assert.NoError(t, err, script)
+		assert.Equal(t, script != works, strings.Contains(seen, "was writing"), script)
 	}
 }
 
@@ -145,15 +145,15 @@ func TestOnlyAWorkerThatEndsByItselfIsRecorded(t *testing.T) {
 	g.env.Event = func(e history.Event) { events <- e }
 	_, restart, err := h.Kill(t.Context())
 	require.NoError(t, err)
-	if len(events) > 0 || len(g.survivors()) != 1 || g.passCtx.Err() != nil {
-		t.Fatalf("after a fault: got %d events and %d survivors, want 0 and 1", len(events), len(g.survivors()))
-	}
+	require.Empty(t, events, "after a fault")
+	require.Len(t, g.survivors(), 1, "after a fault")
+	require.NoError(t, g.passCtx.Err(), "after a fault")
 	_, err = restart(t.Context())
 	require.NoError(t, err)
 	e := <-events
-	if want := "exit status 3; see logs/kibishii-c1.log"; e.Step != history.WorkerExited || e.Detail != want {
-		t.Errorf("got %+v, want an exit with %q", e, want)
-	}
+	want := "exit status 3; see logs/kibishii-c1.log"
+	assert.Equal(t, history.WorkerExited, e.Step)
+	assert.Equal(t, want, e.Detail)
 	if want := "exit status 3"; e.Finding != want {
 		t.Errorf("got the finding %q, want %q", e.Finding, want)
 	}
@@ -172,7 +172,8 @@ func TestAWorkersAnswersAreRecordedWhole(t *testing.T) {
 	}}, "c1")
 	output := long + `{"msg":"registered"}` + "\n" + `{"answer":"re`
 	h.readOutput(io.NopCloser(strings.NewReader(output)), make(chan struct{}))
-	if len(recorded) != 1 || recorded[0] != long || !h.registered {
-		t.Errorf("got %d answers, and registered is %t; want the long answer, and true", len(recorded), h.registered)
+	if assert.Len(t, recorded, 1, "want the long answer, and true") {
+		assert.Equal(t, long, recorded[0], "want the long answer, and true")
+		assert.True(t, h.registered, "want the long answer, and true")
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -35,18 +37,17 @@ func TestStrangers(t *testing.T) {
 		"counts c2 as completed, which was not there when it started", "counts c2 as successful, which was not there when it started",
 		"says that 3 completed, and 2 have given a result",
 	} {
-		if r.Verdict != check.Invalid || !strings.Contains(r.Detail, want) {
-			t.Errorf("%v: %s; want %q", r.Verdict, r.Detail, want)
-		}
+		assert.Equal(t, check.Invalid, r.Verdict)
+		assert.Contains(t, r.Detail, want)
 	}
 }
 
 // The reason why a pass did not end is in the operation, and is recorded once.
 func TestPassWithoutEnd(t *testing.T) {
 	op := fleet.Operation{OpID: "1", Cmd: kibishii.CmdVerify, Status: fleet.Unknown, Put: time.Now(), Error: "no answer"}
-	if p := (&workerGroup{env: worker.Env{Clock: stopped{}}}).passRecord(op, history.Load); p.Error != op.Error || p.Outcome != history.Unknown {
-		t.Errorf("%v: %q, want %q", p.Outcome, p.Error, op.Error)
-	}
+	p := (&workerGroup{env: worker.Env{Clock: stopped{}}}).passRecord(op, history.Load)
+	assert.Equal(t, op.Error, p.Error)
+	assert.Equal(t, history.Unknown, p.Outcome)
 }
 
 func TestSeedAndBalanceChooseEndpoints(t *testing.T) {
@@ -64,9 +65,10 @@ func TestSeedAndBalanceChooseEndpoints(t *testing.T) {
 			t.Errorf("seed %d gives different endpoints", s.Seed)
 		}
 	}
-	if len(seen) != 3 || !seen["123 231"] || !seen["231 312"] || !seen["312 123"] {
-		t.Errorf("balanced: %v", seen)
-	}
+	assert.Len(t, seen, 3, "balanced")
+	assert.True(t, seen["123 231"], "balanced: %v", seen)
+	assert.True(t, seen["231 312"], "balanced: %v", seen)
+	assert.True(t, seen["312 123"], "balanced: %v", seen)
 	s.WorkerSeed = 7
 	ofBlock := orders()
 	for s.Seed = range uint64(20) {
@@ -89,8 +91,8 @@ func TestTreesMayHoldALostGenerate(t *testing.T) {
 	for outcome, want := range map[history.Outcome]int32{history.Unknown: 2, history.Failed: 1} {
 		g := &workerGroup{trees: map[string]kibishii.PassRange{"c1": {Oldest: 1, Newest: 1}}}
 		g.trackTrees(&history.Pass{Command: "generate", Number: 2, Outcome: outcome})
-		if got := g.trees["c1"]; got.Oldest != 1 || got.Newest != want {
-			t.Errorf("after a generate that is %v: got %+v, want passes 1 to %d", outcome, got, want)
-		}
+		got := g.trees["c1"]
+		assert.Equal(t, int32(1), got.Oldest, "after a generate that is %v: want passes 1 to %d", outcome, want)
+		assert.Equal(t, want, got.Newest, "after a generate that is %v: want passes 1 to %d", outcome, want)
 	}
 }

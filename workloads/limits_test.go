@@ -1,11 +1,11 @@
 package workloads
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -46,9 +46,8 @@ func TestLeasesFollowTheElectionTimeout(t *testing.T) {
 			t.Errorf("--failure-timeout %v: a holder stands still for %v, and its lease lasts %v", election, paused, least)
 		}
 		s.OpTimeout -= time.Millisecond
-		if err := l.(reckon.Validator).Validate(s); err == nil || !strings.Contains(err.Error(), "at least") {
-			t.Errorf("--failure-timeout %v --op-timeout %v: %v", election, s.OpTimeout, err)
-		}
+		err := l.(reckon.Validator).Validate(s)
+		assert.ErrorContains(t, err, "at least", "--failure-timeout %v --op-timeout %v", election, s.OpTimeout)
 		s.Recorded = true
 		if err := l.(reckon.Validator).Validate(s); err != nil {
 			t.Errorf("a run on record: %v", err)

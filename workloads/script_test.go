@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -73,8 +74,9 @@ func TestScriptOfABugReport(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if streams := w.(reckon.WatchStarter).Watches(s, 0); len(streams) != 1 || !streams[0].Prefix {
-		t.Errorf("streams %+v", streams)
+	streams := w.(reckon.WatchStarter).Watches(s, 0)
+	if assert.Len(t, streams, 1) {
+		assert.True(t, streams[0].Prefix)
 	}
 }
 
@@ -94,9 +96,8 @@ func TestScriptsThatAreRefused(t *testing.T) {
 		{"put a; wait 10s", "want --duration 11s or longer"},
 	} {
 		w, s := scriptOf(t, tc.text)
-		if err := w.(reckon.Validator).Validate(s); err == nil || !strings.Contains(err.Error(), tc.want) {
-			t.Errorf("%q: %v, want %q", tc.text, err, tc.want)
-		}
+		err := w.(reckon.Validator).Validate(s)
+		assert.ErrorContains(t, err, tc.want, "%q", tc.text)
 	}
 }
 
@@ -132,9 +133,10 @@ func FuzzScript(f *testing.F) {
 			return
 		}
 		for i, op := range s.ops {
-			if i > 0 && op.Due < s.ops[i-1].Due || op.Due >= s.end {
-				t.Fatalf("operation %d of %q is due at %v, the script ends at %v", i, text, op.Due, s.end)
-			}
+			require.False(t, i > 0 && op.Due < s.ops[i-1].Due,
+				"operation %d of %q is due at %v, the script ends at %v", i, text, op.Due, s.end)
+			require.Less(t, op.Due, s.end,
+				"operation %d of %q is due at %v, the script ends at %v", i, text, op.Due, s.end)
 		}
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -94,9 +95,9 @@ func TestValuesAreUniqueAndOfTheirSize(t *testing.T) {
 		require.NoError(t, u.Validate(s))
 		seen := map[string]bool{}
 		take := func(op reckon.Op) {
-			if len(op.Value) != size || seen[op.Value] {
-				t.Fatalf("%v: %d bytes, want %d; seen before: %v", op, len(op.Value), size, seen[op.Value])
-			}
+			require.Len(t, op.Value, size, "want %d; seen before: %v", size, seen[op.Value])
+			require.False(t, seen[op.Value],
+				"%v: %d bytes, want %d; seen before: %v", op, len(op.Value), size, seen[op.Value])
 			seen[op.Value] = true
 		}
 		for client := range s.Clients {
@@ -161,9 +162,9 @@ func TestPreloadAndFinalCoverEveryKey(t *testing.T) {
 		read[op.Key]++
 	}
 	for k := range 11 {
-		if key := strconv.Itoa(k); written[key] != 1 || read[key] != 1 {
-			t.Errorf("key %s: written %d times, read %d times", key, written[key], read[key])
-		}
+		key := strconv.Itoa(k)
+		assert.Equal(t, 1, written[key], "key %s", key)
+		assert.Equal(t, 1, read[key], "key %s", key)
 	}
 }
 
@@ -172,9 +173,8 @@ func TestSameSeedSameLoad(t *testing.T) {
 	s := setting(2)
 	a := until(u.Ops(s, 1, seed.Stream(7, "x")), time.Minute)
 	b := until(u.Ops(s, 1, seed.Stream(7, "x")), time.Minute)
-	if len(a) == 0 || len(a) != len(b) {
-		t.Fatalf("%d and %d operations", len(a), len(b))
-	}
+	require.NotEmpty(t, a)
+	require.Len(t, a, len(b))
 	for i := range a {
 		if a[i] != b[i] {
 			t.Fatalf("operation %d: %v and %v", i, a[i], b[i])
@@ -194,8 +194,9 @@ func TestNeeds(t *testing.T) {
 		"--payload-size=999999": "",
 	} {
 		err := newUniform(t, flags).Validate(setting(1))
-		if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
-			t.Errorf("%q: %v, want %q", flags, err, want)
+		if assert.False(t, want == "" && err != nil, "%q: %v, want %q", flags, err, want) {
+			assert.False(t, want != "" && (err == nil || !strings.Contains(err.Error(), want)),
+				"%q: %v, want %q", flags, err, want)
 		}
 	}
 }

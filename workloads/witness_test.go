@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -126,9 +127,8 @@ func TestRequests(t *testing.T) {
 			return nil
 		}
 		err := w.unary(t.Context(), "", tc.request, tc.response, nil, invoke)
-		if (err != nil) != (tc.response == nil) || lines.String() != tc.want {
-			t.Errorf("%s: got %s and %v, want %s", tc.name, lines, err, tc.want)
-		}
+		assert.Equal(t, tc.response == nil, err != nil, tc.name)
+		assert.Equal(t, tc.want, lines.String(), tc.name)
 	}
 }
 
@@ -180,7 +180,7 @@ func TestStreams(t *testing.T) {
 {"answer":"progress` + from + `4,"store":9,"watch":-1}
 {"answer":"renewed` + from + `5,"lease":5,"ttl":2}
 `
-	if err != nil || lines.String() != want {
-		t.Errorf("got %v and\n%swant\n%s", err, lines, want)
+	if assert.NoError(t, err) {
+		assert.Equal(t, want, lines.String())
 	}
 }

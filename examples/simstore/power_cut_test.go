@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/reckontest"
 )
 
@@ -24,7 +26,8 @@ func TestWritesSurviveAPowerCut(t *testing.T) {
 func TestAForgottenSyncIsFound(t *testing.T) {
 	cmd := exec.Command(os.Args[0], "-test.run=TestWritesSurviveAPowerCut", "-forget-sync")
 	cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir()) // a failed run is kept
-	if out, err := cmd.CombinedOutput(); err == nil || !regexp.MustCompile(`lost-update +invalid`).Match(out) {
-		t.Errorf("got %v, want a failure for lost updates:\n%s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	assert.Error(t, err, "want a failure for lost updates:\n%s", out)
+	assert.True(t, regexp.MustCompile(`lost-update +invalid`).Match(out),
+		"got %v, want a failure for lost updates:\n%s", err, out)
 }

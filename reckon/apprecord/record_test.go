@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"reflect"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -33,9 +33,9 @@ func FuzzExpectationsSurviveText(f *testing.F) {
 		want.Measured = true
 		want.Watchers = 3
 		want.LockTime = 1
-		if err := got.UnmarshalText([]byte(want.String())); err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("%v became %v: %v", want, got, err)
-		}
+		err := got.UnmarshalText([]byte(want.String()))
+		assert.NoError(t, err, "%v became %v", want, got)
+		assert.Equal(t, want, got, "%v became %v", want, got)
 	})
 }
 
@@ -45,8 +45,8 @@ func FuzzRangeSurvivesJSON(f *testing.F) {
 		var got Entry
 		_ = json.Unmarshal([]byte(key), new(Entry)) // must not panic
 		line, _ := json.Marshal(Entry{Range: Range{key, end}})
-		if err := json.Unmarshal(line, &got); err != nil || got.Range != (Range{key, end}) {
-			t.Errorf("%s became %v: %v", line, got.Range, err)
-		}
+		err := json.Unmarshal(line, &got)
+		assert.NoError(t, err, "%s became %v", line, got.Range)
+		assert.Equal(t, Range{key, end}, got.Range, "%s became %v", line, got.Range)
 	})
 }

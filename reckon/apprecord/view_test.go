@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -57,13 +59,13 @@ func TestRule(t *testing.T) {
 		recorded := comparer.Comparison("app on c1").Event()
 		events := JudgeViews([]history.Event{recorded})
 		_, diff, _ := strings.Cut(comparer.Diff("app on c1"), "\n")
-		if diff = strings.Join(strings.Fields(diff), " "); events[0].Step != c.want || diff != c.diff {
-			t.Errorf("%s: %s with %q, want %s with %q", c.name, events[0].Step, diff, c.want, c.diff)
-		}
+		diff = strings.Join(strings.Fields(diff), " ")
+		assert.Equal(t, c.want, events[0].Step, c.name)
+		assert.Equal(t, c.diff, diff, c.name)
 		isUndecided := slices.ContainsFunc(events, func(e history.Event) bool { return e.Step == Stalled })
-		if text := fmt.Sprint(recorded, events); strings.ContainsAny(text, "AB") || isUndecided != (c.want == unchecked) {
-			t.Errorf("%s: recorded %s", c.name, text)
-		}
+		text := fmt.Sprint(recorded, events)
+		assert.False(t, strings.ContainsAny(text, "AB"), "%s: recorded %s", c.name, text)
+		assert.Equal(t, c.want == unchecked, isUndecided, c.name)
 	}
 }
 

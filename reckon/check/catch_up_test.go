@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -37,8 +39,11 @@ func TestCatchUps(t *testing.T) {
 	h.Events = append(h.Events, history.NewDegraded(7, nil, "").When(400*ms), // a fault that was skipped
 		history.NewInjected(history.Injection{Number: 7}).When(400*ms), history.NewHealed(7, "").When(450*ms))
 	got := CatchUps(h)
-	if len(got) != 2 || got[0].After != 20*ms || got[0].Cut || got[1].After != 20*ms || got[1].Cut {
-		t.Errorf("%+v", got)
+	if assert.Len(t, got, 2) {
+		assert.Equal(t, 20*ms, got[0].After)
+		assert.False(t, got[0].Cut)
+		assert.Equal(t, 20*ms, got[1].After)
+		assert.False(t, got[1].Cut)
 	}
 	if got := Stale(h).Detail; !strings.Contains(got, "; after 2 heals nothing older was read once 20 ms had passed") {
 		t.Error(got)
@@ -48,9 +53,9 @@ func TestCatchUps(t *testing.T) {
 			o.Value = "old"
 		}
 	}
-	if got := CatchUps(h); got[0].After != 140*ms || !got[0].Cut {
-		t.Errorf("%+v", got)
-	}
+	got = CatchUps(h)
+	assert.Equal(t, 140*ms, got[0].After)
+	assert.True(t, got[0].Cut)
 	if got := Stale(h).Detail; !strings.Contains(got, "; after 1 heal nothing older was read once 20 ms had passed; "+
 		"after 1 heal the last older value was read up to 140 ms later, with too few reads after it") {
 		t.Error(got)
@@ -66,15 +71,15 @@ func TestUnseen(t *testing.T) {
 	}
 	read := history.Op{Stage: history.Final, Client: "n1", Key: "k", Value: "d", Call: time.Minute, Return: time.Minute + 1, Outcome: history.OK, Version: 4}
 	h.Ops = append(h.Ops, read)
-	if unseen, of := Unseen(h); unseen != 0 || of != 4 {
-		t.Errorf("%d of %d", unseen, of)
-	}
+	unseen, of := Unseen(h)
+	assert.Zero(t, unseen)
+	assert.Equal(t, 4, of)
 	h.Ops[4].Version = 3
-	if unseen, of := Unseen(h); unseen != 1 || of != 4 {
-		t.Errorf("%d of %d", unseen, of)
-	}
+	unseen, of = Unseen(h)
+	assert.Equal(t, 1, unseen)
+	assert.Equal(t, 4, of)
 	h.Ops[1].Outcome = history.Unknown
-	if unseen, of := Unseen(h); unseen != 0 || of != 0 {
-		t.Errorf("%d of %d", unseen, of)
-	}
+	unseen, of = Unseen(h)
+	assert.Zero(t, unseen)
+	assert.Zero(t, of)
 }

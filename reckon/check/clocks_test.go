@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -70,9 +72,9 @@ func TestClockThatIsSlightlyOff(t *testing.T) {
 	})
 	ahead(h, 100*time.Millisecond)
 	found := DurableInOrder(h)
-	if r := AllowForClockSkew(h, found, DurableInOrder); found.Verdict != Invalid || r.Verdict != Unknown {
-		t.Errorf("as recorded %v\nexcused %v", found, r)
-	}
+	r := AllowForClockSkew(h, found, DurableInOrder)
+	assert.Equal(t, Invalid, found.Verdict, "as recorded %v\nexcused %v", found, r)
+	assert.Equal(t, Unknown, r.Verdict, "as recorded %v\nexcused %v", found, r)
 	early := &h.Ops[0]
 	late := &h.Ops[len(h.Ops)-1]
 	early.Revision, early.Store, late.Revision, late.Store = late.Revision, late.Store, early.Revision, early.Store

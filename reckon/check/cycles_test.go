@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -183,7 +185,6 @@ func TestCyclesAgainstAllOrders(t *testing.T) {
 			t.Fatalf("seed %d: no evidence for %v", seed, r)
 		}
 	}
-	if verdicts[Valid] < 4000 || verdicts[Invalid] < 4000 {
-		t.Errorf("verdicts %v", verdicts)
-	}
+	assert.GreaterOrEqual(t, verdicts[Valid], 4000)
+	assert.GreaterOrEqual(t, verdicts[Invalid], 4000)
 }

@@ -1,8 +1,9 @@
 package check
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -20,9 +21,9 @@ func TestDurableHoldsCreation(t *testing.T) {
 		t.Fatal(r.Detail)
 	}
 	h.Ops[1].Created = 1
-	if r := Durable(h); r.Verdict != Invalid || !strings.Contains(r.Detail, "created at revision 1") {
-		t.Errorf("%v: %s", r.Verdict, r.Detail)
-	}
+	r := Durable(h)
+	assert.Equal(t, Invalid, r.Verdict)
+	assert.Contains(t, r.Detail, "created at revision 1")
 }
 
 func TestDurableNamesAnInterruptionOfThePreload(t *testing.T) {
@@ -30,7 +31,7 @@ func TestDurableNamesAnInterruptionOfThePreload(t *testing.T) {
 		Ops:    []history.Op{{Stage: history.Preload, Kind: history.Write, Key: "k", Value: "v", Outcome: history.OK}},
 		Events: []history.Event{history.NewPhase("preload"), history.NewInterrupted("before the load, by a signal")},
 	}
-	if r := Durable(h); r.Verdict != Unknown || !strings.Contains(r.Detail, "interrupted") {
-		t.Errorf("%v: %s", r.Verdict, r.Detail)
-	}
+	r := Durable(h)
+	assert.Equal(t, Unknown, r.Verdict)
+	assert.Contains(t, r.Detail, "interrupted")
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -20,9 +21,9 @@ func expectResult(t *testing.T, name any, got *Result, want Verdict, part string
 		got = &Result{Verdict: Valid}
 	}
 	negated := part != "" && strings.Contains(got.Detail, "-"+part)
-	if got.Verdict != want || !strings.Contains(got.Detail, part) || negated {
-		t.Errorf("%+v: got %v: %s; want %v with %q", name, got.Verdict, got.Detail, want, part)
-	}
+	assert.Equal(t, want, got.Verdict, "%+v", name)
+	assert.Contains(t, got.Detail, part, "%+v", name)
+	assert.False(t, negated, "%+v", name)
 }
 
 func expectEqual[T any](t *testing.T, name any, got, want T) {

@@ -3,6 +3,8 @@ package check
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -25,9 +27,12 @@ func TestAdoptedAnswerKeepsWhatItsWriteHad(t *testing.T) {
 		k := newKeyspace()
 		k.cells["k"] = &cell{KV: stored, live: true, writer: 3}
 		adopted := k.adoptAnswer(&difference{key: "k", returned: tc.returned})
-		if c := k.cells["k"]; !adopted || c.Lease != tc.lease || c.writer != tc.writer || c.live != tc.live {
-			t.Errorf("%s: got %+v, adopted %t; want lease %d, writer %d, live %t",
-				tc.name, *c, adopted, tc.lease, tc.writer, tc.live)
-		}
+		c := k.cells["k"]
+		assert.True(t, adopted, "%s: want lease %d, writer %d, live %t", tc.name, tc.lease, tc.writer, tc.live)
+		assert.Equal(t, tc.lease, c.Lease,
+			"%s: want lease %d, writer %d, live %t", tc.name, tc.lease, tc.writer, tc.live)
+		assert.Equal(t, tc.writer, c.writer,
+			"%s: want lease %d, writer %d, live %t", tc.name, tc.lease, tc.writer, tc.live)
+		assert.Equal(t, tc.live, c.live, "%s: want lease %d, writer %d, live %t", tc.name, tc.lease, tc.writer, tc.live)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -154,9 +156,9 @@ func TestSessionsThatEnd(t *testing.T) {
 		h.Events = append(h.Events, history.NewInjected(history.Injection{Fault: "pause"}).When(5*time.Second), history.NewHealed(0, "pause").When(20*time.Second))
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
 		r := Lease(h, time.Second)
-		if r.Verdict != c.want || strings.Contains(r.Detail, "although the client lived") != (c.counted != "") || !strings.Contains(r.Detail, c.counted) {
-			t.Errorf("%s: %v, %s; want %v with %q", c.name, r.Verdict, r.Detail, c.want, c.counted)
-		}
+		assert.Equal(t, c.want, r.Verdict, c.name)
+		assert.Equal(t, c.counted != "", strings.Contains(r.Detail, "although the client lived"), c.name)
+		assert.Contains(t, r.Detail, c.counted, c.name)
 		if strings.Contains(r.Detail, "outlived their time") { // a session's renewals are not recorded
 			t.Errorf("%s: got %q, want no time by which the key outlived its session", c.name, r.Detail)
 		}
@@ -194,8 +196,9 @@ func TestLeasesSeenBadly(t *testing.T) {
 			if r.Verdict != want {
 				t.Errorf("%s, and the key went after %v: %v; want %v", name, went, r, want)
 			}
-			if want == Valid && strings.Contains(name, "stream") && !strings.Contains(r.Detail, "at most 398 ms") {
-				t.Errorf("%s: %v; it was last seen 398 ms after its time to live", name, r)
+			if want == Valid && strings.Contains(name, "stream") {
+				assert.Contains(t, r.Detail, "at most 398 ms",
+					"%s: %v; it was last seen 398 ms after its time to live", name, r)
 			}
 		}
 	}
@@ -242,10 +245,10 @@ func TestLeasesThatWereWanted(t *testing.T) {
 		}
 		r := Lease(h, time.Second)
 		said := strings.Contains(r.Detail, "ended although the client lived")
-		if r.Verdict != Valid || r.Leases.Ended != c.ended || said != (c.ended > 0) ||
-			strings.Contains(r.Detail, "none lost") {
-			t.Errorf("%s: %v, %+v; want %d counted", c.name, r, r.Leases, c.ended)
-		}
+		assert.Equal(t, Valid, r.Verdict, c.name)
+		assert.Equal(t, c.ended, r.Leases.Ended, c.name)
+		assert.Equal(t, c.ended > 0, said, c.name)
+		assert.NotContains(t, r.Detail, "none lost", c.name)
 	}
 }
 
@@ -256,9 +259,10 @@ func TestLeaseExpiresUnderARenewal(t *testing.T) {
 		renewal := onLease(history.KeepAlive, 1300, history.Unknown)
 		renewal.Return = renewal.Call + timeout
 		h.Ops = append(h.Ops, renewal)
-		if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Ended != want || r.Leases.Leaving != want {
-			t.Errorf("a renewal that hangs for %v: %v, want %d counted", timeout, r, want)
-		}
+		r := Lease(h, time.Second)
+		assert.Equal(t, Valid, r.Verdict, "a renewal that hangs for %v: %v", timeout, r)
+		assert.Equal(t, want, r.Leases.Ended, "a renewal that hangs for %v: %v", timeout, r)
+		assert.Equal(t, want, r.Leases.Leaving, "a renewal that hangs for %v: %v", timeout, r)
 	}
 }
 
@@ -281,9 +285,9 @@ func TestLeasesThatWereRefused(t *testing.T) {
 			history.Op{Client: "c1", Kind: history.Write, Verb: history.Grant, Lease: 9, TTL: 4, Return: 10 * ms, Outcome: history.OK},
 			history.Op{Client: "c1", Kind: history.Write, Verb: c.verb, Lease: 9, Call: c.called, Return: c.failed,
 				Outcome: history.Failed, Error: "etcdserver: requested lease not found"})
-		if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Ended != c.ended {
-			t.Errorf("%s: %v, want %d counted", name, r, c.ended)
-		}
+		r := Lease(h, time.Second)
+		assert.Equal(t, Valid, r.Verdict, "%s: %v", name, r)
+		assert.Equal(t, c.ended, r.Leases.Ended, "%s: %v", name, r)
 	}
 }
 
@@ -308,9 +312,10 @@ func TestKeysThatRemain(t *testing.T) {
 		}
 		h.Ops = append(h.Ops, o)
 	}
-	if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Remain != 1 || r.Leases.Outlived != 6000 {
-		t.Errorf("%v, %+v; want one key 6 s late", r, r.Leases)
-	}
+	r := Lease(h, time.Second)
+	assert.Equal(t, Valid, r.Verdict, "%v; want one key 6 s late", r)
+	assert.Equal(t, 1, r.Leases.Remain, "%v; want one key 6 s late", r)
+	assert.Equal(t, 6000.0, r.Leases.Outlived, "%v; want one key 6 s late", r)
 
 	// So has one that went in the end, by that revocation or not.
 	h.Changes = append(h.Changes, history.Change{Revision: last + 1, Key: "late", Deleted: true})
@@ -320,7 +325,8 @@ func TestKeysThatRemain(t *testing.T) {
 	later.Call = 80 * time.Second
 	later.Return = 80 * time.Second
 	h.Ops = append(h.Ops, later)
-	if r := Lease(h, time.Second); r.Verdict != Valid || r.Leases.Remain != 0 || r.Leases.Outlived != 6000 {
-		t.Errorf("%v, %+v; want a key that went 6 s late", r, r.Leases)
-	}
+	r = Lease(h, time.Second)
+	assert.Equal(t, Valid, r.Verdict, "%v; want a key that went 6 s late", r)
+	assert.Zero(t, r.Leases.Remain, "%v; want a key that went 6 s late", r)
+	assert.Equal(t, 6000.0, r.Leases.Outlived, "%v; want a key that went 6 s late", r)
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -112,8 +114,7 @@ func TestANodeThatFailsEveryKeepAlive(t *testing.T) {
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return int(a.At - b.At) })
 		r := Lease(h, time.Second)
 		namesNode := strings.HasPrefix(r.Brief, "n2 ") && strings.HasPrefix(r.Detail, "n2 answered none of ")
-		if r.Verdict != tc.want || namesNode != (tc.want == Unknown) {
-			t.Errorf("%s: got %v with the brief %q, want %v", tc.name, r, r.Brief, tc.want)
-		}
+		assert.Equal(t, tc.want, r.Verdict, "%s: %v, %q", tc.name, r, r.Brief)
+		assert.Equal(t, tc.want == Unknown, namesNode, "%s: %v, %q", tc.name, r, r.Brief)
 	}
 }

@@ -3,6 +3,8 @@ package check
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -15,9 +17,8 @@ func TestChangeLogAfterInitialData(t *testing.T) {
 			Changes: []history.Change{{Revision: 101, Version: 1, Created: 101, Key: "k", Value: "a"}},
 			Events:  []history.Event{history.NewCollected("", 1, 101).WithInitialRevision(initial)},
 		})
-		if r.Verdict != Valid || (r.Kept != nil) != complete {
-			t.Errorf("initial revision %d: %v, kept %v", initial, r, r.Kept)
-		}
+		assert.Equal(t, Valid, r.Verdict, "initial revision %d: %v, kept %v", initial, r, r.Kept)
+		assert.Equal(t, complete, r.Kept != nil, "initial revision %d: %v, kept %v", initial, r, r.Kept)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -52,9 +53,10 @@ func eachHistory(t *testing.T, f func(t *testing.T, seed uint64, h *history.Hist
 			t.Fatalf("seed %d:\n%s", seed, lines(h.Ops))
 		}
 	}
-	if ok < histories/4 || histories-ok < histories/8 {
-		t.Errorf("of %d histories %d are legal: too one-sided to prove anything", histories, ok)
-	}
+	assert.GreaterOrEqual(t, ok, histories/4,
+		"of %d histories %d are legal: too one-sided to prove anything", histories, ok)
+	assert.GreaterOrEqual(t, histories-ok, histories/8,
+		"of %d histories %d are legal: too one-sided to prove anything", histories, ok)
 }
 
 func lines(ops []history.Op) string {
@@ -75,9 +77,8 @@ func TestAgainstPorcupine(t *testing.T) {
 	eachHistory(t, func(t *testing.T, seed uint64, h *history.History, legal bool) {
 		r := newRecord(h)
 		j := r.judge(r.keys[0], plenty())
-		if (j.verdict == Valid) != legal || j.verdict == Unknown {
-			t.Errorf("judged %s (%s), but legal is %v", j.verdict, j.reason, legal)
-		}
+		assert.Equal(t, legal, j.verdict == Valid, "judged %s (%s), but legal is %v", j.verdict, j.reason, legal)
+		assert.NotEqual(t, Unknown, j.verdict, "judged %s (%s), but legal is %v", j.verdict, j.reason, legal)
 		if j.finding == nil != legal {
 			t.Errorf("finding %v, but legal is %v", j.finding, legal)
 		} else if !legal {
@@ -145,9 +146,8 @@ func TestReductions(t *testing.T) {
 		check("merge, separate", g.separate(g.merge(slices.Clone(g.ops))))
 		check("narrow, dropInnerReads, merge, separate", g.separate(g.merge(g.dropInnerReads(g.narrow()))))
 	})
-	if tried < historyCount()/2 || cut < historyCount() {
-		t.Errorf("only %d registers were tried and %d cuts made", tried, cut)
-	}
+	assert.GreaterOrEqual(t, tried, historyCount()/2, "only %d registers were tried and %d cuts made", tried, cut)
+	assert.GreaterOrEqual(t, cut, historyCount(), "only %d registers were tried and %d cuts made", tried, cut)
 }
 
 func values(g *register) []int32 {
@@ -193,9 +193,10 @@ func TestLarge(t *testing.T) {
 			t.Errorf("seed %d: without %+v: %s", seed, h.Changes[gone], r)
 		}
 		stale := plantStale(h)
-		if r := Linearizable(t.Context(), h, Bounds{}); r.Verdict != Invalid || !slices.Contains(r.Evidence, stale) || len(r.Evidence) > 4 {
-			t.Errorf("seed %d: planted %s, but %s\n%s", seed, stale, r, lines(r.Evidence))
-		}
+		r := Linearizable(t.Context(), h, Bounds{})
+		assert.Equal(t, Invalid, r.Verdict, "seed %d: %s", seed, r)
+		assert.True(t, slices.Contains(r.Evidence, stale), "seed %d, %s, %s", seed, stale, r)
+		assert.LessOrEqual(t, len(r.Evidence), 4, "seed %d: %s", seed, r)
 	}
 }
 
@@ -226,9 +227,9 @@ func TestBounds(t *testing.T) {
 	h := load{ops: 2000, keys: 5, rate: 1000, latency: 30 * time.Millisecond}.history(1)
 	want := Linearizable(t.Context(), h, Bounds{})
 	for _, b := range []Bounds{{Memory: 1}, {Key: 1}, {Total: 1}} {
-		if r := Linearizable(t.Context(), h, b); r.Verdict != Valid || r.Detail != want.Detail {
-			t.Errorf("%+v: %s, want %s", b, r, want)
-		}
+		r := Linearizable(t.Context(), h, b)
+		assert.Equal(t, Valid, r.Verdict, "%+v", b)
+		assert.Equal(t, want.Detail, r.Detail, "%+v", b)
 	}
 	plantStale(h)
 	if r := Linearizable(t.Context(), h, Bounds{Memory: 1}); r.Verdict != Invalid {
@@ -243,9 +244,8 @@ func TestCutShort(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	r := Linearizable(ctx, h, Bounds{})
-	if r.Verdict != Unknown || !strings.Contains(r.Detail, "cut short") {
-		t.Error(r)
-	}
+	assert.Equal(t, Unknown, r.Verdict)
+	assert.Contains(t, r.Detail, "cut short")
 	// Of one key: what ended while it was searched is not done, but a proof stands.
 	rec := newRecord(h)
 	if j := rec.judge(rec.keys[0], newBudget(ctx, time.Now().Add(time.Hour), 1<<30)); j.done {
@@ -255,9 +255,9 @@ func TestCutShort(t *testing.T) {
 	rec = newRecord(h)
 	for _, k := range rec.keys {
 		j := rec.judge(k, newBudget(ctx, time.Now().Add(time.Hour), 1<<30))
-		if wrong := k.name == key; j.done != wrong || (j.verdict == Invalid) != wrong {
-			t.Errorf("key %s, stale is key %s: %+v", k.name, key, j)
-		}
+		wrong := k.name == key
+		assert.Equal(t, wrong, j.done, "key %s, stale is key %s", k.name, key)
+		assert.Equal(t, wrong, j.verdict == Invalid, "key %s, stale is key %s", k.name, key)
 	}
 }
 
@@ -278,9 +278,9 @@ func TestLawful(t *testing.T) {
 	} {
 		fit := true
 		g.replay(c.order, func(x, y int) { fit = false })
-		if got := g.isLegalOrder(c.order); got != c.lawful || fit != c.fit {
-			t.Errorf("order %v: lawful %v, fit %v; want %v, %v", c.order, got, fit, c.lawful, c.fit)
-		}
+		got := g.isLegalOrder(c.order)
+		assert.Equal(t, c.lawful, got, "order %v", c.order)
+		assert.Equal(t, c.fit, fit, "order %v", c.order)
 	}
 }
 
@@ -316,15 +316,13 @@ func TestCompare(t *testing.T) {
 		{Unknown, Unknown, Unknown},
 	} {
 		got, why := reconcileVerdicts("k", c.decided, c.searched)
-		if got != c.want || (why == "") != (got != Unknown) {
-			t.Errorf("decided %s, searched %s: %s (%q), want %s", c.decided, c.searched, got, why, c.want)
-		}
+		assert.Equal(t, c.want, got, "decided %s, searched %s", c.decided, c.searched)
+		assert.Equal(t, got != Unknown, why == "", "decided %s, searched %s", c.decided, c.searched)
 	}
 	// A finding whose evidence is legal by itself proves nothing.
 	j := confirmEvidence(judgement{done: true, verdict: Invalid, finding: &finding{detail: "key k: nonsense"}})
-	if j.verdict != Unknown || j.reason == "" {
-		t.Errorf("an empty proof: %+v", j)
-	}
+	assert.Equal(t, Unknown, j.verdict, "an empty proof")
+	assert.NotEmpty(t, j.reason, "an empty proof")
 }
 
 // TestHashWithoutHash: an event that lacks the hash, or its revision, told nothing.

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -51,8 +51,8 @@ func TestLive(t *testing.T) {
 		slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return int(a.Return - b.Return) })
 		whole := Revisions(h)
 		n, r := follow(h, 2*l.latency)
-		if r != nil && whole.Verdict != Invalid && !strings.Contains(whole.Detail, "clocks") {
-			t.Fatalf("seed %d: after %d operations %v, in the end %v", seed, n, r, whole)
+		if r != nil && whole.Verdict != Invalid {
+			require.Contains(t, whole.Detail, "clocks", "seed %d: %d", seed, n)
 		}
 		if whole.Verdict == Invalid {
 			lied++
@@ -65,9 +65,12 @@ func TestLive(t *testing.T) {
 		}
 	}
 	t.Logf("of %d runs with a lie %d were found, %d of them in the first three quarters", lied, found, early)
-	if lied < runs/2 || found < lied*3/4 || early < found*3/4 {
-		t.Errorf("of %d runs with a lie only %d were found, %d of them early", lied, found, early)
-	}
+	assert.GreaterOrEqual(t, lied, runs/2,
+		"of %d runs with a lie only %d were found, %d of them early", lied, found, early)
+	assert.GreaterOrEqual(t, found, lied*3/4,
+		"of %d runs with a lie only %d were found, %d of them early", lied, found, early)
+	assert.GreaterOrEqual(t, early, found*3/4,
+		"of %d runs with a lie only %d were found, %d of them early", lied, found, early)
 }
 
 // A read from before a revision that was acknowledged long ago is reported at once, unless it may be stale.

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -41,8 +43,9 @@ func locking(steps string, took time.Duration) *history.History {
 }
 
 func TestLateWritesAreCounted(t *testing.T) {
-	if u := Lock(locking("+a +b w:a -a w:a w:b", LockTTL*time.Second)).Unfenced; u == nil || *u != (Unfenced{Writes: 3, Late: 1}) {
-		t.Errorf("%+v, want 1 of 3", u)
+	u := Lock(locking("+a +b w:a -a w:a w:b", LockTTL*time.Second)).Unfenced
+	if assert.NotNil(t, u) {
+		assert.Equal(t, Unfenced{Writes: 3, Late: 1}, *u)
 	}
 	if u := Lock(locking("+a w:a", LockTTL*time.Second)).Unfenced; u != nil {
 		t.Errorf("%+v, though none was late", u)
@@ -67,8 +70,8 @@ func TestLock(t *testing.T) {
 		{"+a -a r:a", long, Valid, "the fence refused 1 write"},
 		{"+a -a r:a", brief, Invalid, "within its time to live"},
 	} {
-		if r := Lock(locking(c.steps, c.took)); r.Verdict != c.want || !strings.Contains(r.Detail, c.detail) {
-			t.Errorf("%s, in %v: %v; want %v with %q", c.steps, c.took, r, c.want, c.detail)
-		}
+		r := Lock(locking(c.steps, c.took))
+		assert.Equal(t, c.want, r.Verdict, "%s, in %v", c.steps, c.took)
+		assert.Contains(t, r.Detail, c.detail, "%s, in %v", c.steps, c.took)
 	}
 }

@@ -5,6 +5,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -60,9 +63,8 @@ func TestCounterAgreesWithAllSetsOfAdditions(t *testing.T) {
 		}
 		verdicts[want]++
 	}
-	if verdicts[Valid] < 300 || verdicts[Invalid] < 300 {
-		t.Errorf("too much of one kind: %v", verdicts)
-	}
+	assert.GreaterOrEqual(t, verdicts[Valid], 300, "too much of one kind")
+	assert.GreaterOrEqual(t, verdicts[Invalid], 300, "too much of one kind")
 }
 
 // What SetFull counts in one pass is what its definition says of each element and each read.
@@ -98,15 +100,15 @@ func TestSetFullAgreesWithItsDefinition(t *testing.T) {
 				want = Valid
 			}
 			got, who := SetFull(names, ops, linearizable)
-			if got.Verdict != want || (want == Invalid) != (len(who) > 0) {
-				t.Fatalf("seed %d, linearizable %v: %v by %v, want %v: %v", seed, linearizable, got, who, want, ops)
-			}
+			require.Equal(t, want, got.Verdict, "seed %d, linearizable %v: %v, %v", seed, linearizable, got, ops)
+			require.Equal(t, want == Invalid, len(who) > 0,
+				"seed %d, linearizable %v: %v, %v", seed, linearizable, got, ops)
 			verdicts[want]++
 		}
 	}
-	if verdicts[Valid] < 300 || verdicts[Invalid] < 300 || verdicts[Unknown] < 30 {
-		t.Errorf("too much of one kind: %v", verdicts)
-	}
+	assert.GreaterOrEqual(t, verdicts[Valid], 300, "too much of one kind")
+	assert.GreaterOrEqual(t, verdicts[Invalid], 300, "too much of one kind")
+	assert.GreaterOrEqual(t, verdicts[Unknown], 30, "too much of one kind")
 }
 
 // define reports whether an element was lost, whether one was missing for some time, and whether one

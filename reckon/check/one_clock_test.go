@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -18,17 +20,16 @@ func TestOneClockExcusesNoStaleRead(t *testing.T) {
 		}
 		h.OneClock = oneClock
 		for name, r := range map[string]Result{"unpacked": Revisions(h), "packed": Revisions(h.Packed())} {
-			if r.Verdict != want || r.StaleRead != oneClock {
-				t.Errorf("one clock: %t, %s: got %v, want %s", oneClock, name, r, want)
-			}
+			assert.Equal(t, want, r.Verdict, "one clock: %s, %v", name, r)
+			assert.Equal(t, oneClock, r.StaleRead, "one clock: %s, %v", name, r)
 			if brief := "n2 answered at revision 2, 10 ms after 3 was acknowledged"; oneClock && r.Brief != brief {
 				t.Errorf("%s: got %q, want %q", name, r.Brief, brief)
 			}
 		}
 		r := AllowForClockSkew(h, Linearizable(t.Context(), h, Bounds{}),
 			func(*history.History) Result { return Result{Verdict: Valid} })
-		if r.Verdict != want || (oneClock && !strings.HasPrefix(r.Brief, "n2 returned an old value of key k, 10 ms")) {
-			t.Errorf("one clock: %t, linearizable: got %v (%s), want %s", oneClock, r, r.Brief, want)
-		}
+		assert.Equal(t, want, r.Verdict, "one clock: %v", r)
+		assert.False(t, oneClock && !strings.HasPrefix(r.Brief, "n2 returned an old value of key k, 10 ms"),
+			"one clock: %t, linearizable: got %v (%s), want %s", oneClock, r, r.Brief, want)
 	}
 }

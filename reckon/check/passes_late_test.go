@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -46,9 +48,8 @@ func TestOnlyAFaultOnTheWorkerExplainsAMissingResult(t *testing.T) {
 		if tc.want == "" {
 			want = Valid
 		}
-		if got.Verdict != want || !strings.Contains(got.Detail, tc.want) {
-			t.Errorf("%s: got %s, want %s with %q", name, got, want, tc.want)
-		}
+		assert.Equal(t, want, got.Verdict, name)
+		assert.Contains(t, got.Detail, tc.want, name)
 	}
 }
 
@@ -79,9 +80,8 @@ func TestALeaseThatIsLostBeforeAnyFaultIsUnknown(t *testing.T) {
 		passes := []history.Pass{pass("1", "generate", 1), lost, atLast(pass("3", "verify", 1))}
 		got := Passes(&history.History{Passes: passes, Events: slices.Concat(worked(passes...), tc.events)})
 		named := strings.HasPrefix(got.Detail, "worker a lost its lease")
-		if got.Verdict != tc.want || named != (tc.want == Unknown) {
-			t.Errorf("%s: got %s, want %s", name, got, tc.want)
-		}
+		assert.Equal(t, tc.want, got.Verdict, "%s: %s", name, got)
+		assert.Equal(t, tc.want == Unknown, named, "%s: %s", name, got)
 	}
 }
 
@@ -92,8 +92,8 @@ func TestWorkerThatEndedExcusesOnlyLaterPasses(t *testing.T) {
 		passes[1].Return = 2 * time.Second
 		events := append(worked(passes...), history.NewWorkerExited("a", "exit status 2").When(exit))
 		got := Passes(&history.History{Passes: passes, Events: events})
-		if got.Verdict != want || (want == Unknown && got.Detail != "worker a ended by itself: exit status 2") {
-			t.Errorf("an exit at %v: got %s, want %s", exit, got, want)
-		}
+		assert.Equal(t, want, got.Verdict, "an exit at %v", exit)
+		assert.False(t, want == Unknown && got.Detail != "worker a ended by itself: exit status 2",
+			"an exit at %v: got %s, want %s", exit, got, want)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -31,9 +33,8 @@ func TestPassLostAroundARebuild(t *testing.T) {
 				events[0] = events[0].Reconciling()
 			}
 			got := Passes(&history.History{Passes: ps, Events: events})
-			if got.Verdict != c.want || !strings.Contains(got.Detail, c.detail) {
-				t.Errorf("%s, outcome %v: %s, want %s with %q", name, outcome, got, c.want, c.detail)
-			}
+			assert.Equal(t, c.want, got.Verdict, "%s, outcome %v", name, outcome)
+			assert.Contains(t, got.Detail, c.detail, "%s, outcome %v", name, outcome)
 		}
 	}
 }

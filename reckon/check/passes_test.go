@@ -1,8 +1,9 @@
 package check
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -149,15 +150,13 @@ func TestPasses(t *testing.T) {
 				ps = c.change(ps)
 			}
 			got := Passes(&history.History{Passes: ps, Events: append(worked(ps...), c.events...)})
-			if got.Verdict != c.want || !strings.Contains(got.Detail, c.detail) {
-				t.Errorf("%s, want %s with %q", got, c.want, c.detail)
-			}
+			assert.Equal(t, c.want, got.Verdict)
+			assert.Contains(t, got.Detail, c.detail)
 		})
 	}
 	silent := Passes(&history.History{Passes: []history.Pass{g1, v1}})
-	if silent.Verdict != Invalid || !strings.Contains(silent.Detail, "says that it never started") {
-		t.Errorf("a success of which no worker knows: %s", silent)
-	}
+	assert.Equal(t, Invalid, silent.Verdict, "a success of which no worker knows")
+	assert.Contains(t, silent.Detail, "says that it never started", "a success of which no worker knows")
 }
 
 func clonePass(p history.Pass) history.Pass {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -28,9 +29,9 @@ func promiseCases(t *testing.T, name string, run func(*history.History) Result, 
 	t.Helper()
 	for _, c := range cases {
 		r := judged(t, run, c.history)
-		if r.Name != name || r.Verdict != c.want || !strings.Contains(r.Detail, c.detail) {
-			t.Errorf("%s: got %v\nwant %v with %q", c.name, r, c.want, c.detail)
-		}
+		assert.Equal(t, name, r.Name, c.name)
+		assert.Equal(t, c.want, r.Verdict, c.name)
+		assert.Contains(t, r.Detail, c.detail, c.name)
 		if (r.Verdict == Invalid) != (len(r.Evidence) > 0) {
 			t.Errorf("%s: %v has %d operations of evidence", c.name, r.Verdict, len(r.Evidence))
 		}
@@ -226,12 +227,13 @@ func TestSessions(t *testing.T) {
 		if c.name == "time goes back" || c.name == "there, and gone" {
 			c.history = strings.Replace(c.history, "c1/0 read k -> b [4,5] ok by n1", "c1/0 read k -> b [4,5] ok by n2", 1)
 		}
-		if r := judged(t, func(h *history.History) Result { return Sessions(h, false) }, c.history); r.Verdict != Valid || !strings.Contains(r.Detail, "roaming: 1 session with") || !strings.Contains(r.Detail, c.detail) {
-			t.Errorf("%s, roaming: %v", c.name, r)
-		}
-		if r := judged(t, func(h *history.History) Result { return Sessions(h, true) }, c.history); r.Verdict != Invalid || len(r.Evidence) == 0 {
-			t.Errorf("%s, roaming where that must not matter: %v", c.name, r)
-		}
+		r := judged(t, func(h *history.History) Result { return Sessions(h, false) }, c.history)
+		assert.Equal(t, Valid, r.Verdict, "%s, roaming", c.name)
+		assert.Contains(t, r.Detail, "roaming: 1 session with", "%s, roaming", c.name)
+		assert.Contains(t, r.Detail, c.detail, "%s, roaming", c.name)
+		r = judged(t, func(h *history.History) Result { return Sessions(h, true) }, c.history)
+		assert.Equal(t, Invalid, r.Verdict, "%s, roaming where that must not matter: %v", c.name, r)
+		assert.NotEmpty(t, r.Evidence, "%s, roaming where that must not matter: %v", c.name, r)
 	}
 }
 
@@ -273,12 +275,15 @@ func TestStale(t *testing.T) {
 	require.NoError(t, err)
 	h.Events = append(h.Events, history.Event{Kind: history.Injected, At: 22 * time.Millisecond}, history.Event{Kind: history.Healed, At: 30 * time.Millisecond})
 	s := Measure(h)
-	if s.Reads != 4 || s.Fresh != 2 || s.Behind[0] != 2 || s.Behind[1] != 1 || s.Behind[3] != 1 {
-		t.Errorf("%+v", s)
-	}
-	if s.Phases[0].Reads != 1 || s.Phases[1].Reads != 3 || s.Phases[1].Fresh != 1 || s.Phases[2].Reads != 0 {
-		t.Errorf("by phase %+v", s.Phases)
-	}
+	assert.Equal(t, 4, s.Reads)
+	assert.Equal(t, 2, s.Fresh)
+	assert.Equal(t, 2, s.Behind[0])
+	assert.Equal(t, 1, s.Behind[1])
+	assert.Equal(t, 1, s.Behind[3])
+	assert.Equal(t, 1, s.Phases[0].Reads)
+	assert.Equal(t, 3, s.Phases[1].Reads)
+	assert.Equal(t, 1, s.Phases[1].Fresh)
+	assert.Zero(t, s.Phases[2].Reads)
 	for _, f := range s.Since {
 		want := [2]int{}
 		if f.Below == 10*time.Millisecond { // the read at 21 ms was called as c returned: b, of 11 ms, is the newest that was over
@@ -287,14 +292,14 @@ func TestStale(t *testing.T) {
 		if f.Below == 30*time.Millisecond {
 			want = [2]int{1, 1}
 		}
-		if f.Reads != want[0] || f.Fresh != want[1] {
-			t.Errorf("below %v: %d of %d fresh", f.Below, f.Fresh, f.Reads)
-		}
+		assert.Equal(t, want[0], f.Reads, "below %v", f.Below)
+		assert.Equal(t, want[1], f.Fresh, "below %v", f.Below)
 	}
 	r := Stale(h)
-	if r.Verdict != Valid || !strings.Contains(r.Detail, "50.0 % of 4 reads that followed a write were fresh") || !strings.Contains(r.Detail, "at most 3 versions behind") || !strings.Contains(r.Detail, "during the faults 33.3 %") {
-		t.Errorf("%v", r)
-	}
+	assert.Equal(t, Valid, r.Verdict)
+	assert.Contains(t, r.Detail, "50.0 % of 4 reads that followed a write were fresh")
+	assert.Contains(t, r.Detail, "at most 3 versions behind")
+	assert.Contains(t, r.Detail, "during the faults 33.3 %")
 	if r := Stale(&history.History{}); r.Verdict != Unknown {
 		t.Errorf("nothing: %v", r)
 	}

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -41,9 +43,10 @@ func TestRecovers(t *testing.T) {
 		{"never asked", []history.Event{{At: time.Second, Kind: history.Phase, Subject: "load"}}, Unknown, "the run ended before recovery could be checked"},
 		{"nothing", nil, Unknown, "the run ended before recovery could be checked"},
 	} {
-		if r := Recovers(&history.History{Events: c.events}); r.Name != "recovers" || r.Verdict != c.want || r.Detail != c.detail {
-			t.Errorf("%s: got %s: %s", c.name, r.Verdict, r.Detail)
-		}
+		r := Recovers(&history.History{Events: c.events})
+		assert.Equal(t, "recovers", r.Name, c.name)
+		assert.Equal(t, c.want, r.Verdict, c.name)
+		assert.Equal(t, c.detail, r.Detail, c.name)
 	}
 }
 
@@ -67,9 +70,9 @@ func TestRecoversAsksEveryMember(t *testing.T) {
 			Unknown, "after the load every member served, but some final reads were never answered: key 2 by n2"},
 	} {
 		h := &history.History{Ops: c.ops, Events: []history.Event{{Kind: history.Settled, Subject: "n1"}, {Kind: history.Phase, Subject: "final"}}}
-		if r := Recovers(h); r.Verdict != c.want || r.Detail != c.detail {
-			t.Errorf("%s: got %s: %s", c.name, r.Verdict, r.Detail)
-		}
+		r := Recovers(h)
+		assert.Equal(t, c.want, r.Verdict, c.name)
+		assert.Equal(t, c.detail, r.Detail, c.name)
 	}
 }
 
@@ -127,14 +130,14 @@ func TestRecoversByWhatClientsWereAnswered(t *testing.T) {
 			settled.Data = nil
 		}
 		h := &history.History{Ops: c.ops, Events: []history.Event{history.NewPhase("settle").When(10 * time.Second), settled}}
-		if r := Recovers(h); r.Verdict != c.want || r.Detail != c.detail {
-			t.Errorf("%s: got %s: %s", c.name, r.Verdict, r.Detail)
-		}
+		r := Recovers(h)
+		assert.Equal(t, c.want, r.Verdict, c.name)
+		assert.Equal(t, c.detail, r.Detail, c.name)
 	}
 	leaderless := &history.History{Ops: []history.Op{probe("n1", read, ok, after)}, Events: []history.Event{history.NewServing("", 1)}}
-	if r := Recovers(leaderless); r.Verdict != Valid || r.Detail != "after the load every member served" {
-		t.Errorf("a store without a leader: %s: %s", r.Verdict, r.Detail)
-	}
+	r := Recovers(leaderless)
+	assert.Equal(t, Valid, r.Verdict, "a store without a leader")
+	assert.Equal(t, "after the load every member served", r.Detail, "a store without a leader")
 }
 
 // Operations that ask whether members serve, and their changes, are no part of what the other checks
@@ -154,9 +157,9 @@ func TestProbesAreNoLoad(t *testing.T) {
 	h.Ops = append(h.Ops, probe, stale)
 	h.Changes = append(h.Changes, history.Change{Revision: 9, Version: 7, Key: history.ServingKey, Value: "b"})
 	for i, got := range []Result{Durable(h), Linearizable(t.Context(), h, Bounds{})} {
-		if want[i].Verdict != Valid || got.Verdict != Valid || got.Detail != want[i].Detail {
-			t.Errorf("with probes %s\nwithout     %s", got, want[i])
-		}
+		assert.Equal(t, want[i].Verdict, Valid, "with probes %s\nwithout     %s", got, want[i])
+		assert.Equal(t, Valid, got.Verdict, "with probes %s\nwithout     %s", got, want[i])
+		assert.Equal(t, want[i].Detail, got.Detail, "with probes %s\nwithout     %s", got, want[i])
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/btree"
 
@@ -96,8 +97,9 @@ func TestRevisionsOfHonestStores(t *testing.T) {
 		}
 		h := l.history(seed)
 		r, c := Certify(h)
-		if r.Verdict != Valid && (l.account || r.Verdict == Invalid) {
-			t.Fatalf("seed %d: %v\n%v", seed, r, r.Evidence)
+		if r.Verdict != Valid {
+			require.False(t, l.account, "seed %d: %v, %v", seed, r, r.Evidence)
+			require.NotEqual(t, Invalid, r.Verdict, "seed %d: %v, %v", seed, r, r.Evidence)
 		}
 		if r.Verdict != Valid {
 			continue
@@ -220,9 +222,8 @@ func TestRevisionsAgreeWithPorcupine(t *testing.T) {
 			require.NoError(t, err, "seed %d: the certificate does not hold", seed)
 		}
 	}
-	if verdicts[Valid] < 300 || verdicts[Invalid] < 300 {
-		t.Errorf("too few of a kind: %v", verdicts)
-	}
+	assert.GreaterOrEqual(t, verdicts[Valid], 300, "too few of a kind")
+	assert.GreaterOrEqual(t, verdicts[Invalid], 300, "too few of a kind")
 	t.Log(verdicts)
 }
 

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -72,9 +74,8 @@ func TestRevisionsAgainstTime(t *testing.T) {
 			clean++
 		}
 	}
-	if found < 100 || clean < 100 {
-		t.Errorf("%d histories contradict time, and %d do not", found, clean)
-	}
+	assert.GreaterOrEqual(t, found, 100, "%d histories contradict time, and %d do not", found, clean)
+	assert.GreaterOrEqual(t, clean, 100, "%d histories contradict time, and %d do not", found, clean)
 }
 
 // The case that was found: 300 had been acknowledged before the write was called that got 203.
@@ -83,9 +84,9 @@ func TestRevisionBeforeOneThatWasAcknowledged(t *testing.T) {
 	h.Ops[0].Revision = 300
 	h.Ops[1].Revision = 203
 	h.Ops[1].Call, h.Ops[1].Return = h.Ops[0].Return+1, h.Ops[0].Return+2
-	if r := DurableInOrder(&h); r.Verdict != Invalid || len(r.Evidence) != 2 {
-		t.Errorf("%v", r)
-	}
+	r := DurableInOrder(&h)
+	assert.Equal(t, Invalid, r.Verdict, "%v", r)
+	assert.Len(t, r.Evidence, 2, "%v", r)
 	if r := Durable(&h); r.Verdict == Invalid {
 		t.Errorf("revisions that are not global are in no order: %v", r)
 	}

@@ -3,9 +3,10 @@ package check
 import (
 	"context"
 	"slices"
-	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -56,8 +57,10 @@ func TestReadsAfterSalvageAreCounted(t *testing.T) {
 	for i := range h.Ops {
 		h.Ops[i].Stage = history.Load
 	}
-	if r := AfterSalvage(t.Context(), h, linear); r.Verdict != Valid || r.Reads == nil || *r.Reads != (Reads{Answered: 4, Stale: 1, Oldest: 10}) {
-		t.Errorf("%s, reads %+v; want valid, and 1 stale of 4", r, r.Reads)
+	r := AfterSalvage(t.Context(), h, linear)
+	assert.Equal(t, Valid, r.Verdict, "%s; want valid, and 1 stale of 4", r)
+	if assert.NotNil(t, r.Reads, "%s; want valid, and 1 stale of 4", r) {
+		assert.Equal(t, Reads{Answered: 4, Stale: 1, Oldest: 10}, *r.Reads, "%s; want valid, and 1 stale of 4", r)
 	}
 }
 
@@ -143,11 +146,13 @@ func TestAfterSalvage(t *testing.T) {
 		h := salvage()
 		c.lie(h)
 		r := AfterSalvage(t.Context(), h, c.run)
-		if r.Verdict != c.want || !strings.Contains(r.Detail, c.detail) {
-			t.Errorf("%s: %s: %s, want %s: %s", c.name, r.Verdict, r.Detail, c.want, c.detail)
-		}
-		if c.name == "durable" && (r.Kept == nil || r.Kept.Writes != 4 || r.Kept.WithQuorum != 1) {
-			t.Errorf("it kept %+v", r.Kept)
+		assert.Equal(t, c.want, r.Verdict, c.name)
+		assert.Contains(t, r.Detail, c.detail, c.name)
+		if c.name == "durable" {
+			if assert.NotNil(t, r.Kept) {
+				assert.Equal(t, 4, r.Kept.Writes)
+				assert.Equal(t, 1, r.Kept.WithQuorum)
+			}
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -113,9 +115,8 @@ func TestASilentWatchIsUnknownUnlessSomethingExplainsIt(t *testing.T) {
 		h := silentRun()
 		tc.edit(h)
 		got := Watch(h)
-		if got.Verdict != tc.want || (got.Brief == "") != (tc.want == Valid) {
-			t.Errorf("%s: got %s, %q (%s), want %s", tc.name, got.Verdict, got.Brief, got.Detail, tc.want)
-		}
+		assert.Equal(t, tc.want, got.Verdict, "%s: %s", tc.name, got.Detail)
+		assert.Equal(t, tc.want == Valid, got.Brief == "", "%s: %s", tc.name, got.Detail)
 	}
 	got := Watch(silentRun())
 	expectEqual(t, "brief", got.Brief, "n2 served, but its watch delivered nothing for 29.5 s")

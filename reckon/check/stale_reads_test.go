@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -45,15 +48,15 @@ func TestStaleAndLostAreCounted(t *testing.T) {
 		}
 		stale += got.Stale
 		if r := LostUpdate(h); r.Missing != nil && round%3 > 0 {
-			if want := outlived(h); r.Missing.Writes != want || r.Missing.Of < want || len(r.Missing.Keys) == 0 {
-				t.Fatalf("round %d: %+v, want %d", round, r.Missing, want)
-			}
+			want := outlived(h)
+			require.Equal(t, want, r.Missing.Writes, "round %d", round)
+			require.GreaterOrEqual(t, r.Missing.Of, want, "round %d", round)
+			require.NotEmpty(t, r.Missing.Keys, "round %d", round)
 			lost += r.Missing.Writes
 		}
 	}
-	if stale < 100 || lost < 20 {
-		t.Errorf("only %d stale reads and %d lost writes were planted", stale, lost)
-	}
+	assert.GreaterOrEqual(t, stale, 100, "only %d stale reads and %d lost writes were planted", stale, lost)
+	assert.GreaterOrEqual(t, lost, 20, "only %d stale reads and %d lost writes were planted", stale, lost)
 }
 
 // outlived counts acknowledged writes that some final answer is older than.

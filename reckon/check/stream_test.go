@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -177,8 +178,9 @@ func TestRecordingInFiles(t *testing.T) {
 	l.ops = 5000
 	d := recordCopies(t, l.history(1), 5)
 	r, whole := RevisionsOf(d)
-	if r.Verdict != Valid || !whole || d.Err() != nil {
-		t.Errorf("%v, whole %v, %v", r, whole, d.Err())
+	assert.Equal(t, Valid, r.Verdict, "%v", r)
+	if assert.True(t, whole, "%v", r) {
+		assert.NoError(t, d.Err(), "%v", r)
 	}
 	require.NoError(t, os.Remove(d.ops))
 	if r, _ := RevisionsOf(d); r.Verdict != Unknown {

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -28,15 +29,17 @@ func TestReadFile(t *testing.T) {
 		{filepath.Join(dir, "none"), "", "no such file or directory"},
 	} {
 		got, err := ReadFile(c.path, 10)
-		if string(got) != c.want || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
-			t.Errorf("%s: %q, %v; want %q, %q", c.path, got, err, c.want, c.err)
+		assert.Equal(t, c.want, string(got), c.path)
+		if assert.Equal(t, c.err == "", err == nil, c.path) {
+			assert.False(t, err != nil && !strings.Contains(err.Error(), c.err),
+				"%s: %q, %v; want %q, %q", c.path, got, err, c.want, c.err)
 		}
 	}
 	r, w, err := os.Pipe()
 	require.NoError(t, err)
 	defer r.Close()
 	go func() { w.WriteString("01234"); w.WriteString("56789"); w.Close() }()
-	if got, err := ReadFile(fmt.Sprintf("/dev/fd/%d", r.Fd()), 10); string(got) != "0123456789" || err != nil {
-		t.Errorf("a pipe: %q, %v", got, err)
-	}
+	got, err := ReadFile(fmt.Sprintf("/dev/fd/%d", r.Fd()), 10)
+	assert.Equal(t, "0123456789", string(got), "a pipe")
+	assert.NoError(t, err, "a pipe")
 }

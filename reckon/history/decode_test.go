@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -45,9 +46,9 @@ func TestFastDecodingReadsTheSame(t *testing.T) {
 
 	got, cut, err := ReadOps(iotest.OneByteReader(&lines))
 	require.NoError(t, err)
-	if diff := cmp.Diff(want, got); diff != "" || cut {
-		t.Errorf("cut %v, (-encoding/json +fast):\n%s", cut, diff)
-	}
+	diff := cmp.Diff(want, got)
+	assert.Empty(t, diff, "cut %v, (-encoding/json +fast):\n%s", cut, diff)
+	assert.False(t, cut, "cut %v, (-encoding/json +fast):\n%s", cut, diff)
 }
 
 func TestDecodingAcrossChunks(t *testing.T) {
@@ -58,9 +59,8 @@ func TestDecodingAcrossChunks(t *testing.T) {
 	}
 	got, cut, err := ReadOps(bytes.NewReader(lines))
 	require.NoError(t, err)
-	if len(got) != n || cut {
-		t.Fatalf("%d operations, cut %v", len(got), cut)
-	}
+	require.Len(t, got, n)
+	require.False(t, cut)
 	for i, o := range got {
 		if o != op(i) {
 			t.Fatalf("operation %d is %v", i, o)
@@ -68,9 +68,8 @@ func TestDecodingAcrossChunks(t *testing.T) {
 	}
 	log, cut, err := ReadLog(bytes.NewReader(lines))
 	require.NoError(t, err)
-	if log.rowCount != n || cut {
-		t.Fatalf("packed: %d operations, cut %v", log.rowCount, cut)
-	}
+	require.Equal(t, n, log.rowCount, "packed")
+	require.False(t, cut, "packed")
 	for i, o := range (&History{Log: log}).Each() {
 		if *o != op(i) {
 			t.Fatalf("packed, operation %d is %v", i, o)
@@ -85,16 +84,13 @@ func TestDecodingAcrossChunks(t *testing.T) {
 		return nil
 	})
 	require.NoError(t, err)
-	if i != n || !cut {
-		t.Errorf("one at a time: %d operations, cut %v", i, cut)
-	}
+	assert.Equal(t, n, i, "one at a time")
+	assert.True(t, cut, "one at a time")
 	broken := append(bytes.Clone(lines), "{\"stage\":\"nowhere\"}\n"...)
-	if _, _, err := ReadOps(bytes.NewReader(broken)); err == nil || !strings.Contains(err.Error(), "line 20001") {
-		t.Errorf("err = %v; want one that names line 20001", err)
-	}
-	if _, err := EachOp(bytes.NewReader(broken), func(*Op) error { return nil }); err == nil || !strings.Contains(err.Error(), "line 20001") {
-		t.Errorf("one at a time, err = %v; want one that names line 20001", err)
-	}
+	_, _, err = ReadOps(bytes.NewReader(broken))
+	assert.ErrorContains(t, err, "line 20001", "want one that names line 20001")
+	_, err = EachOp(bytes.NewReader(broken), func(*Op) error { return nil })
+	assert.ErrorContains(t, err, "line 20001", "want one that names line 20001")
 }
 
 // Records of before operations had a field for it say in the error's text through whom a failed one
@@ -111,8 +107,8 @@ func TestViaOfOldRecords(t *testing.T) {
 			line := `{"stage":"load","client":"c1","process":1,"kind":"read","key":"k","value":"","due":1,"call":1,"return":2,` + c.line + escape + "}\n"
 			got, _, err := ReadOps(strings.NewReader(line))
 			require.NoError(t, err)
-			if len(got) != 1 || got[0].Via != c.want {
-				t.Errorf("%s: %+v, want via %q", line, got, c.want)
+			if assert.Len(t, got, 1, line) {
+				assert.Equal(t, c.want, got[0].Via, line)
 			}
 		}
 	}
@@ -166,9 +162,9 @@ func FuzzChanges(f *testing.F) {
 		if !d.fastChange(line, &quick) {
 			return
 		}
-		if err := json.Unmarshal(line, &slow); err != nil || quick != slow {
-			t.Fatalf("%s:\nfast %+v\nslow %+v, %v", line, quick, slow, err)
-		}
+		err := json.Unmarshal(line, &slow)
+		require.NoError(t, err, "%s", line)
+		require.Equal(t, slow, quick, "%s", line)
 	})
 }
 

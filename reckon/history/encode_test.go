@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func TestOpLinesRoundTrip(t *testing.T) {
@@ -28,9 +30,8 @@ func TestOpLinesRoundTrip(t *testing.T) {
 		b = append(o.AppendJSON(b), '\n')
 	}
 	got, cut, err := ReadLines[Op](strings.NewReader(string(b)))
-	if err != nil || cut {
-		t.Fatalf("cut %v, err %v", cut, err)
-	}
+	require.NoError(t, err)
+	require.False(t, cut)
 	if d := cmp.Diff(ops, got); d != "" {
 		t.Error(d)
 	}
@@ -61,14 +62,13 @@ func TestReadLines(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			got, cut, err := ReadLines[Event](strings.NewReader(c.in))
 			if c.err != "" {
-				if err == nil || !strings.HasPrefix(err.Error(), c.err) {
-					t.Fatalf("got error %v, want %q", err, c.err)
-				}
+				require.Error(t, err)
+				require.True(t, strings.HasPrefix(err.Error(), c.err), "got error %v, want %q", err, c.err)
 				return
 			}
-			if err != nil || len(got) != c.want || cut != c.cut {
-				t.Errorf("got %d, cut %v, err %v", len(got), cut, err)
-			}
+			assert.NoError(t, err)
+			assert.Len(t, got, c.want)
+			assert.Equal(t, c.cut, cut)
 		})
 	}
 }
@@ -80,9 +80,8 @@ func TestReadLinesKeepsOrderOverManyBlocks(t *testing.T) {
 		fmt.Fprintf(&sb, "{\"at\":%d,\"kind\":\"noise\",\"subject\":\"subject\"}\n", i)
 	}
 	got, _, err := ReadLines[Event](strings.NewReader(sb.String()))
-	if err != nil || len(got) != n {
-		t.Fatalf("got %d of %d: %v", len(got), n, err)
-	}
+	require.NoError(t, err)
+	require.Len(t, got, n)
 	for i, e := range got {
 		if int(e.At) != i {
 			t.Fatalf("place %d holds %d", i, e.At)
@@ -93,16 +92,14 @@ func TestReadLinesKeepsOrderOverManyBlocks(t *testing.T) {
 func TestUnknownWordsInOps(t *testing.T) {
 	var o Op
 	err := json.Unmarshal([]byte(`{"stage":"load","kind":"read","outcome":"fine"}`), &o)
-	if err == nil || !strings.Contains(err.Error(), "outcome fine") {
-		t.Errorf("got %v", err)
-	}
+	assert.ErrorContains(t, err, "outcome fine")
 }
 
 func TestAbridge(t *testing.T) {
 	long := strings.Repeat("a", 1000)
-	if a, b := Abridge(long), Abridge(long[:999]+"b"); a == b || len(a) > 100 {
-		t.Errorf("abridged to %q and %q", a, b)
-	}
+	a, b := Abridge(long), Abridge(long[:999]+"b")
+	assert.NotEqual(t, b, a)
+	assert.LessOrEqual(t, len(a), 100)
 	if a := Abridge(strings.Repeat("x", 1<<20)); Abridge(a) != a {
 		t.Errorf("%q is abridged again", a)
 	}

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // A Log returns what was added to it, whatever an operation has, and so do all ways to read it.
@@ -41,8 +43,9 @@ func TestLog(t *testing.T) {
 			t.Fatalf("operation %d:\n%s", i, cmp.Diff(ops[i], *o))
 		}
 	}
-	if whole := h.Unpacked(); whole.Log != nil || !reflect.DeepEqual(whole.Ops, ops) {
-		t.Error("unpacked, it is another history")
+	whole := h.Unpacked()
+	if assert.Nil(t, whole.Log, "unpacked, it is another history") {
+		assert.Equal(t, ops, whole.Ops, "unpacked, it is another history")
 	}
 	if row, o := reflect.TypeFor[Row]().Size(), reflect.TypeFor[Op]().Size(); 3*row > o {
 		t.Errorf("a row takes %d bytes, and an operation %d", row, o)
@@ -70,9 +73,10 @@ func TestWords(t *testing.T) {
 		t.Fatalf("%d blocks", len(w.blocks))
 	}
 	for i := range n {
-		if got, known := w.find(word(i)); w.lookup(uint32(i+1)) != word(i) || got != uint32(i+1) || !known {
-			t.Fatalf("word %d is %.40q, and found: %d, %t", i, w.lookup(uint32(i+1)), got, known)
-		}
+		got, known := w.find(word(i))
+		require.Equal(t, word(i), w.lookup(uint32(i+1)), "i %d", i)
+		require.Equal(t, uint32(i+1), got, "i %d", i)
+		require.True(t, known, "i %d", i)
 	}
 	if n, known := w.find("none"); known || w.intern("") != 0 || w.lookup(0) != "" {
 		t.Errorf("a word that was not added is number %d", n)
@@ -97,10 +101,21 @@ func TestRows(t *testing.T) {
 		o := &h.Ops[i]
 		revision, version, created := packed.Revisions(i)
 		value, _ := packed.ValueNumber(o.Value)
-		if n++; r.Due != o.Due || r.Call != o.Call || r.Return != o.Return || r.Latency() != o.Latency() || r.Stage != o.Stage || r.Kind != o.Kind || r.Outcome != o.Outcome ||
-			packed.Key(r.Key) != o.Key || r.Value != value || revision != o.Revision || version != o.Version || created != o.Created || r.Plain() != (o.Txn == nil) || r != packed.Row(i) {
-			t.Fatalf("row %d is %+v of %s", i, r, o)
-		}
+		n++
+		require.Equal(t, o.Due, r.Due, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Call, r.Call, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Return, r.Return, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Latency(), r.Latency(), "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Stage, r.Stage, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Kind, r.Kind, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Outcome, r.Outcome, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Key, packed.Key(r.Key), "row %d is %+v of %s", i, r, o)
+		require.Equal(t, value, r.Value, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Revision, revision, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Version, version, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Created, created, "row %d is %+v of %s", i, r, o)
+		require.Equal(t, o.Txn == nil, r.Plain(), "row %d is %+v of %s", i, r, o)
+		require.Same(t, packed.Row(i), r, "row %d is %+v of %s", i, r, o)
 	}
 	if n != len(h.Ops) {
 		t.Errorf("%d rows of %d operations", n, len(h.Ops))
@@ -108,9 +123,9 @@ func TestRows(t *testing.T) {
 	for _, of := range []*History{h, packed} {
 		n = 0
 		for i, o := range of.In(Final) {
-			if n++; !reflect.DeepEqual(*o, h.Ops[i]) || o.Stage != Final {
-				t.Fatalf("operation %d is %s", i, o)
-			}
+			n++
+			require.Equal(t, h.Ops[i], *o, "operation %d is %s", i, o)
+			require.Equal(t, Final, o.Stage, "operation %d is %s", i, o)
 		}
 		if n != len(h.Ops)/4 {
 			t.Errorf("%d operations of one stage in four", n)

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -21,9 +24,10 @@ func TestPrintable(t *testing.T) {
 			t.Errorf("%q became %q, want %q", text, got, want)
 		}
 		var b bytes.Buffer
-		if n, err := fmt.Fprint(history.PrintableWriter(&b), text); n != len(text) || err != nil || b.String() != want {
-			t.Errorf("%q was written as %q, %d, %v", text, b.String(), n, err)
-		}
+		n, err := fmt.Fprint(history.PrintableWriter(&b), text)
+		assert.Equal(t, len(text), n, "%q", text)
+		assert.NoError(t, err, "%q", text)
+		assert.Equal(t, want, b.String(), "%q", text)
 	}
 }
 
@@ -34,9 +38,9 @@ func TestPrintableWriterKeepsCharacters(t *testing.T) {
 		var b bytes.Buffer
 		w := history.PrintableWriter(&b)
 		for part := range slices.Chunk([]byte(text), n) {
-			if wrote, err := w.Write(part); wrote != len(part) || err != nil {
-				t.Fatalf("wrote %d of %d bytes, %v", wrote, len(part), err)
-			}
+			wrote, err := w.Write(part)
+			require.Equal(t, len(part), wrote)
+			require.NoError(t, err)
 		}
 		if want := history.Printable(text); b.String() != want {
 			t.Errorf("in parts of %d bytes: %q, want %q", n, b.String(), want)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestLockWaitOfRecordedOperations(t *testing.T) {
@@ -14,8 +16,8 @@ func TestLockWaitOfRecordedOperations(t *testing.T) {
 	} {
 		const line = `{"stage":"load","kind":"write","outcome":"failed","lock":"l","paused":3,"waited":10,%s}`
 		var o Op
-		if err := o.UnmarshalJSON(fmt.Appendf(nil, line, fields)); err != nil || o.LockWait() != want {
-			t.Errorf("%s: got %v and %v, want %v", fields, o.LockWait(), err, want)
-		}
+		err := o.UnmarshalJSON(fmt.Appendf(nil, line, fields))
+		assert.NoError(t, err, fields)
+		assert.Equal(t, want, o.LockWait(), fields)
 	}
 }

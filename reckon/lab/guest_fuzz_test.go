@@ -3,7 +3,6 @@ package lab
 import (
 	"bytes"
 	"encoding/binary"
-	"reflect"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,9 +36,10 @@ func FuzzRegion(f *testing.F) {
 		written := r.get(textLength)
 		total := uint64(0)
 		read := r.Text(0, func(_ uint32, b []byte) { total += frameHeader + uint64(len(b)) })
-		if uint64(read) != total || total > written || total > filesAt-textAt {
-			t.Fatalf("%d bytes of frames were read, up to %d, of %d", total, read, written)
-		}
+		require.Equal(t, total, uint64(read), "%d bytes of frames were read, up to %d, of %d", total, read, written)
+		require.LessOrEqual(t, total, written, "%d bytes of frames were read, up to %d, of %d", total, read, written)
+		require.LessOrEqual(t, total, uint64(filesAt-textAt),
+			"%d bytes of frames were read, up to %d, of %d", total, read, written)
 		if again := r.Text(read, func(_ uint32, b []byte) { t.Fatalf("%q was read late", b) }); again != read {
 			t.Fatalf("read to %d, and then to %d", read, again)
 		}
@@ -53,8 +53,8 @@ func FuzzRegion(f *testing.F) {
 		}
 		require.NoError(t, r.PutJob(j))
 		defer clear(r[jobAt:][:r.get(jobLength)])
-		if again, err := r.job(); err != nil || !reflect.DeepEqual(again, j) {
-			t.Fatalf("%+v is read back as %+v, %v", j, again, err)
-		}
+		again, err := r.job()
+		require.NoError(t, err, "%+v is read back as %+v, %v", j, again, err)
+		require.Equal(t, j, again, "%+v is read back as %+v, %v", j, again, err)
 	})
 }

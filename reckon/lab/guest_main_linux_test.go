@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -20,9 +21,8 @@ func TestCommandsEnd(t *testing.T) {
 	r := newRegion()
 	cmd := exec.Command("sh", "-c", "sleep 1000 | cat")
 	cmd.Stdout = &stream{GuestRegion: r, number: guestAnswers} // which cat keeps open
-	if err := r.within(10*time.Millisecond, cmd); err == nil || err.Error() != "signal: killed" {
-		t.Error(err)
-	}
+	err := r.within(10*time.Millisecond, cmd)
+	assert.EqualError(t, err, "signal: killed")
 }
 
 // Where the files do not fit, those of the run come back without the data of nodes.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -19,9 +20,10 @@ func TestJobPassesThroughTheRegion(t *testing.T) {
 	want := guestJob{Args: []string{"/bin/x", "a b", "é"}, Env: []string{"A=1"}, Seed: 1<<64 - 1}
 	require.NoError(t, r.PutJob(want))
 	got, err := r.job()
-	if err != nil || !slices.Equal(got.Args, want.Args) || !slices.Equal(got.Env, want.Env) || got.Seed != want.Seed {
-		t.Errorf("%+v, %v", got, err)
-	}
+	assert.NoError(t, err)
+	assert.True(t, slices.Equal(got.Args, want.Args), "got %+v, err %v", got, err)
+	assert.True(t, slices.Equal(got.Env, want.Env), "got %+v, err %v", got, err)
+	assert.Equal(t, want.Seed, got.Seed)
 	if err := r.PutJob(guestJob{Args: []string{strings.Repeat("x", textAt)}}); err == nil {
 		t.Error("a command line that does not fit was taken")
 	}
@@ -44,9 +46,8 @@ func TestTextPassesThroughTheRegion(t *testing.T) {
 	r.putText(guestStdout, nil)
 	r.putText(guestStdout, make([]byte, filesAt))
 	pass()
-	if got[guestStdout].String() != "one three" || got[guestStderr].String() != "two " {
-		t.Errorf("%q, %q", got[guestStdout].String(), got[guestStderr].String())
-	}
+	assert.Equal(t, "one three", got[guestStdout].String())
+	assert.Equal(t, "two ", got[guestStderr].String())
 	f := &regionFiles{GuestRegion: r}
 	if _, err := f.Write(make([]byte, 4000)); err != nil {
 		t.Error(err)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -79,9 +80,11 @@ func TestMachineRepeats(t *testing.T) {
 			interrupt(t, g, stop)
 		}
 		o, err := g.Wait()
-		if err != nil || o.Status != 7 || !strings.HasSuffix(complaints.String(), "last words\n") || !bytes.Contains(o.Files, []byte("left")) {
-			t.Fatalf("%v, status %d, %q\n%s", err, o.Status, complaints.String(), o.Console)
-		}
+		require.NoError(t, err, "%s", o.Console)
+		require.Equal(t, 7, o.Status, "%s", o.Console)
+		require.True(t, strings.HasSuffix(complaints.String(), "last words\n"),
+			"o.Status %d, o.Console %s", o.Status, o.Console)
+		require.True(t, bytes.Contains(o.Files, []byte("left")), "o.Status %d, o.Console %s", o.Status, o.Console)
 		t.Logf("%v up, %v idle, %v of a processor, %v of it to boot", o.Up, o.Idle, o.CPU, o.Boot)
 		return fmt.Sprintf("%s %x %s %v %v", out.String(), o.Files, o.Console, o.Up, o.Idle)
 	}
@@ -116,15 +119,15 @@ func TestMachineRepeats(t *testing.T) {
 // no precedence, as for an ordinary user.
 func interrupt(t *testing.T, g *Guest, stop time.Time) {
 	ask := func() {
-		if stopped, err := g.Stopped(); !stopped || err != nil {
-			t.Fatalf("it did not stop: %v", err)
-		}
+		stopped, err := g.Stopped()
+		require.True(t, stopped, "it did not stop")
+		require.NoError(t, err, "it did not stop")
 		var answer bytes.Buffer
 		g.machine.Answers = &answer
 		status, err := g.RunCommand("echo here; exit 3")
-		if err != nil || status != 3 || answer.String() != "here\n" {
-			t.Errorf("it answered %q, status %d: %v", &answer, status, err)
-		}
+		assert.NoError(t, err, "it answered %q, status %d", &answer, status)
+		assert.Equal(t, 3, status, "it answered %q, status %d", &answer, status)
+		assert.Equal(t, "here\n", answer.String(), "it answered %q, status %d", &answer, status)
 	}
 	ask()
 	schedule(g.cmd.Process.Pid, unix.SchedAttr{Policy: unix.SCHED_BATCH})
@@ -146,9 +149,7 @@ func TestStartSaysWhyQEMUEnded(t *testing.T) {
 	}()
 	select {
 	case err := <-failed:
-		if err == nil || !strings.Contains(err.Error(), "cannot set up guest memory") {
-			t.Error(err)
-		}
+		assert.ErrorContains(t, err, "cannot set up guest memory")
 	case <-time.After(time.Minute):
 		t.Fatal("it still waits for QEMU")
 	}
@@ -156,11 +157,9 @@ func TestStartSaysWhyQEMUEnded(t *testing.T) {
 
 // What cannot be run is refused in one line.
 func TestFindRefuses(t *testing.T) {
-	if _, err := Find(context.Background(), "sarge", os.Stderr); err == nil || !strings.Contains(err.Error(), "trixie or bookworm") {
-		t.Error(err)
-	}
+	_, err := Find(context.Background(), "sarge", os.Stderr)
+	assert.ErrorContains(t, err, "trixie or bookworm")
 	t.Setenv("PATH", "/nowhere")
-	if _, err := Find(context.Background(), "trixie", os.Stderr); err == nil || !strings.Contains(err.Error(), "qemu-system-x86") {
-		t.Error(err)
-	}
+	_, err = Find(context.Background(), "trixie", os.Stderr)
+	assert.ErrorContains(t, err, "qemu-system-x86")
 }

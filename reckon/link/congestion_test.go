@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -27,9 +29,8 @@ func TestRecorded(t *testing.T) {
 		}
 		got, isDefault := link.RecordedCongestion(map[string][]string{link.CongestionFlag: strings.Fields(tc.value)}, given,
 			map[string]string{link.CongestionMachineKey: "bbr", link.CongestionMissingKey: tc.missing})
-		if got != tc.want || isDefault != tc.wantDefault {
-			t.Errorf("%s: got %s, default %v; want %s, default %v", tc.name, got, isDefault, tc.want, tc.wantDefault)
-		}
+		assert.Equal(t, tc.want, got, tc.name)
+		assert.Equal(t, tc.wantDefault, isDefault, tc.name)
 	}
 }
 

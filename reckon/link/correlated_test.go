@@ -5,6 +5,9 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // With a small correlation c, a number is nearly (1-c)U + cV for two uniform numbers, which is below p with the
@@ -31,9 +34,8 @@ func TestNoCorrelationDrawsPlainNumbers(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	plain := rand.New(rand.NewPCG(3, 4))
 	for i := range 1000 {
-		if s.Happens(rng, 0, 0) || s.Happens(rng, 0.3, 0) != (plain.Float64() < 0.3) {
-			t.Fatalf("draw %d differs", i)
-		}
+		require.False(t, s.Happens(rng, 0, 0), "draw %d differs", i)
+		require.Equal(t, plain.Float64() < 0.3, s.Happens(rng, 0.3, 0), "draw %d differs", i)
 	}
 }
 
@@ -47,8 +49,9 @@ func TestDeviationCoversBothSides(t *testing.T) {
 			low = min(low, d)
 			high = max(high, d)
 		}
-		if low < -jitter || low > -jitter*9/10 || high > jitter || high < jitter*9/10 {
-			t.Errorf("a jitter of %v gives %v to %v", jitter, low, high)
-		}
+		assert.GreaterOrEqual(t, low, -jitter, "a jitter of %v gives %v to %v", jitter, low, high)
+		assert.LessOrEqual(t, low, -jitter*9/10, "a jitter of %v gives %v to %v", jitter, low, high)
+		assert.LessOrEqual(t, high, jitter, "a jitter of %v gives %v to %v", jitter, low, high)
+		assert.GreaterOrEqual(t, high, jitter*9/10, "a jitter of %v gives %v to %v", jitter, low, high)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -38,12 +39,12 @@ func TestDistributionMoments(t *testing.T) {
 			}
 			mean, sd := meanSD(xs)
 			slices.Sort(xs)
-			if math.Abs(mean) > 0.005 || math.Abs(sd-tt.sd) > 0.01 || math.Abs(xs[n/2]-tt.median) > 0.01 {
-				t.Errorf("mean %.4f, deviation %.4f, median %.3f, want 0, %.4f, %.2f", mean, sd, xs[n/2], tt.sd, tt.median)
-			}
-			if xs[0] < tt.least || xs[n-1] > tt.most || xs[n-1] < 0.9*tt.most {
-				t.Errorf("from %v to %v, want from %v to %v", xs[0], xs[n-1], tt.least, tt.most)
-			}
+			assert.LessOrEqual(t, math.Abs(mean), 0.005)
+			assert.InDelta(t, tt.sd, sd, 0.01)
+			assert.InDelta(t, tt.median, xs[n/2], 0.01)
+			assert.GreaterOrEqual(t, xs[0], tt.least, "want from %v to %v", tt.least, tt.most)
+			assert.LessOrEqual(t, xs[n-1], tt.most, "want from %v to %v", tt.least, tt.most)
+			assert.GreaterOrEqual(t, xs[n-1], 0.9*tt.most, "want from %v to %v", tt.least, tt.most)
 		})
 	}
 }
@@ -69,13 +70,12 @@ func TestTables(t *testing.T) {
 		if mean := float64(sum) / float64(len(table)) / link.Scale; math.Abs(mean) > 1e-4 {
 			t.Errorf("%v: mean %v", d, mean)
 		}
-		if last := table[len(table)-1]; last == math.MaxInt16 || !slices.IsSorted(table) {
-			t.Errorf("%v: ends at %d", d, last)
-		}
+		last := table[len(table)-1]
+		assert.NotEqual(t, int16(math.MaxInt16), last, "%v", d)
+		assert.True(t, slices.IsSorted(table), "%v: ends at %d", d, last)
 	}
-	if link.Uniform.Table() != nil || link.Distribution("nonsense").Table() != nil {
-		t.Error("a table of nothing")
-	}
+	assert.Nil(t, link.Uniform.Table())
+	assert.Nil(t, link.Distribution("nonsense").Table())
 }
 
 func TestReadTrace(t *testing.T) {
@@ -91,17 +91,16 @@ func TestReadTrace(t *testing.T) {
 			d, mean, jitter, err := readParts(strings.NewReader(tt.text))
 			require.NoError(t, err)
 			shape := link.Shape{Delay: mean, Jitter: jitter, Distribution: d}
-			if err := shape.Validate(); err != nil || d.String() != "trace" {
-				t.Errorf("%v: %v", shape, err)
-			}
+			err = shape.Validate()
+			assert.NoError(t, err, "%v", shape)
+			assert.Equal(t, "trace", d.String(), "%v", shape)
 			var delays []float64
 			for _, v := range d.Table() {
 				delays = append(delays, float64(mean)+float64(jitter)*float64(v)/link.Scale)
 			}
 			m, sd := meanSD(delays)
-			if math.Abs(m-float64(tt.mean)) > 1e-3*float64(tt.mean) || math.Abs(sd-float64(tt.sd)) > 0.09*float64(tt.sd) {
-				t.Errorf("mean %v, deviation %v, want %v, %v", time.Duration(m), time.Duration(sd), tt.mean, tt.sd)
-			}
+			assert.InDelta(t, float64(tt.mean), m, 1e-3*float64(tt.mean))
+			assert.InDelta(t, float64(tt.sd), sd, 0.09*float64(tt.sd))
 		})
 	}
 }
@@ -138,9 +137,11 @@ func TestReadTraceOfRoundTrips(t *testing.T) {
 		"host,rtt\na,20\nb,40\nTotal,60\n",
 		"# delays in ms\n10\n20\n", "rtt_ns\n2e7\n4e7\n",
 	} {
-		if d, m, j, err := readParts(strings.NewReader(text)); err != nil || d != one || m != mean || j != jitter {
-			t.Errorf("%q: %v ± %v, %v; want %v ± %v", text, m, j, err, mean, jitter)
-		}
+		d, m, j, err := readParts(strings.NewReader(text))
+		assert.NoError(t, err, "%q", text)
+		assert.Equal(t, one, d, "%q", text)
+		assert.Equal(t, mean, m, "%q", text)
+		assert.Equal(t, jitter, j, "%q", text)
 	}
 }
 

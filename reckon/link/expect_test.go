@@ -7,6 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 )
 
@@ -50,9 +53,9 @@ func TestExpectHoldsDrawnMedians(t *testing.T) {
 				delays = append(delays, max(s.Delay+time.Duration(d.Draw(rng)*float64(s.Jitter)), 0))
 			}
 			slices.Sort(delays)
-			if m := stats.Quantile(delays, 0.5); m < e.Floor || m > e.Ceiling {
-				t.Fatalf("%s: median %v, bounds %v to %v", d, m, e.Floor, e.Ceiling)
-			}
+			m := stats.Quantile(delays, 0.5)
+			require.GreaterOrEqual(t, m, e.Floor, "%s", d)
+			require.LessOrEqual(t, m, e.Ceiling, "%s", d)
 		}
 		if width := e.Ceiling - e.Floor; width > 80*ms {
 			t.Errorf("%s: bounds are %v apart: they exclude nothing", d, width)
@@ -74,9 +77,9 @@ func TestBinomial(t *testing.T) {
 		{1000, 0.01, 0, 34},
 		{100_000, 0.3, 29133, 30871},
 	} {
-		if a, b := binomialBounds(c.n, c.p); a != c.fewest || b != c.most {
-			t.Errorf("%d trials of %v: %d to %d, want %d to %d", c.n, c.p, a, b, c.fewest, c.most)
-		}
+		a, b := binomialBounds(c.n, c.p)
+		assert.Equal(t, c.fewest, a, "%d trials of %v", c.n, c.p)
+		assert.Equal(t, c.most, b, "%d trials of %v", c.n, c.p)
 	}
 	for _, p := range []float64{0.05, 0.3, 0.9, 0.999} {
 		n := ProbeEnough(p)
@@ -108,11 +111,11 @@ func TestToProbe(t *testing.T) {
 				t.Errorf("%d hosts: path %s", c.hosts, p)
 			}
 		}
-		if len(paths) != c.want || len(seen) != len(paths) {
-			t.Errorf("%d hosts: %d paths, %d different; want %d", c.hosts, len(paths), len(seen), c.want)
-		}
-		if c.hosts > 1 && (len(from) != c.hosts || len(to) != c.hosts) {
-			t.Errorf("%d hosts: %d are heard, %d hear", c.hosts, len(from), len(to))
+		assert.Len(t, paths, c.want, "%d hosts", c.hosts)
+		assert.Len(t, seen, len(paths), "%d hosts", c.hosts)
+		if c.hosts > 1 {
+			assert.Len(t, from, c.hosts, "%d hosts", c.hosts)
+			assert.Len(t, to, c.hosts, "%d hosts", c.hosts)
 		}
 		if !slices.Equal(paths, ProbePaths(hosts(c.hosts), MaxProbed, rng())) {
 			t.Errorf("%d hosts: the same seed takes other paths", c.hosts)

@@ -27,9 +27,9 @@ func FuzzTrace(f *testing.F) {
 		require.NoError(t, err, "%q makes %v", text, shape)
 		b, err := json.Marshal(shape)
 		var again link.Shape
-		if err != nil || json.Unmarshal(b, &again) != nil || again != shape {
-			t.Fatalf("%v became %v, %v", shape, again, err)
-		}
+		require.NoError(t, err)
+		require.NoError(t, json.Unmarshal(b, &again))
+		require.Equal(t, shape, again)
 	})
 }
 
@@ -60,8 +60,8 @@ func FuzzShapeFlags(f *testing.F) {
 				t.Fatalf("%s %q, from %q %q: %v", p.Name, p.Value, x, y, err)
 			}
 		})
-		if got, err := other.Shape(); err != nil || got != want {
-			t.Fatalf("%s=%q %s=%q is %+v, and again %+v, %v", a, x, b, y, want, got, err)
-		}
+		got, err := other.Shape()
+		require.NoError(t, err, "a %s, x %q, b %s, y %q", a, x, b, y)
+		require.Equal(t, want, got, "a %s, x %q, b %s, y %q", a, x, b, y)
 	})
 }

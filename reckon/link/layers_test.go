@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -34,7 +35,6 @@ func TestLayersSayWhatTheTextSays(t *testing.T) {
 		t.Errorf("loss in bursts: got %v, want 1/6", got)
 	}
 	burst.Loss = 0 // it is not read from the text
-	if len(want) != 8 || !slices.Equal(got, want) {
-		t.Errorf("read of the text %+v\nrecorded %+v", got, want)
-	}
+	assert.Len(t, want, 8, "read of the text %+v\nrecorded %+v", got, want)
+	assert.True(t, slices.Equal(got, want), "read of the text %+v\nrecorded %+v", got, want)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -136,9 +137,8 @@ func TestFabricFails(t *testing.T) {
 	if _, err := n.Degrade(t.Context(), link.Matrix{ab: {Cut: true}}); err == nil {
 		t.Fatal("applied")
 	}
-	if r.now[ab].Cut || n.Links()[ab].Cut {
-		t.Error("the overlay that failed is in effect")
-	}
+	assert.False(t, r.now[ab].Cut, "the overlay that failed is in effect")
+	assert.False(t, n.Links()[ab].Cut, "the overlay that failed is in effect")
 	r.err = nil
 	heal, err := n.Degrade(t.Context(), link.Matrix{ab: {Cut: true}})
 	require.NoError(t, err)
@@ -148,8 +148,9 @@ func TestFabricFails(t *testing.T) {
 	}
 	r.now[ab] = link.Shape{Cut: true} // it was not done
 	r.err = nil
-	if err := heal(t.Context()); err != nil || r.now[ab].Cut {
-		t.Errorf("healed again: %v, %v", r.now[ab], err)
+	err = heal(t.Context())
+	if assert.NoError(t, err, "healed again") {
+		assert.False(t, r.now[ab].Cut, "healed again")
 	}
 }
 

@@ -2,7 +2,6 @@ package link
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -77,16 +77,15 @@ func TestValidateNamesTheFirstWrongPath(t *testing.T) {
 	m := mesh(12)
 	require.NoError(t, m.Validate())
 	m[Path{"n11", "n11"}] = m[Path{"n1", "n2"}]
-	if err := m.Validate(); err == nil || !strings.Contains(err.Error(), "n11>n11: a host has no path to itself") {
-		t.Errorf("got %v, want an error about n11", err)
-	}
+	err := m.Validate()
+	assert.ErrorContains(t, err, "n11>n11: a host has no path to itself", "want an error about n11")
 	for _, from := range []string{"n10", "n2", "n3"} {
 		m[Path{from, "n1"}] = Shape{Loss: 2}
 	}
 	for range 20 { // each time the map has another order
-		if err := m.Validate(); err == nil || !strings.HasPrefix(err.Error(), "path n2>n1:") {
-			t.Fatalf("got %v, want an error about n2>n1", err)
-		}
+		err := m.Validate()
+		require.Error(t, err, "want an error about n2>n1")
+		require.True(t, strings.HasPrefix(err.Error(), "path n2>n1:"), "got %v, want an error about n2>n1", err)
 	}
 }
 
@@ -101,9 +100,9 @@ func TestPerfectAndLossy(t *testing.T) {
 		{Shape{Burst: Burst{P: 0.1, R: 0.1, Bad: 1}}, false, true},
 	} {
 		m := Matrix{{"a", "b"}: tc.s}
-		if perfect, lossy := m.Perfect(), m.Layers()[0].Lossy; perfect != tc.perfect || lossy != tc.lossy {
-			t.Errorf("%v: got perfect %v and lossy %v", tc.s, perfect, lossy)
-		}
+		perfect, lossy := m.Perfect(), m.Layers()[0].Lossy
+		assert.Equal(t, tc.perfect, perfect, "%v", tc.s)
+		assert.Equal(t, tc.lossy, lossy, "%v", tc.s)
 	}
 }
 
@@ -124,8 +123,8 @@ func TestUndoingAFailedChangeHasItsOwnTimeout(t *testing.T) {
 		cancel()
 		start := time.Now()
 		_, err = n.Degrade(ctx, CutPaths(Path{"a", "b"}))
-		if took := time.Since(start); took != 2*time.Second || !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("got %v after %v, want a timeout after 2s", err, took)
-		}
+		took := time.Since(start)
+		assert.Equal(t, 2*time.Second, took, "want a timeout after 2s")
+		assert.ErrorIs(t, err, context.DeadlineExceeded, "want a timeout after 2s")
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -38,14 +39,13 @@ rtt min/avg/max/mdev = 30.5/40.0/49.5/9.5 ms
 		"German": "64 Bytes von 192.0.2.1: icmp_seq=1 ttl=60 Zeit=39,5 ms\n" +
 			"64 Bytes von 192.0.2.1: icmp_seq=2 ttl=60 Zeit=40,5 ms\n",
 	} {
-		if _, mean, _, err := readParts(strings.NewReader(output)); err != nil || mean != 20*time.Millisecond {
-			t.Errorf("%s: a mean of %v one way, %v", name, mean, err)
-		}
+		_, mean, _, err := readParts(strings.NewReader(output))
+		assert.NoError(t, err, name)
+		assert.Equal(t, 20*time.Millisecond, mean, name)
 	}
 	quiet := "PING db (192.0.2.1) 56(84) bytes of data.\nrtt min/avg/max/mdev = 30.5/40.0/49.5/9.5 ms\n"
-	if _, _, _, err := readParts(strings.NewReader(quiet)); err == nil || !strings.Contains(err.Error(), "-q") {
-		t.Errorf("a summary alone: %v", err)
-	}
+	_, _, _, err := readParts(strings.NewReader(quiet))
+	assert.ErrorContains(t, err, "-q", "a summary alone")
 }
 
 func TestPingShapesAndNotes(t *testing.T) {
@@ -90,9 +90,9 @@ func TestLostPingsBecomeTheLoss(t *testing.T) {
 			f.Bind(fs, "link-")
 			f.BindNetem(fs, "netem")
 			require.NoError(t, fs.Parse([]string{"--link-distribution", value, args}))
-			if got, err := f.Shape(); err != nil || got.String() != want {
-				t.Errorf("%s with %q: got %v and %v, want %s", value, args, got, err, want)
-			}
+			got, err := f.Shape()
+			assert.NoError(t, err, "%s with %q", value, args)
+			assert.Equal(t, want, got.String(), "%s with %q", value, args)
 			value = fs.Lookup("link-distribution").Value.String()
 		}
 	}
@@ -171,9 +171,8 @@ func TestLostPingsAreCounted(t *testing.T) {
 			require.NoError(t, fs.Parse([]string{"--link-distribution", value, tc.flag}))
 			shape, err := f.ShapeWith(time.Second, link.Overrides{})
 			got := fmt.Sprintf("loss %v, %v; %v", shape.Loss, f.Validate(), f.Notes())
-			if !strings.Contains(got, tc.want) || (err != nil) != (tc.want == refused) {
-				t.Errorf("%s: got %s and %v, want %s", name, got, err, tc.want)
-			}
+			assert.Contains(t, got, tc.want, name)
+			assert.Equal(t, tc.want == refused, err != nil, name)
 			value = fs.Lookup("link-distribution").Value.String()
 		}
 	}

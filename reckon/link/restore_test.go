@@ -5,6 +5,8 @@ import (
 	"maps"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func storedShapes() []Shape {
@@ -20,9 +22,9 @@ func storedShapes() []Shape {
 
 func TestShapesAreReadFromTheirText(t *testing.T) {
 	for _, want := range storedShapes() {
-		if got, err := ShapeOfText(want.String(), Uniform); err != nil || got != want {
-			t.Errorf("%s: got %#v and %v, want %#v", want, got, err, want)
-		}
+		got, err := ShapeOfText(want.String(), Uniform)
+		assert.NoError(t, err, "%s", want)
+		assert.Equal(t, want, got, "%s", want)
 	}
 	for _, text := range []string{"", "fast", "20ms, loss", "loss 200%", "20ms ±2ms trace", "rate 1 parsec"} {
 		if got, err := ShapeOfText(text, Uniform); err == nil {
@@ -42,9 +44,10 @@ func TestGroupsKeepWhatTextRounds(t *testing.T) {
 	if err == nil {
 		err = json.Unmarshal(text, &groups)
 	}
-	if got := MatrixOf(groups); err != nil || len(groups) != 2 || !maps.Equal(got, want) {
-		t.Errorf("got %s and %v, want two groups of %v", text, err, want)
-	}
+	got := MatrixOf(groups)
+	assert.NoError(t, err, "%s; want two groups of %v", text, want)
+	assert.Len(t, groups, 2, "%s; want two groups of %v", text, want)
+	assert.True(t, maps.Equal(got, want), "got %s and %v, want two groups of %v", text, err, want)
 }
 
 func FuzzShapeOfText(f *testing.F) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -43,9 +44,8 @@ func TestHistogramOfRoundTripsIsSplitIntoDirections(t *testing.T) {
 		peerHistogram("a", 0, 0, 0, 0): "no round trip",
 		"etcd_server_has_leader 1\n":   "no etcd_network_peer_round_trip",
 	} {
-		if _, err := ReadTrace(strings.NewReader(file)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, expected %q", file, err, want)
-		}
+		_, err := ReadTrace(strings.NewReader(file))
+		assert.ErrorContains(t, err, want, "%q", file)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -50,9 +51,8 @@ func TestThen(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			for _, order := range [][2]link.Shape{{tt.s, tt.t}, {tt.t, tt.s}} {
 				got, err := order[0].Then(order[1])
-				if err != nil || got != tt.want {
-					t.Errorf("%v then %v is %v, %v, want %v", order[0], order[1], got, err, tt.want)
-				}
+				assert.NoError(t, err, "order[0] %v, order[1] %v", order[0], order[1])
+				assert.Equal(t, tt.want, got, "order[0] %v, order[1] %v", order[0], order[1])
 			}
 		})
 	}
@@ -120,13 +120,12 @@ func TestShapeJSON(t *testing.T) {
 			`"duplicate":0.01,"corrupt":0.001,"reorder":0.01,"rate":10000000}`},
 	} {
 		b, err := json.Marshal(tt.s)
-		if err != nil || string(b) != tt.want {
-			t.Errorf("got %s, %v, want %s", b, err, tt.want)
-		}
+		assert.NoError(t, err)
+		assert.Equal(t, tt.want, string(b))
 		var back link.Shape
-		if err := json.Unmarshal(b, &back); err != nil || back != tt.s {
-			t.Errorf("came back as %v, %v", back, err)
-		}
+		err = json.Unmarshal(b, &back)
+		assert.NoError(t, err, "came back as %v, %v", back, err)
+		assert.Equal(t, tt.s, back, "came back as %v, %v", back, err)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestTraceMeanAndJitter(t *testing.T) {
@@ -30,9 +32,9 @@ func TestTraceMeanAndJitter(t *testing.T) {
 			t.Errorf("%.20q: got %v ± %v, %v, want %v ± %v", tc.text, mean, jitter, err, tc.mean, tc.jitter)
 			continue
 		}
-		if table := d.Table(); table[0] != tc.first || table[traceSize-1] != tc.last {
-			t.Errorf("%.20q: got the deviates %v, want %d to %d", tc.text, table, tc.first, tc.last)
-		}
+		table := d.Table()
+		assert.Equal(t, tc.first, table[0], "%.20q", tc.text)
+		assert.Equal(t, tc.last, table[traceSize-1], "%.20q", tc.text)
 	}
 }
 
@@ -73,15 +75,14 @@ func TestTraceNotesAndErrors(t *testing.T) {
 
 func TestAUnitOnlyInTheHeadingIsRefused(t *testing.T) {
 	m, err := readDelayTable([]byte("## RTT (s)\n\n| |\n|-|\n| 2 |\n"))
-	if err == nil || !strings.Contains(err.Error(), `line 1 says "## RTT (s)", but the table gives no unit`) {
-		t.Errorf("got %v ns as %q (%v), want a refusal that quotes the heading", m.delays, m.kind, err)
-	}
+	assert.ErrorContains(t, err, `line 1 says "## RTT (s)", but the table gives no unit`,
+		"%v, %q; want a refusal that quotes the heading", m.delays, m.kind)
 }
 
 // Tables take the middle of each of their equal steps of probability.
 func TestSampleIsCentred(t *testing.T) {
 	p := sample(func(p float64) float64 { return p })
-	if first, last := p[0], p[tableSize-1]; first != 0.5/tableSize || last != 1-0.5/tableSize {
-		t.Errorf("got probabilities from %v to %v", first, last)
-	}
+	first, last := p[0], p[tableSize-1]
+	assert.Equal(t, 0.5/tableSize, first, "got probabilities from %v to %v", first, last)
+	assert.Equal(t, 1-0.5/tableSize, last, "got probabilities from %v to %v", first, last)
 }

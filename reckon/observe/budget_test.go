@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -47,9 +49,11 @@ func TestBudgetKeepsALaggingStoreBelowItsLimit(t *testing.T) {
 				t.Fatalf("seed %d: it still waits at %d bytes", seed, size)
 			}
 		}
-		if got := size + queued; got > limit || got < limit/2 {
-			t.Errorf("seed %d, writes of %d bytes: got %d bytes, want from %d to %d", seed, bytes, got, limit/2, limit)
-		}
+		got := size + queued
+		assert.LessOrEqual(t, got, int64(limit),
+			"seed %d, writes of %d bytes: want from %d to %d", seed, bytes, limit/2, limit)
+		assert.GreaterOrEqual(t, got, int64(limit/2),
+			"seed %d, writes of %d bytes: want from %d to %d", seed, bytes, limit/2, limit)
 	}
 }
 
@@ -62,7 +66,7 @@ func TestBudgetIsThatOfTheFullestMember(t *testing.T) {
 	b.notePoll("n1", unlimited, 0)
 	b.notePoll("n2", 1000, 0)
 	b.notePoll("n3", 5000, 0)
-	if _, fullest, mayFit := b.reserve(1000); fullest != "n2" || mayFit {
-		t.Errorf("got %q, and may fit: %v; want n2 and false", fullest, mayFit)
-	}
+	_, fullest, mayFit := b.reserve(1000)
+	assert.Equal(t, "n2", fullest)
+	assert.False(t, mayFit)
 }

@@ -1,8 +1,9 @@
 package observe
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/external"
 )
@@ -32,9 +33,9 @@ func TestUnfit(t *testing.T) {
 		{external.Vitals{Size: 81, Quota: 1000}, ""},
 		{external.Vitals{Size: 101}, ""},
 	} {
-		if why := s.reasonNotToWrite(c.v); (why == "") != (c.want == "") || !strings.Contains(why, c.want) {
-			t.Errorf("%+v: %q, want %q", c.v, why, c.want)
-		}
+		why := s.reasonNotToWrite(c.v)
+		assert.Equal(t, c.want == "", why == "", "%+v", c.v)
+		assert.Contains(t, why, c.want, "%+v", c.v)
 	}
 	s.Quota = 1000
 	if why := s.reasonNotToWrite(external.Vitals{Size: 81}); why != "" {

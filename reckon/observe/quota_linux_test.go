@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/external"
@@ -35,8 +36,8 @@ func TestWriteWithoutRoom(t *testing.T) {
 		require.NoError(t, err)
 		done(history.OK)
 		_, err = s.admitWrite(ctx, tc.bytes)
-		if stops := errors.Is(tc.want, errReadOnly); !errors.Is(err, tc.want) || (cause != nil) != stops {
-			t.Errorf("%s: got error %v and the run's end %v, want error %v", name, err, cause, tc.want)
-		}
+		stops := errors.Is(tc.want, errReadOnly)
+		assert.ErrorIs(t, err, tc.want, name)
+		assert.Equal(t, stops, cause != nil, name)
 	}
 }

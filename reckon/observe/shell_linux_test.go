@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -39,9 +41,9 @@ func TestFaultCommandOutcomes(t *testing.T) {
 			if len(others) > 0 {
 				got = others[0]
 			}
-			if len(others) > 1 || got.Kind != tc.want || !strings.Contains(got.Detail, tc.why) {
-				t.Errorf("got the events %+v, want %q with %q", others, tc.want, tc.why)
-			}
+			assert.LessOrEqual(t, len(others), 1)
+			assert.Equal(t, tc.want, got.Kind)
+			assert.Contains(t, got.Detail, tc.why)
 			if text, err := os.ReadFile(log); tc.undo != "" && !strings.HasSuffix(string(text), "$ "+tc.undo+"\n") {
 				t.Errorf("got the log %q and error %v, want the heal command at its end", text, err)
 			}

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // eachDesign calls test for 2 to 9 nodes, of which the last few or all lead.
@@ -48,9 +50,8 @@ func checkRound(t *testing.T, b Block, round int) {
 		chosen[followers[0]]++
 		places[slices.Index(random, b.Leader())]++
 	}
-	if len(leaders) != turns || len(places) != n {
-		t.Errorf("%v: got the leaders %v in the places %v, want all of them, and each place once", b, leaders, places)
-	}
+	assert.Len(t, leaders, turns, "%v: want all of them, and each place once", b)
+	assert.Len(t, places, n, "%v: want all of them, and each place once", b)
 	if isPossible := turns != 2 || n > 3; isPossible && len(targets) != n {
 		t.Errorf("%v: got the targets %v, want each node once", b, targets)
 	}
@@ -76,10 +77,8 @@ func TestNightsOfOneRepeatCoverEveryPair(t *testing.T) {
 				targets[b.Leader()+random[0]] = true
 				chosen[b.Leader()+followers[0]] = true
 			}
-			if len(targets) != turns*n || len(chosen) != turns*(n-1) {
-				t.Errorf("from seed %d: got %d pairs with a target and %d with a follower, want %d and %d",
-					first, len(targets), len(chosen), turns*n, turns*(n-1))
-			}
+			assert.Len(t, targets, turns*n, "from seed %d", first)
+			assert.Len(t, chosen, turns*(n-1), "from seed %d", first)
 		}
 	})
 }

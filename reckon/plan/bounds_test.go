@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -160,9 +161,8 @@ func TestBounds(t *testing.T) {
 			Settle: tc.settle, Ready: tc.ready, Preload: tc.preload, Final: tc.final,
 		}
 		p.Workloads = append(p.Workloads, Named[reckon.Workload]{Value: slowApplication{}})
-		if got != want || p.LaunchBound() != tc.ready+7*s {
-			t.Errorf("%s: got %+v and %v to launch, want %+v", tc.name, got, p.LaunchBound(), want)
-		}
+		assert.Equal(t, want, got, tc.name)
+		assert.Equal(t, tc.ready+7*s, p.LaunchBound(), tc.name)
 	}
 }
 
@@ -183,9 +183,9 @@ func TestPreloadSize(t *testing.T) {
 		keys []int
 		want int
 	}{{nil, 0}, {[]int{999}, 999}, {[]int{2500}, 2500}, {[]int{2500, 10}, 2510}} {
-		if keys, bytes := planPreloads(t, tc.keys...).PreloadSize(); keys != tc.want || bytes != int64(1000*tc.want) {
-			t.Errorf("%v: got %d keys and %d bytes", tc.keys, keys, bytes)
-		}
+		keys, bytes := planPreloads(t, tc.keys...).PreloadSize()
+		assert.Equal(t, tc.want, keys, "%v", tc.keys)
+		assert.Equal(t, int64(1000*tc.want), bytes, "%v", tc.keys)
 	}
 }
 

@@ -1,6 +1,10 @@
 package plan
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
 
 func TestPrerequisites(t *testing.T) {
 	for _, c := range []struct {
@@ -19,8 +23,8 @@ func TestPrerequisites(t *testing.T) {
 		{"", "3.7.3", "", true},
 		{"main-abc123", "3.7.3", "", true},
 	} {
-		if minimum, auth := EtcdUpgradeMinimum(c.from, c.to), EtcdUpgradeSupportsAuth(c.from, c.to); minimum != c.minimum || auth != c.auth {
-			t.Errorf("%+v: minimum %q, auth %v", c, minimum, auth)
-		}
+		minimum, auth := EtcdUpgradeMinimum(c.from, c.to), EtcdUpgradeSupportsAuth(c.from, c.to)
+		assert.Equal(t, c.minimum, minimum, "%+v", c)
+		assert.Equal(t, c.auth, auth, "%+v", c)
 	}
 }

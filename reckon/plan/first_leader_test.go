@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -67,8 +69,8 @@ func TestDiscountChangesOnlyConditionsThatCountElections(t *testing.T) {
 		"metric " + leaderChangesMetric + " == 2": "metric " + leaderChangesMetric + " == 3",
 	} {
 		c, err := reckon.ParseTrigger(text)
-		if got := LeaderDiscount(c, 1).String(); err != nil || got != want {
-			t.Errorf("%s after one transfer: got %s (%v), want %s", text, got, err, want)
-		}
+		got := LeaderDiscount(c, 1).String()
+		assert.NoError(t, err, "%s after one transfer", text)
+		assert.Equal(t, want, got, "%s after one transfer", text)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"maps"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func FuzzSumsSurviveTheirTwoFiles(f *testing.F) {
@@ -22,8 +24,7 @@ func FuzzSumsSurviveTheirTwoFiles(f *testing.F) {
 		}
 		err := json.Unmarshal(after, &got)
 		got.Fill(PrivateContent(want, nil))
-		if err != nil || !maps.Equal(got, want) {
-			t.Errorf("got %v and %v, want %v", got, err, want)
-		}
+		assert.NoError(t, err)
+		assert.True(t, maps.Equal(got, want), "got %v and %v, want %v", got, err, want)
 	})
 }

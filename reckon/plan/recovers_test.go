@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -41,9 +43,9 @@ func TestOnlyASecondWaitBlamesANodeBehindLimitedLinks(t *testing.T) {
 		p.Options.HostRate = tc.hostRate
 		expect := func(what string, want check.Verdict, events ...history.Event) {
 			got := p.checkRecovers(t.Context(), &reckon.History{Events: append([]history.Event{unsettled}, events...)})
-			if got.Verdict != want || (want == check.Unknown && !strings.Contains(got.Finding, tc.advice)) {
-				t.Errorf("%s, %s: got %v, want %v", name, what, got, want)
-			}
+			assert.Equal(t, want, got.Verdict, "%s, %s: %v", name, what, got)
+			assert.False(t, want == check.Unknown && !strings.Contains(got.Finding, tc.advice),
+				"%s, %s: got %v, want %v", name, what, got, want)
 		}
 		if tc.advice == "" {
 			expect("one wait", check.Invalid)

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -22,8 +24,8 @@ func TestOnlyRevisionsThatWentBackReplaceALoss(t *testing.T) {
 	}})
 	for second, wantLoss := range map[int64]bool{6: true, 4: false} {
 		h := &history.History{Ops: []history.Op{write("a", time.Second, 5), write("b", 2*time.Second, second)}}
-		if r := c.Run(t.Context(), h); r.Verdict != check.Invalid || (r.Missing != nil) != wantLoss {
-			t.Errorf("revision %d after 5: got %v with the loss %v, want a loss: %t", second, r, r.Missing, wantLoss)
-		}
+		r := c.Run(t.Context(), h)
+		assert.Equal(t, check.Invalid, r.Verdict, "revision %d after 5: %v", second, r)
+		assert.Equal(t, wantLoss, r.Missing != nil, "revision %d after 5: %v", second, r)
 	}
 }

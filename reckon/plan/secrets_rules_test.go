@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestAMaskerContinuesTheNumbers(t *testing.T) {
@@ -14,9 +16,8 @@ func TestAMaskerContinuesTheNumbers(t *testing.T) {
 		got = append(got, maskPattern.FindString(masker.Mask("app", "PASSWORD="+password+" x")))
 	}
 	const want = "REDACTED REDACTED-3 REDACTED-2 REDACTED REDACTED-4"
-	if strings.Join(got, " ") != want || len(s) != 4 {
-		t.Errorf("got %q and %d secrets, want %s and 4", got, len(s), want)
-	}
+	assert.Equal(t, want, strings.Join(got, " "))
+	assert.Len(t, s, 4)
 }
 
 func TestAFilterTriesFewOfManyRules(t *testing.T) {

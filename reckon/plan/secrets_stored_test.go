@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestWhatARunMaskedStaysMasked(t *testing.T) {
@@ -36,9 +38,9 @@ func TestACommandThatWasMaskedInPartIsRevealedWhole(t *testing.T) {
 		t.Error("without the private file: got no error, want one for the missing token")
 	}
 	maps.Copy(secrets, Secrets{"--app=" + stored: plain})
-	if got, err := secrets.Reveal(flags); got["app"][0] != plain || err != nil {
-		t.Errorf("got %q and %v, want %s", got, err, plain)
-	}
+	got, err := secrets.Reveal(flags)
+	assert.Equal(t, plain, got["app"][0])
+	assert.NoError(t, err)
 	today.Mask("app", plain)
 	if got := today.Changed(secrets); got != nil {
 		t.Errorf("got a changed secret in %q, want none", got)

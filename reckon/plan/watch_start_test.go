@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -36,9 +38,9 @@ func TestEveryWatchingClientStartsNow(t *testing.T) {
 				}
 			}
 			want := !everyClientStartsNow(former, clients)
-			if changed := !slices.Equal(starts, former); changed != want || l.PerClient() != want {
-				t.Errorf("%+v: got changed %t and PerClient %t, want %t", l, changed, l.PerClient(), want)
-			}
+			changed := !slices.Equal(starts, former)
+			assert.Equal(t, want, changed)
+			assert.Equal(t, want, l.PerClient())
 		}
 	}
 }

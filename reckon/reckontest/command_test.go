@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -55,9 +56,8 @@ func TestTheSimulatorsCommandsDecideATest(t *testing.T) {
 		var s results.Summary
 		got := heard(t, func(l *listener) { s = Test(recorder{l, &out}, "simulate "+tc.line) })
 		passed := got == "" && s.Verdict == results.StatusValid
-		if passed != (tc.failure == "") || !strings.Contains(got, tc.failure) {
-			t.Errorf("%s: got the failure %q, want %q", tc.line, got, tc.failure)
-		}
+		assert.Equal(t, tc.failure == "", passed, tc.line)
+		assert.Contains(t, got, tc.failure, tc.line)
 		if !regexp.MustCompile(tc.output).MatchString(out.String()) {
 			t.Errorf("%s: the output lacks %q:\n%s", tc.line, tc.output, &out)
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -39,9 +40,9 @@ func TestWithoutMain(t *testing.T) {
 	}
 	cmd := exec.Command(os.Args[0], "-test.run=^TestWithoutMain$")
 	cmd.Env = append(os.Environ(), forgetful+"=1")
-	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), withoutMain) {
-		t.Errorf("%v\n%s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	assert.Error(t, err)
+	assert.Contains(t, string(out), withoutMain)
 }
 
 // listener is a test that a failing run does not fail.
@@ -59,12 +60,14 @@ func (l *listener) Errorf(format string, args ...any) {
 func TestALiarFailsTheTest(t *testing.T) {
 	l := &listener{TB: t}
 	s := Test(l, "memory-liar simple uniform none --duration 2s --link-latency 1ms", "--lie-rate", "20%")
-	if s.Verdict != results.StatusInvalid || len(l.errors) != 1 {
-		t.Fatalf("verdict %v, errors %q", s.Verdict, l.errors)
-	}
+	require.Equal(t, results.StatusInvalid, s.Verdict)
+	require.Len(t, l.errors, 1)
 	_, report, ok := strings.Cut(l.errors[0], "report: ")
-	if _, err := os.Stat(report); !ok || err != nil || !strings.Contains(l.errors[0], "invalid") {
-		t.Errorf("it says %q: %v", l.errors[0], err)
+	_, err := os.Stat(report)
+	if assert.True(t, ok) {
+		if assert.NoError(t, err) {
+			assert.Contains(t, l.errors[0], "invalid", "it says %q", l.errors[0])
+		}
 	}
 	if err := os.RemoveAll(strings.TrimSuffix(report, "/"+results.ReportFile)); err != nil {
 		t.Error(err)
@@ -80,9 +83,8 @@ func TestHolds(t *testing.T) {
 		t.Errorf("an honest store: %q", l.errors)
 	}
 	Holds(l, "durable", 3, args, fast, "50%")
-	if len(l.errors) != 1 || !strings.Contains(l.errors[0], "run 1 violates durable") {
-		t.Fatalf("a liar: %q", l.errors)
-	}
+	require.Len(t, l.errors, 1, "a liar")
+	require.Contains(t, l.errors[0], "run 1 violates durable", "a liar")
 	_, report, _ := strings.Cut(l.errors[0], "report: ")
 	if err := os.RemoveAll(strings.TrimSuffix(report, "/"+results.ReportFile)); err != nil {
 		t.Error(err)
@@ -155,9 +157,10 @@ func TestWhatHoldsCounts(t *testing.T) {
 				return s, newDir(t)
 			})
 		})
-		if !strings.HasPrefix(got, c.want) || c.want == "" && got != "" || runs != c.runs {
-			t.Errorf("%s: %d runs, %q; want %d, %q", c.name, runs, got, c.runs, c.want)
-		}
+		assert.True(t, strings.HasPrefix(got, c.want),
+			"%s: %d runs, %q; want %d, %q", c.name, runs, got, c.runs, c.want)
+		assert.False(t, c.want == "" && got != "", "%s: %d runs, %q; want %d, %q", c.name, runs, got, c.runs, c.want)
+		assert.Equal(t, c.runs, runs, c.name)
 	}
 }
 
@@ -177,9 +180,9 @@ func TestHoldsWithoutTheCheck(t *testing.T) {
 // Lost writes have one name, whatever finds them.
 func TestDurableFindsLostUpdates(t *testing.T) {
 	for _, all := range [][]string{{"lost-update", "linearizable"}, {"durable", "linearizable"}} {
-		if got, err := among(all, "durable"); got != all[0] || err != nil {
-			t.Errorf("of %q: %q, %v", all, got, err)
-		}
+		got, err := among(all, "durable")
+		assert.Equal(t, all[0], got, "of %q", all)
+		assert.NoError(t, err, "of %q", all)
 	}
 }
 
@@ -219,8 +222,9 @@ func TestInconclusiveRunsAreRepeated(t *testing.T) {
 			dirs = append(dirs, newDir(t))
 			return c.runs[len(dirs)-1], dirs[len(dirs)-1]
 		})
-		if len(dirs) != c.made || last != dirs[len(dirs)-1] || s.Verdict != c.runs[c.made-1].Verdict {
-			t.Errorf("%v: %d runs, and the verdict is %v", c.runs, len(dirs), s.Verdict)
+		if assert.Len(t, dirs, c.made, "%v", c.runs) {
+			assert.Same(t, dirs[len(dirs)-1], last, "%v", c.runs)
+			assert.Equal(t, c.runs[c.made-1].Verdict, s.Verdict, "%v", c.runs)
 		}
 		for i, d := range dirs {
 			if _, err := os.Stat(d.Path()); (err == nil) != (i == len(dirs)-1) && !keepsArtifacts() {
@@ -244,9 +248,10 @@ func TestThresholdsDecideASimulatedTest(t *testing.T) {
 	} {
 		got := heard(t, run)
 		_, report, _ := strings.Cut(got, "report: ")
-		if _, err := os.Stat(report); err != nil || !strings.HasPrefix(got, "threshold p50 < 30ms is not met") {
-			t.Errorf("got %q, %v; want one missed threshold, and its report", got, err)
-		}
+		_, err := os.Stat(report)
+		assert.NoError(t, err, "want one missed threshold, and its report")
+		assert.True(t, strings.HasPrefix(got, "threshold p50 < 30ms is not met"),
+			"got %q, %v; want one missed threshold, and its report", got, err)
 	}
 }
 
@@ -258,8 +263,7 @@ func TestPlansAreRefused(t *testing.T) {
 		"memroy simple uniform none":               `did you mean "memory"?`,
 		"memory simple uniform none --durration":   "unknown flag: --durration",
 	} {
-		if _, err := planOf(strings.Fields(line)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", line, err, want)
-		}
+		_, err := planOf(strings.Fields(line))
+		assert.ErrorContains(t, err, want, line)
 	}
 }

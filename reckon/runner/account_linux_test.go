@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -51,8 +52,8 @@ func TestOnlyADisorderedWatchDuringTheLoadIsKept(t *testing.T) {
 		r.plan.System = store
 		require.NoError(t, r.followChanges(t.Context()))
 		err := r.collectChanges(t.Context(), store, r.plan.Members) // it waits for the first watch of each member
-		if (err != nil) != tc.wantKept || (tc.wantKept && !errors.Is(err, tc.err)) {
-			t.Errorf("%v: got the error %v, want it kept: %v", tc.err, err, tc.wantKept)
-		}
+		assert.Equal(t, tc.wantKept, err != nil, "%v: want it kept: %v", tc.err, tc.wantKept)
+		assert.False(t, tc.wantKept && !errors.Is(err, tc.err),
+			"%v: got the error %v, want it kept: %v", tc.err, err, tc.wantKept)
 	}
 }

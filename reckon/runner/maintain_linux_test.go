@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -172,7 +173,8 @@ func TestHealDoesNotWaitForADefragmentation(t *testing.T) {
 	after := r.injectFaults(loadCtx, time.Hour, 2*time.Hour) // so that no traffic is sampled
 	close(healed)
 	require.NoError(t, errors.Join(after.Heal(t.Context()), after.Wait()))
-	if got := r.events(history.Defragmented, "n1"); len(got) != 1 || got[0].Detail != "" {
-		t.Errorf("got the defragmentations %v, want one that succeeds after the heal", got)
+	got := r.events(history.Defragmented, "n1")
+	if assert.Len(t, got, 1, "want one that succeeds after the heal") {
+		assert.Empty(t, got[0].Detail, "want one that succeeds after the heal")
 	}
 }

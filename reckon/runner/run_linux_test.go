@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -116,9 +116,10 @@ func TestWhatTheEndCutsShortIsNotHealed(t *testing.T) {
 			t.Errorf("recorded %q", s)
 		}
 	}
-	if n := len(rec.said); n < 4 || rec.said[0] != "verified c1 struck: process 7 is gone" || !slices.Equal(rec.said[n-2:], []string{"harness  the links ended", "phase done"}) {
-		t.Errorf("recorded %q", rec.said)
-	}
+	n := len(rec.said)
+	assert.GreaterOrEqual(t, n, 4)
+	assert.Equal(t, "verified c1 struck: process 7 is gone", rec.said[0])
+	assert.Equal(t, []string{"harness  the links ended", "phase done"}, rec.said[n-2:])
 }
 
 // sleepers is a System whose members sleep and are never asked.
@@ -166,13 +167,12 @@ func neverSettles(t *testing.T, answers, want string) {
 		})
 	})
 	settled, err := r.conductor.Settle(ctx)
-	if settled || err != nil {
-		t.Fatalf("it settled: %v, %v", settled, err)
-	}
+	require.False(t, settled, "it settled")
+	require.NoError(t, err, "it settled")
 	require.NoError(t, r.finish(nil))
-	if got := check.Recovers(&rec.h); got.Verdict != check.Invalid || !strings.Contains(got.Detail, want) {
-		t.Errorf("%s: %s", got.Verdict, got.Detail)
-	}
+	got := check.Recovers(&rec.h)
+	assert.Equal(t, check.Invalid, got.Verdict)
+	assert.Contains(t, got.Detail, want)
 	rec.h.Events = append(rec.h.Events, history.Event{Kind: history.Missed, Detail: "heal: stuck"})
 	if got := check.Recovers(&rec.h); got.Verdict != check.Unknown {
 		t.Errorf("with an injection that missed: %s: %s", got.Verdict, got.Detail)

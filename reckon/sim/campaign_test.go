@@ -3,10 +3,11 @@ package sim_test
 import (
 	"context"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/sim"
 )
@@ -40,16 +41,15 @@ func TestCampaignReportsSeedsInOrder(t *testing.T) {
 					return 2 * seed, nil
 				},
 				Done: func(seed, result uint64, err error) bool {
-					if result != 2*seed || err != nil {
-						t.Errorf("%s: seed %d has the result %d and %v, want %d", c.name, seed, result, err, 2*seed)
-					}
+					assert.Equal(t, 2*seed, result, c.name)
+					assert.NoError(t, err, c.name)
 					got = append(got, seed)
 					return seed != c.last
 				},
 			}.Go(ctx)
-			if !slices.Equal(got, c.want) || runs != uint64(len(c.want)) {
-				t.Errorf("%s: got the seeds %v in %d runs, want %v", c.name, got, runs, c.want)
-			}
+			assert.True(t, slices.Equal(got, c.want),
+				"%s: got the seeds %v in %d runs, want %v", c.name, got, runs, c.want)
+			assert.Equal(t, uint64(len(c.want)), runs, c.name)
 		})
 	}
 }
@@ -64,7 +64,8 @@ func TestCampaignGoesOnAfterAPanic(t *testing.T) {
 			return true
 		},
 	}.Go(t.Context())
-	if len(got) != 2 || got[0] == nil || !strings.Contains(got[0].Error(), "panicked") || got[1] != nil {
-		t.Errorf("got the errors %v, want a panic of the first seed, and none of the second", got)
+	if assert.Len(t, got, 2, "want a panic of the first seed, and none of the second") {
+		assert.ErrorContains(t, got[0], "panicked", "want a panic of the first seed, and none of the second")
+		assert.NoError(t, got[1], "want a panic of the first seed, and none of the second")
 	}
 }

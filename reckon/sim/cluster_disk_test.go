@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"slices"
 	"testing"
 	"time"
 
@@ -30,16 +29,15 @@ func TestSlowDisk(t *testing.T) {
 		before := l.Now()
 		err := errors.New("never answered")
 		n.Disk.Sync("wal/0", func(e error) { err = e })
-		if stopped := l.Run(loop.Stop{}); err != nil || stopped != nil {
-			t.Fatal(err, stopped)
-		}
-		if took := l.Now() - before; took < 100*time.Millisecond || took > 110*time.Millisecond {
-			t.Fatalf("a flush takes %v, want 100 ms more than its own", took)
-		}
+		stopped := l.Run(loop.Stop{})
+		require.NoError(t, err)
+		require.NoError(t, stopped)
+		took := l.Now() - before
+		require.GreaterOrEqual(t, took, 100*time.Millisecond, "want 100 ms more than its own")
+		require.LessOrEqual(t, took, 110*time.Millisecond, "want 100 ms more than its own")
 	}
 	slow.Spread = 50 * time.Millisecond
-	if h, err := c.injectDiskFault(n, slow); err != nil ||
-		!slices.Equal(h.calls, []string{"n1 disk slow-syncs 100ms 50ms"}) {
-		t.Fatalf("%q, %v", h.calls, err)
-	}
+	h, err := c.injectDiskFault(n, slow)
+	require.NoError(t, err)
+	require.Equal(t, []string{"n1 disk slow-syncs 100ms 50ms"}, h.calls)
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/network"
@@ -53,8 +55,9 @@ func TestWatchWrites(t *testing.T) {
 			got = await(withTask(t.Context(), c), 3*s)
 			returned = l.Now()
 		})
-		if err := l.Run(loop.Stop{}); err != nil || got != tc.want || returned != tc.returns {
-			t.Errorf("%s: got %t at %v, want %t at %v; %v", tc.name, got, returned, tc.want, tc.returns, err)
-		}
+		err := l.Run(loop.Stop{})
+		assert.NoError(t, err, tc.name)
+		assert.Equal(t, tc.want, got, tc.name)
+		assert.Equal(t, tc.returns, returned, tc.name)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -98,15 +99,17 @@ func checkInjected(t *testing.T, p *plan.Plan) {
 	counts := map[history.EventKind]int{}
 	for _, e := range s.History.Events {
 		counts[e.Kind]++
-		if e.Kind == history.Missed || e.Kind == history.Inconclusive {
-			t.Errorf("%s: %s", e.Kind, e.Detail)
-		}
+		assert.NotEqual(t, history.Missed, e.Kind, "%s: %s", e.Kind, e.Detail)
+		assert.NotEqual(t, history.Inconclusive, e.Kind, "%s: %s", e.Kind, e.Detail)
 	}
 	observed := 2 * (len(p.Injections) - len(p.Setting.Spikes)) // spikes are verified by the recorded operations
 	n := len(p.Injections)
-	if counts[history.Injected] != n || counts[history.Healed] != n || counts[history.Verified] < observed {
-		t.Errorf("%d injections were planned, %d injected, %d healed, %d verifications", n, counts[history.Injected], counts[history.Healed], counts[history.Verified])
-	}
+	assert.Equal(t, n, counts[history.Injected],
+		"%d injections were planned, %d injected, %d healed, %d verifications", n, counts[history.Injected], counts[history.Healed], counts[history.Verified])
+	assert.Equal(t, n, counts[history.Healed],
+		"%d injections were planned, %d injected, %d healed, %d verifications", n, counts[history.Injected], counts[history.Healed], counts[history.Verified])
+	assert.GreaterOrEqual(t, counts[history.Verified], observed,
+		"%d injections were planned, %d injected, %d healed, %d verifications", n, counts[history.Injected], counts[history.Healed], counts[history.Verified])
 	t.Log(s)
 }
 
@@ -125,9 +128,10 @@ func TestTheLeaderIsMissed(t *testing.T) {
 			recovered = o.Return
 		}
 	}
-	if gap := recovered - injectedAt; gap < 500*time.Millisecond || gap > 5*time.Second {
-		t.Errorf("the first write after the injection was acknowledged after %v", gap)
-	}
+	gap := recovered - injectedAt
+	assert.GreaterOrEqual(t, gap, 500*time.Millisecond,
+		"the first write after the injection was acknowledged after %v", gap)
+	assert.LessOrEqual(t, gap, 5*time.Second, "the first write after the injection was acknowledged after %v", gap)
 }
 
 // A run of a plan repeats to the bit, and another seed is another run.
@@ -171,9 +175,8 @@ func TestWhatCannotBeSimulatedIsRefusedByName(t *testing.T) {
 		{"etcd simple kibishii none", "workload kibishii", nil},
 	} {
 		_, err := sim.New(planOf(t, tt.args, tt.flags))
-		if err == nil || !strings.Contains(err.Error(), tt.want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%s: %v, want one line that names %s", tt.args, err, tt.want)
-		}
+		assert.ErrorContains(t, err, tt.want, "%s: want one line that names %s", tt.args, tt.want)
+		assert.NotContains(t, err.Error(), "\n", "%s: want one line that names %s", tt.args, tt.want)
 	}
 }
 

@@ -26,9 +26,9 @@ func TestFsyncsAreSampledEvenlyUntilTheLoadEnds(t *testing.T) {
 			if e.Kind != flushtime.Kind || e.Subject != "n1" {
 				continue
 			}
-			if late := e.At - start - time.Duration(samples)*want.every; late < 0 || late > 500*time.Millisecond {
-				t.Fatalf("%s: sample %d is %v late", duration, samples, late)
-			}
+			late := e.At - start - time.Duration(samples)*want.every
+			require.GreaterOrEqual(t, late, time.Duration(0), "%s: sample %d is %v late", duration, samples, late)
+			require.LessOrEqual(t, late, 500*time.Millisecond, "%s: sample %d is %v late", duration, samples, late)
 			samples++
 		}
 		if samples != want.samples {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -132,9 +133,10 @@ func TestGossipDefects(t *testing.T) {
 						t.Logf("with %q: %v", built, r)
 					}
 				}
-				if built != "" && !slices.Contains(found, c.found) || built == "" && len(found) > 0 {
-					t.Errorf("with %q: %q are not valid; %s finds it", built, found, c.found)
-				}
+				assert.False(t, built != "" && !slices.Contains(found, c.found),
+					"with %q: %q are not valid; %s finds it", built, found, c.found)
+				assert.False(t, built == "" && len(found) > 0,
+					"with %q: %q are not valid; %s finds it", built, found, c.found)
 			}
 		})
 	}

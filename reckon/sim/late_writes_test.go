@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -41,9 +42,10 @@ func TestLeaderlessNodeDropsWritesThatTimedOut(t *testing.T) {
 				}
 			}
 		}
-		if timedOut == 0 || late > 0 {
-			t.Errorf("%v: %d of %d writes that timed out during the partition were applied", c, late, timedOut)
-		}
+		assert.NotZero(t, timedOut,
+			"%v: %d of %d writes that timed out during the partition were applied", c, late, timedOut)
+		assert.LessOrEqual(t, late, 0,
+			"%v: %d of %d writes that timed out during the partition were applied", c, late, timedOut)
 	}
 }
 

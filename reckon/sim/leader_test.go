@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -99,9 +100,8 @@ func TestATermConditionDoesNotCountThePlacingOfTheLeader(t *testing.T) {
 			}
 		}
 	}
-	if transfers["1ms"] > 0 || transfers["200ms"] == 0 {
-		t.Errorf("got the transfers %v, want none on fast links, and some on slow ones", transfers)
-	}
+	assert.LessOrEqual(t, transfers["1ms"], 0, "want none on fast links, and some on slow ones")
+	assert.NotZero(t, transfers["200ms"], "want none on fast links, and some on slow ones")
 }
 
 func TestTheScenarioOfARunHasItsFirstLeader(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -29,9 +30,9 @@ func TestCutOffClientSeesNoLateExpiry(t *testing.T) {
 		"fault-for": {"40s"}, "lease-ttl": {"4s"}, "duration": {"60s"}, "link-latency": {"1ms"},
 	}))
 	require.NoError(t, err)
-	if r := check.Lease(&s.History, time.Second); r.Verdict != check.Valid || r.Leases.Outlived > 1000 {
-		t.Errorf("%v; want keys that outlive their leases by at most a second", r)
-	}
+	r := check.Lease(&s.History, time.Second)
+	assert.Equal(t, check.Valid, r.Verdict, "%v; want keys that outlive their leases by at most a second", r)
+	assert.LessOrEqual(t, r.Leases.Outlived, 1000.0, "%v; want keys that outlive their leases by at most a second", r)
 }
 
 // A keep-alive that was forwarded to a silent leader waits for it, as in etcd, although another has been elected.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -34,12 +35,13 @@ func TestMachine(t *testing.T) {
 	idle := latency(sim.Machine{})
 	flush := latency(sim.Machine{Flush: 20 * time.Millisecond})
 	wait := latency(sim.Machine{Wait: 10 * time.Millisecond})
-	if more := flush - idle; more < 15*time.Millisecond || more > 60*time.Millisecond {
-		t.Errorf("flushes of 20 ms make writes %v slower", more)
-	}
-	if more := wait - idle; more < 30*time.Millisecond || more > 80*time.Millisecond { // to a member and back, and between two of them
-		t.Errorf("waits of 10 ms make writes %v slower", more)
-	}
+	more := flush - idle
+	assert.GreaterOrEqual(t, more, 15*time.Millisecond, "flushes of 20 ms make writes %v slower", more)
+	assert.LessOrEqual(t, more, 60*time.Millisecond, "flushes of 20 ms make writes %v slower", more)
+	more = wait - idle
+	// to a member and back, and between two of them
+	assert.GreaterOrEqual(t, more, 30*time.Millisecond, "waits of 10 ms make writes %v slower", more)
+	assert.LessOrEqual(t, more, 80*time.Millisecond, "waits of 10 ms make writes %v slower", more)
 }
 
 // A leader that stood still hears of its successor and finds the proposals that waited for it, at once. Where
@@ -62,7 +64,7 @@ func TestPausedLeaderMayTakeProposals(t *testing.T) {
 	if n := lose(sim.Machine{}); n != 0 {
 		t.Errorf("where processors are free, operations are lost in %d of %d runs", n, seeds)
 	}
-	if n := lose(sim.Machine{Wait: time.Millisecond}); n == 0 || n == seeds {
-		t.Errorf("where processors are busy, operations are lost in %d of %d runs, want some", n, seeds)
-	}
+	n := lose(sim.Machine{Wait: time.Millisecond})
+	assert.NotZero(t, n)
+	assert.NotEqual(t, seeds, n)
 }

@@ -2,9 +2,9 @@ package sim_test
 
 import (
 	"bytes"
-	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -41,9 +41,10 @@ func TestGossipIsReduced(t *testing.T) {
 			h := scenario.Shrinker{}
 			small, tries, err := h.Reduce(s)
 			require.NoError(t, err)
-			if s.Finds == "" || small.Finds != s.Finds || len(small.Operations) > 3 || len(small.Timeline) > 1 {
-				t.Errorf("%q was found; after %d runs there is left\n%s", s.Finds, tries, small.Encode())
-			}
+			assert.NotEmpty(t, s.Finds, "tries %d", tries)
+			assert.Equal(t, s.Finds, small.Finds, "tries %d", tries)
+			assert.LessOrEqual(t, len(small.Operations), 3, "tries %d", tries)
+			assert.LessOrEqual(t, len(small.Timeline), 1, "tries %d", tries)
 		})
 	}
 }
@@ -57,8 +58,10 @@ func TestLostDisksAreInTheScenario(t *testing.T) {
 	})
 	_, err := s.Run()
 	var f *world.Failure
-	if !errors.As(err, &f) || f.Name != "lost-update" || s.Finds != f.Name || s.Cluster.Options["ack"] != "majority" {
-		t.Errorf("finds %q: %v", s.Finds, err)
+	if assert.ErrorAs(t, err, &f, "finds %q", s.Finds) {
+		assert.Equal(t, "lost-update", f.Name, "finds %q", s.Finds)
+		assert.Equal(t, f.Name, s.Finds, "finds %q", s.Finds)
+		assert.Equal(t, "majority", s.Cluster.Options["ack"], "finds %q", s.Finds)
 	}
 }
 
@@ -67,8 +70,9 @@ func TestStoppedRunsLastLongEnough(t *testing.T) {
 	s := scenarioOf(t, "etcd simple sessions lost-flush", plan.Flags{"duration": {"12s"}, "seed": {"1"}})
 	_, err := s.Run()
 	var f *world.Failure
-	if !errors.As(err, &f) || f.Name != s.Finds || s.Finds != invariant.EntryDurable {
-		t.Errorf("finds %q: %v", s.Finds, err)
+	if assert.ErrorAs(t, err, &f, "finds %q", s.Finds) {
+		assert.Equal(t, s.Finds, f.Name, "finds %q", s.Finds)
+		assert.Equal(t, invariant.EntryDurable, s.Finds, "finds %q", s.Finds)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -52,8 +53,7 @@ func TestWhoIsReadInAClusterThatDoesNotSettle(t *testing.T) {
 		slices.Sort(read)
 		_, began := s.History.PhaseStart("final")
 		read = slices.Compact(read)
-		if !slices.Equal(read, c.want) || began != (c.want != nil) {
-			t.Errorf("%+v: final reads began: %v, through %v", c, began, read)
-		}
+		assert.True(t, slices.Equal(read, c.want), "%+v: final reads began: %v, through %v", c, began, read)
+		assert.Equal(t, c.want != nil, began, "%+v", c)
 	}
 }

@@ -1,9 +1,10 @@
 package judge
 
 import (
-	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -19,9 +20,8 @@ func TestWrongConditionsAndSilentWatches(t *testing.T) {
 		"watch-stalls-after-election":    `^UNKNOWN  n2 served, but its watch delivered nothing for 14\.2 s\. Longest`,
 	} {
 		s := summariseDir(t, copied(t, bugRecords+name), nil)
-		if !regexp.MustCompile(want).MatchString(s.Answer) || len(s.Inconclusive) > 0 {
-			t.Errorf("%s: got %q with the defects %q, want %s", name, s.Answer, s.Inconclusive, want)
-		}
+		assert.Regexp(t, want, s.Answer, name)
+		assert.Empty(t, s.Inconclusive, name)
 	}
 }
 

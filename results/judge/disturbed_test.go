@@ -3,12 +3,12 @@ package judge
 import (
 	"archive/zip"
 	"io/fs"
-	"math"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -68,23 +68,23 @@ func TestRealBurstsExcuseOnlyWhatTheyCaused(t *testing.T) {
 			if all := inMemory.Disturbances; len(all) > 0 {
 				burst = [2]float64{all[0].Span[0], all[len(all)-1].Span[1]}
 			}
-			if math.Abs(burst[0]-tc.burst[0]) > 0.1 || math.Abs(burst[1]-tc.burst[1]) > 0.1 {
-				t.Errorf("got the disturbances %v, want them to span %v", inMemory.Disturbances, tc.burst)
-			}
+			assert.InDelta(t, tc.burst[0], burst[0], 0.1, "%v; want them to span %v", inMemory.Disturbances, tc.burst)
+			assert.InDelta(t, tc.burst[1], burst[1], 0.1, "%v; want them to span %v", inMemory.Disturbances, tc.burst)
 			// Gates set starved runs aside, which would hide the regressions among these.
 			warned := slices.Contains(inMemory.Findings.WarningKinds, results.WarnDisturbed)
-			if want := tc.burst[1] > 0; warned != want || inMemory.Findings.Starved() {
-				t.Errorf("got the warnings %q, want disturbed: %v, and not starved",
-					inMemory.Findings.WarningKinds, want)
-			}
+			want := tc.burst[1] > 0
+			assert.Equal(t, want, warned,
+				"%q; want disturbed: %v, and not starved", inMemory.Findings.WarningKinds, want)
+			assert.False(t, inMemory.Findings.Starved(),
+				"got the warnings %q, want disturbed: %v, and not starved", inMemory.Findings.WarningKinds, want)
 			r, checks, err := stream(dir, partSize)
 			require.NoError(t, err)
 			streamed, _ := r.summarise(r.withRecordChecks(checks), nil)
 			for threshold, want := range tc.want {
 				for way, s := range map[string]results.Summary{"in memory": inMemory, "streamed": streamed} {
-					if s = heldTo(dir, s, threshold); status(s) != want || s.TooBusy != (want == "INCONCLUSIVE") {
-						t.Errorf("%s, %s: got %q, want %s", threshold, way, s.Answer, want)
-					}
+					s = heldTo(dir, s, threshold)
+					assert.Equal(t, want, status(s), "%s, %s: %q", threshold, way, s.Answer)
+					assert.Equal(t, want == "INCONCLUSIVE", s.TooBusy, "%s, %s: %q", threshold, way, s.Answer)
 				}
 			}
 		})
@@ -158,8 +158,12 @@ func TestAFloodBesideASteadyWriterStillExcuses(t *testing.T) {
 	replaceNoise(t, dir, otherWrites, -99, 99)
 	s := heldTo(dir, summariseDir(t, dir, nil), "part outage < 2s")
 	all := s.Disturbances
-	if status(s) != "INCONCLUSIVE" || len(all) == 0 || all[0].Span[0] < 3.5 || all[len(all)-1].Span[1] > 11 {
-		t.Errorf("got %q with %v, want INCONCLUSIVE, and disturbances only around 5 to 9 s", s.Answer, all)
+	assert.Equal(t, "INCONCLUSIVE", status(s), "%q; want INCONCLUSIVE, and disturbances only around 5 to 9 s", s.Answer)
+	if assert.NotEmpty(t, all, "%q; want INCONCLUSIVE, and disturbances only around 5 to 9 s", s.Answer) {
+		assert.GreaterOrEqual(t, all[0].Span[0], 3.5,
+			"%q; want INCONCLUSIVE, and disturbances only around 5 to 9 s", s.Answer)
+		assert.LessOrEqual(t, all[len(all)-1].Span[1], 11.0,
+			"%q; want INCONCLUSIVE, and disturbances only around 5 to 9 s", s.Answer)
 	}
 }
 
@@ -245,9 +249,9 @@ func TestAWorkerThatDropsOutIsExcusedOnlyDuringABurst(t *testing.T) {
 				edit(h)
 			}
 		})
-		if status(s) != tc.want || !strings.Contains(s.Answer, tc.says) || s.TooBusy != (tc.want == "INCONCLUSIVE") {
-			t.Errorf("%s: got %q, want %s and %q", tc.name, s.Answer, tc.want, tc.says)
-		}
+		assert.Equal(t, tc.want, status(s), tc.name)
+		assert.Contains(t, s.Answer, tc.says, tc.name)
+		assert.Equal(t, tc.want == "INCONCLUSIVE", s.TooBusy, tc.name)
 	}
 }
 

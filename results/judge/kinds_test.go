@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -23,9 +24,8 @@ func TestEveryKindOfRecord(t *testing.T) {
 	p, _, err := dir.Plan()
 	require.NoError(t, err)
 	h, notes, err := dir.History()
-	if err != nil || len(notes) > 0 {
-		t.Fatal(notes, err)
-	}
+	require.NoError(t, err)
+	require.Empty(t, notes)
 	for _, d := range validity.Violated(p, h) {
 		t.Error(d)
 	}
@@ -35,9 +35,9 @@ func TestEveryKindOfRecord(t *testing.T) {
 		}
 	}
 	_, certificate := check.Certify(h)
-	if err := certificate.Verify(h); err != nil || len(certificate) == 0 {
-		t.Errorf("a certificate of %d operations: %v", len(certificate), err)
-	}
+	err = certificate.Verify(h)
+	assert.NoError(t, err, "a certificate of %d operations", len(certificate))
+	assert.NotEmpty(t, certificate, "a certificate of %d operations", len(certificate))
 	if err := certificate[1:].Verify(h); err == nil {
 		t.Error("a certificate without its first operation was confirmed")
 	}
@@ -70,9 +70,8 @@ func TestStaleReads(t *testing.T) {
 			}
 			lines = append(o.AppendJSON(lines), '\n')
 		}
-		if late[false] == 0 || late[true] == 0 {
-			t.Fatalf("no reads to make late: %v", late)
-		}
+		require.NotZero(t, late[false], "no reads to make late")
+		require.NotZero(t, late[true], "no reads to make late")
 		require.NoError(t, dir.WriteFile(results.OpsFile, lines))
 		p, _, err := dir.Plan()
 		require.NoError(t, err)

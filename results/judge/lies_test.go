@@ -43,9 +43,8 @@ func subjectsOf(t *testing.T) (all []subject) {
 	t.Helper()
 	for _, pattern := range []string{"testdata/recorded/*", "testdata/runs/*", "testdata/kinds/*"} {
 		paths, err := filepath.Glob(pattern)
-		if err != nil || len(paths) == 0 {
-			t.Fatalf("no recorded run is in %s: %v", pattern, err)
-		}
+		require.NoError(t, err, "no recorded run is in %s", pattern)
+		require.NotEmpty(t, paths, "no recorded run is in %s", pattern)
 		for _, path := range paths {
 			if *about == "" || *about == filepath.Base(path) {
 				all = append(all, subjectAt(t, path))

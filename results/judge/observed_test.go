@@ -2,11 +2,11 @@ package judge
 
 import (
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -39,8 +39,8 @@ func TestVerdictsOfObservedRuns(t *testing.T) {
 			require.NoError(t, err)
 		}
 		s, err := testJudge.Conclude(dir)
-		if err != nil || !regexp.MustCompile(tc.want).MatchString(s.Answer) {
-			t.Errorf("%+v: got %q and error %v", tc, s.Answer, err)
+		if assert.NoError(t, err, "%+v", tc) {
+			assert.Regexp(t, tc.want, s.Answer, "%+v", tc)
 		}
 		hung := tc.record == "hung"
 		if got := s.Findings.Lost; (got != nil) != hung {

@@ -94,9 +94,8 @@ func TestPacked(t *testing.T) {
 func TestNothingReadsOps(t *testing.T) {
 	for _, dir := range []string{"judge/validity", "judge/numbers", "judge/summary", "show/figure", "show/report"} {
 		files, err := filepath.Glob(filepath.Join("..", dir, "*.go"))
-		if err != nil || len(files) == 0 {
-			t.Fatalf("%s: %q, %v", dir, files, err)
-		}
+		require.NoError(t, err, dir)
+		require.NotEmpty(t, files, dir)
 		for _, file := range files {
 			text, err := os.ReadFile(file)
 			require.NoError(t, err)

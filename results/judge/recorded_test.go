@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -25,9 +26,8 @@ import (
 // new definitions, which resultstest.Recount works out in another way.
 func TestOldRecords(t *testing.T) {
 	all, err := filepath.Glob("testdata/recorded/*")
-	if err != nil || len(all) < 2 {
-		t.Fatalf("recorded runs: %q, %v", all, err)
-	}
+	require.NoError(t, err, "recorded runs")
+	require.GreaterOrEqual(t, len(all), 2, "recorded runs")
 	for _, from := range all {
 		t.Run(filepath.Base(from), func(t *testing.T) {
 			dir := copied(t, from)
@@ -48,12 +48,17 @@ func TestOldRecords(t *testing.T) {
 			for _, wrong := range append(resultstest.Recount(h, info, s), resultstest.Flushes(h, info, string(page))...) {
 				t.Errorf("recounted: %s", wrong)
 			}
-			if len(s.Outages.Members) != 3 || s.Outages.Members[1].Name != "n2" || s.Outages.Members[1].Length < 2000 {
-				t.Errorf("n2 was cut off or dead for seconds, and its outage is %+v", s.Outages.Members)
+			if assert.Len(t, s.Outages.Members, 3,
+				"n2 was cut off or dead for seconds, and its outage is %+v", s.Outages.Members) {
+				assert.Equal(t, "n2", s.Outages.Members[1].Name,
+					"n2 was cut off or dead for seconds, and its outage is %+v", s.Outages.Members)
+				assert.GreaterOrEqual(t, s.Outages.Members[1].Length, 2000.0,
+					"n2 was cut off or dead for seconds, and its outage is %+v", s.Outages.Members)
 			}
-			if got.(map[string]any)["verdict"] != "valid" || len(got.(map[string]any)["strikes"].([]any)) == 0 {
-				t.Errorf("the recorded run injected nothing, or is not valid: %v", got)
-			}
+			assert.True(t, got.(map[string]any)["verdict"] == "valid",
+				"the recorded run injected nothing, or is not valid: %v", got)
+			assert.NotEmpty(t, got.(map[string]any)["strikes"].([]any),
+				"the recorded run injected nothing, or is not valid")
 		})
 	}
 }

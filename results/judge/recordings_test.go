@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -247,9 +248,9 @@ func TestStreamedLocks(t *testing.T) {
 	for _, wrong := range resultstest.Recount(h, info, s) {
 		t.Error(wrong)
 	}
-	if gap := s.Unavailability.LongestGap; gap <= 0 || gap >= 100 {
-		t.Errorf("the longest gap is %v ms, and every operation took 5 ms once it had its lock", gap)
-	}
+	gap := s.Unavailability.LongestGap
+	assert.Positive(t, gap, "the longest gap is %v ms, and every operation took 5 ms once it had its lock", gap)
+	assert.Less(t, gap, 100.0, "the longest gap is %v ms, and every operation took 5 ms once it had its lock", gap)
 }
 
 // TestStreamedByKey: of a store whose answers lack its revision, keys are judged in parts, as all at once; and a
@@ -273,9 +274,11 @@ func TestStreamedByKey(t *testing.T) {
 			_, all, err := stream(dir, size)
 			require.NoError(t, err)
 			i := slices.IndexFunc(all, func(r check.Result) bool { return r.Name == "linearizable" })
-			if r := all[i]; r.Verdict != want || strings.Contains(r.Detail, "parts") != (size < partSize) || (len(r.Evidence) > 0) != (want == check.Invalid) {
-				t.Errorf("in parts of %d bytes, want %s: %v", size, want, r)
-			}
+			r := all[i]
+			assert.Equal(t, want, r.Verdict, "in parts of %d bytes, want %s", size, want)
+			assert.Equal(t, size < partSize, strings.Contains(r.Detail, "parts"),
+				"in parts of %d bytes, want %s", size, want)
+			assert.Equal(t, want == check.Invalid, len(r.Evidence) > 0, "in parts of %d bytes, want %s", size, want)
 			for _, r := range all {
 				if want == check.Valid && r.Verdict != want {
 					t.Errorf("in parts of %d bytes: %v", size, r)
@@ -311,9 +314,9 @@ func TestStreamedDefects(t *testing.T) {
 			lines = append(append(lines, b...), '\n')
 		}
 		require.NoError(t, dir.WriteFile(results.EventsFile, lines))
-		if s, err := testJudge.Stream(dir); err != nil || len(s.Inconclusive) == 0 {
-			t.Errorf("%s: no defect, %v", c.name, err)
-		}
+		s, err := testJudge.Stream(dir)
+		assert.NoError(t, err, c.name)
+		assert.NotEmpty(t, s.Inconclusive, c.name)
 		require.NoError(t, os.Remove(dir.Path(results.SummaryFile))) // it would be kept for the next record
 		tried++
 	}
@@ -322,9 +325,9 @@ func TestStreamedDefects(t *testing.T) {
 	}
 	require.NoError(t, os.Remove(dir.Path(results.ChangesFile)))
 	s, err := testJudge.Stream(dir)
-	if err != nil || !strings.Contains(strings.Join(s.Inconclusive, "\n"), results.ChangesFile+" is not what was recorded: it holds 0 lines") {
-		t.Errorf("without the store's own account: %v, %v", s.Inconclusive, err)
-	}
+	assert.NoError(t, err, "without the store's own account")
+	assert.Contains(t, strings.Join(s.Inconclusive, "\n"), results.ChangesFile+" is not what was recorded: it holds 0 lines",
+		"without the store's own account")
 }
 
 // TestFollow: a violation is found while the run is still being recorded.
@@ -332,9 +335,8 @@ func TestFollow(t *testing.T) {
 	from, err := results.Open("testdata/kinds/etcd")
 	require.NoError(t, err)
 	h, _, err := from.History()
-	if err != nil || !stale(h) {
-		t.Fatal("no read can be stale", err)
-	}
+	require.NoError(t, err, "no read can be stale %v", err)
+	require.True(t, stale(h), "no read can be stale %v", err)
 	file, err := from.ReadPlan()
 	require.NoError(t, err)
 	dir, err := results.Create(filepath.Join(t.TempDir(), "run"))
@@ -353,9 +355,9 @@ func TestFollow(t *testing.T) {
 	}
 	select {
 	case r := <-found:
-		if r.Verdict != check.Invalid || len(r.Evidence) == 0 || !strings.Contains(r.Detail, "revision") {
-			t.Errorf("found %v", r)
-		}
+		assert.Equal(t, check.Invalid, r.Verdict)
+		assert.NotEmpty(t, r.Evidence)
+		assert.Contains(t, r.Detail, "revision")
 	case <-time.After(5 * time.Minute): // it has the lowest priority
 		t.Error("nothing was found")
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -79,18 +80,18 @@ func TestChecksOfChangedFaultsKeepTheirResultsOrAreUnknown(t *testing.T) {
 		return got
 	}
 	saysSo := func(note string) bool { return strings.HasSuffix(note, "the faults did keep their stored results") }
-	if got := judge(&stored); got.Verdict != results.StatusValid || !slices.ContainsFunc(got.Notes, saysSo) {
-		t.Errorf("with passed checks: got %s and the notes %q, want valid and a note", got.Verdict, got.Notes)
-	}
+	got := judge(&stored)
+	assert.Equal(t, results.StatusValid, got.Verdict, "with passed checks: want valid and a note")
+	assert.True(t, slices.ContainsFunc(got.Notes, saysSo),
+		"with passed checks: got %s and the notes %q, want valid and a note", got.Verdict, got.Notes)
 	stored.Defects = []results.Defect{{Check: "effects", Why: "fault 1 did nothing"}}
 	if got := judge(&stored); got.Verdict != results.StatusInconclusive {
 		t.Errorf("with a failed check: got %s, want inconclusive", got.Verdict)
 	}
 	first := judge(nil)
 	second := judge(&first)
-	if first.Verdict != results.StatusUnknown || second.Verdict != results.StatusUnknown {
-		t.Errorf("without a summary: got %s and then %s, want unknown twice", first.Verdict, second.Verdict)
-	}
+	assert.Equal(t, results.StatusUnknown, first.Verdict, "without a summary: want unknown twice")
+	assert.Equal(t, results.StatusUnknown, second.Verdict, "without a summary: want unknown twice")
 }
 
 func TestOtherValidityChecksStillRunIfTheFaultsHaveChanged(t *testing.T) {
@@ -103,9 +104,9 @@ func TestOtherValidityChecksStillRunIfTheFaultsHaveChanged(t *testing.T) {
 	require.NoError(t, err)
 	got, err := testJudge.Conclude(dir)
 	isOfPhases := func(d results.Defect) bool { return d.Check == "phases" }
-	if err != nil || !slices.ContainsFunc(got.Defects, isOfPhases) {
-		t.Errorf("with a phase recorded twice: got the defects %v and %v", got.Defects, err)
-	}
+	assert.NoError(t, err, "with a phase recorded twice")
+	assert.True(t, slices.ContainsFunc(got.Defects, isOfPhases),
+		"with a phase recorded twice: got the defects %v and %v", got.Defects, err)
 }
 
 func TestAStoredViolationStandsUntilItsCheckRunsAgain(t *testing.T) {

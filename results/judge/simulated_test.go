@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -21,9 +22,9 @@ const simulated = "testdata/simulated/leader"
 // about it as well.
 func TestSimulatedRecord(t *testing.T) {
 	s := subjectAt(t, simulated)
-	if v, why, _ := s.verdict(t, s.history(t)); v != results.StatusValid || !s.p.Simulated {
-		t.Fatalf("as recorded it is %s: %s", v, why)
-	}
+	v, why, _ := s.verdict(t, s.history(t))
+	require.Equal(t, results.StatusValid, v, "as recorded it is %s: %s", v, why)
+	require.True(t, s.p.Simulated, "as recorded it is %s: %s", v, why)
 	for _, c := range []plant{
 		{"the fault was healed too early", validity.Injections, func(h *history.History) { at(h, history.Healed, -500*time.Millisecond) }},
 		{"an operation is missing", validity.Clients, func(h *history.History) {
@@ -35,9 +36,10 @@ func TestSimulatedRecord(t *testing.T) {
 		c.do(h)
 		adapt(h)
 		v, why, found := s.verdict(t, h)
-		if v == results.StatusValid || !slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Check == c.want }) {
-			t.Errorf("%s: %s, %s; want the validity check %s violated, found %v", c.name, v, why, c.want, found)
-		}
+		assert.NotEqual(t, results.StatusValid, v,
+			"%s: %s; want the validity check %s violated, found %v", c.name, why, c.want, found)
+		assert.True(t, slices.ContainsFunc(found, func(d validity.Defect) bool { return d.Check == c.want }),
+			"%s: %s, %s; want the validity check %s violated, found %v", c.name, v, why, c.want, found)
 	}
 }
 
@@ -93,7 +95,11 @@ func TestRedrawOldVerdicts(t *testing.T) {
 	require.NoError(t, testJudge.Redraw(dir, old))
 	s, err := dir.ReadSummary()
 	i := slices.IndexFunc(s.Checks, func(r check.Result) bool { return r.Name == "revisions" })
-	if err != nil || now == nil || s.Checks[i].Kept == nil || *s.Checks[i].Kept != *now {
-		t.Errorf("%v: kept are %+v, want %+v", err, s.Checks[i].Kept, now)
+	if assert.NoError(t, err) {
+		if assert.NotNil(t, now) {
+			if assert.NotNil(t, s.Checks[i].Kept) {
+				assert.Equal(t, *now, *s.Checks[i].Kept)
+			}
+		}
 	}
 }

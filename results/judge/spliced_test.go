@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -34,13 +35,14 @@ func TestASplicedHistoryAccusesOnlyTheNodeThatDiffers(t *testing.T) {
 	require.NoError(t, err)
 	const want = "INVALID  Agreement of replicas violated: the data of n2 differs from that of n1 and n3"
 	for way, s := range map[string]results.Summary{"in memory": inMemory, "streamed": streamed} {
-		if !strings.HasPrefix(s.Answer, want) || len(s.Inconclusive) > 0 {
-			t.Errorf("%s: got %q with the defects %q, want %s", way, s.Answer, s.Inconclusive, want)
-		}
+		assert.True(t, strings.HasPrefix(s.Answer, want),
+			"%s: got %q with the defects %q, want %s", way, s.Answer, s.Inconclusive, want)
+		assert.Empty(t, s.Inconclusive, way)
 		for _, c := range s.Checks {
 			citesLog := strings.Contains(c.Detail, "n1's") || strings.Contains(c.Detail, "own account")
-			if c.Verdict == check.Invalid && (citesLog || c.Missing != nil) {
-				t.Errorf("%s: got %v, want no finding that rests on the history", way, c)
+			if c.Verdict == check.Invalid {
+				assert.False(t, citesLog, "%s: %v; want no finding that rests on the history", way, c)
+				assert.Nil(t, c.Missing, "%s: %v; want no finding that rests on the history", way, c)
 			}
 		}
 		if c := checkNamed(t, s.Checks, "revisions"); c.Verdict != check.Invalid {
@@ -62,8 +64,9 @@ func TestFinalReadsShowALossBesideASplicedHistory(t *testing.T) {
 			}
 		}
 	})
-	if c := checkNamed(t, s.Checks, "durable"); c.Missing == nil || !slices.Equal(c.Missing.Keys, []string{"3"}) {
-		t.Errorf("got %v with the loss %v, want lost writes of key 3 alone", c, c.Missing)
+	c := checkNamed(t, s.Checks, "durable")
+	if assert.NotNil(t, c.Missing, "want lost writes of key 3 alone") {
+		assert.Equal(t, []string{"3"}, c.Missing.Keys, "want lost writes of key 3 alone")
 	}
 	// Streaming decides neither check, and an earlier release's loss may rest on the history.
 	for definitions, durable := range map[int]check.Verdict{s.Definitions: check.Invalid, 15: check.Unknown} {
@@ -123,8 +126,9 @@ func TestLeasesAreCheckedAlikeInMemoryAndStreamed(t *testing.T) {
 	want := checkNamed(t, summariseDir(t, dir, nil).Checks, "lease")
 	_, checks, err := stream(dir, partSize)
 	got := checkNamed(t, checks, "lease")
-	if err != nil || got.String() != want.String() || got.Verdict != check.Valid {
-		t.Errorf("streamed: got %v and %v, want %v", got, err, want)
+	if assert.NoError(t, err, "streamed: %v", got) {
+		assert.Equal(t, want.String(), got.String(), "streamed: %v", got)
+		assert.Equal(t, check.Valid, got.Verdict, "streamed: %v", got)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -95,10 +96,8 @@ func TestOtherDefectsBesideABug(t *testing.T) {
 		tc.plant(h)
 		adapt(h)
 		sum := s.judgeInMemory(t, h)
-		if sum.Verdict != tc.want || (len(sum.StoreFindings) > 0) != tc.wantFindings {
-			t.Errorf("%s, %s: got %s with the findings %q, want %s",
-				tc.record, tc.defect, sum.Verdict, sum.StoreFindings, tc.want)
-		}
+		assert.Equal(t, tc.want, sum.Verdict, "tc.record %s, tc.defect %s", tc.record, tc.defect)
+		assert.Equal(t, tc.wantFindings, len(sum.StoreFindings) > 0, "tc.record %s, tc.defect %s", tc.record, tc.defect)
 	}
 }
 
@@ -108,10 +107,11 @@ func TestSummarisingAgainKeepsTheStoresFindings(t *testing.T) {
 	want := s.judgeInMemory(t, s.honest)
 	require.NoError(t, dir.WriteSummary(want))
 	got, err := summary.Again(dir)
-	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
-		!slices.Equal(got.Inconclusive, want.Inconclusive) {
-		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Reason, got.Inconclusive, err, want.Reason)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, results.StatusUnknown, got.Verdict)
+	assert.Equal(t, want.Reason, got.Reason)
+	assert.True(t, slices.Equal(got.Inconclusive, want.Inconclusive),
+		"got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Reason, got.Inconclusive, err, want.Reason)
 }
 
 func TestStreamingKeepsTheStoresFindings(t *testing.T) {
@@ -120,10 +120,13 @@ func TestStreamingKeepsTheStoresFindings(t *testing.T) {
 	want := s.judgeInMemory(t, s.honest)
 	require.NoError(t, dir.WriteSummary(want))
 	got, err := testJudge.Stream(dir)
-	if err != nil || got.Verdict != results.StatusUnknown || got.Reason != want.Reason ||
-		!slices.Equal(got.Inconclusive, want.Inconclusive) || !strings.HasPrefix(got.Answer, "UNKNOWN") {
-		t.Errorf("got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Answer, got.Inconclusive, err, want.Reason)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, results.StatusUnknown, got.Verdict)
+	assert.Equal(t, want.Reason, got.Reason)
+	assert.True(t, slices.Equal(got.Inconclusive, want.Inconclusive),
+		"got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Answer, got.Inconclusive, err, want.Reason)
+	assert.True(t, strings.HasPrefix(got.Answer, "UNKNOWN"),
+		"got %s, %q, %q, %v; want unknown, %q", got.Verdict, got.Answer, got.Inconclusive, err, want.Reason)
 }
 
 // The record has a single key, so a damaged value can equal one that is written later.
@@ -242,8 +245,9 @@ func TestFourWaysOfJudgingAgree(t *testing.T) {
 			if violated {
 				want = check.Invalid
 			}
-			if got != want && (got != check.Unknown || !mayBeUnknown) {
-				t.Errorf("%s, %s: got %s, want %s", name, way, got, want)
+			if got != want {
+				assert.Equal(t, check.Unknown, got, "name %s, way %s", name, way)
+				assert.True(t, mayBeUnknown, "name %s, way %s", name, way)
 			}
 		}
 		return verdicts["live"] == check.Invalid
@@ -281,9 +285,9 @@ func TestStaleReadThatOnlyRevisionsShow(t *testing.T) {
 	if !want.MatchString(sum.Answer) {
 		t.Errorf("got %q, want %s", sum.Answer, want)
 	}
-	if rows := rowsOf(sum); sum.Reads != nil || !strings.Contains(rows, "stale reads | at least 1") {
-		t.Errorf("got the count %+v and these rows, want at least one stale read:\n%s", sum.Reads, rows)
-	}
+	rows := rowsOf(sum)
+	assert.Nil(t, sum.Reads, "want at least one stale read:\n%s", rows)
+	assert.Contains(t, rows, "stale reads | at least 1", "want at least one stale read:\n%s", rows)
 }
 
 // A client program has its own clock, which may explain a stale read. reckon's load drivers have none.
@@ -338,9 +342,9 @@ func TestEveryViolationHasABrief(t *testing.T) {
 					continue
 				}
 				found[r.Name] = true
-				if !namesPlace.MatchString(r.Brief) || len(strings.Fields(r.Brief)) > maxWords {
-					t.Errorf("%s: %s: got %q for %q", story.name, r.Name, r.Brief, r.Detail)
-				}
+				assert.Regexp(t, namesPlace, r.Brief, "%s: %s, %q", story.name, r.Name, r.Detail)
+				assert.LessOrEqual(t, len(strings.Fields(r.Brief)), maxWords,
+					"%s: %s, %q", story.name, r.Name, r.Detail)
 			}
 		}
 	}

@@ -3,6 +3,8 @@ package judge
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -20,8 +22,10 @@ func TestEveryThresholdKeepsItsResult(t *testing.T) {
 	var s results.Summary
 	for range 2 { // judging again replaces the results
 		applyThresholds(&s, []ThresholdFunc{thresholds(missed), thresholds(met), thresholds()})
-		if got := s.Thresholds; len(got) != 2 || got[0].Name != missed.Name || got[1].Name != met.Name {
-			t.Errorf("got %v", got)
+		got := s.Thresholds
+		if assert.Len(t, got, 2) {
+			assert.Equal(t, missed.Name, got[0].Name)
+			assert.Equal(t, met.Name, got[1].Name)
 		}
 	}
 }

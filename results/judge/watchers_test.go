@@ -18,9 +18,8 @@ func TestWatchersAreRecounted(t *testing.T) {
 	h, info, err := summary.Read(dir)
 	require.NoError(t, err)
 	s := summary.Of(h, info, nil)
-	if s.Watch == nil || s.Watch.Late.All.N < 100 {
-		t.Fatalf("%+v", s.Watch)
-	}
+	require.NotNil(t, s.Watch)
+	require.GreaterOrEqual(t, s.Watch.Late.All.N, 100)
 	for _, wrong := range resultstest.Recount(h, info, s) {
 		t.Error(wrong)
 	}

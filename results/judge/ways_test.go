@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -77,9 +78,8 @@ func replaceIn(file, pattern, with string) func(*testing.T, *results.Dir) {
 	return func(t *testing.T, dir *results.Dir) {
 		t.Helper()
 		b, err := os.ReadFile(dir.Path(file))
-		if err != nil || !regexp.MustCompile(pattern).Match(b) {
-			t.Fatalf("%s lacks %s: %v", file, pattern, err)
-		}
+		require.NoError(t, err, "%s lacks %s", file, pattern)
+		require.True(t, regexp.MustCompile(pattern).Match(b), "%s lacks %s: %v", file, pattern, err)
 		require.NoError(t, dir.WriteFile(file, regexp.MustCompile(pattern).ReplaceAll(b, []byte(with))))
 	}
 }
@@ -110,9 +110,9 @@ func TestEveryWayGivesTheSameResult(t *testing.T) {
 				tc.edit(t, dir)
 			}
 			first, err := testJudge.Conclude(dir, thresholdsOf(tc.threshold))
-			if err != nil || !strings.HasPrefix(first.Answer, tc.want+" ") {
-				t.Fatalf("got %q and %v, want %s", first.Answer, err, tc.want)
-			}
+			require.NoError(t, err)
+			require.True(t, strings.HasPrefix(first.Answer, tc.want+" "),
+				"got %q and %v, want %s", first.Answer, err, tc.want)
 			order := slices.Repeat(slices.Sorted(maps.Keys(ways)), 2)
 			rand.New(rand.NewPCG(uint64(i), 0)).Shuffle(len(order), reflect.Swapper(order))
 			for n, name := range order {
@@ -137,9 +137,10 @@ func TestStreamingChecksThePassesOfANewRecord(t *testing.T) {
 	dir := copied(t, bugRecords+"workers")
 	replaceIn(results.PassesFile, `"files":`, `"files":1`)(t, dir)
 	r, checks, err := stream(dir, partSize)
-	if s, err := r.store(checks, err); err != nil || !strings.HasPrefix(s.Reason, "Inconclusive: passes: ") {
-		t.Errorf("got %q and %v, want the validity check passes to fail", s.Reason, err)
-	}
+	s, err := r.store(checks, err)
+	assert.NoError(t, err, "want the validity check passes to fail")
+	assert.True(t, strings.HasPrefix(s.Reason, "Inconclusive: passes: "),
+		"got %q and %v, want the validity check passes to fail", s.Reason, err)
 }
 
 // Streaming cannot check watches, but it can tell what was found before.
@@ -152,12 +153,12 @@ func TestStreamingKeepsWhatWatchesShowed(t *testing.T) {
 		require.NoError(t, dir.WriteSummary(first))
 		r, checks, err := stream(dir, partSize)
 		s, err := r.store(checks, err)
-		if err != nil || s.Checks[i].Verdict != want {
-			t.Errorf("stored as %s: got %+v and %v, want %s", stored, s.Checks[i], err, want)
+		if assert.NoError(t, err, "stored as %s", stored) {
+			assert.Equal(t, want, s.Checks[i].Verdict, "stored as %s", stored)
 		}
-		if diff := cmp.Diff(first.Watch, s.Watch); diff != "" || s.Watch == nil {
-			t.Errorf("the watches' delays (-stored, +streamed):\n%s", diff)
-		}
+		diff := cmp.Diff(first.Watch, s.Watch)
+		assert.Empty(t, diff, "the watches' delays (-stored, +streamed):\n%s", diff)
+		assert.NotNil(t, s.Watch, "the watches' delays (-stored, +streamed):\n%s", diff)
 	}
 }
 
@@ -191,13 +192,12 @@ func TestThresholdsThatAnEarlierReleaseReplacedStayInTheReport(t *testing.T) {
 	old.ReplacedThresholds = []check.Result{{Name: "p50 < 1us", Verdict: check.Invalid}}
 	require.NoError(t, dir.WriteSummary(old))
 	s, err := testJudge.Conclude(dir, thresholdsOf("p50 < 1m"))
-	if got, want := verdictsOf(s.ReplacedThresholds), "p50 < 1us invalid"; err != nil || got != want {
-		t.Fatalf("got %q and %v, want %q", got, err, want)
-	}
+	got, want := verdictsOf(s.ReplacedThresholds), "p50 < 1us invalid"
+	require.NoError(t, err)
+	require.Equal(t, want, got)
 	page, err := os.ReadFile(dir.Path(results.ReportFile))
-	if err != nil || !strings.Contains(string(page), "replaced limit") {
-		t.Errorf("the report does not show the missed limit: %v", err)
-	}
+	assert.NoError(t, err, "the report does not show the missed limit")
+	assert.Contains(t, string(page), "replaced limit", "the report does not show the missed limit")
 }
 
 func TestTheWorkersAnswersArePartOfTheRecord(t *testing.T) {
@@ -222,8 +222,10 @@ func TestTheWorkersAnswersArePartOfTheRecord(t *testing.T) {
 		r, checks, err := stream(dir, partSize)
 		inMemory := summariseDir(t, dir, nil)
 		streamed, err := r.store(checks, err)
-		if err != nil || !strings.HasPrefix(inMemory.Answer, tc.want) || !strings.HasPrefix(streamed.Answer, tc.want) {
-			t.Errorf("%s: got %q, streamed %q and %v, want %s", tc.name, inMemory.Answer, streamed.Answer, err, tc.want)
-		}
+		assert.NoError(t, err, tc.name)
+		assert.True(t, strings.HasPrefix(inMemory.Answer, tc.want),
+			"%s: got %q, streamed %q and %v, want %s", tc.name, inMemory.Answer, streamed.Answer, err, tc.want)
+		assert.True(t, strings.HasPrefix(streamed.Answer, tc.want),
+			"%s: got %q, streamed %q and %v, want %s", tc.name, inMemory.Answer, streamed.Answer, err, tc.want)
 	}
 }

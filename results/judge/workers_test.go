@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/worker"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -50,9 +52,9 @@ func TestCheckedFilesAgreeWithPlan(t *testing.T) {
 			t.Errorf("%s: %d distinct files, want %d", s.name, got, distinct)
 		}
 		checked := func() int64 { return summary.Of(h, summary.InfoOfPlan(s.p, s.file, nil), nil).Kibishii.Checked }
-		if got := checked(); got != want || want == 0 {
-			t.Fatalf("%s: %d files were checked, want %d", s.name, got, want)
-		}
+		got := checked()
+		require.Equal(t, want, got, s.name)
+		require.NotZero(t, want, s.name)
 		last.Files--
 		if got := checked(); got != want-1 {
 			t.Errorf("%s: %d files were checked after a worker skipped one of %d", s.name, got, want)

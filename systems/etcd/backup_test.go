@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc/codes"
@@ -42,9 +43,9 @@ func TestASnapshotMustHaveItsSizeAndHash(t *testing.T) {
 			return &pb.SnapshotResponse{Blob: []byte(parts[sent-1]), RemainingBytes: uint64(max(0, 6-3*sent))}, nil
 		}
 		size, err := verifySnapshot(receive, func() { begun++ })
-		if got := fmt.Sprint(size, err); !strings.Contains(got, want) || begun != 1 {
-			t.Errorf("%q: got %s after %d beginnings, want %s", parts, got, begun, want)
-		}
+		got := fmt.Sprint(size, err)
+		assert.Contains(t, got, want, "%q", parts)
+		assert.Equal(t, 1, begun, "%q", parts)
 		if _, isDamage := errors.AsType[admin.DamagedSnapshotError](err); isDamage != (err != nil) {
 			t.Errorf("%q: got the error %#v, want a DamagedSnapshotError", parts, err)
 		}

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -57,10 +59,8 @@ func TestAwaitPeerServer(t *testing.T) {
 				return nil, fmt.Errorf("host n1: %w", tc.err)
 			}
 			new(etcd).AwaitPeerServer(ctx, reckon.Member{Name: "n1", Addr: netip.MustParseAddr("127.0.0.1")}, dial)
-			if dials.Load() != tc.wantDials || gets.Load() != tc.wantGets {
-				t.Errorf("got %d dials and %d requests, want %d and %d",
-					dials.Load(), gets.Load(), tc.wantDials, tc.wantGets)
-			}
+			assert.Equal(t, tc.wantDials, dials.Load())
+			assert.Equal(t, tc.wantGets, gets.Load())
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"golang.org/x/net/http2"
 	"google.golang.org/grpc"
@@ -57,9 +58,10 @@ func TestAWriteThatWasSentNeverCountsAsFailed(t *testing.T) {
 					pb.RegisterKVServer(g, m)
 					pb.RegisterLeaseServer(g, m)
 				})
-				if got := c.Do(ctx, op); got.Outcome != history.Unknown || !strings.HasPrefix(got.Error, "through ") {
-					t.Errorf("got %v (%s), want unknown, through a member", got.Outcome, got.Error)
-				}
+				got := c.Do(ctx, op)
+				assert.Equal(t, history.Unknown, got.Outcome, "want unknown, through a member")
+				assert.True(t, strings.HasPrefix(got.Error, "through "),
+					"got %v (%s), want unknown, through a member", got.Outcome, got.Error)
 			})
 		}
 	}
@@ -71,9 +73,10 @@ func TestAWriteThatWasNeverSentHasFailed(t *testing.T) {
 			c := serve(t, (*grpc.Server).Stop)
 			ctx, cancel := context.WithTimeout(t.Context(), 2*reconnectDelay)
 			defer cancel()
-			if got := c.Do(ctx, op); got.Outcome != history.Failed || !strings.HasPrefix(got.Error, "never sent: ") {
-				t.Errorf("got %v (%s), want failed, and never sent", got.Outcome, got.Error)
-			}
+			got := c.Do(ctx, op)
+			assert.Equal(t, history.Failed, got.Outcome, "want failed, and never sent")
+			assert.True(t, strings.HasPrefix(got.Error, "never sent: "),
+				"got %v (%s), want failed, and never sent", got.Outcome, got.Error)
 		})
 	}
 }
@@ -130,9 +133,9 @@ func TestAWriteThatWasRefusedUnprocessedMovesToAnotherConnection(t *testing.T) {
 				pb.RegisterKVServer(g, obliging{})
 				pb.RegisterLeaseServer(g, obliging{})
 			})
-			if got := c.Do(t.Context(), op); got.Outcome != history.OK || got.Member == "" {
-				t.Errorf("got %v (%s) from %q, want ok from a member", got.Outcome, got.Error, got.Member)
-			}
+			got := c.Do(t.Context(), op)
+			assert.Equal(t, history.OK, got.Outcome, "%s; want ok from a member", got.Error)
+			assert.NotEmpty(t, got.Member, "%s; want ok from a member", got.Error)
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/stretchr/testify/assert"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -52,9 +53,8 @@ func TestABadWatchOfTheHistoryIsTheStoresFailure(t *testing.T) {
 			}
 			want := answers.WatchError{Node: "n1", Stalled: tc.stalled, What: tc.want}
 			got, isBad := errors.AsType[*answers.WatchError](err)
-			if (err == nil) != (tc.want == "") || (err != nil && (!isBad || *got != want)) {
-				t.Errorf("%s: got %#v, want %#v", tc.responses, err, want)
-			}
+			assert.Equal(t, tc.want == "", err == nil, tc.responses)
+			assert.False(t, err != nil && (!isBad || *got != want), "%s: got %#v, want %#v", tc.responses, err, want)
 		})
 	}
 }

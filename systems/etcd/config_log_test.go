@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -102,15 +103,15 @@ func TestTheLogOfARealEtcdGivesItsSettings(t *testing.T) {
 		}
 		slices.Sort(want["etcd-flag"])
 		slices.Sort(flags["etcd-flag"])
-		if system != "etcd-no-pre-vote" || !maps.EqualFunc(flags, want, slices.Equal) {
-			t.Errorf("%s: got %s %v, want etcd-no-pre-vote %v", source, system, flags, want)
-		}
+		assert.Equal(t, "etcd-no-pre-vote", system, "%s: want etcd-no-pre-vote %v", source, want)
+		assert.True(t, maps.EqualFunc(flags, want, slices.Equal),
+			"%s: got %s %v, want etcd-no-pre-vote %v", source, system, flags, want)
 		if warns := len(imported.Warnings) > 0; warns != (source == "file") {
 			t.Errorf("%s: got the warnings %q, want some only for a file", source, imported.Warnings)
 		}
-		if got := fmt.Sprint(imported); strings.Contains(got, secret) || strings.Contains(got, "127.0.0.1") {
-			t.Errorf("%s: got %s, want no name, address or password", source, got)
-		}
+		got := fmt.Sprint(imported)
+		assert.NotContains(t, got, secret, "%s: want no name, address or password", source)
+		assert.NotContains(t, got, "127.0.0.1", "%s: want no name, address or password", source)
 	}
 }
 

@@ -3,9 +3,9 @@ package etcd
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -19,8 +19,7 @@ func TestConfigErrorsShowNoInterpolatedValue(t *testing.T) {
 		text := "services: {etcd: {image: etcd, command: 'etcd --" + name + "=${SECRET}'}}"
 		require.NoError(t, os.WriteFile(e.configFile, []byte(text), 0o600))
 		_, _, _, err := e.ImportFlags(plan.Flags{configFlag: {e.configFile}}, plan.ImportTarget{Nodes: 3})
-		if err == nil || !strings.Contains(err.Error(), name) || strings.Contains(err.Error(), "hunter") {
-			t.Errorf("%s: got %v", name, err)
-		}
+		assert.ErrorContains(t, err, name, name)
+		assert.NotContains(t, err.Error(), "hunter", name)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -48,9 +49,7 @@ func checkImports(t *testing.T, into plan.ImportTarget, cases []importCase) {
 		all, err := importArguments(t, append(strings.Fields(tc.arguments), "--etcd-config="+path), into)
 		got := strings.ReplaceAll(strings.Join(all, " "), "--etcd-flag=", "")
 		if cause, wantsError := strings.CutPrefix(tc.want, "error: "); wantsError {
-			if err == nil || !strings.Contains(err.Error(), cause) {
-				t.Errorf("%q %s: got %s, %v; want an error with %s", tc.file, tc.arguments, got, err, cause)
-			}
+			assert.ErrorContains(t, err, cause, "%q %s: %s", tc.file, tc.arguments, got)
 		} else if err != nil || got != tc.want {
 			t.Errorf("%q %s: got %s, %v; want %s", tc.file, tc.arguments, got, err, tc.want)
 		}
@@ -256,17 +255,17 @@ func TestTheTuningOfReplacedServicesApplies(t *testing.T) {
 			return all
 		}}
 	}
-	if got, err := importArguments(t, nil, into("etcd --name a")); err != nil || fmt.Sprint(got) != "[]" {
-		t.Errorf("without tuning: got %q, %v, want no import", got, err)
-	}
+	got, err := importArguments(t, nil, into("etcd --name a"))
+	assert.NoError(t, err, "without tuning")
+	assert.Equal(t, "[]", fmt.Sprint(got), "without tuning")
 	tuned := into("--feature-gates=CompactHashCheck=true", "etcd --feature-gates=CompactHashCheck=true "+
 		"--election-timeout 5000 --heartbeat-interval 500 --listen-client-urls http://h:1,https://h:2")
 	first, err := importArguments(t, nil, tuned)
 	const own = "--etcd-flag=n2:election-timeout=5000"
-	if err != nil || !slices.Contains(first, own) || slices.Contains(first, "--tls=all") {
-		t.Fatalf("got %q, %v, want the timeout for n2, and no TLS", first, err)
-	}
-	if again, err := importArguments(t, first[1:], tuned); err != nil || !slices.Equal(again, first) {
-		t.Errorf("with the flags of its own plan: got %q, %v, want %q", again, err, first)
-	}
+	require.NoError(t, err, "want the timeout for n2, and no TLS")
+	require.Contains(t, first, own, "want the timeout for n2, and no TLS")
+	require.NotContains(t, first, "--tls=all", "want the timeout for n2, and no TLS")
+	again, err := importArguments(t, first[1:], tuned)
+	assert.NoError(t, err, "with the flags of its own plan")
+	assert.True(t, slices.Equal(again, first), "with the flags of its own plan: got %q, %v, want %q", again, err, first)
 }

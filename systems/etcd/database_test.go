@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -53,9 +54,9 @@ func TestFillMakesTheSizeAndRevisionThatItAnnounces(t *testing.T) {
 	const size = 20 << 20
 	s, err := inspectDatabase(t.Context(), database(t, size))
 	require.NoError(t, err)
-	if s.Revision != summaryOfFilled(size).Revision || s.Bytes < size || s.Bytes > size*103/100 {
-		t.Errorf("%+v, announced %+v", s, summaryOfFilled(size))
-	}
+	assert.Equal(t, summaryOfFilled(size).Revision, s.Revision)
+	assert.GreaterOrEqual(t, s.Bytes, int64(size))
+	assert.LessOrEqual(t, s.Bytes, int64(size*103/100))
 }
 
 func TestInspect(t *testing.T) {
@@ -64,9 +65,10 @@ func TestInspect(t *testing.T) {
 		entry{"meta", "finishedCompactRev", revisionKey(120)},
 		entry{"meta", "storageVersion", "3.6.0"}, entry{"cluster", "clusterVersion", "3.10.0"},
 	))
-	if err != nil || s.Revision != 120 || s.Version != "3.10" || s.Prefix != "/reckon-2/" {
-		t.Errorf("%+v, %v", s, err)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, int64(120), s.Revision)
+	assert.Equal(t, "3.10", s.Version)
+	assert.Equal(t, "/reckon-2/", s.Prefix)
 }
 
 func TestDamageIsRefusedWithoutQuotingData(t *testing.T) {
@@ -114,9 +116,8 @@ func TestFileOfARunningMemberIsRefused(t *testing.T) {
 	db, err := bbolt.Open(path, 0o600, nil)
 	require.NoError(t, err)
 	defer db.Close()
-	if _, err := inspectDatabase(t.Context(), path); err == nil || !strings.Contains(err.Error(), "a running etcd") {
-		t.Error(err)
-	}
+	_, err = inspectDatabase(t.Context(), path)
+	assert.ErrorContains(t, err, "a running etcd")
 }
 
 func TestCopy(t *testing.T) {
@@ -127,9 +128,9 @@ func TestCopy(t *testing.T) {
 	require.NoError(t, err)
 	to := filepath.Join(t.TempDir(), "copy")
 	require.NoError(t, copySnapshot(t.Context(), to, from, before.SHA256, func(int64) {}))
-	if after, err := inspectDatabase(t.Context(), from); err != nil || after != before {
-		t.Errorf("the original has changed: %+v, %v", after, err)
-	}
+	after, err := inspectDatabase(t.Context(), from)
+	assert.NoError(t, err, "the original has changed")
+	assert.Equal(t, before, after, "the original has changed")
 	if copySnapshot(t.Context(), to+"2", from, "another", func(int64) {}) == nil {
 		t.Error("a file that has changed was copied")
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/bbolt"
 
@@ -35,8 +36,8 @@ func TestSnapshotsThatCannotRunAreRefused(t *testing.T) {
 		{"etcd", "n2:quota-backend-bytes=1000000", "leaves no room in the quota of 1 MB"},
 	} {
 		_, err := systemtest.New(t, c.system, from, "--etcd-flag="+c.flag).(*etcd).Dataset(t.Context())
-		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
-			t.Errorf("%+v: %v", c, err)
+		if assert.Equal(t, c.want == "", err == nil, "%+v", c) {
+			assert.False(t, err != nil && !strings.Contains(err.Error(), c.want), "%+v: %v", c, err)
 		}
 	}
 }
@@ -55,9 +56,8 @@ func TestSavedChangesLeaveOutTheDataset(t *testing.T) {
 		e.Use(reckon.Prepared{Data: &c.data})
 		var got []history.Change
 		for change, err := range e.Saved(file) {
-			if err != nil || strings.Contains(change.Key, "filler") {
-				t.Fatalf("%+v, %v", change, err)
-			}
+			require.NoError(t, err, "change %+v, err %v", change, err)
+			require.NotContains(t, change.Key, "filler", "change %+v, err %v", change, err)
 			got = append(got, change)
 		}
 		if len(got) != c.want {

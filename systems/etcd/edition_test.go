@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -56,17 +57,19 @@ func TestPrepareTakesABinary(t *testing.T) {
 	for _, try := range []struct{ system, flag string }{{"etcd@" + reexec.Self(), "--failure-timeout=1"}, {"etcd", "--etcd-binary=" + reexec.Self()}} {
 		p, s, err := prepare(t, try.system, try.flag)
 		require.NoError(t, err)
-		if p.Arg != try.system || p.Path != reexec.Self() || !strings.HasPrefix(p.Version, "3.") || len(p.SHA256) != 64 || len(p.Renamed) != 0 {
-			t.Errorf("%s: prepared %+v", try.system, p)
-		}
+		assert.Equal(t, try.system, p.Arg, try.system)
+		assert.Equal(t, reexec.Self(), p.Path, try.system)
+		assert.True(t, strings.HasPrefix(p.Version, "3."), "%s: prepared %+v", try.system, p)
+		assert.Len(t, p.SHA256, 64, try.system)
+		assert.Empty(t, p.Renamed, try.system)
 		version, err := s.(reckon.Versioner).Version()
-		if want := "etcd " + p.Version + ", " + p.Path; version != want || err != nil {
-			t.Errorf("%s: version %q, %v; want %q", try.system, version, err, want)
-		}
+		want := "etcd " + p.Version + ", " + p.Path
+		assert.Equal(t, want, version, try.system)
+		assert.NoError(t, err, try.system)
 	}
-	if p, _, err := prepare(t, "etcd"); p != nil || err != nil {
-		t.Errorf("the etcd that is built in: prepared %v, %v; want nothing to do", p, err)
-	}
+	p, _, err := prepare(t, "etcd")
+	assert.Nil(t, p, "the etcd that is built in: want nothing to do")
+	assert.NoError(t, err, "the etcd that is built in: want nothing to do")
 }
 
 // A plan that is run again has the path of the earlier run, which may have been made in a virtual machine.
@@ -75,8 +78,9 @@ func TestPrepareForgetsTheEarlierRun(t *testing.T) {
 	for _, s := range []reckon.System{systemtest.New(t, "etcd@"+path), systemtest.New(t, "etcd", "--etcd-binary="+path)} {
 		again := s.(reckon.Preparer)
 		again.Use(reckon.Prepared{Path: "/usr/bin/system"})
-		if p, err := again.Prepare(t.Context(), new(bytes.Buffer)); err != nil || p.Path != path {
-			t.Errorf("prepared %+v, %v; want %s", p, err, path)
+		p, err := again.Prepare(t.Context(), new(bytes.Buffer))
+		if assert.NoError(t, err) {
+			assert.Equal(t, path, p.Path)
 		}
 	}
 }
@@ -93,9 +97,9 @@ func TestPrepareRefusesWhatIsNoEtcd(t *testing.T) {
 		script(t, "true"):                  `--version printed ""`,
 	} {
 		_, _, err := prepare(t, "etcd@"+path)
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), path) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%s: %v; want one line with the path and %q", path, err, want)
-		}
+		assert.ErrorContains(t, err, want, "%s: want one line with the path and %q", path, want)
+		assert.ErrorContains(t, err, path, "%s: want one line with the path and %q", path, want)
+		assert.NotContains(t, err.Error(), "\n", "%s: want one line with the path and %q", path, want)
 	}
 }
 
@@ -125,9 +129,8 @@ func TestPrepareMapsFlags(t *testing.T) {
 		}
 		p, s, err := prepare(t, c.system+"@"+fakeEtcd(t, "3.1.4", c.unknown...), flags...)
 		if c.wantErr != "" {
-			if err == nil || !strings.Contains(err.Error(), "etcd 3.1.4 ") || !strings.Contains(err.Error(), c.wantErr) {
-				t.Errorf("%s without %v: %v; want %q", c.system, c.unknown, err, c.wantErr)
-			}
+			assert.ErrorContains(t, err, "etcd 3.1.4 ", "%s without %v", c.system, c.unknown)
+			assert.ErrorContains(t, err, c.wantErr, "%s without %v", c.system, c.unknown)
 			continue
 		}
 		if err != nil || !maps.Equal(p.Renamed, c.renamed) {
@@ -147,17 +150,15 @@ func TestPrepareMapsFlags(t *testing.T) {
 // A value that etcd does not take is its own to refuse.
 func TestPrepareRefusesValues(t *testing.T) {
 	_, _, err := prepare(t, "etcd@"+reexec.Self(), "--etcd-flag=snapshot-count=many")
-	if err == nil || !strings.Contains(err.Error(), `invalid value "many" for flag -snapshot-count`) {
-		t.Errorf("%v, want etcd's own words", err)
-	}
+	assert.ErrorContains(t, err, `invalid value "many" for flag -snapshot-count`, "want etcd's own words")
 }
 
 func TestNoVersionRunsUnprepared(t *testing.T) {
 	one := reckon.Member{Name: "n1"}
 	c := systemtest.New(t, "etcd@v3.5.9").Command(one, []reckon.Member{one})
-	if _, err := os.Stat(c.Path); c.Path == "" || err == nil {
-		t.Errorf("it would run %q", c.Path)
-	}
+	_, err := os.Stat(c.Path)
+	assert.NotEmpty(t, c.Path, "it would run %q", c.Path)
+	assert.Error(t, err, "it would run %q", c.Path)
 }
 
 // proxy is a Go module proxy in a directory, with versions of etcd's server that do nothing but say
@@ -218,9 +219,8 @@ func TestBuildOnce(t *testing.T) {
 	for i := range paths {
 		wg.Go(func() {
 			exact, path, err := buildEtcd(t.Context(), "v3.5", &said[i])
-			if err != nil || exact != "v3.5.2" {
-				t.Errorf("built %q, %v; want the newest of 3.5", exact, err)
-			}
+			assert.NoError(t, err)
+			assert.Equal(t, "v3.5.2", exact)
 			paths[i] = path
 		})
 	}
@@ -237,13 +237,12 @@ func TestBuildOnce(t *testing.T) {
 	}
 	p, _, err := prepare(t, "etcd@v3.5")
 	require.NoError(t, err)
-	if p.Arg != "etcd@v3.5.2" || p.Version != "3.5.2" || p.Path != paths[0] {
-		t.Errorf("prepared %+v", p)
-	}
+	assert.Equal(t, "etcd@v3.5.2", p.Arg)
+	assert.Equal(t, "3.5.2", p.Version)
+	assert.Equal(t, paths[0], p.Path)
 	left, err := filepath.Glob(filepath.Join(filepath.Dir(filepath.Dir(paths[0])), "build-*"))
-	if err != nil || len(left) > 0 {
-		t.Errorf("left behind: %v, %v", left, err)
-	}
+	assert.NoError(t, err, "left behind")
+	assert.Empty(t, left, "left behind")
 }
 
 // The stand-in for etcd asks for Go 1.21. An earlier recipe has left another program in the cache.
@@ -273,9 +272,10 @@ func TestBuildWithoutProxy(t *testing.T) {
 	}
 	t.Setenv("GOPROXY", "off")
 	var said bytes.Buffer
-	if exact, _, err := buildEtcd(t.Context(), "v3.5", &said); err != nil || exact != "v3.5.2" || !strings.Contains(said.String(), "v3.5.2 is taken for etcd v3.5, as the newest that was built here") {
-		t.Errorf("got %q, %v; it said %q", exact, err, said.String())
-	}
+	exact, _, err := buildEtcd(t.Context(), "v3.5", &said)
+	assert.NoError(t, err)
+	assert.Equal(t, "v3.5.2", exact)
+	assert.Contains(t, said.String(), "v3.5.2 is taken for etcd v3.5, as the newest that was built here")
 	if _, _, err := buildEtcd(t.Context(), "v3.7", new(bytes.Buffer)); err == nil {
 		t.Error("v3.7 was taken from nowhere")
 	}
@@ -290,22 +290,18 @@ func TestBuildSaysWhatTheToolSays(t *testing.T) {
 		"v3.6":   "there is no release of etcd v3.6; there are v3.5",
 	} {
 		_, _, err := buildEtcd(t.Context(), version, new(bytes.Buffer))
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v; want %q", version, err, want)
-		}
+		assert.ErrorContains(t, err, want, version)
 	}
 	kept, err := filepath.Glob(filepath.Join(os.Getenv("XDG_CACHE_HOME"), "reckon", "etcd", "*", "etcd"))
-	if err != nil || len(kept) > 0 {
-		t.Errorf("what does not build was kept: %v, %v", kept, err)
-	}
+	assert.NoError(t, err, "what does not build was kept")
+	assert.Empty(t, kept, "what does not build was kept")
 }
 
 func TestBuildNeedsAToolchain(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	_, _, err := prepare(t, "etcd@v3.5.9")
-	if err == nil || !strings.Contains(err.Error(), "needs a Go toolchain") || !strings.Contains(err.Error(), "etcd@/") {
-		t.Errorf("%v; want the lack, and the other way", err)
-	}
+	assert.ErrorContains(t, err, "needs a Go toolchain", "want the lack, and the other way")
+	assert.ErrorContains(t, err, "etcd@/", "want the lack, and the other way")
 }
 
 // A build that is broken off ends at once, with the compilers that it started, and leaves nothing
@@ -342,9 +338,8 @@ func TestBuildEndsWithItsContext(t *testing.T) {
 		t.Fatal("it does not end")
 	}
 	left, err := filepath.Glob(filepath.Join(os.Getenv("XDG_CACHE_HOME"), "reckon", "etcd", "*", "*"))
-	if err != nil || len(left) > 0 {
-		t.Errorf("left behind: %v, %v", left, err)
-	}
+	assert.NoError(t, err, "left behind")
+	assert.Empty(t, left, "left behind")
 }
 
 // etcd goes one minor version up or down at a time, and so do members.
@@ -367,8 +362,9 @@ func TestVersionsThatFollow(t *testing.T) {
 			return &etcd{edition: edition{path: "/etcd"}, program: reckon.Prepared{Path: "/etcd", Version: version}}
 		}
 		err := member(c.from).CanBecome(member(c.to), c.lower)
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("from %s to %s, downgrade %v: %v; want %q", c.from, c.to, c.lower, err, c.want)
+		if assert.Equal(t, c.want == "", err == nil, "from %s to %s, downgrade %v", c.from, c.to, c.lower) {
+			assert.False(t, err != nil && !strings.Contains(err.Error(), c.want),
+				"from %s to %s, downgrade %v: %v; want %q", c.from, c.to, c.lower, err, c.want)
 		}
 	}
 }
@@ -383,8 +379,8 @@ func TestFlagsOfTheVersionThatFollows(t *testing.T) {
 		"enable-v2=true":                               "no such flag",
 	} {
 		err := first.CanBecome(systemtest.New(t, "etcd", "--etcd-flag="+given), false)
-		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v; want %q", given, err, want)
+		if assert.Equal(t, want == "", err == nil, given) {
+			assert.False(t, err != nil && !strings.Contains(err.Error(), want), "%s: %v; want %q", given, err, want)
 		}
 	}
 }
@@ -393,17 +389,17 @@ func TestFormerFlagBecomesAFeatureGate(t *testing.T) {
 	_, s, err := prepare(t, "etcd@"+reexec.Self(),
 		"--etcd-flag=experimental-initial-corrupt-check=true", "--etcd-flag=feature-gates=CompactHashCheck=true")
 	args := s.Command(reckon.Member{}, nil).Args
-	if err != nil || !slices.Contains(args, "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true") {
-		t.Errorf("%q, %v", args, err)
-	}
+	assert.NoError(t, err)
+	assert.Contains(t, args, "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true")
 }
 
 func TestABuildMayPrintOtherLinesFirst(t *testing.T) {
 	const warn = "echo 'warning: GOCOVERDIR not set' >&2; "
-	if got, err := etcdVersion(t.Context(), script(t, warn+"echo 'etcd Version: 3.7.5'")); got != "3.7.5" || err != nil {
-		t.Errorf("got the version %q and %v, want 3.7.5", got, err)
-	}
-	if m := undefinedFlag.FindStringSubmatch("debug\nflag provided but not defined: -x\n"); m == nil || m[1] != "x" {
-		t.Errorf("got the unknown flag %q, want x", m)
+	got, err := etcdVersion(t.Context(), script(t, warn+"echo 'etcd Version: 3.7.5'"))
+	assert.Equal(t, "3.7.5", got)
+	assert.NoError(t, err)
+	m := undefinedFlag.FindStringSubmatch("debug\nflag provided but not defined: -x\n")
+	if assert.NotNil(t, m) {
+		assert.Equal(t, "x", m[1])
 	}
 }

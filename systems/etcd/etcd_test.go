@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -133,9 +134,10 @@ func tellsItsPast(c *systemtest.Cluster, last int64) {
 		want := int64(2)
 		for change, err := range c.System.(reckon.Historian).Changes(c.Ctx(), m, systemtest.Direct) {
 			require.NoError(c.T, err)
-			if change.Revision != want || change.Version != want-1 || change.Key != "k" || change.Member != m.Name {
-				c.T.Fatalf("%s tells %+v, want revision %d", m.Name, change, want)
-			}
+			require.Equal(c.T, want, change.Revision, "%+v", change)
+			require.Equal(c.T, want-1, change.Version, "%+v", change)
+			require.Equal(c.T, "k", change.Key, "%+v", change)
+			require.Equal(c.T, m.Name, change.Member, "%+v", change)
 			want++
 		}
 		if want != last+1 {
@@ -158,8 +160,8 @@ func measures(c *systemtest.Cluster) {
 		for name := range recordedMetrics {
 			_, plain := sample[name]
 			_, histogram := sample[name+"_count"]
-			if !plain && !histogram && !later[name] {
-				c.T.Errorf("%s has no %s", m.Name, name)
+			if !plain && !histogram {
+				assert.True(c.T, later[name], "%s has no %s", m.Name, name)
 			}
 		}
 		all, err := scrape(c.Ctx(), connection.ClientURL(m)+"/metrics", nil, systemtest.Direct, func(f []byte) bool { return bytes.HasPrefix(f, []byte("etcd_")) })
@@ -170,9 +172,10 @@ func measures(c *systemtest.Cluster) {
 			}
 		}
 		fsyncs, err := c.System.(admin.MetricQuerier).Measure(c.Ctx(), m, "etcd_disk_wal_fsync_duration_seconds_count", systemtest.Direct)
-		if err != nil || fsyncs < sample["etcd_disk_wal_fsync_duration_seconds_count"] {
-			c.T.Errorf("%s: %v fsyncs (%v) when asked for them alone, after %v", m.Name, fsyncs, err, sample["etcd_disk_wal_fsync_duration_seconds_count"])
-		}
+		assert.NoError(c.T, err,
+			"%s: %v fsyncs (%v) when asked for them alone, after %v", m.Name, fsyncs, err, sample["etcd_disk_wal_fsync_duration_seconds_count"])
+		assert.GreaterOrEqual(c.T, fsyncs, sample["etcd_disk_wal_fsync_duration_seconds_count"],
+			"%s: %v fsyncs (%v) when asked for them alone, after %v", m.Name, fsyncs, err, sample["etcd_disk_wal_fsync_duration_seconds_count"])
 		leaders += sample["etcd_server_is_leader"]
 		fsyncs = sample["etcd_disk_wal_fsync_duration_seconds_count"]
 		for key, count := range sample {
@@ -180,9 +183,9 @@ func measures(c *systemtest.Cluster) {
 				c.T.Errorf("%s has no buckets, so it gives no quantiles", name)
 			}
 		}
-		if inf := sample["etcd_disk_wal_fsync_duration_seconds_le_+Inf"]; fsyncs == 0 || inf != fsyncs {
-			c.T.Errorf("%s: %v fsyncs, %v of them of any duration", m.Name, fsyncs, inf)
-		}
+		inf := sample["etcd_disk_wal_fsync_duration_seconds_le_+Inf"]
+		assert.NotZero(c.T, fsyncs, m.Name)
+		assert.Equal(c.T, fsyncs, inf, m.Name)
 	}
 	if leaders != 1 {
 		c.T.Errorf("%v members lead", leaders)
@@ -216,9 +219,9 @@ func TestPatience(t *testing.T) {
 	var last history.Change
 	for last = range c.System.(reckon.Historian).Changes(c.Ctx(), m, systemtest.Direct) {
 	}
-	if !last.Deleted || last.Revision != 5 || last.Key != "k" {
-		t.Errorf("the last change is %+v, want the deletion of k at revision 5", last)
-	}
+	assert.True(t, last.Deleted, "want the deletion of k at revision 5")
+	assert.Equal(t, int64(5), last.Revision, "want the deletion of k at revision 5")
+	assert.Equal(t, "k", last.Key, "want the deletion of k at revision 5")
 	_, err = client.kv.Compact(c.Ctx(), 3)
 	require.NoError(t, err)
 	refusesItsPast(c, "compacted")
@@ -229,9 +232,7 @@ func refusesItsPast(c *systemtest.Cluster, why string) {
 	var last error
 	for _, last = range c.System.(reckon.Historian).Changes(c.Ctx(), c.Members[0], systemtest.Direct) {
 	}
-	if last == nil || !strings.Contains(last.Error(), why) {
-		c.T.Errorf("changes: %v, want an error with %q", last, why)
-	}
+	assert.ErrorContains(c.T, last, why, "changes")
 }
 
 // TestWatchesFor: what the watches of a history hold in memory together is bounded, however large

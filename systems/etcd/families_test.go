@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestOnlyFamilies(t *testing.T) {
@@ -22,7 +24,8 @@ leader 1
 	got, err := filterFamilies(strings.NewReader(text), func(family []byte) bool {
 		return slices.Contains([]string{"wal_seconds", "sent_total", "leader"}, string(family))
 	})
-	if want := strings.Replace(wanted, "# TYPE sent_total", "sent_total_sum{x=\"leader\"} 2\n# TYPE sent_total", 1); err != nil || got.String() != want {
-		t.Errorf("%v, got\n%s\nwant\n%s", err, got, want)
+	want := strings.Replace(wanted, "# TYPE sent_total", "sent_total_sum{x=\"leader\"} 2\n# TYPE sent_total", 1)
+	if assert.NoError(t, err) {
+		assert.Equal(t, want, got.String())
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -24,7 +26,6 @@ func TestFollowingAddsNoWatcherToTheApplication(t *testing.T) {
 		cancel()
 	}
 	err := c.System.(admin.Compactor).FollowChanges(ctx, m, 0, systemtest.Direct, count)
-	if got != 0 || countErr != nil {
-		t.Errorf("got %d watchers and %v, want 0; FollowChanges ended with %v", got, countErr, err)
-	}
+	assert.Zero(t, got, "want 0; FollowChanges ended with %v", err)
+	assert.NoError(t, countErr, "want 0; FollowChanges ended with %v", err)
 }

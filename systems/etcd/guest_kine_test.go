@@ -5,11 +5,11 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
@@ -66,8 +66,7 @@ func TestVisitWritesNothingThatItCannotRemove(t *testing.T) {
 		require.NoError(t, g.Enter(external.Access{Prefix: "/reckon/x/"}, func(error) {}))
 		dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return listener.DialContext(ctx) }
 		_, err := g.Visit(t.Context(), []reckon.Member{{Name: "n1", Addr: netip.MustParseAddr("127.0.0.1")}}, dial)
-		if err == nil || !strings.Contains(err.Error(), "a part of etcd's API") || store.puts.Load() > 0 {
-			t.Errorf("with deletes %v: %d writes, and then %v", store.deletes, store.puts.Load(), err)
-		}
+		assert.ErrorContains(t, err, "a part of etcd's API")
+		assert.LessOrEqual(t, store.puts.Load(), int32(0), "with deletes %v", store.deletes)
 	}
 }

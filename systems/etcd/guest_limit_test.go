@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
@@ -36,8 +37,7 @@ func TestGuestLimitsOnlyPuts(t *testing.T) {
 			return nil
 		}
 		err := g.unary(t.Context(), "/etcdserverpb.KV/Txn", tc.request, nil, nil, invoke)
-		if !errors.Is(err, tc.want) || sent != (tc.want == nil) {
-			t.Errorf("%v: got error %v and sent %v, want error %v", tc.request, err, sent, tc.want)
-		}
+		assert.ErrorIs(t, err, tc.want, "%v", tc.request)
+		assert.Equal(t, tc.want == nil, sent, "%v", tc.request)
 	}
 }

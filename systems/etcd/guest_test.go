@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -54,8 +55,9 @@ func TestGuestStaysBelow(t *testing.T) {
 	} {
 		before := proto.Clone(c.asked)
 		got, err := g.rewriteRequest(t.Context(), nil, c.asked)
-		if err != nil || !proto.Equal(got.(proto.Message), c.want) {
-			t.Errorf("%v is asked as %v, %v; want %v", c.asked, got, err, c.want)
+		if assert.NoError(t, err, "%v", c.asked) {
+			assert.True(t, proto.Equal(got.(proto.Message), c.want),
+				"%v is asked as %v, %v; want %v", c.asked, got, err, c.want)
 		}
 		if !proto.Equal(before, c.asked) {
 			t.Errorf("%v became %v: it may be sent again", before, c.asked)
@@ -74,14 +76,13 @@ func TestGuestIsAnsweredItsOwnKeys(t *testing.T) {
 	}}}}}}
 	g.rewriteResponse(nested)
 	got := nested.Responses[0].GetResponseTxn().Responses[0].GetResponseRange().Kvs
-	if !proto.Equal(got[0], kv("a", 0)) || !proto.Equal(got[1], kv("b", 2)) {
-		t.Errorf("got %v", got)
-	}
+	assert.True(t, proto.Equal(got[0], kv("a", 0)), "got %v", got)
+	assert.True(t, proto.Equal(got[1], kv("b", 2)), "got %v", got)
 	watched := &pb.WatchResponse{Events: []*mvccpb.Event{{Kv: kv("/reckon/x/c", 0), PrevKv: kv("/reckon/x/c", 77)}}}
 	g.rewriteResponse(watched)
-	if e := watched.Events[0]; !proto.Equal(e.Kv, kv("c", 0)) || !proto.Equal(e.PrevKv, kv("c", 0)) {
-		t.Errorf("got %v", e)
-	}
+	e := watched.Events[0]
+	assert.True(t, proto.Equal(e.Kv, kv("c", 0)), "got %v", e)
+	assert.True(t, proto.Equal(e.PrevKv, kv("c", 0)), "got %v", e)
 }
 
 // A lease takes a thousand keys; a key stays with its own.
@@ -141,9 +142,10 @@ func FuzzGuestRange(f *testing.F) {
 	g := newGuest(f)
 	f.Fuzz(func(t *testing.T, key, end string) {
 		first, last := g.prefixedRange([]byte(key), []byte(end))
-		if !strings.HasPrefix(string(first), "/reckon/x/") || len(last) > 0 && (string(last) < "/reckon/x/" || string(last) > "/reckon/x0") {
-			t.Errorf("%q to %q is asked as %q to %q", key, end, first, last)
-		}
+		assert.True(t, strings.HasPrefix(string(first), "/reckon/x/"),
+			"%q to %q is asked as %q to %q", key, end, first, last)
+		assert.False(t, len(last) > 0 && (string(last) < "/reckon/x/" || string(last) > "/reckon/x0"),
+			"%q to %q is asked as %q to %q", key, end, first, last)
 		if (end == "") != (len(last) == 0) {
 			t.Errorf("%q to %q is asked as %q to %q: one key is no range", key, end, first, last)
 		}

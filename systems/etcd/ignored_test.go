@@ -3,6 +3,8 @@ package etcd
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/systems/internal/systemtest"
 )
@@ -14,9 +16,9 @@ func TestIgnored(t *testing.T) {
 		`{"level":"info","caller":"embed/etcd.go:1","msg":"ignoring"}`:                                                                                                               "",
 		"panic: no JSON": "",
 	} {
-		if got, last := new(etcd).Ignored([]byte(line)); got != want || last {
-			t.Errorf("%s: %q, %v", line, got, last)
-		}
+		got, last := new(etcd).Ignored([]byte(line))
+		assert.Equal(t, want, got, line)
+		assert.False(t, last, line)
 	}
 	if _, last := new(etcd).Ignored([]byte(`{"level":"info","caller":"embed/serve.go:1","msg":"ready to serve client requests"}`)); !last {
 		t.Error("it goes on after it serves")

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
@@ -88,9 +89,9 @@ func TestOnlyATakenLockIsWaitedFor(t *testing.T) {
 		_, err = kv.Put(c.Ctx(), holder, "")
 		require.NoError(t, err)
 		op := client.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "w", Lock: name})
-		if c.OK(op); op.Waited == 0 || op.Queued == 0 {
-			t.Errorf("%s was taken, and was not waited for", name)
-		}
+		c.OK(op)
+		assert.NotZero(t, op.Waited, "%s was taken, and was not waited for", name)
+		assert.NotZero(t, op.Queued, "%s was taken, and was not waited for", name)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -112,9 +113,9 @@ func TestRetriesPauseAndEndWithTheOperation(t *testing.T) {
 	})
 	ctx, cancel := context.WithTimeout(t.Context(), 110*time.Millisecond)
 	defer cancel()
-	if op := c.Do(ctx, loadPut); op.Outcome == history.OK || requests.Load() > 5 {
-		t.Errorf("got %v after %d requests, want an error after at most 5", op.Outcome, requests.Load())
-	}
+	op := c.Do(ctx, loadPut)
+	assert.NotEqual(t, history.OK, op.Outcome, "want an error after at most 5")
+	assert.LessOrEqual(t, requests.Load(), int64(5), "want an error after at most 5")
 }
 
 func TestLeastRequestAvoidsAMemberThatHangs(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
@@ -98,9 +99,9 @@ func TestWritesAreNotRepeated(t *testing.T) {
 		} {
 			f.requests.Store(0)
 			op.Kind = history.Write
-			if op = c.Do(ctx, op); f.requests.Load() != 1 || op.Outcome != history.Unknown {
-				t.Errorf("%v: the server carried out the %s %d times; it is %v (%s), want unknown", code, what, f.requests.Load(), op.Outcome, op.Error)
-			}
+			op = c.Do(ctx, op)
+			assert.Equal(t, int64(1), f.requests.Load(), "%v: %s, %s", code, what, op.Error)
+			assert.Equal(t, history.Unknown, op.Outcome, "%v: %s, %s", code, what, op.Error)
 		}
 		f.requests.Store(0)
 		if op := c.Do(ctx, reckon.Op{Key: "a"}); code != codes.Unknown && op.Outcome != history.OK {

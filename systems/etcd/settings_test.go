@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -40,10 +41,9 @@ func TestOnlyAReconfiguredMemberHasTheNewSettings(t *testing.T) {
 
 func TestLimitsCoverOldAndNewSettings(t *testing.T) {
 	e := reconfigured(t, "", "election-timeout=3000 max-request-bytes=5000 auto-compaction-retention=1s")
-	if e.maxElectionTimeout() != 3*time.Second || e.maxRequestBytes() != 5000 || !e.autoCompacts() {
-		t.Errorf("got %v, %d bytes and compaction %t, want 3s, 5000 and true",
-			e.maxElectionTimeout(), e.maxRequestBytes(), e.autoCompacts())
-	}
+	assert.Equal(t, 3*time.Second, e.maxElectionTimeout())
+	assert.Equal(t, 5000, e.maxRequestBytes())
+	assert.True(t, e.autoCompacts())
 	if got := reconfigured(t, "", "election-timeout=500").maxElectionTimeout(); got != time.Second {
 		t.Errorf("with a shorter new timeout: got %v, want 1s", got)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -70,9 +71,9 @@ func TestTokens(t *testing.T) {
 	if want := []string{"token 1", "token 1", "token 2"}; !slices.Equal(seen, want) {
 		t.Errorf("requests came with %q, want %q", seen, want)
 	}
-	if err := k.callWithToken(t.Context(), healthy, "", request("token 2")); !isTokenError(err) || given != 2 {
-		t.Errorf("the new token is refused as well: %v, after %d requests for one", err, given)
-	}
+	err := k.callWithToken(t.Context(), healthy, "", request("token 2"))
+	assert.True(t, isTokenError(err), "the new token is refused as well: %v, after %d requests for one", err, given)
+	assert.Equal(t, 2, given, "the new token is refused as well")
 }
 
 // A cluster without users is asked for a token once.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -39,15 +40,16 @@ func TestUsers(t *testing.T) {
 	program, err := clientv3.New(clientv3.Config{Endpoints: s.endpoints(c.Members), Token: token, Logger: zap.NewNop()})
 	require.NoError(t, err)
 	defer program.Close()
-	if got, err := program.Get(c.Ctx(), "k"); err != nil || got.Count != 1 {
-		t.Errorf("a client program with the token of its environment: %v, %v", got, err)
+	got, err := program.Get(c.Ctx(), "k")
+	if assert.NoError(t, err, "a client program with the token of its environment") {
+		assert.Equal(t, int64(1), got.Count, "a client program with the token of its environment")
 	}
 	nobody, err := systemtest.New(t, "etcd").Dial(c.Ctx(), []reckon.Member{m}, systemtest.Direct)
 	require.NoError(t, err)
 	defer nobody.Close()
-	if op := nobody.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "w"}); op.Outcome != history.Failed || !strings.Contains(op.Error, "user name is empty") {
-		t.Errorf("a write of nobody's: %s, %q", op.Outcome, op.Error)
-	}
+	op := nobody.Do(c.Ctx(), reckon.Op{Kind: history.Write, Key: "k", Value: "w"})
+	assert.Equal(t, history.Failed, op.Outcome, "a write of nobody's")
+	assert.Contains(t, op.Error, "user name is empty", "a write of nobody's")
 }
 
 // Simulated clusters and workloads with workers are refused.
@@ -57,8 +59,7 @@ func TestUsersNeedARealStore(t *testing.T) {
 		"simulated clusters have no users": {Simulated: true},
 		"workers of this workload":         {HasWorkers: true},
 	} {
-		if err := s.Validate(setting); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v, want %q", err, want)
-		}
+		err := s.Validate(setting)
+		assert.ErrorContains(t, err, want)
 	}
 }

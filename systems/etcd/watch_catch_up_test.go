@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestCatchUpWaitsLongerAfterATimeout(t *testing.T) {
@@ -44,9 +46,9 @@ func TestCatchUpWaitsLongerAfterATimeout(t *testing.T) {
 				}
 				return isDone, tc.behind
 			})
-			if got := time.Since(began); got != tc.want || isDone != tc.wantDone {
-				t.Errorf("%s: got done %t after %v, want %t after %v", name, isDone, got, tc.wantDone, tc.want)
-			}
+			got := time.Since(began)
+			assert.Equal(t, tc.want, got, name)
+			assert.Equal(t, tc.wantDone, isDone, name)
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/grpc"
@@ -51,9 +52,9 @@ func TestWatchOfLargeValues(t *testing.T) {
 			cancel()
 		}
 	})
-	if changes != values+3 || len(messages) != values+2 || messages[end] != 1 {
-		t.Errorf("%d changes of %d revisions, want %d of %d; the last in %d messages", changes, len(messages), values+3, values+2, messages[end])
-	}
+	assert.Equal(t, values+3, changes, "want %d of %d; the last in %d messages", values+3, values+2, messages[end])
+	assert.Len(t, messages, values+2, "want %d of %d; the last in %d messages", values+3, values+2, messages[end])
+	assert.Equal(t, 1, messages[end], "want %d of %d; the last in %d messages", values+3, values+2, messages[end])
 }
 
 // A quietWatchServer sends one event to a new stream. It answers progress requests only if it has a revision.

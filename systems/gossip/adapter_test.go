@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -19,9 +20,9 @@ import (
 func TestGossip(t *testing.T) {
 	c := systemtest.Start(t, systemtest.New(t, "gossip", "--gossip-interval=50ms", "--seed=3"), 3)
 	first := c.Dial(c.Members[0])
-	if op := c.Write(first, "k", "v"); op.Member != "n1" || op.Revision == 0 {
-		t.Errorf("%v", op)
-	}
+	op := c.Write(first, "k", "v")
+	assert.Equal(t, "n1", op.Member)
+	assert.NotZero(t, op.Revision)
 	reads := func(i int, want string) {
 		t.Helper()
 		client := c.Dial(c.Members[i])
@@ -37,9 +38,9 @@ func TestGossip(t *testing.T) {
 	leader, err := c.Leads()
 	require.NoError(t, err)
 	c.Kill(leader)
-	if next, err := c.Leads(); err != nil || next.Name == leader.Name {
-		t.Errorf("with %s dead leads %s, %v", leader.Name, next.Name, err)
-	}
+	next, err := c.Leads()
+	assert.NoError(t, err)
+	assert.NotEqual(t, leader.Name, next.Name)
 	for i, m := range c.Members {
 		if m.Name != leader.Name {
 			c.Write(c.Dial(c.Members[i]), "k", "w")
@@ -51,9 +52,9 @@ func TestGossip(t *testing.T) {
 	for i := range c.Members {
 		reads(i, "w")
 	}
-	if again, err := c.Leads(); err != nil || again.Name != leader.Name {
-		t.Errorf("with all alive leads %s, and before %s: %v", again.Name, leader.Name, err)
-	}
+	again, err := c.Leads()
+	assert.NoError(t, err, "with all alive leads %s, and before %s", again.Name, leader.Name)
+	assert.Equal(t, leader.Name, again.Name, "with all alive leads %s, and before %s", again.Name, leader.Name)
 }
 
 // TestGossipRefusesTuning: nonsense is refused before anything is started.
@@ -76,7 +77,6 @@ func TestGossipRefusals(t *testing.T) {
 			t.Errorf("%v is no refusal", err)
 		}
 	}
-	if slices.Contains(gossipRefusals, "gossip: "+core.ErrUnknown.Error()) || len(gossipRefusals) != 6 {
-		t.Errorf("%q", gossipRefusals)
-	}
+	assert.NotContains(t, gossipRefusals, "gossip: "+core.ErrUnknown.Error())
+	assert.Len(t, gossipRefusals, 6)
 }

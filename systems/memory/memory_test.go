@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -103,9 +104,11 @@ func askLiar(t *testing.T, flags ...string) (l lied) {
 func TestLiarLies(t *testing.T) {
 	t.Parallel()
 	one := askLiar(t, "--seed=1", "--lie-rate=5")
-	if d, s := len(one.dropped), len(one.stale); d < 5 || d > 50 || s < 5 || s > 50 {
-		t.Errorf("at 5 %% of 400 it dropped %d and answered %d stale", d, s)
-	}
+	d, s := len(one.dropped), len(one.stale)
+	assert.GreaterOrEqual(t, d, 5, "at 5 %% of 400 it dropped %d and answered %d stale", d, s)
+	assert.LessOrEqual(t, d, 50, "at 5 %% of 400 it dropped %d and answered %d stale", d, s)
+	assert.GreaterOrEqual(t, s, 5, "at 5 %% of 400 it dropped %d and answered %d stale", d, s)
+	assert.LessOrEqual(t, s, 50, "at 5 %% of 400 it dropped %d and answered %d stale", d, s)
 	if again := askLiar(t, "--seed=1", "--lie-rate=5"); fmt.Sprint(again) != fmt.Sprint(one) {
 		t.Errorf("with the same seed it lied\n%v, then\n%v", one, again)
 	}

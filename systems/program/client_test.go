@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -33,9 +34,8 @@ func TestProgramClientGivesReasons(t *testing.T) {
 	} {
 		op := reckon.Op{Kind: history.Write}
 		new(programClient).applyAnswer(&op, c.answer)
-		if op.Outcome != c.answer.Outcome || op.Error != c.want {
-			t.Errorf("%+v: %s, with the error %q", c.answer, op.Outcome, op.Error)
-		}
+		assert.Equal(t, c.answer.Outcome, op.Outcome, "%+v", c.answer)
+		assert.Equal(t, c.want, op.Error, "%+v", c.answer)
 	}
 }
 
@@ -73,8 +73,10 @@ func TestExampleClientWaitsForOneMember(t *testing.T) {
 		if !answers.Scan() {
 			t.Fatalf("it ended after %d answers", n)
 		}
-		if err := json.Unmarshal(answers.Bytes(), &a); err != nil || a.Outcome != history.OK || a.Target != serving.Listener.Addr().String() {
-			t.Fatalf("answer %d of %d through the member that serves: %s, %v", n+1, each, answers.Text(), err)
-		}
+		err := json.Unmarshal(answers.Bytes(), &a)
+		require.NoError(t, err, "answer %d of %d through the member that serves", n+1, each)
+		require.Equal(t, history.OK, a.Outcome, "answer %d of %d through the member that serves", n+1, each)
+		require.Equal(t, serving.Listener.Addr().String(), a.Target,
+			"answer %d of %d through the member that serves", n+1, each)
 	}
 }

@@ -43,8 +43,7 @@ func FuzzProgram(f *testing.F) {
 		answer := make(chan programAnswer, 1)
 		c := &programClient{waiting: map[uint64]chan programAnswer{1: answer}}
 		c.listen(strings.NewReader(string(text)))
-		if c.ended == nil || len(c.waiting) > 0 {
-			t.Fatalf("after %q somebody still waits", text)
-		}
+		require.Error(t, c.ended, "after %q somebody still waits", text)
+		require.Empty(t, c.waiting, "after %q somebody still waits", text)
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -38,18 +39,18 @@ func TestProgramIsRecorded(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte(described), 0o666))
 	var first, again description
 	require.NoError(t, first.Set(file))
-	if err := again.Set(first.String()); err != nil || again.String() != first.String() {
-		t.Errorf("%v: %s, then %s", err, first.String(), again.String())
-	}
+	err := again.Set(first.String())
+	assert.NoError(t, err)
+	assert.Equal(t, first.String(), again.String())
 	p := &program{description: again, electionTimeout: 1e9}
 	member := func(n string) reckon.Member {
 		return reckon.Member{Name: n, Addr: netip.MustParseAddr("10.1.0." + n[1:]), Dir: "/data/" + n}
 	}
 	c := p.Command(member("n2"), []reckon.Member{member("n1"), member("n2")})
 	want := []string{filepath.Dir(file) + "/kv", "--id=n2", "--peers=n1=10.1.0.1:7000,n2=10.1.0.2:7000", "--wait=1000"}
-	if c.Path != want[0] || !slices.Equal(c.Args, want) || !slices.Equal(c.Env, []string{"MODE=node-2"}) {
-		t.Errorf("got %+v", c)
-	}
+	assert.Equal(t, want[0], c.Path)
+	assert.True(t, slices.Equal(c.Args, want), "got %+v", c)
+	assert.Equal(t, []string{"MODE=node-2"}, c.Env)
 }
 
 // Answers come in many forms, and fields of them by their paths.
@@ -97,9 +98,9 @@ func TestProgramReadsStates(t *testing.T) {
 	p := &program{description: description{Status: statusFields{Leader: "meta.leader={name}"}}}
 	for answer, want := range map[string]bool{`{"meta": {}}`: false, `{"meta": {"leader": "n2"}}`: true} {
 		p.seen.everSeen("meta.leader", true)
-		if s, err := p.parseStatus([]byte(answer), reckon.Member{Name: "n2"}); err != nil || s.Leader != want {
-			t.Errorf("%s: %+v, %v", answer, s, err)
-		}
+		s, err := p.parseStatus([]byte(answer), reckon.Member{Name: "n2"})
+		assert.NoError(t, err, answer)
+		assert.Equal(t, want, s.Leader, answer)
 	}
 }
 
@@ -193,26 +194,22 @@ func TestProgramSettings(t *testing.T) {
 	if err := p.Validate(reckon.Setting{}); err != nil {
 		t.Error(err)
 	}
-	if v, err := p.Version(); err != nil || v != "kv sync_interval=always=" {
-		t.Errorf("it is called %q, %v", v, err)
-	}
+	v, err := p.Version()
+	assert.NoError(t, err)
+	assert.Equal(t, "kv sync_interval=always=", v)
 	p = systemtest.New(t, "program", "--program="+file, "--program-set=sync_intervall=always").(*program)
-	if err := p.Validate(reckon.Setting{}); err == nil || err.Error() != `--program-set: unknown setting "sync_intervall", did you mean "sync_interval"?; known: reads, sync_interval` {
-		t.Errorf("got %v", err)
-	}
+	err = p.Validate(reckon.Setting{})
+	assert.EqualError(t, err, `--program-set: unknown setting "sync_intervall", did you mean "sync_interval"?; known: reads, sync_interval`)
 }
 
 // What is missing on the machine is named with its packages.
 func TestProgramNeeds(t *testing.T) {
 	p := &program{description: description{Needs: map[string]string{"sh": "dash", "/no/such.jar": "libzookeeper-java", "xyzzy": "default-jre-headless", "/no/other.jar": "libzookeeper-java"}}}
 	_, err := p.Prepare(t.Context(), io.Discard)
-	if err == nil || err.Error() != "the store needs /no/other.jar, /no/such.jar, xyzzy: apt-get install default-jre-headless libzookeeper-java" {
-		t.Errorf("got %v", err)
-	}
+	assert.EqualError(t, err, "the store needs /no/other.jar, /no/such.jar, xyzzy: apt-get install default-jre-headless libzookeeper-java")
 	p = &program{description: description{User: "nobody-at-all"}}
-	if _, err := p.Prepare(t.Context(), io.Discard); err == nil || !strings.Contains(err.Error(), "no user nobody-at-all") {
-		t.Errorf("got %v", err)
-	}
+	_, err = p.Prepare(t.Context(), io.Discard)
+	assert.ErrorContains(t, err, "no user nobody-at-all")
 }
 
 // Programs are built once for what their build reads, wherever that is, and again when it changes.
@@ -257,16 +254,14 @@ func TestProgramBuilds(t *testing.T) {
 		}
 	}
 	write("client/main.go", "package main\n\nfunc main() { printn(`second`) }\n")
-	if _, err := buildPrograms(t.Context(), map[string]string{"client": here + "/client"}, io.Discard); err == nil || !strings.Contains(err.Error(), "undefined: printn") {
-		t.Errorf("got %v", err)
-	}
+	_, err := buildPrograms(t.Context(), map[string]string{"client": here + "/client"}, io.Discard)
+	assert.ErrorContains(t, err, "undefined: printn")
 	for source, want := range map[string]string{
 		"example.com/x": "MODULE/PACKAGE@VERSION with a full version", "example.com/x@latest": "full version", "example.com/x@v1": "full version",
 		t.TempDir(): "want the directory of a program in a Go module",
 	} {
-		if _, err := buildPrograms(t.Context(), map[string]string{"x": source}, io.Discard); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v", source, err)
-		}
+		_, err := buildPrograms(t.Context(), map[string]string{"x": source}, io.Discard)
+		assert.ErrorContains(t, err, want, source)
 	}
 	t.Setenv("PATH", "") // without Go
 	write("client/main.go", program)
@@ -287,9 +282,9 @@ func TestReadyStores(t *testing.T) {
 			require.NoError(t, os.MkdirAll(filepath.Join(root, filepath.Dir(path)), 0o777))
 			require.NoError(t, os.WriteFile(filepath.Join(root, path), nil, 0o666))
 		}
-		if all := bundledStores(filepath.Join(root, binary)); len(all) != 1 || all["kv"] != filepath.Join(root, file) {
-			t.Errorf("%s: %v", binary, all)
-		}
+		all := bundledStores(filepath.Join(root, binary))
+		assert.Len(t, all, 1, binary)
+		assert.Equal(t, filepath.Join(root, file), all["kv"], binary)
 	}
 }
 
@@ -318,27 +313,24 @@ func TestProgramIsRefused(t *testing.T) {
 		from, to, _ := strings.Cut(change, ">")
 		file := filepath.Join(t.TempDir(), "kv.yaml")
 		require.NoError(t, os.WriteFile(file, []byte(strings.Replace(described, from, to, 1)), 0o666))
-		if err := new(description).Set(file); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%s: %v, want %q", change, err, want)
-		}
+		err := new(description).Set(file)
+		assert.ErrorContains(t, err, want, change)
+		assert.NotContains(t, err.Error(), "\n", change)
 	}
-	if err := new(description).Set("zookeeper"); err == nil || !strings.Contains(err.Error(), "no examples beside") {
-		t.Errorf("a store without examples: %v", err)
-	}
-	if err := new(description).Set("/dev/zero"); err == nil || !strings.Contains(err.Error(), "longer than") {
-		t.Errorf("a file without an end: %v", err)
-	}
-	if err := new(description).Set("/no/such/file"); err == nil || err.Error() != "want a YAML file that describes a store: no such file or directory" {
-		t.Errorf("no file: %v", err)
-	}
+	err := new(description).Set("zookeeper")
+	assert.ErrorContains(t, err, "no examples beside", "a store without examples")
+	err = new(description).Set("/dev/zero")
+	assert.ErrorContains(t, err, "longer than", "a file without an end")
+	err = new(description).Set("/no/such/file")
+	assert.EqualError(t, err, "want a YAML file that describes a store: no such file or directory", "no file")
 }
 
 // A program that is not there is named with where it may be.
 func TestProgramFinds(t *testing.T) {
 	p := &program{description: description{Command: []string{"./no-such-store"}, Client: []string{"sh"}}}
-	if _, err := p.Prepare(t.Context(), io.Discard); err == nil || !strings.Contains(err.Error(), "command: ") || !strings.Contains(err.Error(), "{here}/FILE beside the description") {
-		t.Errorf("got %v", err)
-	}
+	_, err := p.Prepare(t.Context(), io.Discard)
+	assert.ErrorContains(t, err, "command: ")
+	assert.ErrorContains(t, err, "{here}/FILE beside the description")
 }
 
 func TestUserCommandsNameScriptsAndSources(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -64,11 +65,11 @@ func TestProgramRunsInItsRoot(t *testing.T) {
 	m := reckon.Member{Name: "n2", Addr: netip.MustParseAddr("10.1.0.2"), Dir: "/data"}
 	c := p.Command(m, []reckon.Member{m})
 	here := filepath.Dir(file)
-	if c.Root != root || c.Path != "/usr/bin/kv" || c.User != "store" ||
-		!slices.Equal(c.Shared, []string{here + "/n2.conf", here + "/certs", here + "/member.sh"}) ||
-		!slices.Equal(c.Env, append(rootfs.FS{Root: root}.Environment(), "HOME=/data")) {
-		t.Errorf("got %+v", c)
-	}
+	assert.Equal(t, root, c.Root)
+	assert.Equal(t, "/usr/bin/kv", c.Path)
+	assert.Equal(t, "store", c.User)
+	assert.Equal(t, []string{here + "/n2.conf", here + "/certs", here + "/member.sh"}, c.Shared)
+	assert.True(t, slices.Equal(c.Env, append(rootfs.FS{Root: root}.Environment(), "HOME=/data")), "got %+v", c)
 	if version, _ := p.Version(); version != "kv in root" {
 		t.Errorf("the version is %q", version)
 	}
@@ -90,16 +91,13 @@ func TestWhatARootLacksIsNamed(t *testing.T) {
 		if _, err := systemtest.New(t, "program", "--program="+file, "--program-root="+root).(*program).Prepare(t.Context(), io.Discard); err != nil {
 			got = strings.ReplaceAll(err.Error(), root, "ROOT")
 		}
-		if !strings.HasPrefix(got, c.want) || got != "" && c.want == "" {
-			t.Errorf("%s: %q, want %q", c.keys, got, c.want)
-		}
+		assert.True(t, strings.HasPrefix(got, c.want), "%s: %q, want %q", c.keys, got, c.want)
+		assert.False(t, got != "" && c.want == "", "%s: %q, want %q", c.keys, got, c.want)
 	}
 	file, root := rootedStore(t, "command: [kv]")
 	for _, dir := range []string{root + "/none", root + "/opt/kv", "/"} {
 		_, err := systemtest.New(t, "program", "--program="+file, "--program-root="+dir).(*program).Prepare(t.Context(), io.Discard)
-		if err == nil || !strings.Contains(err.Error(), "; want a readable directory") {
-			t.Errorf("%s: %v", dir, err)
-		}
+		assert.ErrorContains(t, err, "; want a readable directory", dir)
 	}
 	p := systemtest.New(t, "program", "--program="+file, "--program-root="+root, "--program-image=kv").(*program)
 	if err := p.Validate(reckon.Setting{}); err == nil {

@@ -7,10 +7,10 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -114,9 +114,9 @@ func TestProgramTry(t *testing.T) {
 				Listens: func(string) []netip.AddrPort { return []netip.AddrPort{netip.MustParseAddrPort(address)} },
 				Say:     func(string) {}, Patient: 100 * time.Millisecond, Answer: answer,
 			})
-			if got := fmt.Sprint(err); !strings.Contains(got, c.want) || c.want == "" && err != nil {
-				t.Errorf("got %s", got)
-			}
+			got := fmt.Sprint(err)
+			assert.Contains(t, got, c.want)
+			assert.False(t, c.want == "" && err != nil, "got %s", got)
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -15,17 +16,16 @@ import (
 
 func TestParseCommand(t *testing.T) {
 	c, err := ParseCommand(`LEVEL=debug ./a --name "x y" --etcd={endpoints} '${home}' K=v`)
-	if want := []string{"./a", "--name", "x y", "--etcd={endpoints}", "${home}", "K=v"}; err != nil ||
-		!slices.Equal(c.Args, want) || !slices.Equal(c.Env, []string{"LEVEL=debug"}) {
-		t.Errorf("got %q with %q, %v", c.Args, c.Env, err)
-	}
+	want := []string{"./a", "--name", "x y", "--etcd={endpoints}", "${home}", "K=v"}
+	assert.NoError(t, err)
+	assert.True(t, slices.Equal(c.Args, want), "got %q with %q, %v", c.Args, c.Env, err)
+	assert.Equal(t, []string{"LEVEL=debug"}, c.Env)
 	for line, want := range map[string]string{
 		"": "want a program", "A=b": "want a program", "a 'b": "quote", "a | b": "sh -c", "a > log": "sh -c",
 		"a && b": "sh -c", "a {adresses}": "{addresses}",
 	} {
-		if _, err := ParseCommand(line); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want an error with %q", line, err, want)
-		}
+		_, err := ParseCommand(line)
+		assert.ErrorContains(t, err, want, "%q", line)
 	}
 }
 
@@ -36,9 +36,9 @@ func TestCommandIsSplitAsByAShell(t *testing.T) {
 		out, err := exec.Command("sh", "-c", `printf '%s\n' `+line).Output()
 		require.NoError(t, err)
 		want := strings.Split("program\n"+strings.TrimSuffix(string(out), "\n"), "\n")
-		if c, err := ParseCommand("program " + line); err != nil || !slices.Equal(c.Args, want) {
-			t.Errorf("%s: got %q and %v, want %q", line, c.Args, err, want)
-		}
+		c, err := ParseCommand("program " + line)
+		assert.NoError(t, err, line)
+		assert.True(t, slices.Equal(c.Args, want), "%s: got %q and %v, want %q", line, c.Args, err, want)
 	}
 }
 
@@ -58,8 +58,8 @@ func FuzzParseProbe(f *testing.F) {
 	f.Add(`A=b c "d e" {host}`)
 	f.Add("tcp://{host}:1")
 	f.Fuzz(func(t *testing.T, text string) {
-		if p, err := ParseProbe(text); err == nil && p.URL == "" && len(p.Command.Args) == 0 {
-			t.Errorf("%q is neither a URL nor a command", text)
+		if p, err := ParseProbe(text); err == nil && p.URL == "" {
+			assert.NotEmpty(t, p.Command.Args, "%q is neither a URL nor a command", text)
 		}
 	})
 }
@@ -83,9 +83,9 @@ func TestValueIsArgumentOrVariable(t *testing.T) {
 	} {
 		c, err := ParseCommand(line)
 		c = parametersOf(env, "c2").expandPlaceholders(c)
-		if got := strings.Join(append(c.Env, c.Args...), " "); got != want || err != nil {
-			t.Errorf("%s: got %q, %v; want %q", line, got, err, want)
-		}
+		got := strings.Join(append(c.Env, c.Args...), " ")
+		assert.Equal(t, want, got, line)
+		assert.NoError(t, err, line)
 	}
 }
 
@@ -93,14 +93,15 @@ func TestLogKeepsBeginningAndEnd(t *testing.T) {
 	var file strings.Builder
 	log := &boundedLog{file: &file, limit: 10}
 	for _, text := range []string{"first\n", strings.Repeat("flood\n", 10_000), "\x1b[31mlast\n\n"} {
-		if n, err := log.Write([]byte(text)); n != len(text) || err != nil {
-			t.Fatal(n, err)
-		}
+		n, err := log.Write([]byte(text))
+		require.Equal(t, len(text), n)
+		require.NoError(t, err)
 	}
 	require.NoError(t, log.finish())
-	if got := file.String(); !strings.HasPrefix(got, "first\nfloo\n[reckon: cut") || len(got) > 2*tailBytes {
-		t.Errorf("the log has %d bytes, and begins %.40q", len(got), got)
-	}
+	got := file.String()
+	assert.True(t, strings.HasPrefix(got, "first\nfloo\n[reckon: cut"),
+		"the log has %d bytes, and begins %.40q", len(got), got)
+	assert.LessOrEqual(t, len(got), 2*tailBytes, "the log has %d bytes, and begins %.40q", len(got), got)
 	if got := log.lastLine(); got != " [31mlast" {
 		t.Errorf("last line %q", got)
 	}

@@ -2,8 +2,9 @@ package app
 
 import (
 	"slices"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestExpansionsArePlainText(t *testing.T) {
@@ -13,11 +14,10 @@ func TestExpansionsArePlainText(t *testing.T) {
 		"\"a ` b\" \"\\`\" '\\`'":         {"a ` b", "`", "\\`"},
 		`"\$a \\$( \d" '\$' \$ '\'"${"`:   {`$a \$( \d`, `\$`, "$", `\${`},
 	} {
-		if c, err := ParseCommand(line); err != nil || !slices.Equal(c.Args, want) {
-			t.Errorf("%s: got %q and %v, want %q", line, c.Args, err, want)
-		}
+		c, err := ParseCommand(line)
+		assert.NoError(t, err, line)
+		assert.True(t, slices.Equal(c.Args, want), "%s: got %q and %v, want %q", line, c.Args, err, want)
 	}
-	if _, err := ParseCommand("a $(cat b)"); err == nil || !strings.Contains(err.Error(), "sh -c") {
-		t.Errorf("a command substitution without quotes: got %v, want the advice to use a shell", err)
-	}
+	_, err := ParseCommand("a $(cat b)")
+	assert.ErrorContains(t, err, "sh -c", "a command substitution without quotes: want the advice to use a shell")
 }

@@ -12,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -79,8 +81,9 @@ func TestResponseToAProbeIsOnlyInItsLog(t *testing.T) {
 		r.timeout, r.check = time.Minute, func(ctx context.Context) error { return in.probeURL(ctx, server.URL) }
 		r.probe(t.Context())
 		r.probe(t.Context())
-		if len(answers) != 2 || answers[0] != want || answers[1] != want {
-			t.Errorf("%q: got %q, want %q twice", response, answers, want)
+		if assert.Len(t, answers, 2, "%q", response) {
+			assert.Equal(t, want, answers[0], "%q", response)
+			assert.Equal(t, want, answers[1], "%q", response)
 		}
 		log := logs["app-c1-probe.private"]
 		if got := log != nil && strings.Count(log.String(), "made-up") == 1; got != strings.HasSuffix(want, see) {

@@ -6,6 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -30,8 +32,10 @@ func TestHangingSerialProbeBlocksOthersUntilItIsFailed(t *testing.T) {
 		}
 		r.blockingProbe()()
 		synctest.Wait()
-		if len(calls) != 2 || len(events) != 1 || apprecord.ProbeOf(<-events).OK {
-			t.Errorf("want one failed probe, and a second call; got %d calls", len(calls))
+		assert.Len(t, calls, 2, "want one failed probe, and a second call; got %d calls", len(calls))
+		if assert.Len(t, events, 1, "want one failed probe, and a second call; got %d calls", len(calls)) {
+			assert.False(t, apprecord.ProbeOf(<-events).OK,
+				"want one failed probe, and a second call; got %d calls", len(calls))
 		}
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/worker"
@@ -48,8 +49,6 @@ func TestAReferenceToAnUnsetVariableIsRefused(t *testing.T) {
 	_, ofCommand := ParseCommand(line)
 	_, ofProbe := ParseProbe(line)
 	for _, err := range []error{ofCommand, ofProbe} {
-		if err == nil || err.Error() != want {
-			t.Errorf("got %v, want %s", err, want)
-		}
+		assert.EqualError(t, err, want, "%v", err)
 	}
 }

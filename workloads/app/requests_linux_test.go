@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/apprecord/rules"
@@ -63,8 +65,8 @@ func TestARoundEndsAfterTheWriteOfAHeldWatch(t *testing.T) {
 
 		a := &Application{env: env, observer: o}
 		const want = "affected requests: 1"
-		if got, err := a.EndRound(t.Context(), apprecord.WatchGap); got != want || err != nil {
-			t.Errorf("got %q and the error %v, want %q", got, err, want)
-		}
+		got, err := a.EndRound(t.Context(), apprecord.WatchGap)
+		assert.Equal(t, want, got)
+		assert.NoError(t, err)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"golang.org/x/sys/unix"
 )
 
@@ -170,9 +171,8 @@ func TestWithoutIdentity(t *testing.T) {
 func TestSwappedVolumes(t *testing.T) {
 	tree := planted(t, damageSpec, Options{Identity: Identity{"n1", "data"}})
 	r := tree.verify(damageSpec, Options{Identity: Identity{"n1", "log"}})
-	if r.CorruptedFiles != damageSpec.Size().Files || r.Success() {
-		t.Errorf("%v", r)
-	}
+	assert.Equal(t, damageSpec.Size().Files, r.CorruptedFiles)
+	assert.False(t, r.Success(), "%v", r)
 }
 
 func TestAllowExtra(t *testing.T) {
@@ -228,18 +228,17 @@ func TestPartsDamage(t *testing.T) {
 // However much is wrong, a result stays small and says how much more there is.
 func TestDamageIsBounded(t *testing.T) {
 	r := grown(t).verify(Spec{Levels: 1, Files: 150, Length: 40, BlockSize: 40}, Options{})
-	if len(r.Damage) != 100 || r.MoreDamage != 50 || r.MissingFiles != 150 {
-		t.Errorf("%d damages and %d more, %v", len(r.Damage), r.MoreDamage, r)
-	}
+	assert.Len(t, r.Damage, 100)
+	assert.Equal(t, int64(50), r.MoreDamage)
+	assert.Equal(t, int64(150), r.MissingFiles)
 }
 
 // A tree that is not there at all is counted, not walked: this one has 10^15 files.
 func TestHugeMissingTree(t *testing.T) {
 	s := Spec{Levels: 15, Dirs: 10, Files: 1, Length: 40, BlockSize: 40}
 	r := grown(t).verify(s, Options{})
-	if r.MissingDirs != s.Size().Dirs || r.MissingFiles != s.Size().Files {
-		t.Errorf("%v", r)
-	}
+	assert.Equal(t, s.Size().Dirs, r.MissingDirs)
+	assert.Equal(t, s.Size().Files, r.MissingFiles)
 }
 
 // A shorter pass leaves nothing of the longer one before it.
@@ -278,9 +277,8 @@ func TestHardLinks(t *testing.T) {
 	tree.generate(next, Options{})
 	tree.sound(next, Options{})
 	after, err := os.ReadFile(backup)
-	if err != nil || !bytes.Equal(before, after) {
-		t.Errorf("the other link changed: %v", err)
-	}
+	assert.NoError(t, err, "the other link changed")
+	assert.True(t, bytes.Equal(before, after), "the other link changed: %v", err)
 }
 
 // Generating writes through no link, and says what is in its way.
@@ -338,7 +336,7 @@ func TestIdentityFits(t *testing.T) {
 	tree := planted(t, s, Options{Identity: ours})
 	tree.sound(s, Options{Identity: ours})
 	tree.must(os.Rename(tree.path("dir10/file100"), tree.path("dir10/file10")))
-	if r := tree.verify(s, Options{Identity: ours}); r.CorruptedFiles != 1 || r.MissingFiles != 1 {
-		t.Errorf("%v", r)
-	}
+	r := tree.verify(s, Options{Identity: ours})
+	assert.Equal(t, int64(1), r.CorruptedFiles)
+	assert.Equal(t, int64(1), r.MissingFiles)
 }

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -50,9 +51,8 @@ func TestFullDisk(t *testing.T) {
 	} {
 		tree := mounted(t, "1M", 0)
 		r := tree.fail(CmdGenerate, s, Options{})
-		if !strings.HasPrefix(r.Error, "write file ") || !strings.HasSuffix(r.Error, ": no space left on device") {
-			t.Errorf("%+v: %s", s, r.Error)
-		}
+		assert.True(t, strings.HasPrefix(r.Error, "write file "), "%+v: %s", s, r.Error)
+		assert.True(t, strings.HasSuffix(r.Error, ": no space left on device"), "%+v: %s", s, r.Error)
 		if r := tree.verify(s, Options{}); r.Success() {
 			t.Errorf("%+v: %v", s, r)
 		}
@@ -104,9 +104,9 @@ func TestTwoFileSystems(t *testing.T) {
 	tree.must(os.Mkdir(tree.path("dir0"), 0o777))
 	cmd := reexec.Command(mountRole, tree.root)
 	cmd.SysProcAttr.Cloneflags = unix.CLONE_NEWNS // nobody else sees the mount, and it ends with the process
-	if r := tree.resultOf(cmd); !r.Success() || r.VerifiedFiles != damageSpec.Size().Files {
-		t.Errorf("%v %s", r, r.Error)
-	}
+	r := tree.resultOf(cmd)
+	assert.True(t, r.Success(), "r %v, r.Error %s", r, r.Error)
+	assert.Equal(t, damageSpec.Size().Files, r.VerifiedFiles, r.Error)
 	if r := tree.verify(damageSpec, Options{}); r.MissingFiles != 2 {
 		t.Errorf("nothing was mounted: %v", r)
 	}
@@ -174,9 +174,12 @@ func TestUnreadable(t *testing.T) {
 	}
 	r := tree.resultOf(cmd)
 	want := "dir1: unreadable: permission denied\ndir2/file1: unreadable: permission denied"
-	if got := damageOf(r); got != want || r.CorruptedFiles != 1 || r.MissingDirs != 1 || r.VerifiedFiles != 5 || r.Success() {
-		t.Errorf("%v: %s", r, got)
-	}
+	got := damageOf(r)
+	assert.Equal(t, want, got)
+	assert.Equal(t, int64(1), r.CorruptedFiles)
+	assert.Equal(t, int64(1), r.MissingDirs)
+	assert.Equal(t, int64(5), r.VerifiedFiles)
+	assert.False(t, r.Success(), "%v: %s", r, got)
 }
 
 // A file whose blocks cannot be read is damage, and says which block.
@@ -242,9 +245,8 @@ func TestInterrupt(t *testing.T) {
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cancel(errors.New("enough"))
 		r := tree.failIn(ctx, cmd, s, Options{})
-		if r.Error != "interrupted: enough" || r.GeneratedFiles+r.VerifiedFiles > 0 {
-			t.Errorf("%s: %+v", cmd, r)
-		}
+		assert.Equal(t, "interrupted: enough", r.Error, "%s", cmd)
+		assert.LessOrEqual(t, r.GeneratedFiles+r.VerifiedFiles, int64(0), "%s", cmd)
 		ctx, cancel = context.WithCancelCause(t.Context())
 		p := new(Progress)
 		go func() {
@@ -255,9 +257,10 @@ func TestInterrupt(t *testing.T) {
 		}()
 		r = tree.failIn(ctx, cmd, s, Options{Progress: p})
 		n := r.GeneratedFiles + r.VerifiedFiles
-		if r.Error != "interrupted: that will do" || n < 100 || n >= s.Size().Files || r.MissingFiles+r.CorruptedFiles > 0 {
-			t.Errorf("%s: %+v", cmd, r)
-		}
+		assert.Equal(t, "interrupted: that will do", r.Error, "%s", cmd)
+		assert.GreaterOrEqual(t, n, int64(100), "%s", cmd)
+		assert.Less(t, n, s.Size().Files, "%s", cmd)
+		assert.LessOrEqual(t, r.MissingFiles+r.CorruptedFiles, int64(0), "%s", cmd)
 	}
 	if after := openHandles(); after != before {
 		t.Errorf("%d descriptors before, %d after", before, after)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestFormatsOfTheFleetFile(t *testing.T) {
@@ -28,8 +30,8 @@ func TestFormatsOfTheFleetFile(t *testing.T) {
 			want = written
 		}
 		err := WriteFleet(tree.root, []string{"c"})
-		if got := string(tree.read(FleetFile)); got != want || (err == nil) != c.replaced {
-			t.Errorf("%s became %s: %v", c.file, got, err)
-		}
+		got := string(tree.read(FleetFile))
+		assert.Equal(t, want, got, "%s became %s", c.file, got)
+		assert.Equal(t, c.replaced, err == nil, "%s became %s", c.file, got)
 	}
 }

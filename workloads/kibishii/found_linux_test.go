@@ -2,8 +2,9 @@ package kibishii
 
 import (
 	"slices"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // A damage says what stands there, by all that a block carries, and when it was written.
@@ -38,9 +39,8 @@ func TestDamageSaysWhatIsThere(t *testing.T) {
 			if len(r.Damage) != 1 {
 				t.Fatalf("%v", r.Damage)
 			}
-			if !strings.Contains(r.Damage[0].Found, c.found) || !strings.Contains(r.Damage[0].Found, "; last written ") {
-				t.Errorf("%v: %q, want %q", r.Damage, r.Damage[0].Found, c.found)
-			}
+			assert.Contains(t, r.Damage[0].Found, c.found)
+			assert.Contains(t, r.Damage[0].Found, "; last written ")
 		})
 	}
 }

@@ -3,6 +3,8 @@ package kibishii
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // FuzzIdentity reads identities: one that is taken is written as it was read, and its line in a block
@@ -23,9 +25,8 @@ func FuzzIdentity(f *testing.F) {
 			t.Fatalf("%q is taken, and means that there is none", s)
 		}
 		line := string(id.appendLine(nil, "dir0/dir1/", "file7"))
-		if line != "\n"+s+":dir0/dir1/file7\n" || strings.Count(line, "\n") != 2 {
-			t.Fatalf("%q has the line %q", s, line)
-		}
+		require.Equal(t, "\n"+s+":dir0/dir1/file7\n", line)
+		require.Equal(t, 2, strings.Count(line, "\n"))
 	})
 }
 

@@ -3,8 +3,9 @@ package kibishii
 import (
 	"os"
 	"slices"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestOptionalIdentity(t *testing.T) {
@@ -53,10 +54,9 @@ func TestOptionalIdentity(t *testing.T) {
 			}
 			r := tree.verify(c.spec, Options{Identity: ours, OptionalIdentity: true})
 			failed := r.CorruptedFiles + r.MissingFiles
-			if failed != c.wantFailed || !strings.Contains(damageOf(r), c.wantDamage) || r.Identity != c.wantSeen {
-				t.Errorf("got %d failed files, identity %v, and %q; want %d, %v and %q",
-					failed, r.Identity, damageOf(r), c.wantFailed, c.wantSeen, c.wantDamage)
-			}
+			assert.Equal(t, c.wantFailed, failed)
+			assert.Contains(t, damageOf(r), c.wantDamage)
+			assert.Equal(t, c.wantSeen, r.Identity)
 		})
 	}
 }
@@ -69,9 +69,11 @@ func TestOptionalIdentityIsWrittenWhereItFits(t *testing.T) {
 		s.BlockSize = size
 		o := Options{Identity: ours, OptionalIdentity: true}
 		tree := planted(t, s, o)
-		if got := tree.read("dir1/file1"); !slices.Equal(got, content(s, want, "dir1/file1")) || !acceptedByTheOriginal(s, got) {
-			t.Errorf("blocks of %d: got %q, want a file of %q that the original accepts", size, got, want)
-		}
+		got := tree.read("dir1/file1")
+		assert.True(t, slices.Equal(got, content(s, want, "dir1/file1")),
+			"blocks of %d: got %q, want a file of %q that the original accepts", size, got, want)
+		assert.True(t, acceptedByTheOriginal(s, got),
+			"blocks of %d: got %q, want a file of %q that the original accepts", size, got, want)
 		if r := tree.verify(s, o); !r.Success() {
 			t.Errorf("blocks of %d: got %v, want success", size, r.Damage)
 		}

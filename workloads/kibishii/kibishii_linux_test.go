@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -138,8 +139,8 @@ func TestResultJSON(t *testing.T) {
 			t.Errorf("%s: keys %s, want %s", b, got, c.keys)
 		}
 		var back Result
-		if err := json.Unmarshal(b, &back); err != nil || fmt.Sprintf("%+v", back) != fmt.Sprintf("%+v", c.result) {
-			t.Errorf("%s: became %+v, %v", b, back, err)
-		}
+		err = json.Unmarshal(b, &back)
+		assert.NoError(t, err, "%s", b)
+		assert.Equal(t, fmt.Sprintf("%+v", c.result), fmt.Sprintf("%+v", back), "%s", b)
 	}
 }

@@ -4,6 +4,9 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func ofPass(s Spec, pass int32) Spec {
@@ -27,9 +30,10 @@ func TestSnapshotAcceptsTornBlocks(t *testing.T) {
 				copy(torn[at:at+sectorSize], newer[at:])
 			}
 			tree.write("file0", torn)
-			if r := tree.verify(s, o); !r.Success() || *r.Passes != (PassRange{9, 10}) {
-				t.Fatalf("blocks of %d, round %d: passes %v, damage %v", size, round, r.Passes, r.Damage)
-			}
+			r := tree.verify(s, o)
+			require.True(t, r.Success(),
+				"blocks of %d, round %d: passes %v, damage %v", size, round, r.Passes, r.Damage)
+			require.Equal(t, PassRange{9, 10}, *r.Passes, "blocks of %d, round %d: %v", size, round, r.Damage)
 			if tree.verify(ofPass(s, 10), o).Success() {
 				t.Fatalf("blocks of %d, round %d: parts of pass 9 pass for pass 10", size, round)
 			}
@@ -58,8 +62,8 @@ func TestSnapshotTellsUnwrittenFromWrong(t *testing.T) {
 	} {
 		tree := grown(t)
 		tree.write("file0", c.content)
-		if r := tree.verify(s, Options{Identity: ours, Snapshot: true}); r.CorruptedFiles != 1 || r.UnwrittenFiles != c.unwritten {
-			t.Errorf("%s: %+v", name, r.VerifyCounts)
-		}
+		r := tree.verify(s, Options{Identity: ours, Snapshot: true})
+		assert.Equal(t, int64(1), r.CorruptedFiles, "%s: %+v", name, r.VerifyCounts)
+		assert.Equal(t, c.unwritten, r.UnwrittenFiles, "%s: %+v", name, r.VerifyCounts)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -25,13 +26,15 @@ func TestClientCreatesUpdatesAndReads(t *testing.T) {
 	c := Dial([]reckon.Member{m}, dial)
 	defer c.Close()
 	ctx := context.Background()
-	if got := c.Do(ctx, reckon.Op{Key: "object-1"}); got.Outcome != history.OK || got.Value != "" || got.Revision != 0 {
-		t.Errorf("read of nothing: %v", got)
-	}
+	got := c.Do(ctx, reckon.Op{Key: "object-1"})
+	assert.Equal(t, history.OK, got.Outcome, "read of nothing")
+	assert.Empty(t, got.Value, "read of nothing")
+	assert.Zero(t, got.Revision, "read of nothing")
 	for i, value := range []string{"a", "b"} {
-		if got := c.Do(ctx, write("object-1", value)); got.Outcome != history.OK || got.Revision != int64(i+2) || got.Via != "n1" {
-			t.Errorf("write of %s: %v", value, got)
-		}
+		got := c.Do(ctx, write("object-1", value))
+		assert.Equal(t, history.OK, got.Outcome, "write of %s", value)
+		assert.Equal(t, int64(i+2), got.Revision, "write of %s", value)
+		assert.Equal(t, "n1", got.Via, "write of %s", value)
 	}
 	c.Do(ctx, write("object-10", "another"))
 	lists := 0
@@ -48,9 +51,9 @@ func TestClientCreatesUpdatesAndReads(t *testing.T) {
 	for _, want := range []reckon.Op{{Key: "object-1", Value: "b", Revision: 3}, {Key: "object-2"}} {
 		for range 2 { // once by its name, once by a list
 			got := c.Do(ctx, reckon.Op{Key: want.Key})
-			if got.Outcome != history.OK || got.Value != want.Value || got.Revision != want.Revision {
-				t.Errorf("read %v, want %v", got, want)
-			}
+			assert.Equal(t, history.OK, got.Outcome)
+			assert.Equal(t, want.Value, got.Value)
+			assert.Equal(t, want.Revision, got.Revision)
 		}
 	}
 	f.mu.Lock()
@@ -73,12 +76,12 @@ func TestOnlyWhatHadNoEffectFailed(t *testing.T) {
 		f.refuse = func(*http.Request) int { return status }
 		f.mu.Unlock()
 		c := Dial([]reckon.Member{m}, dial)
-		if got := c.Do(context.Background(), write("object-1", "a")); got.Outcome != want || got.Error == "" {
-			t.Errorf("write, answered with %d: %v, want %s", status, got, want)
-		}
-		if got := c.Do(context.Background(), reckon.Op{Key: "object-1"}); got.Outcome != history.Failed || got.Value != "" {
-			t.Errorf("read, answered with %d: %v, want failed", status, got)
-		}
+		got := c.Do(context.Background(), write("object-1", "a"))
+		assert.Equal(t, want, got.Outcome, "write, answered with %d", status)
+		assert.NotEmpty(t, got.Error, "write, answered with %d", status)
+		got = c.Do(context.Background(), reckon.Op{Key: "object-1"})
+		assert.Equal(t, history.Failed, got.Outcome, "read, answered with %d", status)
+		assert.Empty(t, got.Value, "read, answered with %d", status)
 		c.Close()
 	}
 	nobody := Dial([]reckon.Member{m}, func(ctx context.Context, network, _ string) (net.Conn, error) {
@@ -149,9 +152,9 @@ func TestStoreIsToldAsClientsSeeIt(t *testing.T) {
 	t.Parallel()
 	ours := history.Change{Key: "/k8s/" + storagePath + "object-7", Revision: 9, Version: 3, Created: 4, Value: "abridged"}
 	got, ok := ConvertChange("/k8s/", ours, storedObject("object-7", "hello"))
-	if want := (history.Change{Key: "object-7", Revision: 9, Value: "hello"}); !ok || got != want {
-		t.Errorf("told %v, %v; want %v", got, ok, want)
-	}
+	want := (history.Change{Key: "object-7", Revision: 9, Value: "hello"})
+	assert.True(t, ok)
+	assert.Equal(t, want, got)
 	if got, _ := ConvertChange("/k8s/", ours, `{"kind":"ConfigMap","data":{"value":"hello"}}`); got.Value != "hello" {
 		t.Errorf("an object in JSON is decoded as %v", got)
 	}
@@ -185,9 +188,9 @@ func TestGivenFlagsReplaceOwn(t *testing.T) {
 		require.NoError(t, given.Set(s))
 	}
 	args := strings.Join(configDir("/f").apiServerCommand(reckon.Member{Name: "n1"}, etcdAccess{endpoints: []string{"http://10.1.0.1:2379"}}, given), " ")
-	if strings.Count(args, "authorization-mode") != 1 || !strings.HasSuffix(args, "--authorization-mode=RBAC") || strings.Contains(args, "--v=2") {
-		t.Errorf("the API server gets %s", args)
-	}
+	assert.Equal(t, 1, strings.Count(args, "authorization-mode"), "the API server gets %s", args)
+	assert.True(t, strings.HasSuffix(args, "--authorization-mode=RBAC"), "the API server gets %s", args)
+	assert.NotContains(t, args, "--v=2", "the API server gets %s", args)
 }
 
 func TestModuleBuildsKubernetesFromPublishedModules(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -41,11 +42,14 @@ func TestWhatCannotRunIsRefusedBeforehand(t *testing.T) {
 		var flags Flags
 		require.NoError(t, flags.Set(c.flag))
 		found, err := (&Edition{dir: dir}).Prepare(t.Context(), flags, io.Discard)
-		if c.want == "" && (err != nil || found.Version != "v1.37.2") {
-			t.Errorf("found %+v, %v", found, err)
+		if c.want == "" {
+			if assert.NoError(t, err) {
+				assert.Equal(t, "v1.37.2", found.Version)
+			}
 		}
-		if said := fmt.Sprint(err); c.want != "" && (!strings.Contains(said, c.want) || strings.Contains(said, "\n")) {
-			t.Errorf("got %v, want one line with %q", err, c.want)
+		if said := fmt.Sprint(err); c.want != "" {
+			assert.Contains(t, said, c.want, "%v; want one line with %q", err, c.want)
+			assert.NotContains(t, said, "\n", "%v; want one line with %q", err, c.want)
 		}
 	}
 }
@@ -55,8 +59,9 @@ func TestTooLittleMemoryIsRefused(t *testing.T) {
 	if err := Fits(3, 3e9); err != nil {
 		t.Error(err)
 	}
-	if err := Fits(5, 3e9); err == nil || !strings.HasPrefix(err.Error(), "a control plane on 5 hosts needs 3.5") {
-		t.Errorf("got %v", err)
+	err := Fits(5, 3e9)
+	if assert.Error(t, err) {
+		assert.True(t, strings.HasPrefix(err.Error(), "a control plane on 5 hosts needs 3.5"), "got %v", err)
 	}
 }
 
@@ -64,9 +69,9 @@ func FuzzFlag(f *testing.F) {
 	f.Add("apiserver:--v=2")
 	f.Fuzz(func(t *testing.T, s string) {
 		if flag, err := parseFlag(s); err == nil {
-			if again, err := parseFlag(flag.String()); err != nil || again != flag {
-				t.Errorf("%q is %v, which reads as %v, %v", s, flag, again, err)
-			}
+			again, err := parseFlag(flag.String())
+			assert.NoError(t, err, "%q is %v, which reads as %v, %v", s, flag, again, err)
+			assert.Equal(t, flag, again, "%q is %v, which reads as %v, %v", s, flag, again, err)
 		}
 	})
 }

@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/lib/seed"
 )
 
@@ -93,16 +95,16 @@ func TestHeartbeatRenewsEveryTenSeconds(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 1000*time.Second)
 		defer cancel()
 		h.run(ctx)
-		if n := len(s.log); n < 96 || n > 100 {
-			t.Errorf("%d renewals in 1000 s, want 96 to 100", n)
-		}
+		n := len(s.log)
+		assert.GreaterOrEqual(t, n, 96)
+		assert.LessOrEqual(t, n, 100)
 	})
 }
 
 func TestThrottledWriteHasNoEffect(t *testing.T) {
 	h, _ := scriptedHeartbeat("", http.StatusTooManyRequests)
 	err := h.server.write(t.Context(), newConfigMap("object-1", "a"), new(configMap))
-	if !hadNoEffect(err) || !strings.HasPrefix(err.Error(), "429 TooManyRequests: Too many") {
-		t.Errorf("got %v, want a 429 that counts as failed", err)
-	}
+	assert.True(t, hadNoEffect(err), "got %v, want a 429 that counts as failed", err)
+	assert.True(t, strings.HasPrefix(err.Error(), "429 TooManyRequests: Too many"),
+		"got %v, want a 429 that counts as failed", err)
 }

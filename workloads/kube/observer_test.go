@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -25,8 +26,9 @@ func TestObserverRecordsChangesOnce(t *testing.T) {
 		mu.Lock()
 		defer mu.Unlock()
 		got = append(got, e.Subject+" "+string(e.Step)+" "+e.Detail)
-		if e.Detail == "n2" && (e.Vacant() < time.Minute || e.Vacant() > time.Minute+leaseRequestTimeout) {
-			t.Errorf("nobody had renewed the lease for %v, want a minute: until it was seen taken, not asked for", e.Vacant())
+		if e.Detail == "n2" {
+			assert.GreaterOrEqual(t, e.Vacant(), time.Minute)
+			assert.LessOrEqual(t, e.Vacant(), time.Minute+leaseRequestTimeout)
 		}
 	}}
 	o := observe(newServers([]reckon.Member{m, m}, adminUser, dial), env)

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -17,9 +17,9 @@ func TestEtcdPrefix(t *testing.T) {
 		"apiserver:etcd-prefix=": "/",
 	} {
 		var flags Flags
-		if err := flags.Set(flag); err != nil || flags.EtcdPrefix() != want {
-			t.Errorf("%s: got %q, %v; want %q", flag, flags.EtcdPrefix(), err, want)
-		}
+		err := flags.Set(flag)
+		assert.NoError(t, err, flag)
+		assert.Equal(t, want, flags.EtcdPrefix(), flag)
 	}
 }
 
@@ -46,8 +46,7 @@ func TestUnreadableStorageIsRefused(t *testing.T) {
 		var flags Flags
 		require.NoError(t, flags.Set("apiserver:"+c.flag))
 		err := flags.CheckStorage()
-		if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
-			t.Errorf("%s: got %v, want %q", c.flag, err, c.want)
-		}
+		assert.Equal(t, c.want == "", err == nil, c.flag)
+		assert.Contains(t, fmt.Sprint(err), c.want, c.flag)
 	}
 }

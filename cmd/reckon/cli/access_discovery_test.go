@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/dns/dnsmessage"
 )
@@ -74,8 +75,8 @@ func TestDiscovery(t *testing.T) {
 		a.BindAll(fs)
 		require.NoError(t, AccessFromEnviron(fs))
 		got, err := a.Cluster()
-		if (err != nil) != (c.want == nil) || err == nil && !slices.Equal(got.Endpoints, c.want) {
-			t.Errorf("%s: %q, %v, want %q", c.domain, got.Endpoints, err, c.want)
-		}
+		assert.Equal(t, c.want == nil, err != nil, c.domain)
+		assert.False(t, err == nil && !slices.Equal(got.Endpoints, c.want),
+			"%s: %q, %v, want %q", c.domain, got.Endpoints, err, c.want)
 	}
 }

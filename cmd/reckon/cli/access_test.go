@@ -3,11 +3,10 @@ package cli
 import (
 	"crypto/tls"
 	"net"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -47,21 +46,25 @@ func TestFromEnviron(t *testing.T) {
 	require.NoError(t, fs.Parse([]string{"--user", "me:mine"}))
 	require.NoError(t, AccessFromEnviron(fs))
 	c, err := a.Cluster()
-	if err != nil || !slices.Equal(c.Endpoints, []string{"a:1", "b:2"}) || c.User != "me" || c.Password != "mine" || c.Patience.Seconds() != 11 {
-		t.Errorf("%+v, %v", c, err)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, []string{"a:1", "b:2"}, c.Endpoints)
+	assert.Equal(t, "me", c.User)
+	assert.Equal(t, "mine", c.Password)
+	assert.Equal(t, 11.0, c.Patience.Seconds())
 }
 
 // What is wrong with an endpoint is said without the password that it has.
 func TestEndpointWithPassword(t *testing.T) {
 	for _, given := range []string{"http://me:secret@10.0.0.1:2379", "me:secret@10.0.0.1", "http://me:secret@%zz"} {
-		if _, err := (ExistingCluster{Endpoints: []string{given}}).ParseEndpoints(); err == nil || strings.Contains(err.Error(), "secret") {
-			t.Errorf("%s: %v", given, err)
+		_, err := (ExistingCluster{Endpoints: []string{given}}).ParseEndpoints()
+		if assert.Error(t, err, given) {
+			assert.NotContains(t, err.Error(), "secret", given)
 		}
 	}
 	a := AccessFlags{endpoints: []string{"http://me:secret@10.0.0.1 :2379"}}
-	if _, err := a.Cluster(); err == nil || strings.Contains(err.Error(), "secret") {
-		t.Error(err)
+	_, err := a.Cluster()
+	if assert.Error(t, err) {
+		assert.NotContains(t, err.Error(), "secret")
 	}
 }
 
@@ -74,8 +77,9 @@ func FuzzEach(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if host, port, err := net.SplitHostPort(all[0].Address); err != nil || host == "" || port == "" {
-			t.Errorf("%q has the address %q", given, all[0].Address)
-		}
+		host, port, err := net.SplitHostPort(all[0].Address)
+		assert.NoError(t, err, "%q", given)
+		assert.NotEmpty(t, host, "%q", given)
+		assert.NotEmpty(t, port, "%q", given)
 	})
 }

@@ -6,6 +6,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 )
 
@@ -27,11 +29,11 @@ func TestCode(t *testing.T) {
 		{cli.HarnessError(nil), 0, false},
 		{cli.HarnessError(cli.ExitStatus(1)), 1, false}, // everything has been said
 	} {
-		if status, unsaid := cli.ExitCode(c.err); status != c.status || unsaid != c.unsaid {
-			t.Errorf("%v: status %d, unsaid %t; want %d, %t", c.err, status, unsaid, c.status, c.unsaid)
-		}
+		status, unsaid := cli.ExitCode(c.err)
+		assert.Equal(t, c.status, status, "%v", c.err)
+		assert.Equal(t, c.unsaid, unsaid, "%v", c.err)
 	}
-	if err := cli.UsageError(plain); !errors.Is(err, plain) || err.Error() != "plain" {
-		t.Errorf("the error itself is lost: %v", err)
-	}
+	err := cli.UsageError(plain)
+	assert.ErrorIs(t, err, plain, "the error itself is lost")
+	assert.EqualError(t, err, "plain", "the error itself is lost")
 }

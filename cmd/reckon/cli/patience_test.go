@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // A long computation says what it is doing while it goes on; a short one says nothing.
@@ -13,9 +15,8 @@ func TestAnnounce(t *testing.T) {
 	r, w := io.Pipe()
 	done := Announce(w, 0, "planning 100000 cells")
 	line, err := bufio.NewReader(r).ReadString('\n') // comes although done has not been called
-	if err != nil || line != "planning 100000 cells\n" {
-		t.Errorf("%q, %v", line, err)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, "planning 100000 cells\n", line)
 	done()
 	var out strings.Builder
 	Announce(&out, time.Hour, "never")()

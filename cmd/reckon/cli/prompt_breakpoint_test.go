@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -43,8 +45,10 @@ func TestPoints(t *testing.T) {
 		if err == nil {
 			got, err = p.Find(h, c.checks)
 		}
-		if got != c.want || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
-			t.Errorf("%s: %v, %v; want %v, %q", c.point, got, err, c.want, c.err)
+		assert.Equal(t, c.want, got, c.point)
+		if assert.Equal(t, c.err == "", err == nil, c.point) {
+			assert.False(t, err != nil && !strings.Contains(err.Error(), c.err),
+				"%s: %v, %v; want %v, %q", c.point, got, err, c.want, c.err)
 		}
 	}
 }

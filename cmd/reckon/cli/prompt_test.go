@@ -3,8 +3,9 @@ package cli
 import (
 	"context"
 	"slices"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // The arguments of a command are words, some in quotes, or the rest of the line as it was typed.
@@ -17,13 +18,12 @@ func TestArguments(t *testing.T) {
 		`put`:                       nil,
 		` sh  echo 'a  b' "$HOME" `: {`echo 'a  b' "$HOME"`},
 	} {
-		if err := p.Do(t.Context(), line); err != nil || !slices.Equal(got, want) {
-			t.Errorf("%s: %q, %v; want %q", line, got, err, want)
-		}
+		err := p.Do(t.Context(), line)
+		assert.NoError(t, err, line)
+		assert.True(t, slices.Equal(got, want), "%s: %q, %v; want %q", line, got, err, want)
 	}
 	for line, want := range map[string]string{`put "a`: "quote has no end", "sh": "want sh COMMAND", "put 1 2 3 4 5 6": "want put KEY VALUE", "n1 ls": `unknown command "n1"`} {
-		if err := p.Do(t.Context(), line); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v; want %q", line, err, want)
-		}
+		err := p.Do(t.Context(), line)
+		assert.ErrorContains(t, err, want, line)
 	}
 }

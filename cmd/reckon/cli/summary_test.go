@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
@@ -27,9 +29,8 @@ func TestTerminalBreaksLinesBetweenWords(t *testing.T) {
 			t.Errorf("%d columns: %s", len(line), line)
 		}
 	}
-	if strings.Contains(piped.String(), "\x1b") || !strings.Contains(coloured.String(), "\x1b[1;31mINVALID") {
-		t.Errorf("in a pipe %q, in colour %q", &piped, &coloured)
-	}
+	assert.NotContains(t, piped.String(), "\x1b", "in a pipe %q, in colour %q", &piped, &coloured)
+	assert.Contains(t, coloured.String(), "\x1b[1;31mINVALID", "in a pipe %q, in colour %q", &piped, &coloured)
 }
 
 func TestMarkStaysWithItsCheck(t *testing.T) {

@@ -3,6 +3,8 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestFit(t *testing.T) {
@@ -68,8 +70,8 @@ etcd pause   invalid
 		table := Table(Sized{&out, width}, "run", "verdict", "found", "outage", "reason")
 		table.AddRow("etcd leader", "valid", "", "1.20 s", "every planned fault was injected and healed")
 		table.AddRow("etcd pause", "invalid", "1 key", "0.50 s", "lost")
-		if err := table.Flush(); err != nil || "\n"+out.String() != want {
-			t.Errorf("%d columns: got\n%s\nwant%s", width, &out, want)
-		}
+		err := table.Flush()
+		assert.NoError(t, err, "%d columns", width)
+		assert.Equal(t, want, "\n"+out.String(), "%d columns", width)
 	}
 }

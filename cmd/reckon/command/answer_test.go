@@ -45,9 +45,9 @@ func TestOneAnswer(t *testing.T) {
 	}
 	require.NoError(t, err)
 	s, err := dir.ReadSummary()
-	if err != nil || s.Findings.LongestOutage() == nil || s.Verdict != results.StatusValid {
-		t.Fatalf("%v: %s, with %+v", err, s.Reason, s.Findings)
-	}
+	require.NoError(t, err, s.Reason)
+	require.NotNil(t, s.Findings.LongestOutage(), s.Reason)
+	require.Equal(t, results.StatusValid, s.Verdict, s.Reason)
 	const found, warning = "225 writes lost, 113 reads stale", "the run was disturbed"
 	outage := human.Length(s.Findings.LongestOutage().Length)
 	shown := placesOf(t, root, dir, s)
@@ -106,9 +106,8 @@ func placesOf(t *testing.T, root string, dir *results.Dir, s results.Summary) ma
 	keep("site")(os.ReadFile(filepath.Join(public, "index.html")))
 
 	a, err := compare.Load([]string{root})
-	if err != nil || len(a.Runs) != 1 {
-		t.Fatalf("%v: %+v", err, a)
-	}
+	require.NoError(t, err)
+	require.Len(t, a.Runs, 1)
 	b := compare.Side{Runs: []compare.Run{a.Runs[0]}}
 	b.Runs[0].Dir = "elsewhere"
 	c, err := compare.Compare(a, b, false)

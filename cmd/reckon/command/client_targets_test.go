@@ -1,9 +1,9 @@
 package command
 
 import (
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -26,8 +26,7 @@ func TestOnlyTargetedHostsGetDisks(t *testing.T) {
 			t.Errorf("%s: %v, want %v", timeline, got, want)
 		}
 		args.Workload = "uniform"
-		if _, err := plan.New(args, flags); err == nil || !strings.Contains(err.Error(), "a client host is a target") {
-			t.Errorf("%s without workers: %v", timeline, err)
-		}
+		_, err = plan.New(args, flags)
+		assert.ErrorContains(t, err, "a client host is a target", "%s without workers", timeline)
 	}
 }

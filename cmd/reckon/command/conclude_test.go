@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -34,9 +35,9 @@ func TestInterruptWhileJudging(t *testing.T) {
 	defer release()
 	dir := judgetest.Record(t, 1000)
 	interrupt()
-	if s, err := launch.Judge.Conclude(dir); err != nil || s.Verdict != results.StatusValid {
-		t.Errorf("interrupted once: %s: %s, %v", s.Verdict, s.Reason, err)
-	}
+	s, err := launch.Judge.Conclude(dir)
+	assert.NoError(t, err, "interrupted once: %s", s.Reason)
+	assert.Equal(t, results.StatusValid, s.Verdict, "interrupted once: %s", s.Reason)
 	select {
 	case <-ended:
 		t.Error("the first interrupt ended it")

@@ -4,9 +4,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -62,8 +62,9 @@ func TestDamagedFilesLoseNoResult(t *testing.T) {
 		wantStored := func(when string, files ...string) {
 			t.Helper()
 			for _, name := range files {
-				if got, err := os.ReadFile(name); name != file && (err != nil || string(got) != string(stored[name])) {
-					t.Fatalf("with %s %s: %s has changed (%v)", file, when, name, err)
+				if got, err := os.ReadFile(name); name != file {
+					require.NoError(t, err, "with %s %s", file, when)
+					require.Equal(t, string(stored[name]), string(got), "with %s %s", file, when)
 				}
 			}
 		}
@@ -82,9 +83,9 @@ func TestDamagedFilesLoseNoResult(t *testing.T) {
 				wantStored(how, summary)
 				if filepath.Ext(file) == ".jsonl" {
 					wantStored(how, report, figure)
-					if want := filepath.Base(file) + " is " + how; status != 4 || !strings.Contains(out, want) {
-						t.Errorf("check: got exit status %d, want 4 and %q\n%s", status, want, out)
-					}
+					want := filepath.Base(file) + " is " + how
+					assert.Equal(t, 4, status, "check")
+					assert.Contains(t, out, want, "check")
 				}
 			}
 			must(os.WriteFile(file, whole, 0o666))

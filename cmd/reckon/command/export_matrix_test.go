@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -93,9 +94,9 @@ func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "study.yaml"), []byte(exportedStudy), 0o666))
 	expect := func(status int, message string, args ...string) {
 		t.Helper()
-		if got, stderr := runIn(t, dir, args...); got != status || !strings.Contains(stderr, message) {
-			t.Fatalf("reckon %q: got status %d and %q, want %d and %q", args, got, stderr, status, message)
-		}
+		got, stderr := runIn(t, dir, args...)
+		require.Equal(t, status, got, "reckon %q", args)
+		require.Contains(t, stderr, message, "reckon %q", args)
 	}
 	expect(0, "", "matrix", "study.yaml", "--simulate", "--result-location", "m")
 	expect(0, "", "export", "m", "--all", "-o", "ops.csv")
@@ -112,18 +113,18 @@ func TestExportOfAMatrixGivesItsNumbers(t *testing.T) {
 			t.Fatalf("%s has no operations", cell["name"])
 		}
 		for column := range strings.FieldsSeq("system topology workload fault faults rate repeat seed run_verdict") {
-			if got, ok := own[0][column]; !ok || got != cell[column] {
-				t.Errorf("%s, %s: got %q, want %q", cell["name"], column, got, cell[column])
-			}
+			got, ok := own[0][column]
+			assert.True(t, ok, "%s, %s", cell["name"], column)
+			assert.Equal(t, cell[column], got, "%s, %s", cell["name"], column)
 		}
 		for column, got := range recountExported(own) {
 			if strings.HasSuffix(column, "_ms") && slices.ContainsFunc(own, isHeldUp) { // the store stayed down
 				got = math.Inf(1)
 			}
 			want, err := strconv.ParseFloat(cell[column], 64)
-			if err != nil || (got != want && math.Abs(got-want) > 0.001) {
-				t.Errorf("%s, %s: got %v, want %s", cell["name"], column, got, cell[column])
-			}
+			assert.NoError(t, err, "%s, %s: %s", cell["name"], column, cell[column])
+			assert.False(t, got != want && math.Abs(got-want) > 0.001,
+				"%s, %s: got %v, want %s", cell["name"], column, got, cell[column])
 		}
 	}
 

@@ -38,9 +38,8 @@ func TestFigureWalkThrough(t *testing.T) {
 	example, err := os.ReadFile(testenv.Path("examples/outage.yaml"))
 	require.NoError(t, err)
 	blocks := regexp.MustCompile("(?s)```(yaml|text)\n(.*?)```").FindAllStringSubmatch(walk, -1)
-	if len(commands) != 4 || len(blocks) != 3 {
-		t.Fatalf("got %d commands and %d quotations, want 4 and 3", len(commands), len(blocks))
-	}
+	require.Len(t, commands, 4)
+	require.Len(t, blocks, 3)
 	sources := map[string][]byte{"yaml": example, "text": printed}
 	for _, block := range blocks {
 		for line := range strings.Lines(block[2]) {

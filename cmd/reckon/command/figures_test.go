@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -34,9 +35,8 @@ func (r figureRow) number(t *testing.T, column string) float64 {
 func figureRows(t *testing.T, dir *campaign.Dir, name string) (all []figureRow) {
 	t.Helper()
 	rows, err := csv.NewReader(strings.NewReader(studyFile(t, dir, "plots/"+name+".csv"))).ReadAll()
-	if err != nil || len(rows) < 2 {
-		t.Fatalf("%s: got %d rows and %v", name, len(rows), err)
-	}
+	require.NoError(t, err, name)
+	require.GreaterOrEqual(t, len(rows), 2, name)
 	for _, cells := range rows[1:] {
 		row := figureRow{}
 		for i, column := range rows[0] {
@@ -125,9 +125,8 @@ func checkOverviewEqualsTable(t *testing.T, dir *campaign.Dir) {
 	} {
 		rows := slices.DeleteFunc(slices.Clone(drawn), func(r figureRow) bool { return r["measure"] != csvName })
 		entries := table.ColumnOf(name).Entries
-		if len(rows) != len(table.Rows) || len(entries) != len(rows) {
-			t.Fatalf("%s: got %d drawn values and %d entries, want %d", name, len(rows), len(entries), len(table.Rows))
-		}
+		require.Len(t, rows, len(table.Rows), name)
+		require.Len(t, entries, len(rows), name)
 		for i, row := range rows {
 			printed := strings.ReplaceAll(lines[0]+lines[3+i], `\`, "")
 			median := entries[i].Median.Rank()
@@ -170,9 +169,9 @@ func TestFigureOverTimeShowsEachInjection(t *testing.T) {
 		}
 	}
 	for cut, before := range map[float64]float64{4.3: 3.3, 8.3: 7.3, 12.3: 11.3} {
-		if p99[cut] < 1500 || p99[before] == 0 || p99[before] > p99[cut]/2 {
-			t.Errorf("got the p99s %v, want a rise to the pause's length at %v s", p99, cut)
-		}
+		assert.GreaterOrEqual(t, p99[cut], 1500.0, "want a rise to the pause's length at %v s", cut)
+		assert.NotZero(t, p99[before], "want a rise to the pause's length at %v s", cut)
+		assert.LessOrEqual(t, p99[before], p99[cut]/2, "want a rise to the pause's length at %v s", cut)
 	}
 }
 

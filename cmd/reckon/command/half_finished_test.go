@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -25,9 +26,8 @@ func TestHalfFinishedMatricesGoOn(t *testing.T) {
 	}
 	t.Parallel()
 	archives, err := filepath.Glob("testdata/half-finished/*.tar.gz")
-	if err != nil || len(archives) == 0 {
-		t.Fatalf("no archives: %v", err)
-	}
+	require.NoError(t, err, "no archives")
+	require.NotEmpty(t, archives, "no archives")
 	for _, archive := range archives {
 		t.Run(strings.TrimSuffix(filepath.Base(archive), ".tar.gz"), func(t *testing.T) {
 			t.Parallel()
@@ -59,9 +59,10 @@ func continueMatrices(t *testing.T, dir string) {
 		t.Helper()
 		x := readIndex(t, dir, name)
 		isSame := func(a, b *index.Cell) bool { return a.Name == b.Name && a.Same(b.Cell) }
-		if !slices.EqualFunc(x.Cells, want, isSame) || len(x.Cells)-x.Unfinished != finished {
-			t.Fatalf("%s: got %s, want the release's %d cells with %d finished", name, x.Reason, len(want), finished)
-		}
+		require.True(t, slices.EqualFunc(x.Cells, want, isSame),
+			"%s: got %s, want the release's %d cells with %d finished", name, x.Reason, len(want), finished)
+		require.Equal(t, finished, len(x.Cells)-x.Unfinished,
+			"%s: %s; want the release's %d cells with %d finished", name, x.Reason, len(want), finished)
 		return x
 	}
 	const unfinished = 4
@@ -85,9 +86,9 @@ func continueMatrices(t *testing.T, dir string) {
 		second := wantCells("all", all.Cells, 2).InOrder()[1]
 		run, err := results.Open(filepath.Join(dir, "all", index.CellsDir, second.Name))
 		require.NoError(t, err)
-		if plan, err := run.ReadPlan(); err != nil || !slices.Equal(plan.Flags["congestion-control"], []string{"cubic"}) {
-			t.Errorf("got --congestion-control %q and %v, want cubic", plan.Flags["congestion-control"], err)
-		}
+		plan, err := run.ReadPlan()
+		assert.NoError(t, err)
+		assert.Equal(t, []string{"cubic"}, plan.Flags["congestion-control"])
 	} else { // the release had no simulated matrices
 		reckon(0, "matrix", "--resume", "all", "--dry-run")
 		wantCells("all", all.Cells, 1)

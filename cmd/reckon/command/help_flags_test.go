@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -54,8 +55,8 @@ func TestHelpOffersNoRefusedFlag(t *testing.T) {
 			}
 			flag := "--" + f.Name + "=" + cmp.Or(samples[f.Name], f.NoOptDefVal, f.DefValue)
 			got := errorOf(cmd.Name(), flag)
-			if got != usual && strings.Contains(got, "--"+f.Name) && got != errorOf("plan", flag) {
-				t.Errorf("the help of %s offers --%s, but: %s", cmd.Name(), f.Name, got)
+			if got != usual && strings.Contains(got, "--"+f.Name) {
+				assert.Equal(t, errorOf("plan", flag), got)
 			}
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func listedFlags(help string) (names []string) {
@@ -26,9 +28,9 @@ func TestHelpOfARunShowsTheMostUsedFlags(t *testing.T) {
 		got := listedFlags(help)
 		all := listedFlags(printedAt(t, 0, append(strings.Fields(line), "--"+helpAll)...))
 		isMissing := func(name string) bool { return !slices.Contains(got, name) }
-		if len(got) > maxHelpFlags || slices.ContainsFunc(strings.Fields(want), isMissing) {
-			t.Errorf("%s: got %v, want at most %d flags, with %s", line, got, maxHelpFlags, want)
-		}
+		assert.LessOrEqual(t, len(got), maxHelpFlags, "%s: want at most %d flags, with %s", line, maxHelpFlags, want)
+		assert.False(t, slices.ContainsFunc(strings.Fields(want), isMissing),
+			"%s: got %v, want at most %d flags, with %s", line, got, maxHelpFlags, want)
 		if more := "lists " + strconv.Itoa(len(all)-len(got)) + " more"; !strings.Contains(help, more) {
 			t.Errorf("%s: got\n%s\nwant %q", line, help, more)
 		}

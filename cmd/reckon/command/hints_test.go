@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -41,8 +43,7 @@ func TestMistakesGetAHint(t *testing.T) {
 	} {
 		root := newRoot()
 		root.SetOut(io.Discard)
-		if err := executeLine(root, strings.Fields(c.line)); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("reckon %s: got %v, want %s", c.line, err, c.want)
-		}
+		err := executeLine(root, strings.Fields(c.line))
+		assert.ErrorContains(t, err, c.want, "reckon %s", c.line)
 	}
 }

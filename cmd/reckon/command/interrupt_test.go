@@ -1,7 +1,6 @@
 package command
 
 import (
-	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -10,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -89,9 +89,9 @@ func TestInterruptWhileTheStoreIsPrepared(t *testing.T) {
 func wantInterrupted(t *testing.T, cmd *exec.Cmd, out *strings.Builder) {
 	t.Helper()
 	const want = "reckon: interrupted\n"
-	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 4 || out.String() != want {
-		t.Errorf("%s: got %v and %q, want exit status 4 and %q", cmd.Args[1], err, out, want)
-	}
+	err := cmd.Wait()
+	assert.Equal(t, 4, cmd.ProcessState.ExitCode(), "%v; want exit status 4 and %q", err, want)
+	assert.Equal(t, want, out.String(), "%v; want exit status 4 and %q", err, want)
 }
 
 // A full pipe holds the command at its first line. It has then made the directory, but has not started the runner.
@@ -102,9 +102,9 @@ func TestInterruptBeforeTheRunnerStarts(t *testing.T) {
 	require.NoError(t, err)
 	defer output.Close()
 	size, err := unix.FcntlInt(full.Fd(), unix.F_GETPIPE_SZ, 0)
-	if _, werr := full.Write(make([]byte, max(size, 0))); err != nil || werr != nil {
-		t.Fatal(errors.Join(err, werr))
-	}
+	_, werr := full.Write(make([]byte, max(size, 0)))
+	require.NoError(t, err)
+	require.NoError(t, werr)
 	dir := filepath.Join(t.TempDir(), "run")
 	cmd := exec.CommandContext(t.Context(), commandLink(t), "memory", "simple", "uniform", "none", "--result-location", dir)
 	cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg")

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -77,9 +78,8 @@ func TestPlotRedrawsTheNumbersOfAMatrix(t *testing.T) {
 	printed, err = cmd.CombinedOutput()
 	require.NoError(t, err, "%s", printed)
 	got := studyFile(t, dir, "plots/g-link-latency-100ms.svg")
-	if !strings.Contains(got, "missed SLO of ") || strings.Contains(got, "missed SLO of 1.00 s") {
-		t.Error("the sheet of runs without operations does not name its own SLO")
-	}
+	assert.Contains(t, got, "missed SLO of ", "the sheet of runs without operations does not name its own SLO")
+	assert.NotContains(t, got, "missed SLO of 1.00 s", "the sheet of runs without operations does not name its own SLO")
 }
 
 func TestTablesMarkALatencyByItsOwnOperations(t *testing.T) {

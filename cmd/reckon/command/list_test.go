@@ -6,6 +6,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 )
@@ -44,9 +46,9 @@ func TestListMeasures(t *testing.T) {
 		unit, _ := m.Axis(0)
 		name, meaning := measureEntry(m)
 		found, err := measure.Find(name)
-		if err != nil || found.Name != m.Name || !strings.Contains(name+meaning, m.Called()) {
-			t.Errorf("%s is listed as %q (%v), with the meaning %q", m.Called(), name, err, meaning)
-		}
+		assert.NoError(t, err)
+		assert.Equal(t, m.Name, found.Name)
+		assert.Contains(t, name+meaning, m.Called())
 		if entry := name + " " + cmp.Or(unit, "count") + " " + m.Doc; !strings.Contains(all, entry) {
 			t.Errorf("not in the list: %s", entry)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -39,8 +40,8 @@ func TestTheIndexListsEveryPage(t *testing.T) {
 	pages := manual(t)
 	for path := range pages {
 		name, inDocs := strings.CutPrefix(path, "docs/")
-		if inDocs && path != index && !strings.Contains(pages[index], "]("+name+")") {
-			t.Errorf("%s does not link to %s", index, name)
+		if inDocs && path != index {
+			assert.Contains(t, pages[index], "]("+name+")", "%s does not link to %s", index, name)
 		}
 	}
 }

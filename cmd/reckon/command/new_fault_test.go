@@ -2,8 +2,9 @@ package command
 
 import (
 	"os/exec"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest/newfault"
 )
@@ -30,9 +31,8 @@ func TestNewFaultIsDrawnAndListed(t *testing.T) {
 		t.Skip("TestNewFaultReachesEveryCommand runs it")
 	}
 	list, err := exec.Command(commandLink(t), "list").CombinedOutput()
-	if err != nil || !strings.Contains(string(list), name) {
-		t.Errorf("reckon list: %v\n%s", err, list)
-	}
+	assert.NoError(t, err, "reckon list")
+	assert.Contains(t, string(list), name, "reckon list")
 	nightly := 0
 	for _, c := range nightlyCells(t) {
 		if c.Args.Fault == name {
@@ -43,7 +43,6 @@ func TestNewFaultIsDrawnAndListed(t *testing.T) {
 		t.Errorf("the nightly has it %d times, want once on each version", nightly)
 	}
 	out, err := exec.Command(commandLink(t), "plan", "etcd", "simple", "uniform", "churn", "--duration", "24h").CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "pause the first node") {
-		t.Errorf("churn draws among others than %s: %v\n%.2000s", name, err, out)
-	}
+	assert.NoError(t, err, "churn draws among others than %s", name)
+	assert.Contains(t, string(out), "pause the first node", "churn draws among others than %s", name)
 }

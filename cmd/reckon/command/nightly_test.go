@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/version"
 	"golang.org/x/mod/semver"
@@ -59,9 +60,9 @@ func TestNightlyPlans(t *testing.T) {
 	builtIn := slices.DeleteFunc(slices.Clone(nightlyCells(t)), func(c *matrix.Cell) bool {
 		return strings.HasPrefix(c.Args.System, "etcd@")
 	})
-	if want := fmt.Sprintf("  %d cells, about ", len(builtIn)); err != nil || !strings.Contains(string(out), want) {
-		t.Errorf("%v; want %q in\n%s", err, want, out)
-	}
+	want := fmt.Sprintf("  %d cells, about ", len(builtIn))
+	assert.NoError(t, err)
+	assert.Contains(t, string(out), want)
 }
 
 // Every fault runs in the nightly: those that it does not name by `others`, with the flags of

@@ -88,9 +88,8 @@ func matrixRow(t *testing.T, s results.Summary) map[string]string {
 	table, err := report.CSV(&index.Index{Cells: []*index.Cell{c}})
 	require.NoError(t, err)
 	rows, err := csv.NewReader(bytes.NewReader(table)).ReadAll()
-	if err != nil || len(rows) != 2 {
-		t.Fatalf("%v: %s", err, table)
-	}
+	require.NoError(t, err, "%s", table)
+	require.Len(t, rows, 2, "%s", table)
 	row := map[string]string{}
 	for i, name := range rows[0] {
 		row[name] = rows[1][i]

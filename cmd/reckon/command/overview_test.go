@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -68,22 +69,22 @@ func TestTableOverviewAndHeadlinesAgree(t *testing.T) {
 		}
 		_, row, _ := strings.Cut(studyFile(t, dir, index.SummaryFile), "\n| "+fault+" | ")
 		row, _, _ = strings.Cut(row, "\n")
-		if !strings.HasPrefix(row, outage) || !strings.Contains(s.Answer, headline) {
-			t.Errorf("%s: the overview has %s, the table %q, and the headline %q", fault, outage, row, s.Answer)
-		}
+		assert.True(t, strings.HasPrefix(row, outage),
+			"%s: the overview has %s, the table %q, and the headline %q", fault, outage, row, s.Answer)
+		assert.Contains(t, s.Answer, headline, fault)
 		for name, want := range map[string]float64{"p50": s.Latency.All.P50, "p99": s.Latency.All.P99} {
-			if got := drawn[fault+" "+name]; math.Abs(got-want) > 1e-3 || !strings.Contains(row, human.Length(want)) {
-				t.Errorf("%s: the run's %s is %v, the overview has %v, and the table %q", fault, name, want, got, row)
-			}
+			got := drawn[fault+" "+name]
+			assert.InDelta(t, want, got, 1e-3, "%s: %s", fault, name)
+			assert.Contains(t, row, human.Length(want), "%s: %s", fault, name)
 		}
 		if got, want := drawn[fault+" errors"], 100*s.Answers.All.UnansweredShare(); math.Abs(got-want) > 1e-3 {
 			t.Errorf("%s: the overview has %v %% errors, and the run %v %%", fault, got, want)
 		}
 	}
 	page := studyFile(t, dir, index.PageFile)
-	if n := strings.Count(page, "<img"); n != 1 || !strings.Contains(page, `href="plots/ttr-by-fault.svg"`) {
-		t.Errorf("the page shows %d figures, want the overview and links to the default ones", n)
-	}
+	n := strings.Count(page, "<img")
+	assert.Equal(t, 1, n, "want the overview and links to the default ones")
+	assert.Contains(t, page, `href="plots/ttr-by-fault.svg"`, "want the overview and links to the default ones")
 }
 
 func TestRowBesideASweepGetsNoCurve(t *testing.T) {
@@ -111,9 +112,8 @@ func TestFiguresOfRepeatedFaults(t *testing.T) {
 		}
 	}
 	out, err := exec.Command("reckon", "plot", dir.Path(), "--measure", "ttr each").CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "use ttr") {
-		t.Errorf("ttr each outside a cdf: got %v and %s, want a refusal that names ttr", err, out)
-	}
+	assert.Error(t, err, "ttr each outside a cdf: want a refusal that names ttr")
+	assert.Contains(t, string(out), "use ttr", "ttr each outside a cdf: want a refusal that names ttr")
 }
 
 // countWithin counts the operations of a run's load, and those that were acknowledged within the limit.
@@ -188,8 +188,7 @@ func TestTheSheetsOfAFigureShareTheSLO(t *testing.T) {
 		"max-key: 5, link-latency: [1ms, 80ms]}, figures: [{name: split, x: time, color: fault, panel: goodput}]")
 	for _, latency := range []string{"1ms", "80ms"} {
 		got := studyFile(t, dir, "plots/split-link-latency-"+latency+".caption.txt")
-		if !strings.Contains(got, "1.00 s") || strings.Contains(got, "the matrix's table has") {
-			t.Errorf("got the caption %q, want only the SLO of 1.00 s", got)
-		}
+		assert.Contains(t, got, "1.00 s", "want only the SLO of 1.00 s")
+		assert.NotContains(t, got, "the matrix's table has", "want only the SLO of 1.00 s")
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
@@ -55,9 +56,9 @@ func TestEarlierRunsKeepTheirVerdicts(t *testing.T) {
 			then := clitest.SummaryIn(t, filepath.Join(dir, run))
 			reckon(status, "check", run)
 			now := clitest.SummaryIn(t, filepath.Join(dir, run))
-			if now.Verdict != then.Verdict || now.Verdict.Exit() != status || now.Ops != then.Ops {
-				t.Errorf("%s of %s: %s with %+v, and then %s with %+v: %q", run, release, now.Verdict, now.Ops, then.Verdict, then.Ops, now.Inconclusive)
-			}
+			assert.Equal(t, then.Verdict, now.Verdict, "%s of %s: %q", run, release, now.Inconclusive)
+			assert.Equal(t, status, now.Verdict.Exit(), "%s of %s: %q", run, release, now.Inconclusive)
+			assert.Equal(t, then.Ops, now.Ops, "%s of %s: %q", run, release, now.Inconclusive)
 			verdicts := map[string]string{}
 			for _, c := range now.Checks {
 				verdicts[c.Name] = c.Verdict.String()
@@ -87,9 +88,10 @@ func TestEarlierRunsAreRead(t *testing.T) {
 		}
 		var listed []struct{ Verdict string }
 		out := reckon(0, "runs", ".", "--json")
-		if err := json.NewDecoder(strings.NewReader(out[max(0, strings.Index(out, "[")):])).Decode(&listed); err != nil || len(listed) != 8 { // notes may stand around it
-			t.Errorf("%s: %d runs are listed, want 8: %v", release, len(listed), err)
-		}
+		err := json.NewDecoder(strings.NewReader(out[max(0, strings.Index(out, "[")):])).Decode(&listed)
+		// notes may stand around it
+		assert.NoError(t, err, release)
+		assert.Len(t, listed, 8, release)
 		cells, _ := filepath.Glob(filepath.Join(dir, "shard?/cells/*")) // the pattern is well-formed
 		for _, cell := range cells {
 			reckon(0, "report", cell)
@@ -134,13 +136,13 @@ func TestNewerRunsAreRefused(t *testing.T) {
 	require.NoError(t, err)
 	for _, args := range [][]string{{"check", "leader"}, {"report", "leader"}, {"rerun", "leader"}, {"export", "leader", "--format", "csv"}} {
 		out := reckon(2, args...)
-		if !strings.Contains(out, fmt.Sprintf("its format is %d", results.CurrentFormat+1)) || !strings.Contains(out, fmt.Sprintf("reads formats up to %d", results.CurrentFormat)) || strings.Count(out, "\n") != 1 {
-			t.Errorf("%s: %s", args[0], out)
-		}
+		assert.Contains(t, out, fmt.Sprintf("its format is %d", results.CurrentFormat+1))
+		assert.Contains(t, out, fmt.Sprintf("reads formats up to %d", results.CurrentFormat))
+		assert.Equal(t, 1, strings.Count(out, "\n"))
 	}
-	if after, err := os.ReadFile(filepath.Join(dir, "leader", results.SummaryFile)); err != nil || !bytes.Equal(before, after) {
-		t.Errorf("the summary was changed: %v", err)
-	}
+	after, err := os.ReadFile(filepath.Join(dir, "leader", results.SummaryFile))
+	assert.NoError(t, err, "the summary was changed")
+	assert.True(t, bytes.Equal(before, after), "the summary was changed: %v", err)
 }
 
 // A run of the lab is run again on this machine's own kernel, which is said with what repeats it exactly.
@@ -149,9 +151,8 @@ func TestRerunOfTheLab(t *testing.T) {
 	dir, reckon := recordingsOf(t, "50e335c")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "leader", results.LabName), []byte("{}"), 0o666))
 	out := reckon(2, "rerun", "leader", "--result-location", "leader") // which exists, so nothing is started
-	if !strings.Contains(out, "reckon lab replay ") || !strings.Contains(out, "it exists") {
-		t.Error(out)
-	}
+	assert.Contains(t, out, "reckon lab replay ")
+	assert.Contains(t, out, "it exists")
 }
 
 func edit(t *testing.T, path, old, new string) {
@@ -195,7 +196,7 @@ func TestEarlierGossipDataIsServed(t *testing.T) {
 	}
 	cli := exec.Command("reckon", "gossip", "cli", "--endpoints", address)
 	cli.Stdin = strings.NewReader("get key1\nget key3\n")
-	if out, err := cli.CombinedOutput(); err != nil || string(out) != "value1\n(none)\n" {
-		t.Errorf("%q, %v; want value1, and nothing under the key that was deleted", out, err)
-	}
+	out, err := cli.CombinedOutput()
+	assert.NoError(t, err, "want value1, and nothing under the key that was deleted")
+	assert.Equal(t, "value1\n(none)\n", string(out), "want value1, and nothing under the key that was deleted")
 }

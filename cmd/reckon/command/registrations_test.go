@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -25,9 +26,9 @@ func TestFlagsOfOneNameMeanTheSame(t *testing.T) {
 				first[f.Name] = f
 				return
 			}
-			if f.DefValue != g.DefValue || f.Usage != g.Usage || f.Value.Type() != g.Value.Type() {
-				t.Errorf("%s: --%s is %s %q (%s), elsewhere %s %q (%s)", who, f.Name, f.Value.Type(), f.DefValue, f.Usage, g.Value.Type(), g.DefValue, g.Usage)
-			}
+			assert.Equal(t, g.DefValue, f.DefValue, "%s: %s", who, f.Name)
+			assert.Equal(t, g.Usage, f.Usage, "%s: %s", who, f.Name)
+			assert.Equal(t, g.Value.Type(), f.Value.Type(), "%s: %s", who, f.Name)
 		})
 	}
 	see("every run", plan.OptionFlags())
@@ -41,9 +42,9 @@ func TestRegistrationsAreDocumented(t *testing.T) {
 		t.Fatal("no words")
 	}
 	for _, w := range cli.AllRegistrations() {
-		if w.Doc == "" || strings.HasSuffix(w.Doc, ".") {
-			t.Errorf("%s %s: doc %q: want one sentence without a full stop", w.Kind, w.Name, w.Doc)
-		}
+		assert.NotEmpty(t, w.Doc, "%s %s: doc %q: want one sentence without a full stop", w.Kind, w.Name, w.Doc)
+		assert.False(t, strings.HasSuffix(w.Doc, "."),
+			"%s %s: doc %q: want one sentence without a full stop", w.Kind, w.Name, w.Doc)
 	}
 }
 
@@ -71,9 +72,9 @@ func TestCrowdedLinks(t *testing.T) {
 		}
 		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "none"}, flags)
 		require.NoError(t, err)
-		if notes := strings.Join(preview.Notes(p), "; "); (notes == "") != (c.want == "") || !strings.Contains(notes, c.want) {
-			t.Errorf("%+v: %q", c, notes)
-		}
+		notes := strings.Join(preview.Notes(p), "; ")
+		assert.Equal(t, c.want == "", notes == "", "%+v", c)
+		assert.Contains(t, notes, c.want, "%+v", c)
 	}
 }
 
@@ -83,12 +84,13 @@ func TestOperationsGetTheTimeThatTheyNeed(t *testing.T) {
 	args := plan.Args{System: "etcd", Topology: "simple", Workload: "lock", Fault: "none"}
 	p, err := plan.New(args, plan.Flags{"failure-timeout": {"3s"}})
 	require.NoError(t, err)
-	if want := 19500 * time.Millisecond; p.Options.OpTimeout != want || p.Setting.OpTimeout != want || p.Flags["op-timeout"][0] != "19.5s" {
-		t.Errorf("%v, %v and %v, want %v", p.Options.OpTimeout, p.Setting.OpTimeout, p.Flags["op-timeout"], want)
-	}
+	want := 19500 * time.Millisecond
+	assert.Equal(t, want, p.Options.OpTimeout)
+	assert.Equal(t, want, p.Setting.OpTimeout)
+	assert.Equal(t, "19.5s", p.Flags["op-timeout"][0])
 	again, err := plan.Again(args, p.Flags, p.Given, false)
-	if err != nil || again.Options.OpTimeout != p.Options.OpTimeout {
-		t.Errorf("made again: %v (%v)", again, err)
+	if assert.NoError(t, err, "made again") {
+		assert.Equal(t, p.Options.OpTimeout, again.Options.OpTimeout, "made again")
 	}
 	if _, err := plan.New(args, plan.Flags{"failure-timeout": {"3s"}, "op-timeout": {"5s"}}); err == nil {
 		t.Error("an --op-timeout within which no paused holder could write was accepted")

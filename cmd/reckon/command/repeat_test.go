@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -28,16 +29,16 @@ func TestRetried(t *testing.T) {
 		}
 		return cli.ExitStatus(1)
 	}
-	if status, _ := cli.ExitCode(new(attempts).retryInconclusive(dir, 5, run)); status != 1 || made != 3 {
-		t.Errorf("exit status %d after %d runs, want 1 after 3", status, made)
-	}
-	if aside, err := os.ReadDir(filepath.Join(filepath.Dir(dir), "aside", "run")); err != nil || len(aside) != 2 {
-		t.Errorf("set aside: %v, %v", aside, err)
-	}
+	status, _ := cli.ExitCode(new(attempts).retryInconclusive(dir, 5, run))
+	assert.Equal(t, 1, status)
+	assert.Equal(t, 3, made)
+	aside, err := os.ReadDir(filepath.Join(filepath.Dir(dir), "aside", "run"))
+	assert.NoError(t, err, "set aside")
+	assert.Len(t, aside, 2, "set aside")
 	made = 0
-	if status, _ := cli.ExitCode(new(attempts).retryInconclusive("", 1, func() error { made++; return cli.ExitStatus(cli.HarnessStatus) })); status != cli.HarnessStatus || made != 2 {
-		t.Errorf("exit status %d after %d runs, want %d after 2", status, made, cli.HarnessStatus)
-	}
+	status, _ = cli.ExitCode(new(attempts).retryInconclusive("", 1, func() error { made++; return cli.ExitStatus(cli.HarnessStatus) }))
+	assert.Equal(t, cli.HarnessStatus, status)
+	assert.Equal(t, 2, made)
 }
 
 // The next attempt warns of each earlier one that failed a check, wherever that is kept.
@@ -66,8 +67,10 @@ func TestRetryRemembersAFailedCheck(t *testing.T) {
 			return cmp.Or[error](dir.WritePlan(results.PlanFile{}), dir.WriteSummary(s),
 				cli.ExitStatus(cli.HarnessStatus))
 		})
-		if made != 3 || len(a.warnings) != 1 || !strings.HasSuffix(a.warnings[0], "failed durable; see "+want) {
-			t.Errorf("got %q after %d runs (%v), want one warning with %s", a.warnings, made, err, want)
+		assert.Equal(t, 3, made, "%v; want one warning with %s", err, want)
+		if assert.Len(t, a.warnings, 1, "%v; want one warning with %s", err, want) {
+			assert.True(t, strings.HasSuffix(a.warnings[0], "failed durable; see "+want),
+				"got %q after %d runs (%v), want one warning with %s", a.warnings, made, err, want)
 		}
 	}
 }

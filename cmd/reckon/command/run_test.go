@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -92,7 +93,7 @@ func TestSizeOfHoles(t *testing.T) {
 	_, err = image.WriteAt(make([]byte, 1<<20), 1<<30)
 	require.NoError(t, err)
 	require.NoError(t, image.Sync())
-	if size := diskUsage(dir); size < 1<<20 || size > 2<<20 {
-		t.Errorf("1 MiB in 8 GiB of holes is %d bytes", size)
-	}
+	size := diskUsage(dir)
+	assert.GreaterOrEqual(t, size, int64(1<<20), "1 MiB in 8 GiB of holes is %d bytes", size)
+	assert.LessOrEqual(t, size, int64(2<<20), "1 MiB in 8 GiB of holes is %d bytes", size)
 }

@@ -5,10 +5,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -54,9 +54,8 @@ func TestScenariosAreComplete(t *testing.T) {
 			t.Errorf("%s has rows for %s nodes, and can be with %q", w.Name, nodes, can)
 		}
 	}
-	if words != len(published) || words < 20 {
-		t.Errorf("%d of the %d words in the table are faults", words, len(published))
-	}
+	assert.Equal(t, len(published), words, "%d of the %d words in the table are faults", words, len(published))
+	assert.GreaterOrEqual(t, words, 20, "%d of the %d words in the table are faults", words, len(published))
 }
 
 // asked are the flags without which a fault cannot be.
@@ -141,9 +140,9 @@ func TestScenariosTable(t *testing.T) {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 	missing := write("c.csv", "fault,system\nleader,etcd\n")
-	if out, err := exec.Command("awk", "-f", studies+"csv.awk", "-f", studies+"scenarios/table.awk", says, missing).CombinedOutput(); err == nil || !slices.Contains(strings.Fields(string(out)), "number-nodes") {
-		t.Errorf("without a column: %v: %s", err, out)
-	}
+	out, err = exec.Command("awk", "-f", studies+"csv.awk", "-f", studies+"scenarios/table.awk", says, missing).CombinedOutput()
+	assert.Error(t, err, "without a column")
+	assert.Contains(t, strings.Fields(string(out)), "number-nodes", "without a column")
 }
 
 // The tables of the studies of disks count power cuts and changes of leader as the matrices have them, and leave out runs without a result.

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -192,7 +193,10 @@ func TestARunThatCannotBeRedrawnKeepsItsThresholds(t *testing.T) {
 	if printed := r.run(0, "matrix m.yaml --resume m"); !strings.Contains(printed, "keeps its former thresholds") {
 		t.Fatalf("got no warning:\n%s", printed)
 	}
-	if s, err := run.ReadSummary(); err != nil || len(s.Thresholds) != 1 || s.Thresholds[0].Name != "outage<9s" {
-		t.Errorf("got the thresholds %+v and %v, want the former one", s.Thresholds, err)
+	s, err := run.ReadSummary()
+	if assert.NoError(t, err, "want the former one") {
+		if assert.Len(t, s.Thresholds, 1, "want the former one") {
+			assert.Equal(t, "outage<9s", s.Thresholds[0].Name, "want the former one")
+		}
 	}
 }

@@ -62,9 +62,8 @@ func TestFiguresAgreeWithTheTable(t *testing.T) {
 			printed, err := cmd.CombinedOutput()
 			require.NoError(t, err, "%s", printed)
 			data, err := os.ReadFile(filepath.Join(out, "plots", "f.csv"))
-			if err != nil || !strings.Contains(string(data), tc.want) {
-				t.Fatalf("got %v and the table\n%s\nwant %q in it", err, data, tc.want)
-			}
+			require.NoError(t, err, "got %v and the table\n%s\nwant %q in it", err, data, tc.want)
+			require.Contains(t, string(data), tc.want, "got %v and the table\n%s\nwant %q in it", err, data, tc.want)
 			caption, _ := os.ReadFile(filepath.Join(out, "plots", "f.caption.txt"))
 			if got := strings.Contains(string(caption), "Left out: 1 run of "+tc.leftOut); got != (tc.leftOut != "") {
 				t.Errorf("got the caption\n%s\nwant it to leave out %q", caption, tc.leftOut)

@@ -4,9 +4,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -17,7 +17,6 @@ func TestToolsAreCalledByPath(t *testing.T) {
 	tool := filepath.Join(t.TempDir(), "etcdctl")
 	require.NoError(t, os.Symlink(self, tool))
 	out, err := exec.Command(tool, "--help").CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "Gets the key or a range of keys") {
-		t.Errorf("%s --help: %v\n%s", tool, err, out)
-	}
+	assert.NoError(t, err, "%s --help", tool)
+	assert.Contains(t, string(out), "Gets the key or a range of keys", "%s --help", tool)
 }

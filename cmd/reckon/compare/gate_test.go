@@ -3,9 +3,9 @@ package compare
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -91,9 +91,9 @@ func TestGateOnUndecidedRuns(t *testing.T) {
 		}
 	}
 	page, err := os.ReadFile(filepath.Join(out, compare.PageFile))
-	if want := "1 of 6 runs of B are undecided"; err != nil || !strings.Contains(string(page), want) {
-		t.Errorf("the page does not say %q: %v", want, err)
-	}
+	want := "1 of 6 runs of B are undecided"
+	assert.NoError(t, err, "the page does not say %q", want)
+	assert.Contains(t, string(page), want, "the page does not say %q", want)
 }
 
 // With --detect the gate does not end with 0 where a change of that size could have been missed.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -34,7 +34,8 @@ func TestPlotCountsWhatItLeavesOut(t *testing.T) {
 	err = plot.Execute()
 	text, _ := os.ReadFile(said.Name())
 	figures, _ := filepath.Glob(filepath.Join(root, "out", "*.svg"))
-	if want := fmt.Sprintf("the figures of %d;", 14-len(figures)); err != nil || len(figures) != 12 || !strings.Contains(string(text), want) {
-		t.Errorf("%v: %d figures of 14 combinations, and it says %q, want %q", err, len(figures), text, want)
-	}
+	want := fmt.Sprintf("the figures of %d;", 14-len(figures))
+	assert.NoError(t, err)
+	assert.Len(t, figures, 12)
+	assert.Contains(t, string(text), want)
 }

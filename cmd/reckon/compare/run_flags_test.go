@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 )
 
@@ -20,8 +22,7 @@ func TestFaultsFlagReplacesOnlyTheFifthArgument(t *testing.T) {
 		cmd.SetOut(io.Discard)
 		cmd.SetErr(io.Discard)
 		cmd.SetArgs(strings.Fields("--run --repeats 0 " + args))
-		if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("compare --run %s: got %v, want an error with %q", args, err, want)
-		}
+		err := cmd.Execute()
+		assert.ErrorContains(t, err, want, "compare --run %s", args)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
@@ -31,9 +32,8 @@ func TestPlans(t *testing.T) {
 		for i, p := range all {
 			want := "etcd simple uniform none --rate=5" + []string{"", " --tls=all"}[sides[i]] + " --seed="
 			args := strings.Join(p.Args, " ")
-			if !strings.HasPrefix(args, want) || !strings.HasPrefix(p.Name, string(rune('a'+sides[i]))) {
-				t.Errorf("%s: %s, want %s", p.Name, args, want)
-			}
+			assert.True(t, strings.HasPrefix(args, want), "%s: %s, want %s", p.Name, args, want)
+			assert.True(t, strings.HasPrefix(p.Name, string(rune('a'+sides[i]))), "%s: %s, want %s", p.Name, args, want)
 			names = append(names, p.Name+" "+strings.TrimPrefix(args, want))
 		}
 		return names
@@ -43,8 +43,9 @@ func TestPlans(t *testing.T) {
 	}
 	few := runs(2)
 	more := runs(5)
-	if !slices.Equal(few, more[:4]) || few[0][len("a/001"):] != few[1][len("b/001"):] || few[0][len("a/001"):] == few[2][len("b/002"):] {
-		t.Errorf("%q, and of more repeats %q", few, more)
+	assert.True(t, slices.Equal(few, more[:4]), "%q, and of more repeats %q", few, more)
+	if assert.Equal(t, few[1][len("b/001"):], few[0][len("a/001"):]) {
+		assert.NotEqual(t, few[2][len("b/002"):], few[0][len("a/001"):])
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
@@ -54,8 +55,8 @@ func TestSimulatedSidesMustDifferInWhatIsSimulated(t *testing.T) {
 			err = errors.Join(r.prepare(0), r.prepare(1))
 		}
 		isRefusal := err != nil && strings.Contains(err.Error(), "the sides differ only in")
-		if isRefusal != tc.refused || (err != nil && !isRefusal) {
-			t.Errorf("%q against %q: got %v, want a refusal: %v", tc.a, tc.b, err, tc.refused)
-		}
+		assert.Equal(t, tc.refused, isRefusal, "%q against %q", tc.a, tc.b)
+		assert.False(t, err != nil && !isRefusal,
+			"%q against %q: got %v, want a refusal: %v", tc.a, tc.b, err, tc.refused)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/volume"
@@ -33,9 +34,10 @@ func TestImagesAreLegal(t *testing.T) {
 	require.NoError(t, err)
 	seen := map[class]map[string]bool{inOrder: {}, reordered: {}, torn: {}}
 	for _, x := range images {
-		if x.Flush != 1 || x.Next != 5 || x.Of != 6 || !x.Cut.Equal(begun.Add(5*time.Second)) {
-			t.Fatalf("%+v", x)
-		}
+		require.Equal(t, 1, x.Flush, "%+v", x)
+		require.Equal(t, 5, x.Next, "%+v", x)
+		require.Equal(t, 6, x.Of, "%+v", x)
+		require.True(t, x.Cut.Equal(begun.Add(5*time.Second)), "%+v", x)
 		m := make(medium, 4*volume.DeviceSector)
 		copy(m, all[0].Data)
 		require.NoError(t, x.put(all, m))
@@ -65,13 +67,13 @@ func TestImagesAreLegal(t *testing.T) {
 		t.Errorf("torn: %d images, want each of three states of two sectors with each of two of the others", n)
 	}
 	few, err := enumerate(all, begun.Add(2*time.Second), begun.Add(time.Minute), 3, 1)
-	if err != nil || len(few) != 3 {
-		t.Fatal(few, err)
-	}
+	require.NoError(t, err)
+	require.Len(t, few, 3)
 	for _, x := range few {
 		for _, y := range images {
-			if x.Number == y.Number && (x.Kept != y.Kept || x.Class != y.Class) {
-				t.Errorf("image %d is another one where there are more", x.Number)
+			if x.Number == y.Number {
+				assert.Equal(t, y.Kept, x.Kept, "image %d is another one where there are more", x.Number)
+				assert.Equal(t, y.Class, x.Class, "image %d is another one where there are more", x.Number)
 			}
 		}
 	}
@@ -83,13 +85,13 @@ func TestWhereNothingIsFlushedThePowerIsCutAtTheEnd(t *testing.T) {
 	all, begun := recorded()
 	end := begun.Add(3500 * time.Millisecond) // after the flush at 1 s and two writes
 	images, err := enumerate(all, begun.Add(1500*time.Millisecond), end, 30, 1)
-	if err != nil || len(images) != 30 {
-		t.Fatal(images, err)
-	}
+	require.NoError(t, err)
+	require.Len(t, images, 30)
 	for _, x := range images {
-		if x.Flush != 1 || x.Next != 4 || x.Of != 4 || !x.Cut.Equal(end) {
-			t.Errorf("%+v", x)
-		}
+		assert.Equal(t, 1, x.Flush, "%+v", x)
+		assert.Equal(t, 4, x.Next, "%+v", x)
+		assert.Equal(t, 4, x.Of, "%+v", x)
+		assert.True(t, x.Cut.Equal(end), "%+v", x)
 	}
 	if _, err := enumerate(all, begun, begun.Add(time.Second/2), 3, 1); err == nil {
 		t.Error("a disk to which nothing was ever flushed has images")

@@ -1,11 +1,11 @@
 package crashstates
 
 import (
-	"errors"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -20,9 +20,9 @@ import (
 func TestAgain(t *testing.T) {
 	var out strings.Builder
 	found := printResults(&out, []result{{Image: Image{Number: 137, Class: torn}, Failed: "it ended by itself"}}, "my runs/1", 2, &Subject{}, 0)
-	if want := "again: reckon crash-states 'my runs/1' --only 137 --seed 2\n"; !found || !strings.HasSuffix(out.String(), want) {
-		t.Errorf("%t\n%s\nwant %s", found, &out, want)
-	}
+	want := "again: reckon crash-states 'my runs/1' --only 137 --seed 2\n"
+	assert.True(t, found)
+	assert.True(t, strings.HasSuffix(out.String(), want), "%t\n%s\nwant %s", found, &out, want)
 }
 
 // A store that compacts cannot account for its first writes, which is no fault of its disk.
@@ -34,7 +34,8 @@ func TestCompactedRun(t *testing.T) {
 	require.NoError(t, err)
 	defer dir.Close()
 	require.NoError(t, dir.WritePlan(results.NewPlanFile(p, dir.Path())))
-	if _, _, _, err := loadSubject(dir); !errors.As(err, new(usageError)) || !strings.Contains(err.Error(), "discarded old revisions") {
-		t.Error(err)
+	_, _, _, err = loadSubject(dir)
+	if assert.ErrorAs(t, err, new(usageError)) {
+		assert.ErrorContains(t, err, "discarded old revisions")
 	}
 }

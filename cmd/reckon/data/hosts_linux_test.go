@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -72,9 +73,8 @@ func TestRestoresOfSeveralHosts(t *testing.T) {
 		for _, m := range regexp.MustCompile(`host(.): generation .: ok`).FindAllStringSubmatch(out.String(), -1) {
 			intact += m[1]
 		}
-		if status != tc.status || intact != tc.intact || !regexp.MustCompile(tc.want).MatchString(out.String()) {
-			t.Errorf("%s: got status %d and the intact hosts %q, want %d, %q and %q:\n%s",
-				tc.name, status, intact, tc.status, tc.intact, tc.want, &out)
-		}
+		assert.Equal(t, tc.status, status, tc.name)
+		assert.Equal(t, tc.intact, intact, tc.name)
+		assert.Regexp(t, tc.want, out.String(), tc.name)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"os"
@@ -17,6 +16,7 @@ import (
 	"github.com/apache/thrift/lib/go/thrift"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -101,8 +101,9 @@ func TestServesUntilItIsInterrupted(t *testing.T) {
 	require.NoError(t, err)
 	text, err := io.ReadAll(resp.Body)
 	resp.Body.Close()
-	if err != nil || resp.StatusCode != http.StatusOK || strings.Count(string(text), "href") < 5 {
-		t.Errorf("%d %s %v", resp.StatusCode, text, err)
+	if assert.NoError(t, err) {
+		assert.Equal(t, http.StatusOK, resp.StatusCode)
+		assert.GreaterOrEqual(t, strings.Count(string(text), "href"), 5)
 	}
 	r.stop()
 	if err := <-r.ended; err != nil {
@@ -158,17 +159,16 @@ func TestServesCalls(t *testing.T) {
 	}
 	r.stop()
 	err = <-r.ended
-	if rest := r.rest(); !errors.Is(err, exitDamaged) || !strings.Contains(rest, "bytes of the same file, ") || !strings.Contains(rest, "restore1: generation 1: DAMAGED (") {
-		t.Errorf("%v, %s", err, rest)
-	}
+	rest := r.rest()
+	assert.ErrorIs(t, err, exitDamaged)
+	assert.Contains(t, rest, "bytes of the same file, ")
+	assert.Contains(t, rest, "restore1: generation 1: DAMAGED (")
 }
 
 func TestServesOneRestoreAtAPath(t *testing.T) {
 	err := once(t, strings.Fields("serve --listen 127.0.0.1:0 --grpc 127.0.0.1:0 --restore 1 --restore 1 "+
 		"--size 1MiB --files 20 --directories 2")...)
-	if err == nil || !strings.Contains(err.Error(), "restore1 is served already") {
-		t.Error(err)
-	}
+	assert.ErrorContains(t, err, "restore1 is served already")
 }
 
 func TestServesOnlyWhatIsExpectedOfItsTrees(t *testing.T) {
@@ -247,20 +247,22 @@ func TestMountExpectsRestores(t *testing.T) {
 	dir := mountable(t)
 	r := start(t, append([]string{"mount", dir, "--restore", "2", "--generations", "2"}, small...)...)
 	shell(t, dir, `cp -a --sparse=always gen2/. restore2; grep -q '"damage": \[\]' restore2.report.json; cd /; umount "$0"`)
-	if err, rest := <-r.ended, r.rest(); err != nil || !strings.Contains(rest, "restore2: generation 2: ok: 40") && !strings.Contains(rest, "restore2: generation 2: ok: 41") {
-		t.Errorf("%v, %s", err, rest)
-	}
+	err, rest := <-r.ended, r.rest()
+	assert.NoError(t, err)
+	assert.False(t, !strings.Contains(rest, "restore2: generation 2: ok: 40") && !strings.Contains(rest, "restore2: generation 2: ok: 41"),
+		"err %v, rest %s", err, rest)
 	// The same tree again, of which one file is left out and one is new: interrupted, not
 	// unmounted.
 	r = start(t, append([]string{"mount", dir, "--restore", "2", "--generations", "2"}, small...)...)
 	shell(t, dir, `cp -a --sparse=always gen2/. restore2; f=$(find restore2 -type f | head -1); mv "$f" restore2/other`)
 	r.stop()
-	err := <-r.ended
-	rest := r.rest()
+	err = <-r.ended
+	rest = r.rest()
 	var status cli.ExitStatus
-	if !errors.As(err, &status) || status != exitDamaged || !strings.Contains(rest, "missing: was not restored\n") || !strings.Contains(rest, "other: extra: ") {
-		t.Errorf("%v, %s", err, rest)
-	}
+	assert.ErrorAs(t, err, &status)
+	assert.Equal(t, exitDamaged, status)
+	assert.Contains(t, rest, "missing: was not restored\n")
+	assert.Contains(t, rest, "other: extra: ")
 }
 
 func TestExpectOfADirectory(t *testing.T) {
@@ -276,9 +278,9 @@ func TestExpectOfADirectory(t *testing.T) {
 	e := start(t, append([]string{"expect", "--to", dir, "--from", from}, small...)...)
 	shell(t, source, `cp -a --sparse=always "gen1/`+filepath.Base(from)+`/." `+dir)
 	e.stop()
-	if err, rest := <-e.ended, e.rest(); err != nil || !strings.Contains(rest, ": generation 1: ok: ") {
-		t.Errorf("%v, %s", err, rest)
-	}
+	err, rest := <-e.ended, e.rest()
+	assert.NoError(t, err)
+	assert.Contains(t, rest, ": generation 1: ok: ")
 	r.stop()
 	if err := <-r.ended; err != nil {
 		t.Error(err)

@@ -7,9 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -57,7 +57,6 @@ func TestMapCoversTheFile(t *testing.T) {
 			t.Errorf("%s has %d cells, want %d: %v", color, area[color], want, area)
 		}
 	}
-	if !strings.Contains(text, "a<b>&c, generation 2") || !strings.Contains(text, "no known origin") {
-		t.Errorf("no key to the colours: %s", text)
-	}
+	assert.Contains(t, text, "a<b>&c, generation 2", "no key to the colours")
+	assert.Contains(t, text, "no known origin", "no key to the colours")
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -60,9 +61,8 @@ func countedKinds(t *testing.T, dir string) map[damage.Kind]int64 {
 			all[kind] += n
 			sum += n
 		}
-		if len(r.Damage) > damage.MaxDamage || sum != int64(len(r.Damage))+r.More {
-			t.Errorf("got %d findings and %d more, want %d in all", len(r.Damage), r.More, sum)
-		}
+		assert.LessOrEqual(t, len(r.Damage), damage.MaxDamage, "want %d in all", sum)
+		assert.Equal(t, int64(len(r.Damage))+r.More, sum, "want %d in all", sum)
 	}
 	return all
 }

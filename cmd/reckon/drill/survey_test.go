@@ -1,11 +1,13 @@
 package drill
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/workloads/app/drill"
@@ -20,9 +22,9 @@ func TestDisturbedSurveyIsRepeated(t *testing.T) {
 			}
 			return o, nil
 		})
-		if runs != min(disturbed+1, maxAttempts) || seen.Stall > 0 || (err != nil) != (disturbed == maxAttempts) {
-			t.Errorf("%d disturbed runs: made %d, and got %+v, %v", disturbed, runs, seen, err)
-		}
+		assert.Equal(t, min(disturbed+1, maxAttempts), runs, "%d disturbed runs", disturbed)
+		assert.LessOrEqual(t, seen.Stall, time.Duration(0), "%d disturbed runs", disturbed)
+		assert.Equal(t, disturbed == maxAttempts, err != nil, "%d disturbed runs", disturbed)
 	}
 }
 
@@ -45,14 +47,15 @@ func TestSurveyFallsBackToLocalhost(t *testing.T) {
 		config := drill.Config{System: defaultSystem, Flags: c.flags}
 		runs := 0
 		_, err := runSurvey(&config, func(r drill.Run) (drill.Observation, error) {
-			if runs++; runs > len(c.outcomes) || (runs > 1 && r.Flags["app-localhost"] == nil) {
-				t.Fatalf("%s: run %d with %v", name, runs, r.Flags)
-			}
+			runs++
+			require.LessOrEqual(t, runs, len(c.outcomes), name)
+			require.False(t, runs > 1 && r.Flags["app-localhost"] == nil, "%s: run %d with %v", name, runs, r.Flags)
 			return drill.Observation{}, c.outcomes[runs-1]
 		})
 		command := repeatCommand(config)
-		if runs != len(c.outcomes) || !errors.Is(err, c.outcomes[runs-1]) || command != "reckon drill "+c.command {
-			t.Errorf("%s: %d runs, error %#v, repeated by %s", name, runs, err, command)
+		if assert.Equal(t, len(c.outcomes), runs, name) {
+			assert.ErrorIs(t, err, c.outcomes[runs-1], name)
+			assert.Equal(t, "reckon drill "+c.command, command, name)
 		}
 	}
 }

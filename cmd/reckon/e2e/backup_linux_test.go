@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
@@ -15,10 +17,10 @@ func TestABackupOnAThinLinkDelaysTheClient(t *testing.T) {
 	_, s := validRun(t, nil, strings.Fields("etcd simple uniform backup --duration 9s --rate 40 --max-key 9 "+
 		"--failure-timeout 3s --link-latency 5ms --link-rate 8mbit --database-size 4MiB --balance follower"))
 	const fastest = 4 << 20 * 8 / 8e6 // in seconds
-	if k := s.Injections[0]; !k.Verified || *k.Healed-*k.InEffect < 0.9*fastest {
-		t.Errorf("got a backup from %s to %s (%v), want at least the %.1f s that the link needs",
-			moment(k.InEffect), moment(k.Healed), k.Seen, fastest)
-	}
+	k := s.Injections[0]
+	assert.True(t, k.Verified, "%v; want at least the %.1f s that the link needs", k.Seen, fastest)
+	assert.GreaterOrEqual(t, *k.Healed-*k.InEffect, 0.9*fastest,
+		"%v; want at least the %.1f s that the link needs", k.Seen, fastest)
 	if !slices.ContainsFunc(s.Checks, func(c check.Result) bool { return c.Kind == check.KindBackups }) {
 		t.Errorf("got the checks %v, want backups among them", s.Checks)
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
@@ -157,9 +159,10 @@ func TestBottleneckIsAbsentFromHealthyRuns(t *testing.T) {
 					compared++
 					p50 := writes.Latency.All.P50
 					alone := *writes.LinksAlone.All
-					if p50 < alone || p50-alone > math.Max(5, 0.1*alone) {
-						t.Errorf("writes through %s take %v ms, and %v ms on the links alone", writes.Name, p50, alone)
-					}
+					assert.GreaterOrEqual(t, p50, alone,
+						"writes through %s take %v ms, and %v ms on the links alone", writes.Name, p50, alone)
+					assert.LessOrEqual(t, p50-alone, math.Max(5, 0.1*alone),
+						"writes through %s take %v ms, and %v ms on the links alone", writes.Name, p50, alone)
 				}
 				if compared == 0 {
 					t.Error("no node has a latency of writes")

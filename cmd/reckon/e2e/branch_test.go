@@ -51,9 +51,8 @@ func (b storeBug) runCell(t *testing.T, server string) results.Status {
 		err = f.Plan(cells)
 	}
 	i := slices.IndexFunc(cells, func(c *matrix.Cell) bool { return cmp.Or(c.Label, c.Args.Fault) == b.cell })
-	if err != nil || i < 0 {
-		t.Fatalf("got no cell %s: %v", b.cell, err)
-	}
+	require.NoError(t, err, "got no cell %s: %v", b.cell, err)
+	require.GreaterOrEqual(t, i, 0, "got no cell %s: %v", b.cell, err)
 	s, acted := b.run(t, cells[i].Arguments())
 	t.Logf("%s (acted: %v)\n%s", cells[i].Name, acted, s.Answer)
 	want := `^INVALID`

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
@@ -113,9 +114,10 @@ func TestAloneABurstBesideAHealthyRunIsRetried(t *testing.T) {
 			status, attempts := runBeside(t, loadBegins, work, args...)
 			first := attempts[results.StatusInconclusive]
 			isCause := func(d results.Disturbance) bool { return d.Cause == cause && d.Excuses }
-			if status != 0 || !first.TooBusy || !slices.ContainsFunc(first.Disturbances, isCause) {
-				t.Errorf("got status %d after the attempt %q, want 0 after one that was disturbed", status, first.Answer)
-			}
+			assert.Zero(t, status, "%q; want 0 after one that was disturbed", first.Answer)
+			assert.True(t, first.TooBusy, "%q; want 0 after one that was disturbed", first.Answer)
+			assert.True(t, slices.ContainsFunc(first.Disturbances, isCause),
+				"got status %d after the attempt %q, want 0 after one that was disturbed", status, first.Answer)
 		})
 	}
 }
@@ -125,9 +127,8 @@ func TestAloneALaterBurstDoesNotExcuseARegression(t *testing.T) {
 	status, attempts := runBeside(t, `"kind":"healed"`, cpuBurst(t), "etcd", "simple", "uniform", "leader",
 		"--failure-timeout=2s", "--fault-at=1s", "--fault-for=5s", "--duration=11s", "--threshold=part outage < 1.5s")
 	got := attempts[results.StatusValid].Findings.WarningKinds
-	if status != 1 || !slices.Contains(got, results.WarnDisturbed) {
-		t.Errorf("got status %d and the warnings %q, want 1 and %q", status, got, results.WarnDisturbed)
-	}
+	assert.Equal(t, 1, status)
+	assert.Contains(t, got, results.WarnDisturbed)
 }
 
 // steadyWork keeps every core busy with three programs, for longer than the load.
@@ -209,9 +210,8 @@ func TestAloneAStoreThatFloodsItsDiskFails(t *testing.T) {
 			args := slices.Concat([]string{"etcd@" + filepath.Join(dir, "etcd")}, tightRun)
 			status, attempts := runBeside(t, loadBegins, func() { write("go", "") }, args...)
 			s := attempts[results.StatusValid]
-			if status != 1 || len(s.Disturbances) > 0 {
-				t.Errorf("got status %d and the disturbances %v, want 1 and none", status, s.Disturbances)
-			}
+			assert.Equal(t, 1, status)
+			assert.Empty(t, s.Disturbances)
 			if own, other := s.Host[resources.OwnWritesKey], s.Host[resources.OtherWritesKey]; own.Mean <= 10*other.Mean {
 				t.Errorf("got %v MB/s of the store and %v of other work, want over ten times as much", own.Mean, other.Mean)
 			}
@@ -234,9 +234,9 @@ func TestAloneQuietRunsAreNotDisturbed(t *testing.T) {
 	} {
 		t.Run(line, func(t *testing.T) {
 			_, s := validRun(t, measureOtherWork, strings.Fields("etcd --duration=4s "+line))
-			if _, measured := s.Host[resources.OtherWritesKey]; !measured || len(s.Disturbances) > 0 {
-				t.Errorf("got the disturbances %v on the machine %v, want none", s.Disturbances, s.Host)
-			}
+			_, measured := s.Host[resources.OtherWritesKey]
+			assert.True(t, measured, "%v", s.Host)
+			assert.Empty(t, s.Disturbances, "%v", s.Host)
 			t.Log(s.Host)
 		})
 	}

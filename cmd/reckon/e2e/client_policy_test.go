@@ -3,6 +3,8 @@ package e2e_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -37,8 +39,10 @@ func TestClientPoliciesHideNoLostWrite(t *testing.T) {
 		args:  "etcd --duration 7s --fault-at 1s --fault-for 3s --balance least-request --require-leader retry",
 		flags: []string{"--faults", "lost-flush target=n1; lost-flush target=n2; lost-flush target=n3"},
 	})
-	if lost := s.Findings.Lost; s.Verdict != results.StatusInvalid || lost == nil || lost.N == 0 {
-		t.Errorf("got %s with the lost writes %+v, want an invalid run that lost some: %s", s.Verdict, lost, s.Reason)
+	lost := s.Findings.Lost
+	assert.Equal(t, results.StatusInvalid, s.Verdict, "want an invalid run that lost some: %s", s.Reason)
+	if assert.NotNil(t, lost, "want an invalid run that lost some: %s", s.Reason) {
+		assert.NotZero(t, lost.N, "want an invalid run that lost some: %s", s.Reason)
 	}
 }
 
@@ -48,8 +52,7 @@ func TestAllClientsStayOnTheirFollower(t *testing.T) {
 	needHosts(t)
 	s := runWithFault(t, faultRun{args: "etcd pause --balance follower --fault-target follower --leader n1 " +
 		"--duration 5s --fault-at 1s --fault-for 3s --slo 500ms"})
-	if missed := 1 - s.Degradation.WithinSLO.During.Ratio; s.Verdict != results.StatusValid || missed < 0.6 {
-		t.Errorf("got %s with %.0f %% missed during the pause, want a valid run with over 60 %%: %s",
-			s.Verdict, 100*missed, s.Reason)
-	}
+	missed := 1 - s.Degradation.WithinSLO.During.Ratio
+	assert.Equal(t, results.StatusValid, s.Verdict, "want a valid run with over 60 %%: %s", s.Reason)
+	assert.GreaterOrEqual(t, missed, 0.6, "want a valid run with over 60 %%: %s", s.Reason)
 }

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -41,9 +42,8 @@ func TestInterruptWithClosedOutput(t *testing.T) {
 		t.Error(err)
 	}
 	events, err := os.ReadFile(filepath.Join(dir, results.EventsFile))
-	if err != nil || !strings.Contains(string(events), `"kind":"phase","subject":"done"`) {
-		t.Errorf("the record lacks its end: %v", err)
-	}
+	assert.NoError(t, err, "the record lacks its end")
+	assert.Contains(t, string(events), `"kind":"phase","subject":"done"`, "the record lacks its end")
 	if files := filesWith(t, dir, secret); len(files) > 0 {
 		t.Errorf("the secret is in %v", files)
 	}

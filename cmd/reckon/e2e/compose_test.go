@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -123,19 +124,18 @@ func TestComposeFile(t *testing.T) {
 
 	want := "store n1 n2 n3 replaced by the cluster scheduler c1 c2 probe: /bin/sh -c [ -e /tmp/started ]; " +
 		"leader: http://localhost:8080/leader seed c3 runs once"
-	if out, status := reckon(append([]string{"plan"}, run...)...); status != 0 || !strings.Contains(out, want) {
-		t.Errorf("status %d; want %q in the plan: %s", status, want, out)
-	}
+	out, status := reckon(append([]string{"plan"}, run...)...)
+	assert.Zero(t, status, "status %d; want %q in the plan", status, want)
+	assert.Contains(t, out, want, "status %d; want %q in the plan", status, want)
 	want = "cannot honour seed: pid, image reckon-none is missing"
-	if out, status := reckon(append(run, "--compose", "bad.yaml")...); status != cli.UsageStatus || !strings.Contains(out, want) {
-		t.Errorf("status %d; want %q in: %s", status, want, out)
-	}
+	out, status = reckon(append(run, "--compose", "bad.yaml")...)
+	assert.Equal(t, cli.UsageStatus, status, "status %d; want %q in", status, want)
+	assert.Contains(t, out, want, "status %d; want %q in", status, want)
 
 	s := recordedIn(t, dir, func(int) []string { return append(run, "--keep-data", "--result-location") })
 	wantAppVerdict(t, s, check.Valid)
-	if len(s.App.Exits) != 2 || s.App.Services[0].Leadership == nil {
-		t.Errorf("want a leader, and one exit of each scheduler: %+v", s.App)
-	}
+	assert.Len(t, s.App.Exits, 2, "want a leader, and one exit of each scheduler: %+v", s.App)
+	assert.NotNil(t, s.App.Services[0].Leadership, "want a leader, and one exit of each scheduler: %+v", s.App)
 	if value, _ := os.ReadFile(project + "/conf/value"); string(value) != "original\n" {
 		t.Errorf("the mounted file has become %q", value)
 	}

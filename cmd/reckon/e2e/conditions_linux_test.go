@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -49,8 +50,9 @@ func TestTheSeedChoosesTheFirstLeaderOnAWAN(t *testing.T) {
 	for _, s := range []uint64{1, 2} {
 		got := recorded(t, strings.Fields(fmt.Sprintf("etcd wan uniform none --number-nodes 5 --duration 1s --rate 20 "+
 			"--seed %d --result-location", s))).Leaders.List
-		if want := fmt.Sprint("n", s); len(got) == 0 || got[0].Node != want {
-			t.Errorf("seed %d: got the leaders %+v, want %s first", s, got, want)
+		want := fmt.Sprint("n", s)
+		if assert.NotEmpty(t, got, "seed %d", s) {
+			assert.Equal(t, want, got[0].Node, "seed %d", s)
 		}
 	}
 }
@@ -66,7 +68,7 @@ func TestDoctorNamesTheCPUQuota(t *testing.T) {
 	defer group.Remove()
 	const script = `for procs; do echo $$ >"$procs"; done; exec reckon doctor`
 	out, err := exec.Command("sh", append([]string{"-ec", script, "sh"}, group.Files()...)...).CombinedOutput()
-	if want := "a CPU quota of 0.34 cores"; err != nil || !strings.Contains(string(out), want) {
-		t.Errorf("got %v and this, want %q:\n%s", err, want, out)
-	}
+	want := "a CPU quota of 0.34 cores"
+	assert.NoError(t, err)
+	assert.Contains(t, string(out), want)
 }

@@ -6,9 +6,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -51,20 +51,20 @@ func TestControlCharactersAreShown(t *testing.T) {
 		{"kibishii", "verify", tree, "--files", "0", "--levels", "1"},
 	} {
 		out, _ := exec.Command(reckon, args...).CombinedOutput() // most of them fail
-		if bytes.Contains(out, []byte("\x1b")) || !bytes.Contains(out, []byte(`\x1b[2J`)) {
-			t.Errorf("%q prints %q", args, out)
-		}
+		assert.False(t, bytes.Contains(out, []byte("\x1b")), "%q prints %q", args, out)
+		assert.True(t, bytes.Contains(out, []byte(`\x1b[2J`)), "%q prints %q", args, out)
 	}
 
 	// Programs are given what was recorded, a terminal is not.
 	args := []string{"export", run, "--format", "csv"}
-	if out, err := exec.Command(reckon, args...).Output(); err != nil || !bytes.Contains(out, []byte(hostile)) {
-		t.Errorf("%q does not export what was recorded: %v", args, err)
-	}
+	out, err := exec.Command(reckon, args...).Output()
+	assert.NoError(t, err, "%q does not export what was recorded", args)
+	assert.True(t, bytes.Contains(out, []byte(hostile)), "%q does not export what was recorded: %v", args, err)
 	p := startAtTerminal(t, home, args...)
 	p.await(`\x1b[2J`)
-	if err := p.cmd.Wait(); err != nil || strings.Contains(p.said(), hostile) {
-		t.Errorf("%q at a terminal: %v", args, err)
+	err = p.cmd.Wait()
+	if assert.NoError(t, err, "%q at a terminal", args) {
+		assert.NotContains(t, p.said(), hostile, "%q at a terminal", args)
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/reckon/machine/volume"
 )
@@ -30,23 +32,22 @@ func TestCrashStates(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "run")
 			each := 3
 			out, status := run(t, "etcd", workload, "--images", fmt.Sprint(3*each), "--duration", "2s", "--result-location", dir)
-			if status != 0 || strings.Count(out, fmt.Sprintf("  %d       %d   ", each, each)) != 3 {
-				t.Errorf("exit status %d\n%s", status, out)
-			}
+			assert.Zero(t, status)
+			assert.Equal(t, 3, strings.Count(out, fmt.Sprintf("  %d       %d   ", each, each)))
 		})
 	}
 	t.Run("memory", func(t *testing.T) {
 		t.Parallel()
 		dir := filepath.Join(t.TempDir(), "run")
 		out, status := run(t, "memory", "uniform", "--images", "3", "--duration", "2s", "--result-location", dir)
-		if status != 1 || !strings.Contains(out, "acknowledged writes are missing") {
-			t.Errorf("exit status %d\n%s", status, out)
-		}
-		if out, status = run(t, dir, "--only", "2"); status != 1 || !strings.Contains(out, "image 2 ") || strings.Contains(out, "image 1 ") {
-			t.Errorf("one image again: exit status %d\n%s", status, out)
-		}
+		assert.Equal(t, 1, status)
+		assert.Contains(t, out, "acknowledged writes are missing")
+		out, status = run(t, dir, "--only", "2")
+		assert.Equal(t, 1, status, "one image again")
+		assert.Contains(t, out, "image 2 ", "one image again")
+		assert.NotContains(t, out, "image 1 ", "one image again")
 	})
-	if out, status := run(t, "etcd", "uniform", "--", "--number-nodes", "3"); status != 2 || !strings.Contains(out, "--number-nodes: ") {
-		t.Errorf("three members: exit status %d\n%s", status, out)
-	}
+	out, status := run(t, "etcd", "uniform", "--", "--number-nodes", "3")
+	assert.Equal(t, 2, status, "three members")
+	assert.Contains(t, out, "--number-nodes: ", "three members")
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -55,9 +56,9 @@ func TestShellAtATerminal(t *testing.T) {
 		t.Errorf("the terminal's modes are %+v, and were %+v", after, before)
 	}
 	kept, err := os.ReadFile(filepath.Join(home, ".local", "state", "reckon", "history"))
-	if err != nil || !strings.Contains(string(kept), "kill n1\n") || strings.Contains(string(kept), "nonsense") {
-		t.Errorf("the history is %q, %v", kept, err)
-	}
+	assert.NoError(t, err)
+	assert.Contains(t, string(kept), "kill n1\n")
+	assert.NotContains(t, string(kept), "nonsense")
 }
 
 // TestLoadStopIsNotCutShort presses Ctrl-C while a load ends: the record is whole all the same.

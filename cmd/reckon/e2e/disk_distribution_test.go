@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -29,9 +30,9 @@ func TestDiskDistributionMatchesEtcdsMetric(t *testing.T) {
 			--duration 12s --write-ratio 1 --link-latency 1ms --failure-timeout 3s --disk-distribution`),
 			file, "--result-location")
 	})
-	if s.Verdict != results.StatusValid || len(s.Injections) != 1 || !s.Injections[0].Verified {
-		t.Fatalf("%s: %s, %+v", s.Verdict, s.Reason, s.Injections)
-	}
+	require.Equal(t, results.StatusValid, s.Verdict, s.Reason)
+	require.Len(t, s.Injections, 1, s.Reason)
+	require.True(t, s.Injections[0].Verified, s.Reason)
 	var all, long float64
 	for _, samples := range metricsDuringFault(t, dir) {
 		first := samples[0]
@@ -41,9 +42,9 @@ func TestDiskDistributionMatchesEtcdsMetric(t *testing.T) {
 		long = long + count - (last[metric+"_le_0.256"] - first[metric+"_le_0.256"])
 	}
 	t.Logf("%v of %v fsyncs took more than 256 ms", long, all)
-	if all < 100 || math.Abs(long-share*all) > 5*math.Sqrt(all*share*(1-share)) {
-		t.Errorf("expected at least 100 fsyncs, and a share of %v", share)
-	}
+	assert.GreaterOrEqual(t, all, 100.0, "expected at least 100 fsyncs, and a share of %v", share)
+	assert.InDelta(t, share*all, long, 5*math.Sqrt(all*share*(1-share)),
+		"expected at least 100 fsyncs, and a share of %v", share)
 }
 
 // metricsDuringFault returns each node's samples between the injection and the end of the run's only fault.

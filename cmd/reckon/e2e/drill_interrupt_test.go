@@ -30,8 +30,9 @@ func TestNightlyDrillResumesAfterAnInterrupt(t *testing.T) {
 		}
 		announced = announced || strings.Contains(lines.Text(), "press Ctrl-C again")
 	}
-	if err := run.Wait(); !announced || run.ProcessState.ExitCode() != results.StatusUnknown.Exit() {
-		t.Fatalf("the drill ended with %v; it announced the interrupt: %t", err, announced)
-	}
+	err = run.Wait()
+	require.True(t, announced, "the drill ended with %v; it announced the interrupt", err)
+	require.Equal(t, results.StatusUnknown.Exit(), run.ProcessState.ExitCode(),
+		"the drill ended with %v; it announced the interrupt", err)
 	wantOutput(t, []string{"drill", "--resume", dir}, 0, "scenarios to run: 1", "PASSED")
 }

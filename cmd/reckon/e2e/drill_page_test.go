@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/pagetest"
 )
@@ -22,9 +24,8 @@ func wantPageLeadsToLog(t *testing.T, dir, text string) {
 		`find(a => a.textContent.includes("`+text+`")).click(), true`)
 	pagetest.Await(p, `location.pathname.endsWith("report.private.html") && document.readyState == "complete"`)
 	line := pagetest.Get[string](p, `document.querySelector("#logs[open] :target")?.textContent ?? ""`)
-	if !strings.Contains(line, "app-c") || !strings.Contains(line, text) {
-		t.Errorf("the link leads to %q", line)
-	}
+	assert.Contains(t, line, "app-c", "the link leads to %q", line)
+	assert.Contains(t, line, text, "the link leads to %q", line)
 	figure := pagetest.Get[string](p, `document.querySelector("figure").textContent`)
 	for _, lane := range []string{"key svc/*", "key election/*", "watch of cfg/"} {
 		if !strings.Contains(figure, lane) {

@@ -7,13 +7,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -45,9 +45,9 @@ func TestNightlyDrillJudgesEachShape(t *testing.T) {
 				"--app-setup", "sh -c 'etcdctl put /app/cfg/a 1 && etcdctl put /app/routes/a 1'", "--only", c.Scenario,
 			}, status))
 			s, err := series.Summary(run)
-			if err != nil || s.App == nil || s.App.Observed == nil {
-				t.Fatalf("the rules were not judged: %v", err)
-			}
+			require.NoError(t, err, "the rules were not judged")
+			require.NotNil(t, s.App, "the rules were not judged")
+			require.NotNil(t, s.App.Observed, "the rules were not judged")
 			matches := func(r results.AppRule) bool {
 				return regexp.MustCompile(c.Failure + c.Warning).MatchString(r.Detail + "\n" + r.Remedy)
 			}
@@ -90,11 +90,13 @@ func wantReplayAgrees(t *testing.T, run string) {
 	require.NoError(t, err)
 	live = slices.DeleteFunc(live, func(e history.Event) bool { return !rules.IsDerived(e) })
 	record := appRecord(t, run)
-	if _, replayed, err := rules.Replay(bytes.NewReader(record)); err != nil || !reflect.DeepEqual(replayed, live) {
-		t.Fatalf("replayed: %v\n%v\nlive:\n%v", err, replayed, live)
-	}
+	_, replayed, err := rules.Replay(bytes.NewReader(record))
+	require.NoError(t, err, "replayed")
+	require.Equal(t, live, replayed, "replayed")
 	unpacked, _ := gzip.NewReader(bytes.NewReader(record)) // Replay has read it
-	if text, _ := io.ReadAll(unpacked); bytes.Contains(text, []byte("s3cret")) || !bytes.Contains(text, []byte("svc/")) {
-		t.Error("want the names of the keys in the record, and not their values")
-	}
+	text, _ := io.ReadAll(unpacked)
+	assert.False(t, bytes.Contains(text, []byte("s3cret")),
+		"want the names of the keys in the record, and not their values")
+	assert.True(t, bytes.Contains(text, []byte("svc/")),
+		"want the names of the keys in the record, and not their values")
 }

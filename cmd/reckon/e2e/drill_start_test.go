@@ -94,9 +94,11 @@ func TestNightlyDrillProbesAGroup(t *testing.T) {
 	s, err := series.Summary(run)
 	require.NoError(t, err)
 	group := s.App.Services[0]
-	if group.Name != "backup+main" || group.Instances[0].Name != "main on c2" || !s.App.Observed.Rule("leader").IsKept() {
-		t.Fatalf("want one group with one leader, which main begins: %+v", s.App)
-	}
+	require.Equal(t, "backup+main", group.Name, "want one group with one leader, which main begins: %+v", s.App)
+	require.Equal(t, "main on c2", group.Instances[0].Name,
+		"want one group with one leader, which main begins: %+v", s.App)
+	require.True(t, s.App.Observed.Rule("leader").IsKept(),
+		"want one group with one leader, which main begins: %+v", s.App)
 	if backup := group.Instances[1]; len(backup.Leading) == 0 {
 		t.Errorf("it did not take over: %+v", backup)
 	}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -151,9 +152,12 @@ func TestCorrectApplicationKeepsAllRules(t *testing.T) {
 			t.Errorf("%+v", rule)
 		}
 	}
-	if len(o.Registrations) != 4 || len(o.Watches) != 3 || o.Unregistered == 0 {
-		t.Errorf("want two leased keys and a watch of each instance, the standby's watch, and a gap: %+v", o)
-	}
+	assert.Len(t, o.Registrations, 4,
+		"want two leased keys and a watch of each instance, the standby's watch, and a gap: %+v", o)
+	assert.Len(t, o.Watches, 3,
+		"want two leased keys and a watch of each instance, the standby's watch, and a gap: %+v", o)
+	assert.NotZero(t, o.Unregistered,
+		"want two leased keys and a watch of each instance, the standby's watch, and a gap: %+v", o)
 	wantNoValues(t, dir)
 	wantReplayAgrees(t, dir)
 }
@@ -169,9 +173,8 @@ func wantNoValues(t *testing.T, dir string) {
 			values[c.Value] = true
 		}
 	}
-	if len(values) != 1 || !values[""] {
-		t.Errorf("recorded values of the application: %v", values)
-	}
+	assert.Len(t, values, 1, "recorded values of the application")
+	assert.True(t, values[""], "recorded values of the application: %v", values)
 }
 
 // loseRegistration returns the summary of a run whose application does not register again.
@@ -185,9 +188,8 @@ func TestALostRegistrationFailsByDefault(t *testing.T) {
 	t.Parallel()
 	s := loseRegistration(t, "--fault-at", "1s", "--duration", "4s")
 	i := slices.IndexFunc(s.Checks, func(c check.Result) bool { return c.Verdict == check.Invalid })
-	if s.Verdict != results.StatusInvalid || s.Checks[i].Name != "app-rules" {
-		t.Errorf("got %s and %v, want that app-rules fails", s.Verdict, s.Checks)
-	}
+	assert.Equal(t, results.StatusInvalid, s.Verdict, "want that app-rules fails")
+	assert.Equal(t, "app-rules", s.Checks[i].Name, "want that app-rules fails")
 }
 
 func TestALostWatchFailsByDefault(t *testing.T) {
@@ -234,13 +236,11 @@ func TestRulesOnlyWarnIfTheyAreTurnedOff(t *testing.T) {
 	t.Parallel()
 	s := loseRegistration(t, "--fault-at", "8s", "--duration", "14s", "--app-rules=false")
 	wantAppVerdict(t, s, check.Valid)
-	if o := s.App.Observed; !o.Rule("registrations").IsBroken() || o.Rule("leader").IsBroken() {
-		t.Errorf("%+v", o.Rules)
-	}
-	if !strings.Contains(s.Answer, "broke the rule registrations") ||
-		!slices.Contains(s.Findings.WarningKinds, results.WarnAppRule) {
-		t.Errorf("no warning: %s %v", s.Answer, s.Findings.WarningKinds)
-	}
+	o := s.App.Observed
+	assert.True(t, o.Rule("registrations").IsBroken(), "%+v", o.Rules)
+	assert.False(t, o.Rule("leader").IsBroken(), "%+v", o.Rules)
+	assert.Contains(t, s.Answer, "broke the rule registrations", "no warning")
+	assert.Contains(t, s.Findings.WarningKinds, results.WarnAppRule, "no warning")
 }
 
 func needAllDrills(t *testing.T) {

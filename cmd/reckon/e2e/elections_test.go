@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -41,8 +42,7 @@ func TestElectionRoundsMatchTheLogs(t *testing.T) {
 	want := len(slices.Compact(terms))
 	m, err := measure.Find("elections")
 	require.NoError(t, err)
-	if got := m.Read(measure.From(s)).Value; got != float64(want) || want <= s.Leaders.Changes {
-		t.Errorf("got %v rounds and %d leader changes, want the %d terms of the logs, and fewer changes",
-			got, s.Leaders.Changes, want)
-	}
+	got := m.Read(measure.From(s)).Value
+	assert.Equal(t, float64(want), got, "want the %d terms of the logs, and fewer changes", want)
+	assert.Greater(t, want, s.Leaders.Changes, "want the %d terms of the logs, and fewer changes", want)
 }

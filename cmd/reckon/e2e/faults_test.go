@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -357,18 +358,22 @@ func runFault(t *testing.T, b faultRun) {
 		t.Fatalf("%s, want %s: %s %v %v", s.Verdict, want, s.Reason, s.Inconclusive, s.Checks)
 	}
 	if u := s.Unsettled; b.args == "etcd restore-empty" {
-		if u == nil || s.Rejoin == nil || !s.Rejoin.Censored || !slices.Equal(u.NotChecked, []string{s.Rejoin.Node}) {
-			t.Errorf("got %+v and rejoin %+v, want one node that never returns, and the others read", u, s.Rejoin)
+		if assert.NotNil(t, u, "want one node that never returns, and the others read") {
+			if assert.NotNil(t, s.Rejoin, "want one node that never returns, and the others read") {
+				assert.True(t, s.Rejoin.Censored, "want one node that never returns, and the others read")
+				assert.Equal(t, []string{s.Rejoin.Node}, u.NotChecked,
+					"want one node that never returns, and the others read")
+			}
 		}
 	}
-	if len(s.Injections) < b.injections || b.injections == 0 && len(s.Injections) > 0 {
-		t.Errorf("%d injections, want %d", len(s.Injections), b.injections)
-	}
+	assert.GreaterOrEqual(t, len(s.Injections), b.injections)
+	assert.False(t, b.injections == 0 && len(s.Injections) > 0,
+		"%d injections, want %d", len(s.Injections), b.injections)
 	for _, k := range s.Injections {
 		t.Logf("%s, %s to %s: %v", k.Detail, moment(k.InEffect), moment(k.Healed), k.Seen)
-		if k.InEffect == nil || k.Healed == nil || !k.Verified {
-			t.Errorf("%s: the injection or its heal was not observed: %s", k.Name, k.Missed)
-		}
+		assert.NotNil(t, k.InEffect, "%s: the injection or its heal was not observed: %s", k.Name, k.Missed)
+		assert.NotNil(t, k.Healed, "%s: the injection or its heal was not observed: %s", k.Name, k.Missed)
+		assert.True(t, k.Verified, "%s: the injection or its heal was not observed: %s", k.Name, k.Missed)
 	}
 	checkProcedureTime(t, s)
 	for _, e := range b.want {

@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -33,14 +36,12 @@ func TestFaultsOnWorkers(t *testing.T) {
 		if s.Verdict != results.StatusValid {
 			t.Fatalf("%s: %s %v %v", s.Verdict, s.Reason, s.Inconclusive, s.Checks)
 		}
-		if len(s.Injections) != 1 || !s.Injections[0].Verified {
-			t.Fatalf("injections: %+v", s.Injections)
-		}
+		require.Len(t, s.Injections, 1, "injections")
+		require.True(t, s.Injections[0].Verified, "injections")
 		t.Log(s.Injections[0].Seen)
 		seen := strings.Join(s.Injections[0].Seen, "\n")
-		if !strings.Contains(seen, "is gone") || !strings.Contains(seen, "registered again") {
-			t.Errorf("seen: %s", seen)
-		}
+		assert.Contains(t, seen, "is gone", "seen")
+		assert.Contains(t, seen, "registered again", "seen")
 		if strings.Contains(seen, "in the middle of") && s.Kibishii.Generate.Failed+s.Kibishii.Verify.Failed == 0 {
 			t.Errorf("a worker died in the middle of a pass, and no pass failed: %+v", s.Kibishii)
 		}
@@ -59,9 +60,12 @@ func workerRun(t *testing.T, workload string, fault ...string) results.Summary {
 // damaged wants the run to be invalid for the damage alone, and to name exactly the paths that the
 // injection damaged; of a file tree also where wrong bytes come from.
 func damaged(t *testing.T, workload, kind string, s results.Summary) {
-	if s.Verdict != results.StatusInvalid || len(s.Injections) != 1 || !s.Injections[0].Verified || s.Kibishii == nil {
-		t.Fatalf("%s: %s %v %+v %v", s.Verdict, s.Reason, s.Inconclusive, s.Injections, s.Checks)
-	}
+	require.Equal(t, results.StatusInvalid, s.Verdict,
+		"s.Reason %s, s.Inconclusive %v, s.Checks %v", s.Reason, s.Inconclusive, s.Checks)
+	require.Len(t, s.Injections, 1, "s.Reason %s, s.Inconclusive %v, s.Checks %v", s.Reason, s.Inconclusive, s.Checks)
+	require.True(t, s.Injections[0].Verified,
+		"s.Reason %s, s.Inconclusive %v, s.Checks %v", s.Reason, s.Inconclusive, s.Checks)
+	require.NotNil(t, s.Kibishii, "s.Reason %s, s.Inconclusive %v, s.Checks %v", s.Reason, s.Inconclusive, s.Checks)
 	did := s.Injections[0].Detail
 	t.Log(did)
 	var detail string
@@ -77,9 +81,8 @@ func damaged(t *testing.T, workload, kind string, s results.Summary) {
 	if strings.HasPrefix(did, "swapped") {
 		want = 2
 	}
-	if len(s.Kibishii.Damaged) != want || s.Kibishii.DamagedMore != 0 {
-		t.Errorf("%s: damaged are %+v", did, s.Kibishii.Damaged)
-	}
+	assert.Len(t, s.Kibishii.Damaged, want, did)
+	assert.Zero(t, s.Kibishii.DamagedMore, did)
 	if origin := map[string]string{"misplace": "bytes of another file, ", "lose": "stale: "}[kind]; workload == "filetree" && !strings.Contains(detail, origin) {
 		t.Errorf("the verdict does not say %q: %s", origin, detail)
 	}
@@ -90,9 +93,9 @@ func damaged(t *testing.T, workload, kind string, s results.Summary) {
 		if !strings.Contains(did, d.Path+" of "+d.Node) {
 			t.Errorf("%s: it names %s of %s", did, d.Path, d.Node)
 		}
-		if strings.Count(detail, d.Path+" (") != 1 || !strings.Contains(detail, d.Node) {
-			t.Errorf("the verdict does not name %s of %s once: %s", d.Path, d.Node, detail)
-		}
+		assert.Equal(t, 1, strings.Count(detail, d.Path+" ("),
+			"the verdict does not name %s of %s once", d.Path, d.Node)
+		assert.Contains(t, detail, d.Node, "the verdict does not name %s of %s once", d.Path, d.Node)
 	}
 }
 
@@ -108,12 +111,12 @@ func TestWorkerAsTarget(t *testing.T) {
 				"--" + workload + "-lease", "3s", "--result-location",
 			})
 		})
-		if s.Verdict != want || len(s.Inconclusive) > 0 {
-			t.Fatalf("%s, want %s: %s %v", s.Verdict, want, s.Reason, s.Inconclusive)
-		}
+		require.Equal(t, want, s.Verdict, s.Reason)
+		require.Empty(t, s.Inconclusive, s.Reason)
 		k := s.Kibishii
-		if wantDamage := want == results.StatusInvalid; (len(k.Damaged) > 0) != wantDamage || (k.Outcomes.Damaged > 0) != wantDamage {
-			t.Errorf("%+v, and the damage is %v", k.Outcomes, k.Damaged)
+		wantDamage := want == results.StatusInvalid
+		if assert.Equal(t, wantDamage, len(k.Damaged) > 0) {
+			assert.Equal(t, wantDamage, k.Outcomes.Damaged > 0)
 		}
 		if k.Outcomes.Failed+k.Outcomes.Incomplete == 0 {
 			t.Errorf("the fault affected no pass: %+v", k.Outcomes)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -18,7 +19,7 @@ func TestASlowDiskMakesHeartbeatsLate(t *testing.T) {
 	log, err := os.ReadFile(filepath.Join(dir, "logs", "n1.log"))
 	require.NoError(t, err)
 	warnings := strings.Count(string(log), "leader failed to send out heartbeat on time")
-	if got := *s.Resources.LateHeartbeats; got == 0 || got > float64(warnings) {
-		t.Errorf("got %v late heartbeats, want from 1 to the %d warnings in the leader's log", got, warnings)
-	}
+	got := *s.Resources.LateHeartbeats
+	assert.NotZero(t, got, "want from 1 to the %d warnings in the leader's log", warnings)
+	assert.LessOrEqual(t, got, float64(warnings), "want from 1 to the %d warnings in the leader's log", warnings)
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -18,8 +20,9 @@ func TestMainJob(t *testing.T) {
 	if s.Verdict != results.StatusValid {
 		t.Fatalf("%s: %s %q", s.Verdict, s.Reason, s.Inconclusive)
 	}
-	if len(s.Injections) != 1 || !s.Injections[0].Verified || s.Kibishii == nil {
-		t.Errorf("faults %+v, workers %+v; want a verified kill and the workers' result", s.Injections, s.Kibishii)
+	if assert.Len(t, s.Injections, 1, "want a verified kill and the workers' result") {
+		assert.True(t, s.Injections[0].Verified, "want a verified kill and the workers' result")
+		assert.NotNil(t, s.Kibishii, "want a verified kill and the workers' result")
 	}
 	for _, e := range []effect{unseats, down} {
 		if why := e.seen(s); why != "" {

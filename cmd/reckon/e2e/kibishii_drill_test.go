@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -21,8 +23,8 @@ func TestKibishiiWorkerPassesTheDrill(t *testing.T) {
 	out, err := exec.Command(reckon, "drill", "--app", worker, "--app-setup", "etcdctl put /kibishii/fleet-size 1",
 		"--jobs", "4", "--result-location", dir).CombinedOutput()
 	t.Logf("%s", out)
-	if err != nil || !regexp.MustCompile(`PASSED `).Match(out) {
-		t.Errorf("got %v, want a drill that passes", err)
+	if assert.NoError(t, err, "want a drill that passes") {
+		assert.True(t, regexp.MustCompile(`PASSED `).Match(out), "got %v, want a drill that passes", err)
 	}
 	if mark := regexp.MustCompile(`(?m)^\s*(!|↻|\?) .*`).Find(out); mark != nil {
 		t.Errorf("got %q, want no warning, restart or inconclusive scenario", mark)

@@ -72,9 +72,9 @@ func (f *kibishiiFleet) expect(status int, pattern string, args ...string) []str
 	cmd := f.command(args...)
 	out, err := cmd.CombinedOutput()
 	match := regexp.MustCompile(pattern).FindStringSubmatch(string(out))
-	if cmd.ProcessState.ExitCode() != status || match == nil {
-		f.t.Fatalf("%v: %v; want status %d and %q in:\n%s", args, err, status, pattern, out)
-	}
+	require.Equal(f.t, status, cmd.ProcessState.ExitCode(),
+		"%v: %v; want status %d and %q in:\n%s", args, err, status, pattern, out)
+	require.NotNil(f.t, match, "%v: %v; want status %d and %q in:\n%s", args, err, status, pattern, out)
 	return match
 }
 

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -92,13 +93,11 @@ func TestObserveBehind(t *testing.T) {
 		}, c.access()...)...)
 		_, h := c.observes(true, func() []string { return []string{"--duration", "5s"} })
 		c.says(c.said, "who leads, and which member serves, cannot be known")
-		if strings.Contains(c.said, "no leader") || strings.Contains(c.said, "no node leads") {
-			t.Error("that nobody leads is not known")
-		}
+		assert.NotContains(t, c.said, "no leader", "that nobody leads is not known")
+		assert.NotContains(t, c.said, "no node leads", "that nobody leads is not known")
 		for _, e := range h.Events {
-			if e.Kind == history.Leads && e.Subject != "" || e.Kind == history.Metrics {
-				t.Errorf("%v is said of a member behind a proxy", e)
-			}
+			assert.False(t, e.Kind == history.Leads && e.Subject != "", "%v is said of a member behind a proxy", e)
+			assert.NotEqual(t, history.Metrics, e.Kind, "%v is said of a member behind a proxy", e)
 		}
 	})
 }
@@ -123,9 +122,10 @@ func (c *containers) changesLeader(inTurn bool) {
 		return e.Subject != paused && slices.Contains(c.names, e.Subject) &&
 			at > *sum.Injections[0].InEffect && at < *sum.Injections[0].Healed
 	}
-	if !slices.ContainsFunc(leads, succeeds) || leads[len(leads)-1].Subject == "" {
-		c.t.Errorf("%s led, and was paused from 2 s to 11 s after %v; leaders are said to be %v", paused, load, leads)
-	}
+	assert.True(c.t, slices.ContainsFunc(leads, succeeds),
+		"%s led, and was paused from 2 s to 11 s after %v; leaders are said to be %v", paused, load, leads)
+	assert.NotEmpty(c.t, leads[len(leads)-1].Subject,
+		"%s led, and was paused from 2 s to 11 s after %v; leaders are said to be %v", paused, load, leads)
 }
 
 // Before 3.6 only /metrics tells the quota, and k3s serves nothing but gRPC on the client port. So it is here, by
@@ -173,9 +173,9 @@ func TestObserveDiscovers(t *testing.T) {
 			"--result-location=/runs/run",
 		}, c.access())...))
 	}
-	if status := observe("nobody.test"); status != 2 || !strings.Contains(c.said, "--discovery-srv nobody.test") {
-		t.Errorf("exit status %d of a domain without records, want 2", status)
-	}
+	status := observe("nobody.test")
+	assert.Equal(t, 2, status)
+	assert.Contains(t, c.said, "--discovery-srv nobody.test")
 	run := filepath.Join(runs, "run")
 	if status := resultstest.Real(t.Logf, run, func() int { return observe(domain) }); status != 0 {
 		t.Errorf("exit status %d, want 0", status)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -86,9 +87,9 @@ func TestObserveContainers(t *testing.T) {
 			at := c.acted(name, f.event, begun)
 			from := inLoad(h, at)
 			to := inLoad(h, c.acted(name, f.undone, at))
-			if marked := *s.Injections[0].InEffect; from < marked-0.1 || from > marked+5 {
-				t.Errorf("Docker acted at %.2f s, marked was %.2f s", from, marked)
-			}
+			marked := *s.Injections[0].InEffect
+			assert.GreaterOrEqual(t, from, marked-0.1, "Docker acted at %.2f s, marked was %.2f s", from, marked)
+			assert.LessOrEqual(t, from, marked+5, "Docker acted at %.2f s, marked was %.2f s", from, marked)
 			if !strings.Contains(s.Answer, `("`+fault+`")`) {
 				t.Errorf("the answer does not say what was done: %s", s.Answer)
 			}
@@ -119,8 +120,11 @@ func away(t *testing.T, s results.Summary, member string, from, to float64) {
 	t.Helper()
 	const late = 1 // second, until Docker or a client notes what happened
 	held := func(o [2]float64) bool { return o[0] < from+late && o[1] > min(to, s.Duration)-late }
-	if i := slices.IndexFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == member }); i < 0 || !slices.ContainsFunc(s.Outages.Members[i].Outages, held) {
-		t.Errorf("Docker held %s from %.2f to %.2f s, and its outages are not of that time: %+v", member, from, to, s.Outages.Members)
+	i := slices.IndexFunc(s.Outages.Members, func(m results.Part) bool { return m.Name == member })
+	if assert.GreaterOrEqual(t, i, 0,
+		"Docker held %s from %.2f to %.2f s, and its outages are not of that time", member, from, to) {
+		assert.True(t, slices.ContainsFunc(s.Outages.Members[i].Outages, held),
+			"Docker held %s from %.2f to %.2f s, and its outages are not of that time: %+v", member, from, to, s.Outages.Members)
 	}
 	felt := func(o results.Outage) bool { return o.At[0] < from+late && o.At[1] > from }
 	if all := s.Unavailability; *all.Usual < 600 && !slices.ContainsFunc(all.Outages, felt) {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -39,8 +40,8 @@ func (c *containers) comesBack() {
 	c.t.Log(out)
 	c.untouched(run)
 	sum, h := c.recorded(run)
-	if sum.Writes == nil || sum.Writes.Lost != 0 {
-		c.t.Errorf("writes are said to be lost: %+v", sum.Writes)
+	if assert.NotNil(c.t, sum.Writes, "writes are said to be lost") {
+		assert.Zero(c.t, sum.Writes.Lost, "writes are said to be lost")
 	}
 	load, _ := h.PhaseStart("load")
 	var before bool
@@ -54,13 +55,17 @@ func (c *containers) comesBack() {
 			back = e.At - load
 		}
 	}
-	if !before || back < time.Second {
-		c.t.Errorf("%s was down before the load: %v; it was started 2 s into it, and came back after %v", member, before, back)
-	}
+	assert.True(c.t, before,
+		"%s was down before the load: %v; it was started 2 s into it, and came back after %v", member, before, back)
+	assert.GreaterOrEqual(c.t, back, time.Second,
+		"%s was down before the load: %v; it was started 2 s into it, and came back after %v", member, before, back)
 	const connecting = 8 // seconds at most, for clients that have tried in vain
 	for _, m := range sum.Outages.Members {
-		if away := m.Gap.Length / 1e3; m.Name == member && (away < 0.5 || away > back.Seconds()+connecting) {
-			c.t.Errorf("%s is said to have been away for %.2f s, and answered again after %v", member, away, back)
+		if away := m.Gap.Length / 1e3; m.Name == member {
+			assert.GreaterOrEqual(c.t, away, 0.5,
+				"%s is said to have been away for %.2f s, and answered again after %v", member, away, back)
+			assert.LessOrEqual(c.t, away, back.Seconds()+connecting,
+				"%s is said to have been away for %.2f s, and answered again after %v", member, away, back)
 		}
 	}
 }
@@ -86,14 +91,19 @@ func (c *containers) staysDown() {
 	})
 	c.says(c.said, "note: removed 2 keys below /reckon/over/")
 	settled := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Kind == history.Settled })
-	if settled < 0 || len(h.Events[settled].Waived()) != 1 || h.Events[settled].Members() != 2 {
-		c.t.Errorf("the cluster should have settled with two members, without the third")
+	if assert.GreaterOrEqual(c.t, settled, 0, "the cluster should have settled with two members, without the third") {
+		assert.Len(c.t, h.Events[settled].Waived(), 1,
+			"the cluster should have settled with two members, without the third")
+		assert.Equal(c.t, 2, h.Events[settled].Members(),
+			"the cluster should have settled with two members, without the third")
 	}
-	if sum.Writes == nil || sum.Writes.Lost != 0 || sum.Writes.Followed == 0 {
-		c.t.Errorf("whether writes were lost is not known: %+v", sum.Writes)
+	if assert.NotNil(c.t, sum.Writes, "whether writes were lost is not known") {
+		assert.Zero(c.t, sum.Writes.Lost, "whether writes were lost is not known")
+		assert.NotZero(c.t, sum.Writes.Followed, "whether writes were lost is not known")
 	}
-	if gone, err := c.owner.Delete(c.soon(), "/reckon/", clientv3.WithPrefix()); err != nil || gone.Deleted != 3 {
-		c.t.Errorf("what the run that goes on has: %v, %v", gone, err)
+	gone, err := c.owner.Delete(c.soon(), "/reckon/", clientv3.WithPrefix())
+	if assert.NoError(c.t, err, "what the run that goes on has") {
+		assert.Equal(c.t, int64(3), gone.Deleted, "what the run that goes on has")
 	}
 	c.tenants = was
 }
@@ -133,11 +143,11 @@ func (c *containers) expires() {
 	_ = cmd.Wait()                          // its status is below
 	c.says(out.String(), "note: the client's certificate expires at", "own client certificate (--cert) expired at")
 	status := cmd.ProcessState.ExitCode()
-	if status != results.StatusUnknown.Exit() || strings.Contains(out.String(), "does not serve") {
-		c.t.Errorf("exit status %d, want 4 and no member blamed: %s", status, out)
-	}
-	if sum, _ := c.recorded(run); sum.Writes == nil || sum.Writes.Lost != 0 {
-		c.t.Errorf("writes are said to be lost: %+v", sum.Writes)
+	assert.Equal(c.t, results.StatusUnknown.Exit(), status, "exit status %d, want 4 and no member blamed", status)
+	assert.NotContains(c.t, out.String(), "does not serve", "exit status %d, want 4 and no member blamed", status)
+	sum, _ := c.recorded(run)
+	if assert.NotNil(c.t, sum.Writes, "writes are said to be lost") {
+		assert.Zero(c.t, sum.Writes.Lost, "writes are said to be lost")
 	}
 	c.untouched(run)
 }
@@ -159,8 +169,9 @@ func (c *containers) notOver() {
 	c.alarm(leader, pb.AlarmRequest_DEACTIVATE)
 	c.t.Log(out)
 	c.says(out.String(), member+" still did not answer", fmt.Sprintf("NOSPACE of n%d %s", leader+1, c.names[leader]))
-	if sum, _ := c.recorded(run); len(sum.Injections) != 1 || !slices.Contains(sum.Injections[0].StillDown, member) {
-		c.t.Errorf("%s is dead, and the faults are %+v", member, sum.Injections)
+	sum, _ := c.recorded(run)
+	if assert.Len(c.t, sum.Injections, 1) {
+		assert.Contains(c.t, sum.Injections[0].StillDown, member)
 	}
 	if word := regexp.MustCompile(`\bhealed\b|\bis over\b`).FindString(out.String()); word != "" {
 		c.t.Errorf("%q is said while %s is dead", word, member)
@@ -205,13 +216,19 @@ func TestObservedNodeIsStopped(t *testing.T) {
 		_ = cmd.Wait() // its record is below
 		sum, _ := s.recorded(run)
 		staysDown := heal == "true"
-		if sum.Rejoin == nil || sum.Rejoin.Censored != staysDown || sum.Writes == nil ||
-			(sum.Verdict == results.StatusInconclusive && !sum.TooBusy) {
-			t.Errorf("%s: got rejoin %+v, want one that is unbounded: %v, and the lost writes:\n%s",
-				heal, sum.Rejoin, staysDown, out)
+		if assert.NotNil(t, sum.Rejoin,
+			"%s: want one that is unbounded: %v, and the lost writes:\n%s", heal, staysDown, out) {
+			assert.Equal(t, staysDown, sum.Rejoin.Censored,
+				"%s: want one that is unbounded: %v, and the lost writes:\n%s", heal, staysDown, out)
+			assert.NotNil(t, sum.Writes,
+				"%s: want one that is unbounded: %v, and the lost writes:\n%s", heal, staysDown, out)
+			assert.False(t, sum.Verdict == results.StatusInconclusive && !sum.TooBusy,
+				"%s: got rejoin %+v, want one that is unbounded: %v, and the lost writes:\n%s", heal, sum.Rejoin, staysDown, out)
 		}
-		if u := sum.Unsettled; staysDown && (u == nil || !slices.Equal(u.NotChecked, []string{"n1"})) {
-			t.Errorf("got %+v, want only n1 not checked:\n%s", u, out)
+		if u := sum.Unsettled; staysDown {
+			if assert.NotNil(t, u, "want only n1 not checked:\n%s", out) {
+				assert.Equal(t, []string{"n1"}, u.NotChecked, "want only n1 not checked:\n%s", out)
+			}
 		}
 	}
 }
@@ -227,9 +244,8 @@ func TestObservedClusterIsGone(t *testing.T) {
 		"--fault-cmd", stop, "--heal-cmd", "true", "--failure-timeout", "1s", "--settle-timeout", "4s")
 	_ = cmd.Wait() // its record is below
 	sum, _ := s.recorded(run)
-	if sum.Verdict == results.StatusValid || sum.Findings.Lost != nil {
-		t.Errorf("verdict %s, lost %+v; want no pass, and nothing known:\n%s", sum.Verdict, sum.Findings.Lost, out)
-	}
+	assert.NotEqual(t, results.StatusValid, sum.Verdict, "want no pass, and nothing known:\n%s", out)
+	assert.Nil(t, sum.Findings.Lost, "want no pass, and nothing known:\n%s", out)
 	s.says(sum.Answer, "Longest outage ≥", "Lost writes unknown.")
 }
 

@@ -72,10 +72,13 @@ func perZone(t *testing.T) []job {
 	for i, zone := range []string{"a", "b"} {
 		err := documents.Decode(&jobs[i])
 		pod := jobs[i].Spec.Template.Spec
-		if err != nil || jobs[i].Metadata.Name != "reckon-observe-"+zone || len(pod.Containers) != 1 ||
-			!pod.HostNetwork || pod.NodeSelector["topology.kubernetes.io/zone"] != zone {
-			t.Fatalf("the Job of zone %s is %+v, %v", zone, jobs[i], err)
-		}
+		require.NoError(t, err, zone)
+		require.Equal(t, "reckon-observe-"+zone, jobs[i].Metadata.Name,
+			"the Job of zone %s is %+v, %v", zone, jobs[i], err)
+		require.Len(t, pod.Containers, 1, "the Job of zone %s is %+v, %v", zone, jobs[i], err)
+		require.True(t, pod.HostNetwork, "the Job of zone %s is %+v, %v", zone, jobs[i], err)
+		require.Equal(t, zone, pod.NodeSelector["topology.kubernetes.io/zone"],
+			"the Job of zone %s is %+v, %v", zone, jobs[i], err)
 	}
 	return jobs
 }
@@ -205,9 +208,8 @@ func setClock(t *testing.T, run string, ahead time.Duration) {
 	file := filepath.Join(run, results.EventsFile)
 	text, err := os.ReadFile(file)
 	epoch := regexp.MustCompile(`"unix_s":([0-9.e+]+)`).FindSubmatch(text)
-	if err != nil || epoch == nil {
-		t.Fatalf("%s has no time of day: %v", file, err)
-	}
+	require.NoError(t, err, "%s has no time of day", file)
+	require.NotNil(t, epoch, "%s has no time of day", file)
 	was, err := strconv.ParseFloat(string(epoch[1]), 64)
 	moved := strings.Replace(string(text), string(epoch[0]), fmt.Sprintf(`"unix_s":%f`, was+ahead.Seconds()), 1)
 	require.NoError(t, err)
@@ -223,8 +225,8 @@ func (s *staging) merge(runs ...string) (j matrix.Joint) {
 	require.NoError(s.t, err)
 	text, err := os.ReadFile(filepath.Join(both, matrix.JointFile))
 	require.NoError(s.t, err)
-	if err := json.Unmarshal(text, &j); err != nil || len(j.Parts) != len(runs) {
-		s.t.Fatalf("%v: %s", err, text)
-	}
+	err = json.Unmarshal(text, &j)
+	require.NoError(s.t, err, "%s", text)
+	require.Len(s.t, j.Parts, len(runs), "%s", text)
 	return j
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -102,9 +103,9 @@ func TestObserveSafeguardsHoldInEveryPhase(t *testing.T) {
 				if isCleanup {
 					return
 				}
-				if got := cmd.ProcessState.ExitCode(); got != 4 || !strings.Contains(out.String(), g.says) {
-					t.Errorf("got exit status %d, want 4 and %q:\n%s", got, g.says, out)
-				}
+				got := cmd.ProcessState.ExitCode()
+				assert.Equal(t, 4, got)
+				assert.Contains(t, out.String(), g.says)
 				if _, h := r.recorded(run); phase.name != "load" { // a load that ends early is still checked
 					if _, began := h.PhaseStart(history.PhaseName(phase.next)); began {
 						t.Errorf("the run went on to the phase %s:\n%s", phase.next, out)
@@ -171,8 +172,9 @@ func (n *singleNode) checkKeysExpire() {
 	}
 	for id, limit := range limits {
 		left, err := n.owner.TimeToLive(n.soon(), clientv3.LeaseID(id))
-		if err != nil || id == 0 || left.GrantedTTL > limit {
-			n.t.Errorf("lease %x: got %+v and error %v, want at most %d s", id, left, err, limit)
+		if assert.NoError(n.t, err, "lease %x: want at most %d s", id, limit) {
+			assert.NotZero(n.t, id, "lease %x: want at most %d s", id, limit)
+			assert.LessOrEqual(n.t, left.GrantedTTL, limit, "lease %x: want at most %d s", id, limit)
 		}
 	}
 }
@@ -206,17 +208,15 @@ func TestObserveNeverFillsTheQuota(t *testing.T) {
 					got = tc.status
 				}
 			}
-			if got != tc.status || !strings.Contains(string(out), tc.says) {
-				t.Errorf("got exit status %d, want %d and %q:\n%s", got, tc.status, tc.says, out)
-			}
+			assert.Equal(t, tc.status, got)
+			assert.Contains(t, string(out), tc.says)
 			if _, err := os.Stat(run); tc.status == 2 && err == nil {
 				t.Error("the refused run has left its directory")
 			}
 			// The last write may copy a page of several values.
-			if st := n.status(); st.DbSize > smallQuota*9/10 || len(st.Errors) > 0 {
-				t.Errorf("got %d of %d bytes and the alarms %q, want about 80 %% at most",
-					st.DbSize, smallQuota, st.Errors)
-			}
+			st := n.status()
+			assert.LessOrEqual(t, st.DbSize, int64(smallQuota*9/10), "want about 80 % at most")
+			assert.Empty(t, st.Errors, "want about 80 % at most")
 			n.untouched(t.TempDir())
 		})
 	}
@@ -234,8 +234,9 @@ func TestObserveHealsWhenInterrupted(t *testing.T) {
 	_ = cmd.Process.Signal(os.Interrupt)
 	_ = cmd.Wait() // its status is below
 	_ = members[follower].Process.Signal(syscall.SIGCONT)
-	if _, err := os.Stat(healed); err != nil || cmd.ProcessState.ExitCode() != 4 {
-		t.Errorf("got exit status %d and %v, want 4 and a heal:\n%s", cmd.ProcessState.ExitCode(), err, out)
+	_, err := os.Stat(healed)
+	if assert.NoError(t, err, "%s", out) {
+		assert.Equal(t, 4, cmd.ProcessState.ExitCode(), "%s", out)
 	}
 	s.untouched(run)
 }

@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -84,9 +85,8 @@ func (s *staging) mark(want int, args ...string) {
 	s.t.Helper()
 	cmd := s.reckon(append([]string{"mark"}, args...)...)
 	out, _ := cmd.CombinedOutput() // its status is below
-	if cmd.ProcessState.ExitCode() != want || want != 0 && strings.Count(string(out), "\n") != 1 {
-		s.t.Errorf("mark %q: exit status %d, want %d: %s", args, cmd.ProcessState.ExitCode(), want, out)
-	}
+	assert.Equal(s.t, want, cmd.ProcessState.ExitCode(), "mark %q", args)
+	assert.False(s.t, want != 0 && strings.Count(string(out), "\n") != 1, "mark %q, %d, %s", args, want, out)
 }
 
 // alarm raises or clears NOSPACE of the member at that place.
@@ -204,8 +204,10 @@ func (s *staging) observes(words bool, args func() []string) (results.Summary, *
 	sum, h := s.recorded(path)
 	page, err := os.ReadFile(filepath.Join(path, results.ReportFile))
 	require.NoError(s.t, err)
-	if words && (!strings.Contains(string(out), sum.Answer) || !strings.Contains(string(page), html.EscapeString(scorecard.Of(sum).Headline))) {
-		s.t.Errorf("the terminal or the report lacks the answer: %s", sum.Answer)
+	if words {
+		assert.Contains(s.t, string(out), sum.Answer, "the terminal or the report lacks the answer")
+		assert.Contains(s.t, string(page), html.EscapeString(scorecard.Of(sum).Headline),
+			"the terminal or the report lacks the answer")
 	}
 	s.untouched(path)
 	for _, command := range []string{"rerun", "shrink"} {
@@ -236,8 +238,9 @@ func (s *staging) busy() (rest func()) {
 		cancel()
 		<-done
 		ctx := s.soon()
-		if gone, err := s.owner.Delete(ctx, key); err != nil || gone.Deleted != 1 {
-			s.t.Errorf("the tenant that writes all the time: %v, %v", gone, err)
+		gone, err := s.owner.Delete(ctx, key)
+		if assert.NoError(s.t, err, "the tenant that writes all the time") {
+			assert.Equal(s.t, int64(1), gone.Deleted, "the tenant that writes all the time")
 		}
 	}
 }
@@ -277,9 +280,10 @@ func (s *staging) refused(words string, env []string, args ...string) {
 	cmd.Env = slices.Concat(os.Environ(), env, []string{"ETCDCTL_COMMAND_TIMEOUT=1m"})
 	out, _ := cmd.CombinedOutput() // its status is below
 	text := strings.TrimSpace(string(out))
-	if status := cmd.ProcessState.ExitCode(); status != 2 || !strings.Contains(text, words) || strings.Contains(text, "\n") {
-		s.t.Errorf("%q: exit status %d, want 2, and one line with %q:\n%s", args, status, words, text)
-	}
+	status := cmd.ProcessState.ExitCode()
+	assert.Equal(s.t, 2, status, "%q: want 2, and one line with %q:\n%s", args, words, text)
+	assert.Contains(s.t, text, words, "%q: want 2, and one line with %q:\n%s", args, words, text)
+	assert.NotContains(s.t, text, "\n", "%q: want 2, and one line with %q:\n%s", args, words, text)
 	for _, secret := range s.secrets {
 		if strings.Contains(text, secret) {
 			s.t.Errorf("%q: the message has a secret: %s", args, text)
@@ -345,19 +349,21 @@ func TestObserve(t *testing.T) {
 	if want := `("--fault-cmd")`; !strings.Contains(sum.Answer, want) {
 		t.Errorf("the answer lacks %s: %s", want, sum.Answer)
 	}
-	if len(sum.Injections) != 1 || !sum.Injections[0].Marked || sum.Injections[0].Healed == nil {
-		t.Errorf("injections: %+v", sum.Injections)
+	if assert.Len(t, sum.Injections, 1, "injections") {
+		assert.True(t, sum.Injections[0].Marked, "injections")
+		assert.NotNil(t, sum.Injections[0].Healed, "injections")
 	}
 	s.says(s.said, "after the load every endpoint served") // one may be a load balancer
-	if len(h.Changes) < 100 || len(sum.Members) != 3 {
-		t.Errorf("%d changes, metrics of %d members", len(h.Changes), len(sum.Members))
-	}
+	assert.GreaterOrEqual(t, len(h.Changes), 100, "%d changes, metrics of %d members", len(h.Changes), len(sum.Members))
+	assert.Len(t, sum.Members, 3, "%d changes, metrics of %d members", len(h.Changes), len(sum.Members))
 	s.endpoints = slices.Delete(slices.Clone(s.endpoints), s.leader(), s.leader()+1) // whoever leads is not observed
 	sum, _ = s.observes(true, func() []string { return []string{"--duration", "4s"} })
 	// A busy machine may have more than one lead.
 	stranger := func(l results.Leadership) bool { return l.Node != "" && l.Node[0] != 'm' }
-	if all := sum.Leaders.List; len(all) == 0 || all[0].Node == "" || slices.ContainsFunc(all, stranger) {
-		t.Errorf("leaders: %+v", sum.Leaders)
+	all := sum.Leaders.List
+	if assert.NotEmpty(t, all, "leaders: %+v", sum.Leaders) {
+		assert.NotEmpty(t, all[0].Node, "leaders: %+v", sum.Leaders)
+		assert.False(t, slices.ContainsFunc(all, stranger), "leaders: %+v", sum.Leaders)
 	}
 	for _, args := range [][]string{
 		{"mixed,lock,watch"}, {"append,lease", "--lease-ttl", "8s"},
@@ -434,19 +440,20 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 	s.alarm(0, pb.AlarmRequest_ACTIVATE)
 	_ = cmd.Wait() // its status is below
 	s.alarm(0, pb.AlarmRequest_DEACTIVATE)
-	if status := cmd.ProcessState.ExitCode(); status != results.StatusUnknown.Exit() || !strings.Contains(out.String(), "the cluster has raised an alarm (NOSPACE of n1 m0)") {
-		t.Errorf("exit status %d, want 4 and the alarm: %s", status, out)
-	}
+	status := cmd.ProcessState.ExitCode()
+	assert.Equal(t, results.StatusUnknown.Exit(), status, "exit status %d, want 4 and the alarm", status)
+	assert.Contains(t, out.String(), "the cluster has raised an alarm (NOSPACE of n1 m0)",
+		"exit status %d, want 4 and the alarm", status)
 	s.mark(2, run, "too late")
 	sum, _ := s.recorded(run)
-	if len(sum.Injections) != 1 || sum.Injections[0].Fault != "cut the link to <b>dc2</b>" ||
-		sum.Injections[0].Healed == nil {
-		t.Errorf("injections %+v", sum.Injections)
+	if assert.Len(t, sum.Injections, 1) {
+		assert.Equal(t, "cut the link to <b>dc2</b>", sum.Injections[0].Fault)
+		assert.NotNil(t, sum.Injections[0].Healed)
 	}
 	page, err := os.ReadFile(filepath.Join(run, results.ReportFile))
-	if err != nil || bytes.Contains(page, []byte("<b>dc2")) || !bytes.Contains(page, []byte("dc2")) {
-		t.Errorf("the page does not have the mark as text: %v", err)
-	}
+	assert.NoError(t, err, "the page does not have the mark as text")
+	assert.False(t, bytes.Contains(page, []byte("<b>dc2")), "the page does not have the mark as text: %v", err)
+	assert.True(t, bytes.Contains(page, []byte("dc2")), "the page does not have the mark as text: %v", err)
 
 	s.alarm(0, pb.AlarmRequest_ACTIVATE)
 	s.refused("the cluster has raised an alarm (NOSPACE of n1 m0)", nil, "--endpoints", all)
@@ -465,11 +472,13 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 		}
 	}
 	_ = cmd.Wait() // its status is below
-	if status := cmd.ProcessState.ExitCode(); status != results.StatusInconclusive.Exit() || !strings.Contains(out.String(), "the run's keys disappeared before the run ended") {
-		t.Errorf("exit status %d, want 3 and the lease: %s", status, out)
-	}
-	if gone, err := s.owner.Delete(s.soon(), stranger); err != nil || gone.Deleted != 1 {
-		t.Errorf("what another wrote below the prefix: %v, %v", gone, err)
+	status = cmd.ProcessState.ExitCode()
+	assert.Equal(t, results.StatusInconclusive.Exit(), status, "exit status %d, want 3 and the lease", status)
+	assert.Contains(t, out.String(), "the run's keys disappeared before the run ended",
+		"exit status %d, want 3 and the lease", status)
+	gone, err := s.owner.Delete(s.soon(), stranger)
+	if assert.NoError(t, err, "what another wrote below the prefix") {
+		assert.Equal(t, int64(1), gone.Deleted, "what another wrote below the prefix")
 	}
 
 	run, cmd, _ = s.begin("preload", "--duration", "10m", "--max-key", "2500")
@@ -482,13 +491,14 @@ func TestObserveMarksAlarmsAndLeases(t *testing.T) {
 			keys[kv.Lease]++
 		}
 	}
-	if len(keys) < 3 || keys[0] > 0 {
-		t.Errorf("keys by lease: %v", keys)
-	}
+	assert.GreaterOrEqual(t, len(keys), 3, "keys by lease")
+	assert.LessOrEqual(t, keys[0], 0, "keys by lease")
 	for id, n := range keys {
 		left, err := s.owner.TimeToLive(s.soon(), clientv3.LeaseID(id))
-		if err != nil || n > 1000 || left.GrantedTTL > 120 || left.TTL < 0 {
-			t.Errorf("lease %x of %d keys has %+v, %v", id, n, left, err)
+		if assert.NoError(t, err, "lease %x of %d keys has %+v, %v", id, n, left, err) {
+			assert.LessOrEqual(t, n, 1000, "lease %x of %d keys has %+v, %v", id, n, left, err)
+			assert.LessOrEqual(t, left.GrantedTTL, int64(120), "lease %x of %d keys has %+v, %v", id, n, left, err)
+			assert.GreaterOrEqual(t, left.TTL, int64(0), "lease %x of %d keys has %+v, %v", id, n, left, err)
 		}
 	}
 }

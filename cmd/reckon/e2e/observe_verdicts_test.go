@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -38,8 +39,11 @@ func (s *staging) awaitWrites(c *clientv3.Client, n int) (revision int64) {
 func (s *staging) checkHealthy(run string, out fmt.Stringer) {
 	s.t.Helper()
 	sum, _ := s.recorded(run)
-	if l := sum.Findings.Lost; (sum.Verdict != results.StatusValid && !sum.TooBusy) || l == nil || l.N > 0 {
-		s.t.Errorf("got the verdict %s and the lost writes %+v, want a valid run without any:\n%s", sum.Verdict, l, out)
+	l := sum.Findings.Lost
+	assert.False(s.t, sum.Verdict != results.StatusValid && !sum.TooBusy,
+		"got the verdict %s and the lost writes %+v, want a valid run without any:\n%s", sum.Verdict, l, out)
+	if assert.NotNil(s.t, l, "want a valid run without any:\n%s", out) {
+		assert.LessOrEqual(s.t, l.N, 0, "want a valid run without any:\n%s", out)
 	}
 }
 
@@ -97,11 +101,13 @@ func TestObserveFindsARestore(t *testing.T) {
 			n.restore(backup)
 			_ = cmd.Wait() // its status is below
 			sum, _ := n.recorded(run)
-			if got, l := cmd.ProcessState.ExitCode(), sum.Findings.Lost; got != 1 || (l != nil && l.Of > 0) {
-				t.Errorf("got exit status %d and the lost writes %+v, want 1 and no count:\n%s", got, l, out)
-			}
-			if all := sum.Leaders.List; !tc.olderThanRun && (all[len(all)-1].Node != "n1" || sum.Unsettled != nil) {
-				t.Errorf("got the leaders %+v, want n1 to lead again:\n%s", all, out)
+			got, l := cmd.ProcessState.ExitCode(), sum.Findings.Lost
+			assert.Equal(t, 1, got, "%s", out)
+			assert.False(t, l != nil && l.Of > 0,
+				"got exit status %d and the lost writes %+v, want 1 and no count:\n%s", got, l, out)
+			if all := sum.Leaders.List; !tc.olderThanRun {
+				assert.Equal(t, "n1", all[len(all)-1].Node, "want n1 to lead again:\n%s", out)
+				assert.Nil(t, sum.Unsettled, "want n1 to lead again:\n%s", out)
 			}
 		})
 	}
@@ -160,8 +166,9 @@ func TestObserveSweepsOnlyTheDeadRun(t *testing.T) {
 	_, cmd, out := n.begin("load", "--duration", "16s", "--failure-timeout", "2s")
 	_ = cmd.Wait() // what it says is below
 	n.says(out.String(), "removed 2 keys below /reckon/out/")
-	if got, err := n.owner.Get(n.soon(), live); err != nil || got.Count != 1 {
-		t.Errorf("the key of the other run: got %v and error %v, want it to stay", got, err)
+	got, err := n.owner.Get(n.soon(), live)
+	if assert.NoError(t, err, "the key of the other run: want it to stay") {
+		assert.Equal(t, int64(1), got.Count, "the key of the other run: want it to stay")
 	}
 }
 
@@ -194,9 +201,12 @@ func TestObserveReportsAFaultCommandThatDoesNotEnd(t *testing.T) {
 		sum, _ := n.recorded(run)
 		inconclusive := sum.Verdict == results.StatusInconclusive && !sum.TooBusy
 		saysWhy := strings.Contains(sum.Reason, "stopped to read the terminal")
-		if warns := slices.Contains(sum.Findings.WarningKinds, results.WarnFaultCmd); inconclusive != prompts ||
-			saysWhy != prompts || warns == prompts {
-			t.Errorf("%s: want an inconclusive run: %v, and otherwise a warning; got:\n%s", command, prompts, out)
-		}
+		warns := slices.Contains(sum.Findings.WarningKinds, results.WarnFaultCmd)
+		assert.Equal(t, prompts, inconclusive,
+			"%s: want an inconclusive run: %v, and otherwise a warning; got:\n%s", command, prompts, out)
+		assert.Equal(t, prompts, saysWhy,
+			"%s: want an inconclusive run: %v, and otherwise a warning; got:\n%s", command, prompts, out)
+		assert.NotEqual(t, prompts, warns,
+			"%s: want an inconclusive run: %v, and otherwise a warning; got:\n%s", command, prompts, out)
 	}
 }

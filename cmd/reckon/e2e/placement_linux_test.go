@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -83,9 +84,9 @@ func runWatched(t *testing.T, args string, watch func(pid string)) *results.Dir 
 	require.NoError(t, err)
 	s, err := dir.ReadSummary()
 	unverified := func(k results.Injection) bool { return !k.Verified }
-	if err != nil || len(s.Injections) == 0 || slices.ContainsFunc(s.Injections, unverified) {
-		t.Fatalf("not every fault was verified: %v\n%s", err, &out)
-	}
+	require.NoError(t, err, "not every fault was verified: %s", &out)
+	require.NotEmpty(t, s.Injections, "not every fault was verified: %s", &out)
+	require.False(t, slices.ContainsFunc(s.Injections, unverified), "not every fault was verified: %v\n%s", err, &out)
 	return dir
 }
 
@@ -103,9 +104,9 @@ func TestRestartedNodeKeepsItsCPUs(t *testing.T) {
 	plan, err := dir.ReadPlan()
 	node := plan.Machine["n1_cpus"]
 	rest := expandCPUs(plan.Machine["reckon_cpus"])
-	if err != nil || slices.Contains(rest, node) || len(rest) != runtime.NumCPU()-1 {
-		t.Fatalf("the recorded CPUs are not divided: %v, %v", plan.Machine, err)
-	}
+	require.NoError(t, err, "the recorded CPUs are not divided: %v", plan.Machine)
+	require.NotContains(t, rest, node, "the recorded CPUs are not divided: %v", plan.Machine)
+	require.Len(t, rest, runtime.NumCPU()-1, "the recorded CPUs are not divided: %v", plan.Machine)
 	count := map[pinnedProcess]int{}
 	for _, p := range seen {
 		count[p]++
@@ -146,8 +147,10 @@ func TestNodeDirsHoldTheDataAndKeepOtherFiles(t *testing.T) {
 				}
 			})
 			for i, dir := range dirs {
-				if left, _ := os.ReadDir(dir); !used[i] || len(left) != 1 || left[0].Name() != "n1" {
-					t.Errorf("directory %d had its node's data: %v; it now has %v", i+1, used[i], left)
+				left, _ := os.ReadDir(dir)
+				assert.True(t, used[i], "directory %d had its node's data: %v; it now has %v", i+1, used[i], left)
+				if assert.Len(t, left, 1, "directory %d had its node's data", i+1) {
+					assert.Equal(t, "n1", left[0].Name(), "directory %d had its node's data", i+1)
 				}
 			}
 		})

@@ -87,9 +87,9 @@ func (p plantedBug) search(t *testing.T, server string) {
 		out, _ := cmd.CombinedOutput() // it has what was found
 		text, e1 := os.ReadFile(filepath.Join(dir, "s.state.yaml"))
 		state, e2 := hunt.Parse(text)
-		if err := errors.Join(e1, e2); err != nil || state.Runs == begun {
-			t.Fatalf("no run was made: %v\n%s", err, out)
-		}
+		err := errors.Join(e1, e2)
+		require.NoError(t, err, "no run was made: %s", out)
+		require.NotEqual(t, begun, state.Runs, "no run was made: %s", out)
 		begun = state.Runs
 		notes, _ := os.ReadFile(filepath.Join(dir, "notes")) // missing where the bug never acted
 		for _, kept := range keptRun.FindAllStringSubmatch(string(out), -1) {

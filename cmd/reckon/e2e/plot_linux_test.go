@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -126,9 +127,8 @@ func TestFiguresMatchTheRecords(t *testing.T) {
 		{"runs", "max_latency_ms", "percent=50", min(slowest(runs[1]), slowest(runs[2]))},
 	} {
 		got := tableValue(t, filepath.Join(root, c.file+".csv"), c.column, strings.Fields(c.row))
-		if c.want == 0 || got != c.want && !(math.Abs(got-c.want) <= 0.002) {
-			t.Errorf("%+v: the figure has %v", c, got)
-		}
+		assert.NotZero(t, c.want, "%+v", c)
+		assert.False(t, got != c.want && !(math.Abs(got-c.want) <= 0.002), "%+v: the figure has %v", c, got)
 	}
 }
 
@@ -162,13 +162,15 @@ func checkCutTraffic(t *testing.T, dir *results.Dir) {
 	before := kilobytes("n2", 0, cut)
 	during := kilobytes("n2", cut, 6.9)
 	other := kilobytes("n1", cut, 6.9)
-	if before == 0 || during != 0 || other == 0 {
-		t.Errorf("n2 got %v kB before the cut and %v kB during it, when n1 got %v kB", before, during, other)
-	}
+	assert.NotZero(t, before,
+		"n2 got %v kB before the cut and %v kB during it, when n1 got %v kB", before, during, other)
+	assert.Zero(t, during, "n2 got %v kB before the cut and %v kB during it, when n1 got %v kB", before, during, other)
+	assert.NotZero(t, other,
+		"n2 got %v kB before the cut and %v kB during it, when n1 got %v kB", before, during, other)
 	// n1 gets at least a third of the 240 values of 10 kB.
-	if all := kilobytes("n1", 0, math.Inf(1)); all < 500 || all > 2400 {
-		t.Errorf("n1 got %v kB, expected about 800", all)
-	}
+	all := kilobytes("n1", 0, math.Inf(1))
+	assert.GreaterOrEqual(t, all, 500.0, "expected about 800")
+	assert.LessOrEqual(t, all, 2400.0, "expected about 800")
 	if _, err := os.Stat(dir.Path(results.PlotsDir, "traffic.svg")); err != nil {
 		t.Error(err)
 	}

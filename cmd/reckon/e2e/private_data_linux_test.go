@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -58,9 +59,9 @@ func TestPrivateDataIsRemovedHoweverARunEnds(t *testing.T) {
 				require.NoError(t, os.Mkdir(filepath.Join(root, dir), 0o777))
 			}
 			output := c.run(t, root, c.arguments(t, root, sources[c.source]))
-			if files := filesWith(t, root, encodings(secret)...); len(files) > 0 || strings.Contains(output, secret) {
-				t.Errorf("the secret is in %v or in the output:\n%s", files, output)
-			}
+			files := filesWith(t, root, encodings(secret)...)
+			assert.Empty(t, files, "the secret is in %v or in the output:\n%s", files, output)
+			assert.NotContains(t, output, secret, "the secret is in %v or in the output:\n%s", files, output)
 		})
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/clitest"
@@ -105,9 +106,8 @@ func importIntoPrometheus(t *testing.T, run string, s results.Summary) {
 				found = true
 			}
 		}
-		if !found || sum != want {
-			t.Errorf("%s: found %v, ends at %v, expected %v", pattern, found, sum, want)
-		}
+		assert.True(t, found, pattern)
+		assert.Equal(t, want, sum, pattern)
 	}
 	if !regexp.MustCompile(`reckon_fault_active.*"leader".*\} 1 `).Match(dump) {
 		t.Error("the fault is never active")

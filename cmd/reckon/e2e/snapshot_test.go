@@ -17,6 +17,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -48,20 +49,23 @@ func TestRunFromSnapshot(t *testing.T) {
 	require.NoError(t, err)
 	s, err := d.ReadSummary()
 	require.NoError(t, err)
-	if s.Verdict != results.StatusValid || len(s.Injections) == 0 || !s.Injections[0].Verified {
-		t.Errorf("verdict %v, faults %+v", s.Verdict, s.Injections)
+	assert.Equal(t, results.StatusValid, s.Verdict)
+	if assert.NotEmpty(t, s.Injections) {
+		assert.True(t, s.Injections[0].Verified)
 	}
 	p, err := d.ReadPlan()
 	require.NoError(t, err)
-	if data := p.Prepared.Data; data.Revision < revision || data.Bytes < int64(megabytes)*1e6 {
-		t.Errorf("the members started with %+v; the snapshot has %d MB at revision %d", data, megabytes, revision)
-	}
+	data := p.Prepared.Data
+	assert.GreaterOrEqual(t, data.Revision, revision,
+		"the members started with %+v; the snapshot has %d MB at revision %d", data, megabytes, revision)
+	assert.GreaterOrEqual(t, data.Bytes, int64(megabytes)*1e6,
+		"the members started with %+v; the snapshot has %d MB at revision %d", data, megabytes, revision)
 	if len(filesWith(t, d.Path(results.LogsDir), "received and saved database snapshot")) == 0 {
 		t.Error("the new member was sent no database")
 	}
-	if files := filesWith(t, dir, encodings(secret)...); len(files) > 0 || strings.Contains(output, secret) {
-		t.Errorf("the secret is in the output or in %v", files)
-	}
+	files := filesWith(t, dir, encodings(secret)...)
+	assert.Empty(t, files, "the secret is in the output or in %v", files)
+	assert.NotContains(t, output, secret, "the secret is in the output or in %v", files)
 	if fileHash(t, snapshot) != before {
 		t.Error("the snapshot was changed")
 	}
@@ -83,9 +87,8 @@ func TestSnapshotDataIsKeptOnlyOnRequest(t *testing.T) {
 		}
 		files := filesWith(t, dir, encodings(secret)...)
 		outside := func(path string) bool { return !strings.HasPrefix(path, filepath.Join(dir, results.ScratchDir)) }
-		if (len(files) > 0) != keep || slices.ContainsFunc(files, outside) {
-			t.Errorf("--keep-data=%v: the secret is in %v", keep, files)
-		}
+		assert.Equal(t, keep, len(files) > 0, "--keep-data=%v", keep)
+		assert.False(t, slices.ContainsFunc(files, outside), "--keep-data=%v: the secret is in %v", keep, files)
 		if bytes.Contains(output, []byte("private data is kept in "+dir)) != keep {
 			t.Errorf("--keep-data=%v: the output is\n%s", keep, output)
 		}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -196,8 +197,8 @@ func (b storeBug) runAll(t *testing.T, server string) (row string) {
 	}
 	invalid := counts[results.StatusInvalid]
 	unknown := counts[results.StatusUnknown]
-	if !b.correct && !b.rare && invalid+unknown == 0 {
-		t.Errorf("the bug acted in %d runs, and none noticed it", counted)
+	if !b.correct && !b.rare {
+		assert.NotZero(t, invalid+unknown, "the bug acted in %d runs, and none noticed it", counted)
 	}
 	return fmt.Sprintf("| %s | %d | %d | %d | %d | %d |",
 		b.name, counted, invalid, unknown, counts[results.StatusValid], counts[results.StatusInconclusive])

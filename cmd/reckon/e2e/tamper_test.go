@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -88,9 +89,8 @@ func TestTampering(t *testing.T) {
 			if c.broken {
 				why = fmt.Sprint(s.Checks)
 			}
-			if s.Verdict != want || !strings.Contains(why, c.want) {
-				t.Errorf("%s: %q, want %s: %q", s.Verdict, why, want, c.want)
-			}
+			assert.Equal(t, want, s.Verdict)
+			assert.Contains(t, why, c.want)
 			awaitNobody(t, mark)
 		})
 	}
@@ -125,27 +125,28 @@ func TestDriverDiesDuringAFault(t *testing.T) {
 	require.NoError(t, err, "%s", said)
 	var s results.Summary
 	require.NoError(t, json.Unmarshal(b, &s))
-	if why := strings.Join(s.Inconclusive, "; "); s.Verdict != results.StatusInconclusive || !strings.Contains(why, "ended by itself (signal: killed)") {
-		t.Errorf("%s: %q", s.Verdict, why)
-	}
-	if len(s.Injections) != 1 || s.Injections[0].Healed == nil || *s.Injections[0].Healed > 20 {
-		t.Errorf("not healed when the driver died: %+v", s.Injections)
+	why := strings.Join(s.Inconclusive, "; ")
+	assert.Equal(t, results.StatusInconclusive, s.Verdict)
+	assert.Contains(t, why, "ended by itself (signal: killed)")
+	if assert.Len(t, s.Injections, 1, "not healed when the driver died") {
+		if assert.NotNil(t, s.Injections[0].Healed, "not healed when the driver died") {
+			assert.LessOrEqual(t, *s.Injections[0].Healed, 20.0, "not healed when the driver died")
+		}
 	}
 	count := map[history.EventKind]int{}
 	for _, e := range h.Events {
 		count[e.Kind]++
 	}
-	if count[history.Held] != 1 || count[history.Released] != 1 || count[history.Driver] != 1 || count[history.Links] != 1 {
-		t.Errorf("held %d, released %d, drivers that gave an account %d, links %d; want one each",
-			count[history.Held], count[history.Released], count[history.Driver], count[history.Links])
-	}
+	assert.Equal(t, 1, count[history.Held], "want one each")
+	assert.Equal(t, 1, count[history.Released], "want one each")
+	assert.Equal(t, 1, count[history.Driver], "want one each")
+	assert.Equal(t, 1, count[history.Links], "want one each")
 	clients := map[string]bool{}
 	for _, o := range h.Ops {
 		clients[o.Client] = clients[o.Client] || o.Stage == history.Load
 	}
-	if !clients["c1"] || !clients["c2"] {
-		t.Errorf("operations of %v are on record", clients)
-	}
+	assert.True(t, clients["c1"], "operations of %v are on record", clients)
+	assert.True(t, clients["c2"], "operations of %v are on record", clients)
 	awaitNobody(t, mark)
 }
 
@@ -206,9 +207,9 @@ func TestEditedRecords(t *testing.T) {
 			c.edit(t, dir)
 			s, err := launch.Judge.Conclude(dir)
 			require.NoError(t, err)
-			if why := strings.Join(s.Inconclusive, "; "); s.Verdict != results.StatusInconclusive || !strings.Contains(why, c.want) {
-				t.Errorf("%s: %q; want harness: %q", s.Verdict, why, c.want)
-			}
+			why := strings.Join(s.Inconclusive, "; ")
+			assert.Equal(t, results.StatusInconclusive, s.Verdict)
+			assert.Contains(t, why, c.want)
 		})
 	}
 	t.Run("the plan has other flags", func(t *testing.T) {
@@ -217,8 +218,6 @@ func TestEditedRecords(t *testing.T) {
 			return []string{strings.Replace(strings.Join(l, ""), `"simple"`, `"wan"`, 1)}
 		})(t, dir)
 		_, err := launch.Judge.Conclude(dir)
-		if err == nil || !strings.Contains(err.Error(), "do not follow from its arguments and flags") {
-			t.Errorf("got %v", err)
-		}
+		assert.ErrorContains(t, err, "do not follow from its arguments and flags")
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -46,8 +47,8 @@ func TestBlind(t *testing.T) {
 					has = append(has, s)
 				}
 			}
-			if len(has) != 1 || has[0] != b.Affected {
-				t.Errorf("found in %q; it is in %s alone", has, b.Affected)
+			if assert.Len(t, has, 1, "found in %q; it is in %s alone", has, b.Affected) {
+				assert.Equal(t, b.Affected, has[0], "found in %q; it is in %s alone", has, b.Affected)
 			}
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -87,9 +88,9 @@ func TestWrongCommands(t *testing.T) {
 	for line, want := range map[string]string{
 		"putt a b": `did you mean "put"`, "put a": "want put KEY VALUE", `get "a`: "quote", "join 5001": "HOST:PORT", "forget x": "no such", `put "" x`: "key is not provided",
 	} {
-		if out := at(t, o, line); !strings.Contains(out, want) || strings.Count(out, "\n") != 1 {
-			t.Errorf("%s: %q, want %q in it", line, out, want)
-		}
+		out := at(t, o, line)
+		assert.Contains(t, out, want, "%s: want %q in it", line, want)
+		assert.Equal(t, 1, strings.Count(out, "\n"), "%s: want %q in it", line, want)
 	}
 	if out := at(t, o, "join "+o.ListenPeer, "show"); !strings.Contains(out, "own address\nm4 of cluster gossip serves\n") {
 		t.Errorf("to join itself: %q", out)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -34,9 +35,11 @@ import (
 func TestTriesFor(t *testing.T) {
 	for _, tc := range []struct{ failed, runs, want int }{{4, 4, 2}, {2, 4, 6}, {1, 4, 14}} {
 		got := triesFor(tc.failed, tc.runs)
-		if passes := math.Pow(1-float64(tc.failed)/float64(tc.runs+1), float64(got)); got != tc.want || passes > 0.05 {
-			t.Errorf("failed in %d of %d: %d tries, want %d; such a plan passes with %.3f", tc.failed, tc.runs, got, tc.want, passes)
-		}
+		passes := math.Pow(1-float64(tc.failed)/float64(tc.runs+1), float64(got))
+		assert.Equal(t, tc.want, got,
+			"failed in %d of %d: want %d; such a plan passes with %.3f", tc.failed, tc.runs, tc.want, passes)
+		assert.LessOrEqual(t, passes, 0.05,
+			"failed in %d of %d: want %d; such a plan passes with %.3f", tc.failed, tc.runs, tc.want, passes)
 	}
 }
 
@@ -61,17 +64,20 @@ func TestBudgetEnds(t *testing.T) {
 		return recorded(t, path, results.Summary{Verdict: results.StatusValid})
 	}
 	const cut = "the budget ended before all simpler plans were tried"
-	if h.fails(t.Context(), c) || h.err != nil || made != 2 || strings.Contains(h.resultText(c.Arguments()), cut) {
-		t.Errorf("in time: %d runs, %v\n%s", made, h.err, h.resultText(c.Arguments()))
+	assert.False(t, h.fails(t.Context(), c), "in time, %d", made)
+	if assert.NoError(t, h.err, "in time") {
+		assert.Equal(t, 2, made, "in time")
+		assert.NotContains(t, h.resultText(c.Arguments()), cut, "in time")
 	}
 	h.deadline = time.Now().Add(-time.Second)
-	if h.fails(t.Context(), c) || made != 2 || !strings.Contains(h.resultText(c.Arguments()), cut) {
-		t.Errorf("too late: %d runs\n%s", made, h.resultText(c.Arguments()))
-	}
+	assert.False(t, h.fails(t.Context(), c), "too late, %d", made)
+	assert.Equal(t, 2, made, "too late")
+	assert.Contains(t, h.resultText(c.Arguments()), cut, "too late")
 	h = &shrinker{Series: &series.Series{Location: t.TempDir()}, check: "durable", firstSeed: 1, deadline: h.deadline, start: h.start}
-	if err := h.reduce(t.Context(), c); err == nil || h.baselineRuns != 1 || h.failureRate() != "0 of 1 run" {
-		t.Errorf("%v, %s", err, h.failureRate())
-	}
+	err := h.reduce(t.Context(), c)
+	assert.Error(t, err)
+	assert.Equal(t, 1, h.baselineRuns)
+	assert.Equal(t, "0 of 1 run", h.failureRate())
 }
 
 // An inconclusive run says nothing of how often the given plan fails.
@@ -86,18 +92,18 @@ func TestInconclusiveRunsAreRepeated(t *testing.T) {
 		}
 		return recorded(t, path, s)
 	}
-	if !h.failsWithSeed(t.Context(), simplify.Case{}, 1) || h.err != nil || len(verdicts) > 0 {
-		t.Errorf("%v, %d runs not made", h.err, len(verdicts))
-	}
+	assert.True(t, h.failsWithSeed(t.Context(), simplify.Case{}, 1), "%v, %d runs not made", h.err, len(verdicts))
+	assert.NoError(t, h.err)
+	assert.Empty(t, verdicts)
 }
 
 func TestFailing(t *testing.T) {
 	s := results.Summary{Checks: []check.Result{
 		{Name: "linearizable", Verdict: check.Invalid, NotGuaranteed: true}, {Name: "replicas", Verdict: check.Valid}, {Name: "durable", Verdict: check.Invalid},
 	}}
-	if got, err := violatedCheck(s, ""); got != "durable" || err != nil {
-		t.Errorf("%q, %v", got, err)
-	}
+	got, err := violatedCheck(s, "")
+	assert.Equal(t, "durable", got)
+	assert.NoError(t, err)
 	for name, s := range map[string]results.Summary{"replicas": s, "": {}} {
 		if got, err := violatedCheck(s, name); err == nil {
 			t.Errorf("check %q: %q fails", name, got)
@@ -123,9 +129,8 @@ func TestShrinkRefuses(t *testing.T) {
 		require.NoError(t, err)
 		violated := results.Summary{Checks: []check.Result{{Name: "durable", Verdict: check.Invalid}}}
 		require.NoError(t, errors.Join(dir.WritePlan(file), dir.WriteSummary(violated), dir.Close()))
-		if err := shrink(dir.Path(), taken, "", time.Hour); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v, want %q", err, want)
-		}
+		err = shrink(dir.Path(), taken, "", time.Hour)
+		assert.ErrorContains(t, err, want)
 	}
 }
 
@@ -153,18 +158,21 @@ func TestGoingOn(t *testing.T) {
 		c, err := openHunt(dir, strings.Fields("etcd simple uniform churn"), results.PlanFile{})
 		require.NoError(t, err)
 		for _, o := range runs {
-			if got, ok := readOutcome(o.line()); !ok || got != o {
-				t.Errorf("%+v is read as %+v", o, got)
-			}
+			got, ok := readOutcome(o.line())
+			assert.True(t, ok, "%+v is read as %+v", o, got)
+			assert.Equal(t, o, got, "%+v is read as %+v", o, got)
 			if !c.hasRun(o.number) {
 				err = errors.Join(err, c.add(o, []string{"a", fmt.Sprint(o.number)}, filepath.Join(dir, "none"), "", ""))
 			}
 		}
-		if got := c.progress(); !strings.HasPrefix(got, "3 seeds, ") || !strings.HasSuffix(got, ", 1 not valid") {
-			t.Errorf("progress: %s", got)
-		}
-		if err != nil || !c.hasRun(3) || c.hasRun(6) || c.picker.Seen() != 3 || c.lastNovelRun != 5 {
-			t.Errorf("%v, %v; %d things, the last in run %d", err, c.done, c.picker.Seen(), c.lastNovelRun)
+		got := c.progress()
+		assert.True(t, strings.HasPrefix(got, "3 seeds, "), "progress: %s", got)
+		assert.True(t, strings.HasSuffix(got, ", 1 not valid"), "progress: %s", got)
+		if assert.NoError(t, err) {
+			assert.True(t, c.hasRun(3), "c.done %v, c.lastNovelRun %d", c.done, c.lastNovelRun)
+			assert.False(t, c.hasRun(6), "c.done %v, c.lastNovelRun %d", c.done, c.lastNovelRun)
+			assert.Equal(t, 3, c.picker.Seen())
+			assert.Equal(t, uint64(5), c.lastNovelRun)
 		}
 		c.close()
 	}
@@ -185,9 +193,7 @@ func TestAnotherHunt(t *testing.T) {
 	require.NoError(t, err)
 	c.close()
 	_, err = openHunt(dir, strings.Fields("memory simple uniform none"), results.PlanFile{})
-	if err == nil || !strings.Contains(err.Error(), "has another hunt, of reckon etcd simple uniform churn") {
-		t.Error(err)
-	}
+	assert.ErrorContains(t, err, "has another hunt, of reckon etcd simple uniform churn")
 }
 
 func TestBounds(t *testing.T) {
@@ -196,9 +202,10 @@ func TestBounds(t *testing.T) {
 			t.Errorf("%+v is accepted", h)
 		}
 	}
-	if first, last, err := (&Hunt{seeds: "3..7", jobs: 1, until: "invalid"}).seedRange(); first != 3 || last != 7 || err != nil {
-		t.Errorf("%d to %d, %v", first, last, err)
-	}
+	first, last, err := (&Hunt{seeds: "3..7", jobs: 1, until: "invalid"}).seedRange()
+	assert.Equal(t, uint64(3), first)
+	assert.Equal(t, uint64(7), last)
+	assert.NoError(t, err)
 }
 
 func TestOnlyExplanationsAreMarkdown(t *testing.T) {

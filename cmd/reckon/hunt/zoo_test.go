@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -38,13 +39,13 @@ func TestPrepare(t *testing.T) {
 	b, err := zoo.Find("17780")
 	require.NoError(t, err)
 	ready, _, refused, err := prepare(b, b.Args("etcd"))
-	if err != nil || refused != "" || strings.Contains(strings.Join(ready.Arguments(), " "), "experimental-") {
-		t.Errorf("%v, %q, %v", ready.Arguments(), refused, err)
-	}
+	assert.NoError(t, err)
+	assert.Empty(t, refused)
+	assert.NotContains(t, strings.Join(ready.Arguments(), " "), "experimental-")
 	b.Flags["etcd-flag"] = append(b.Flags["etcd-flag"], "xyzzy=1")
-	if _, _, refused, err := prepare(b, b.Args("etcd")); err != nil || !strings.Contains(refused, "has no such flag") {
-		t.Errorf("a flag that no etcd has: %q, %v", refused, err)
-	}
+	_, _, refused, err = prepare(b, b.Args("etcd"))
+	assert.NoError(t, err, "a flag that no etcd has")
+	assert.Contains(t, refused, "has no such flag", "a flag that no etcd has")
 	if _, _, refused, err := prepare(b, b.Args("etcd@/none")); err == nil {
 		t.Errorf("no such file: %q", refused)
 	}
@@ -75,15 +76,16 @@ func TestContinue(t *testing.T) {
 		verdict check.Verdict
 		made    int
 	}{{check.Unknown, 1}, {check.Invalid, 2}, {check.Invalid, 2}} {
-		if got, err := k.try(b, now, 1); err != nil || got.verdict != want.verdict || made != want.made {
-			t.Errorf("call %d: %v after %d runs, %v; want %v after %d", call+1, got.verdict, made, err, want.verdict, want.made)
-		}
+		got, err := k.try(b, now, 1)
+		assert.NoError(t, err, "call %d", call+1)
+		assert.Equal(t, want.verdict, got.verdict, "call %d", call+1)
+		assert.Equal(t, want.made, made, "call %d", call+1)
 	}
 	other := now
 	other.program = programOf(&reckon.Prepared{SHA256: "bb"}, "")
-	if _, err := k.try(b, other, 1); err == nil || !strings.Contains(err.Error(), "SHA-256 aa, and etcd@/built/etcd is now the program with SHA-256 bb: want another directory") {
-		t.Errorf("another build: %v", err)
-	}
+	_, err = k.try(b, other, 1)
+	assert.ErrorContains(t, err, "SHA-256 aa, and etcd@/built/etcd is now the program with SHA-256 bb: want another directory",
+		"another build")
 }
 
 // The system argument that a server is compared by is the one on record, however it was typed.
@@ -94,7 +96,8 @@ func TestExactArgument(t *testing.T) {
 	b, err := zoo.Find("22214")
 	require.NoError(t, err)
 	_, s, refused, err := prepare(b, b.Args("etcd"))
-	if err != nil || refused != "" || s.args.System != "etcd" || !strings.Contains(s.program, "built in") {
-		t.Errorf("%+v, %q, %v", s, refused, err)
-	}
+	assert.NoError(t, err)
+	assert.Empty(t, refused)
+	assert.Equal(t, "etcd", s.args.System)
+	assert.Contains(t, s.program, "built in")
 }

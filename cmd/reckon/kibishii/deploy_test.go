@@ -4,13 +4,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -22,9 +21,8 @@ func TestDeployedWorkersWriteTheirIdentity(t *testing.T) {
 	const flag = "optional-identity"
 	for _, name := range []string{"base/workers.yaml", "compose.yaml"} {
 		text, err := os.ReadFile(testenv.Path("deploy/kibishii", name))
-		if !strings.Contains(string(text), " --"+flag) || newWorkerCommand().Flags().Lookup(flag) == nil {
-			t.Errorf("%s: want workers with --%s; %v", name, flag, err)
-		}
+		assert.Contains(t, string(text), " --"+flag, "%s: %v", name, err)
+		assert.NotNil(t, newWorkerCommand().Flags().Lookup(flag), "%s: %v", name, err)
 	}
 }
 
@@ -46,11 +44,12 @@ func TestScriptsTakeTheOriginalsArguments(t *testing.T) {
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		r.access.Bind(fs)
 		r.bind(fs)
-		if err := fs.Parse(strings.Fields(string(out))); err != nil || !slices.Equal(fs.Args(), []string{"kibishii", "run", word}) {
-			t.Errorf("%s.sh calls reckon %s: %v", word, out, err)
+		err = fs.Parse(strings.Fields(string(out)))
+		if assert.NoError(t, err, "%s.sh calls reckon %s", word, out) {
+			assert.Equal(t, []string{"kibishii", "run", word}, fs.Args(), "%s.sh calls reckon %s", word, out)
 		}
-		if !reflect.DeepEqual(r.command, want) || r.nodes != 3 || r.wait != 10*time.Minute {
-			t.Errorf("%s.sh: %+v on %d nodes, for which it waits %v; want %+v", word, r.command, r.nodes, r.wait, want)
-		}
+		assert.Equal(t, want, r.command, "%s.sh", word)
+		assert.Equal(t, 3, r.nodes, "%s.sh", word)
+		assert.Equal(t, 10*time.Minute, r.wait, "%s.sh", word)
 	}
 }

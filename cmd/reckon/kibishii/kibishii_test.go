@@ -4,9 +4,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -20,9 +20,8 @@ func TestGenerateLeavesAUsersFileAlone(t *testing.T) {
 	cmd.SetArgs([]string{root, "--levels=1", "--files=1"})
 	cmd.SetOut(io.Discard)
 	cmd.SetErr(io.Discard)
-	if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), "file0 is not a file of Kibishii") {
-		t.Errorf("got %v, want a refusal that names the file", err)
-	}
+	err := cmd.Execute()
+	assert.ErrorContains(t, err, "file0 is not a file of Kibishii", "want a refusal that names the file")
 	if got, _ := os.ReadFile(path); string(got) != "my thesis" {
 		t.Errorf("the file now has %.20q", got)
 	}

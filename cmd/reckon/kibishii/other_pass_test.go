@@ -43,9 +43,9 @@ func TestVerifyNamesThePassThatTheFilesHold(t *testing.T) {
 			s.Pass = 0
 			o.Identity.Node = "a"
 			r, err := kibishii.Verify(t.Context(), root, s, o)
-			if err != nil || r.Success() != (pass == 0) || (c.zeroed != "" && holdsOnlyOtherPass(r)) {
-				t.Fatalf("%s: %v, %v", name, r, err)
-			}
+			require.NoError(t, err, name)
+			require.Equal(t, pass == 0, r.Success(), name)
+			require.False(t, c.zeroed != "" && holdsOnlyOtherPass(r), "%s: %v, %v", name, r, err)
 			results = append(results, r)
 		}
 		if got := otherPassHint(true, results...); got != c.want {

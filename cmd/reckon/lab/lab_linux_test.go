@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -101,9 +102,9 @@ func TestSeedRepeats(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(first, consoleName)); err != nil {
 		t.Error(err)
 	}
-	if names := differing(t, first, run(t, "2")); !slices.Contains(names, "ops.jsonl") || !slices.Contains(names, "events.jsonl") {
-		t.Errorf("another seed gave the same operations and events; only these differ: %q", names)
-	}
+	names := differing(t, first, run(t, "2"))
+	assert.Contains(t, names, "ops.jsonl", "another seed gave the same operations and events; only these differ")
+	assert.Contains(t, names, "events.jsonl", "another seed gave the same operations and events; only these differ")
 	asked := filepath.Join(t.TempDir(), "asked")
 	cmd := exec.Command(binary(t), "lab", "replay", first, "--break-at=struck", "--result-location="+asked)
 	cmd.Stdin = strings.NewReader("ps\nlog n1 1\nn2 ip -o address\nstep 20ms\nlinks\n")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -49,7 +50,7 @@ func TestRepeats(t *testing.T) {
 	if got := digestLine(h, nil); got != "digest: abababababababab (1 files); "+same {
 		t.Error(got)
 	}
-	if got := digestLine(h, []string{"1.000 s: n1 kill -9 812"}); strings.Contains(got, same) || !strings.Contains(got, "its seed alone does not give it again") {
-		t.Error(got)
-	}
+	got := digestLine(h, []string{"1.000 s: n1 kill -9 812"})
+	assert.NotContains(t, got, same)
+	assert.Contains(t, got, "its seed alone does not give it again")
 }

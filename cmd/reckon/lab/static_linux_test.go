@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -19,9 +20,9 @@ func TestOnlyStaticPrograms(t *testing.T) {
 	require.NoError(t, os.WriteFile(script, []byte("#!/bin/sh\n"), 0o755))
 	for _, path := range []string{"/bin/sh", script} {
 		var m lab.Machine
-		if err := addSystemPrograms(&m, &reckon.Prepared{Path: path}); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "CGO_ENABLED=0") {
-			t.Errorf("%s: %v", path, err)
-		}
+		err := addSystemPrograms(&m, &reckon.Prepared{Path: path})
+		assert.ErrorContains(t, err, path, path)
+		assert.ErrorContains(t, err, "CGO_ENABLED=0", path)
 	}
 }
 
@@ -32,11 +33,13 @@ func TestFits(t *testing.T) {
 		t.Error(err)
 	}
 	p.Options.ClientCmd = "python3 client.py"
-	if err := checkProgramsAvailable(p); err == nil || !strings.HasPrefix(err.Error(), "--client-cmd: ") {
-		t.Error(err)
+	err := checkProgramsAvailable(p)
+	if assert.Error(t, err) {
+		assert.True(t, strings.HasPrefix(err.Error(), "--client-cmd: "), "%v", err)
 	}
 	p.Args.System = "program"
-	if err := checkProgramsAvailable(p); err == nil || !strings.HasPrefix(err.Error(), "system program: ") {
-		t.Error(err)
+	err = checkProgramsAvailable(p)
+	if assert.Error(t, err) {
+		assert.True(t, strings.HasPrefix(err.Error(), "system program: "), "%v", err)
 	}
 }

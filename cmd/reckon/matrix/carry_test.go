@@ -25,9 +25,9 @@ func TestAJobEmbedsTheConfigurationButNotItsEnvironmentFile(t *testing.T) {
 	f, cells := plannedMatrix(t, "m.yaml")
 	in := findJobInputs(f, cells)
 	embedded, err := in.embed()
-	if err != nil || len(embedded) != 1 || embedded[0].Path != "compose.yaml" {
-		t.Fatalf("embed: got %v, %v; want only compose.yaml", embedded, err)
-	}
+	require.NoError(t, err, "embed: want only compose.yaml")
+	require.Len(t, embedded, 1, "embed: want only compose.yaml")
+	require.Equal(t, "compose.yaml", embedded[0].Path, "embed: want only compose.yaml")
 	var out strings.Builder
 	in.report(&out, embedded)
 	for _, want := range []string{"embeds the configuration compose.yaml,", "also needs etcd.env;"} {

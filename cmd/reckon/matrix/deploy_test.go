@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
@@ -32,9 +33,9 @@ func TestDeployedMatrix(t *testing.T) {
 		require.NoError(t, (submission{Scheduler: scheduler, Shards: 4}).write(&got, f, len(cells)))
 		golden.Check(t, file, got.String())
 	}
-	if err := (submission{Scheduler: "slrum", Shards: 4}).write(new(bytes.Buffer), f, len(cells)); err == nil || err.Error() != `--submit: unknown scheduler "slrum", did you mean "slurm"?; known: kubernetes, slurm` {
-		t.Errorf("an unknown scheduler: %v", err)
-	}
+	err = (submission{Scheduler: "slrum", Shards: 4}).write(new(bytes.Buffer), f, len(cells))
+	assert.EqualError(t, err, `--submit: unknown scheduler "slrum", did you mean "slurm"?; known: kubernetes, slurm`,
+		"an unknown scheduler")
 }
 
 // Pods find the files that a matrix names where it names them.
@@ -106,10 +107,10 @@ func TestNoScheduler(t *testing.T) {
 	cmd.Dir = t.TempDir()
 	cmd.Env = []string{"PATH=" + cmd.Dir}
 	out, err := cmd.CombinedOutput()
-	if want := "there is no sbatch here: run this where jobs are submitted to Slurm\n"; cmd.ProcessState.ExitCode() != 2 || string(out) != want {
-		t.Errorf("%v: %q, want %q", err, out, want)
-	}
-	if left, err := os.ReadDir(cmd.Dir); err != nil || len(left) > 0 {
-		t.Errorf("it left %v, %v", left, err)
-	}
+	want := "there is no sbatch here: run this where jobs are submitted to Slurm\n"
+	assert.Equal(t, 2, cmd.ProcessState.ExitCode(), "%v", err)
+	assert.Equal(t, want, string(out), "%v", err)
+	left, err := os.ReadDir(cmd.Dir)
+	assert.NoError(t, err)
+	assert.Empty(t, left)
 }

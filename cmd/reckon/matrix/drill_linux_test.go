@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -69,9 +70,9 @@ func TestDrillCannotPassWithoutAnUnsupportedScenario(t *testing.T) {
 			index.JUnitFile: `<error message="no resets"`, index.SummaryFile: headline, index.PageFile: headline,
 		} {
 			file, err := os.ReadFile(dir.Path(name))
-			if got := strings.Contains(string(file), text); err != nil || got != want {
-				t.Errorf("%v: %s has %q: got %v (%v), want %v", c, name, text, got, err, want)
-			}
+			got := strings.Contains(string(file), text)
+			assert.NoError(t, err, "%v: %s, %q", c, name, text)
+			assert.Equal(t, want, got, "%v: %s, %q", c, name, text)
 		}
 	}
 }
@@ -83,8 +84,9 @@ func TestADrillIsGatedOnlyOnRequest(t *testing.T) {
 		request, err := (&baselineFlags{dir: t.TempDir(), failOn: failOn}).request()
 		require.NoError(t, err)
 		dir.Index.Baseline = request
-		if err := (nightly{}).compareWithBaseline(dir); err != nil || dir.Index.Baseline.Gate != want {
-			t.Errorf("--fail-on %q: got a gate: %t (%v), want %t", failOn, dir.Index.Baseline.Gate, err, want)
+		err = (nightly{}).compareWithBaseline(dir)
+		if assert.NoError(t, err, "--fail-on %q", failOn) {
+			assert.Equal(t, want, dir.Index.Baseline.Gate, "--fail-on %q", failOn)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -25,12 +26,13 @@ func TestKilledCellLeavesNothing(t *testing.T) {
 		}
 		require.NoError(t, os.MkdirAll(e.run, 0o777)) // and then it is killed
 	}
-	if other, err := newScratchRun(work, "b", home+"b"); err != nil || other.moveTo(home+"b", nil) != nil {
-		t.Errorf("another cell: %v", err)
+	other, err := newScratchRun(work, "b", home+"b")
+	if assert.NoError(t, err, "another cell") {
+		assert.NoError(t, other.moveTo(home+"b", nil), "another cell")
 	}
-	if left, err := os.ReadDir(work); err != nil || len(left) != 1 {
-		t.Errorf("--work-dir has %v, %v", left, err)
-	}
+	left, err := os.ReadDir(work)
+	assert.NoError(t, err, "--work-dir has %v, %v", left, err)
+	assert.Len(t, left, 1, "--work-dir has %v, %v", left, err)
 }
 
 // A run that cannot be copied, as where the disk is full, is the only record there is.
@@ -56,9 +58,9 @@ func TestRunThatCannotBeCopiedIsKept(t *testing.T) {
 	_, err = newScratchRun(work, "a", home)
 	require.NoError(t, err) // the next attempt
 	for _, name := range files {
-		if b, err := os.ReadFile(filepath.Join(kept, name)); err != nil || string(b) != name {
-			t.Errorf("%s: %q, %v", name, b, err)
-		}
+		b, err := os.ReadFile(filepath.Join(kept, name))
+		assert.NoError(t, err, name)
+		assert.Equal(t, name, string(b), name)
 	}
 }
 
@@ -78,9 +80,9 @@ func TestDataThatCannotBeCopiedIsKept(t *testing.T) {
 	require.NoError(t, err)
 	kept := ""
 	err = e.moveTo(home, func(err error) { _, kept, _ = strings.Cut(err.Error(), "the whole run is in ") })
-	if _, missing := os.Stat(filepath.Join(home, results.SummaryFile)); err != nil || missing != nil {
-		t.Errorf("the run is not complete: %v, %v", err, missing)
-	}
+	_, missing := os.Stat(filepath.Join(home, results.SummaryFile))
+	assert.NoError(t, err, "the run is not complete")
+	assert.NoError(t, missing, "the run is not complete")
 	if b, err := os.ReadFile(filepath.Join(kept, wal)); string(b) != "ours" {
 		t.Errorf("the data: %q, %v", b, err)
 	}

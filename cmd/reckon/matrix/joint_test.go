@@ -3,10 +3,10 @@ package matrix
 import (
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -49,18 +49,23 @@ func TestJudge(t *testing.T) {
 		a := place("zone-a", rng, 0, 0, 0)
 		b := place("zone-b", rng, ahead, 4*time.Second, 7*time.Second)
 		require.NoError(t, b.align(a))
-		if wrong := (b.ahead.By - ahead).Abs(); wrong > b.ahead.Uncertainty ||
-			b.ahead.Uncertainty > 20*time.Millisecond {
-			t.Errorf("a clock that is ahead by %v is said to be by %+v", ahead, b.ahead)
-		}
+		wrong := (b.ahead.By - ahead).Abs()
+		assert.LessOrEqual(t, wrong, b.ahead.Uncertainty,
+			"a clock that is ahead by %v is said to be by %+v", ahead, b.ahead)
+		assert.LessOrEqual(t, b.ahead.Uncertainty, 20*time.Millisecond,
+			"a clock that is ahead by %v is said to be by %+v", ahead, b.ahead)
 		j, err := judgeJoint([]*run{a, b})
 		require.NoError(t, err)
 		if n := len(j.Parts[0].Outages) + len(j.All.Outages); n != 0 {
 			t.Errorf("%d outages of zone-a, or of all clients together: %+v", n, j)
 		}
 		out := j.Parts[1].Outages
-		if len(out) != 1 || out[0].At[0] < 3.9 || out[0].At[0] > 4.2 || out[0].At[1] < 6.9 || out[0].At[1] > 7.3 || out[0].After != "cut zone b" {
-			t.Errorf("outages of zone-b: %+v, want one from 4 to 7 s", out)
+		if assert.Len(t, out, 1, "outages of zone-b: want one from 4 to 7 s") {
+			assert.GreaterOrEqual(t, out[0].At[0], 3.9, "outages of zone-b: want one from 4 to 7 s")
+			assert.LessOrEqual(t, out[0].At[0], 4.2, "outages of zone-b: want one from 4 to 7 s")
+			assert.GreaterOrEqual(t, out[0].At[1], 6.9, "outages of zone-b: want one from 4 to 7 s")
+			assert.LessOrEqual(t, out[0].At[1], 7.3, "outages of zone-b: want one from 4 to 7 s")
+			assert.Equal(t, "cut zone b", out[0].After, "outages of zone-b: want one from 4 to 7 s")
 		}
 		want := fmt.Sprintf("VALID  Outage %.2f s for zone-b. 0 of 200 acknowledged writes lost.",
 			out[0].At[1]-out[0].At[0])
@@ -78,8 +83,11 @@ func TestUnmarked(t *testing.T) {
 	for _, r := range []*run{a, b} {
 		r.h.Events = r.h.Events[:1]
 	}
-	if j, err := judgeJoint([]*run{a, b}); err != nil || len(j.Parts[0].Outages) != 0 || len(j.Parts[1].Outages) != 1 {
-		t.Errorf("%+v, %v; want one outage, of zone-b", j, err)
+	j, err := judgeJoint([]*run{a, b})
+	if assert.NoError(t, err, "want one outage, of zone-b") {
+		if assert.Empty(t, j.Parts[0].Outages, "want one outage, of zone-b") {
+			assert.Len(t, j.Parts[1].Outages, 1, "want one outage, of zone-b")
+		}
 	}
 }
 
@@ -98,14 +106,12 @@ func TestApart(t *testing.T) {
 		a.h.Ops[i].Revision = int64(i + 2)
 		b.h.Ops[i].Revision = int64(i + 2)
 	}
-	if err := b.align(a); err == nil || !strings.Contains(err.Error(), "different clusters") {
-		t.Errorf("both were given the same revisions: %v", err)
-	}
+	err := b.align(a)
+	assert.ErrorContains(t, err, "different clusters", "both were given the same revisions")
 	for i := range b.h.Ops { // two busy ones, of which one is busier
 		a.h.Ops[i].Revision = int64(1000 + 100*i)
 		b.h.Ops[i].Revision = int64(1 + 120*i)
 	}
-	if err := b.align(a); err == nil || !strings.Contains(err.Error(), "different clusters") {
-		t.Errorf("their revisions grow at different rates: %v", err)
-	}
+	err = b.align(a)
+	assert.ErrorContains(t, err, "different clusters", "their revisions grow at different rates")
 }

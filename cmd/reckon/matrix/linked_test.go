@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -36,8 +37,8 @@ func TestOnlyWorseAndUndecidedRunsLoseTheirStubs(t *testing.T) {
 		}
 		require.NoError(t, err)
 		page, err := os.ReadFile(run.Path(results.ReportFile))
-		if got := bytes.Contains(page, []byte(`aria-label="Scorecard"`)); got != tc.want || err != nil {
-			t.Errorf("%s: got a scorecard: %t and the error %v, want %t", tc.change.Cell, got, err, tc.want)
-		}
+		got := bytes.Contains(page, []byte(`aria-label="Scorecard"`))
+		assert.Equal(t, tc.want, got, tc.change.Cell)
+		assert.NoError(t, err, tc.change.Cell)
 	}
 }

@@ -3,10 +3,10 @@ package matrix
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
@@ -55,7 +55,8 @@ func TestMergeDrawsTheWhole(t *testing.T) {
 		}
 	}
 	table, err := os.ReadFile(whole.Path(results.PlotsDir, "ttr-by-system.csv"))
-	if !slices.Contains(whole.Index.Figures, results.PlotsDir+"/ttr-by-system.svg") || strings.Count(string(table), ",4,0,") != 2 {
-		t.Errorf("figures %v, of which one has the numbers %s (%v)", whole.Index.Figures, table, err)
-	}
+	assert.Contains(t, whole.Index.Figures, results.PlotsDir+"/ttr-by-system.svg",
+		"figures %v, of which one has the numbers %s (%v)", whole.Index.Figures, table, err)
+	assert.Equal(t, 2, strings.Count(string(table), ",4,0,"),
+		"figures %v, of which one has the numbers %s (%v)", whole.Index.Figures, table, err)
 }

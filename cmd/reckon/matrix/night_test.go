@@ -5,10 +5,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -106,9 +106,8 @@ func TestASubmissionResumesOnlyTheSameUnfinishedNight(t *testing.T) {
 			tc.edit(&r, program)
 		}
 		_, why := r.decide(root, "id")
-		if (why == "") != (tc.wantNewBecause == "") || !strings.Contains(why, tc.wantNewBecause) {
-			t.Errorf("%s: got the reason %q, want %q", tc.name, why, tc.wantNewBecause)
-		}
+		assert.Equal(t, tc.wantNewBecause == "", why == "", tc.name)
+		assert.Contains(t, why, tc.wantNewBecause, tc.name)
 		shards := namesIn(root, "shard-*")
 		wantLeft := shards
 		wantEarlier := []string(nil)
@@ -119,10 +118,10 @@ func TestASubmissionResumesOnlyTheSameUnfinishedNight(t *testing.T) {
 		require.NoError(t, r.begin(root, "id"))
 		left := append(namesIn(root, "shard-*"), namesIn(root, wholeDir)...)
 		earlier := namesIn(root, earlierDir, "*", "*")
-		if !slices.Equal(left, wantLeft) || !slices.Equal(earlier, wantEarlier) {
-			t.Errorf("%s: got %q in place and %q earlier, want %q and %q",
-				tc.name, left, earlier, wantLeft, wantEarlier)
-		}
+		assert.True(t, slices.Equal(left, wantLeft),
+			"%s: got %q in place and %q earlier, want %q and %q", tc.name, left, earlier, wantLeft, wantEarlier)
+		assert.True(t, slices.Equal(earlier, wantEarlier),
+			"%s: got %q in place and %q earlier, want %q and %q", tc.name, left, earlier, wantLeft, wantEarlier)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -26,7 +27,7 @@ func TestConfigurationFileChangesOnlyItsOwnCells(t *testing.T) {
 	cells, err := planCells(f, simulate.Plans{})
 	require.NoError(t, err)
 	require.NoError(t, Prepare(index.Cells(cells), 1))
-	if a, b := cells[0].Plan().Args.System, cells[1].Plan().Args.System; a != "etcd-no-pre-vote" || b != "etcd" {
-		t.Errorf("the cells run %s and %s", a, b)
-	}
+	a, b := cells[0].Plan().Args.System, cells[1].Plan().Args.System
+	assert.Equal(t, "etcd-no-pre-vote", a)
+	assert.Equal(t, "etcd", b)
 }

@@ -3,9 +3,9 @@ package matrix
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
@@ -39,15 +39,14 @@ func TestResumeFromElsewhere(t *testing.T) {
 	if err := resume(); err != nil {
 		t.Error(err)
 	}
-	if at, err := os.Getwd(); err != nil || at != began {
-		t.Errorf("it goes on in %s, %v", at, err)
-	}
+	at, err := os.Getwd()
+	assert.NoError(t, err, "it goes on in %s, %v", at, err)
+	assert.Equal(t, began, at, "it goes on in %s, %v", at, err)
 	// Where that directory is gone, the file that lacks is named.
 	moved := filepath.Join(t.TempDir(), "moved")
 	require.NoError(t, os.Rename(filepath.Join(began, "m"), moved))
 	t.Chdir(moved)
 	require.NoError(t, os.RemoveAll(began))
-	if err := resume(); err == nil || !strings.Contains(err.Error(), "regions.csv") {
-		t.Errorf("without its file: %v", err)
-	}
+	err = resume()
+	assert.ErrorContains(t, err, "regions.csv", "without its file")
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -64,9 +65,9 @@ func TestCellsRunAgainAreCountedOnce(t *testing.T) {
 	}
 	text, err := os.ReadFile(out.Name())
 	require.NoError(t, err)
-	if n := strings.Count(string(text), "6/6 "); n != 6 || !strings.Contains(s.totalsLine(), "6 of 6 cells  6 valid  about 0s") {
-		t.Errorf("%s%s", text, s.totalsLine())
-	}
+	n := strings.Count(string(text), "6/6 ")
+	assert.Equal(t, 6, n, "%s", text)
+	assert.Contains(t, s.totalsLine(), "6 of 6 cells  6 valid  about 0s", "%s", text)
 }
 
 func TestProgressFitsTheTerminal(t *testing.T) {
@@ -92,7 +93,6 @@ func TestProgressFitsTheTerminal(t *testing.T) {
 			t.Errorf("more than 80 columns: %s", line)
 		}
 	}
-	if strings.Count(text, "violated.") < 2 || !strings.Contains(text, "1 cell, 0 finished") {
-		t.Errorf("it prints\n%s", text)
-	}
+	assert.GreaterOrEqual(t, strings.Count(text, "violated."), 2)
+	assert.Contains(t, text, "1 cell, 0 finished")
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
@@ -83,9 +84,9 @@ func TestPathsPassTwoShells(t *testing.T) {
 			t.Errorf("%q: reckon is asked\n%s\nwant\n%s", name, got, want)
 		}
 	}
-	if left, err := os.ReadDir(beside); err != nil || len(left) != 1 {
-		t.Errorf("what lay beside is now %v, %v", left, err)
-	}
+	left, err := os.ReadDir(beside)
+	assert.NoError(t, err, "what lay beside is now %v, %v", left, err)
+	assert.Len(t, left, 1, "what lay beside is now %v, %v", left, err)
 	if _, err := os.Stat(filepath.Join(beside, "a", "whole")); err != nil {
 		t.Error(err)
 	}
@@ -141,12 +142,14 @@ func TestSlurmsVariables(t *testing.T) {
 		cmd.Env = append(strings.Fields(tc.variables), "PATH="+bin+":"+os.Getenv("PATH"), "ASKED="+log)
 		out, _ := cmd.CombinedOutput()
 		asked, err := os.ReadFile(log)
-		if err != nil || !regexp.MustCompile(tc.asks).Match(asked) {
-			t.Errorf("%q: sbatch got\n%s(%v), want %s", tc.variables, asked, err, tc.asks)
+		if assert.NoError(t, err, "%q", tc.variables) {
+			assert.True(t, regexp.MustCompile(tc.asks).Match(asked),
+				"%q: sbatch got\n%s(%v), want %s", tc.variables, asked, err, tc.asks)
 		}
-		if got := cmd.ProcessState.ExitCode(); got != tc.status || !regexp.MustCompile(tc.says).Match(out) {
-			t.Errorf("%q: got the status %d and %q, want %d and %s", tc.variables, got, out, tc.status, tc.says)
-		}
+		got := cmd.ProcessState.ExitCode()
+		assert.Equal(t, tc.status, got, "%q", tc.variables)
+		assert.True(t, regexp.MustCompile(tc.says).Match(out),
+			"%q: got the status %d and %q, want %d and %s", tc.variables, got, out, tc.status, tc.says)
 	}
 }
 
@@ -160,8 +163,9 @@ func TestTextInManifest(t *testing.T) {
 			Kind string
 			Data map[string]string
 		}
-		if err := yaml.NewDecoder(&out).Decode(&first); err != nil || first.Kind != "ConfigMap" || strings.TrimRight(first.Data["matrix.yaml"], "\n") != strings.TrimRight(text, "\n") {
-			t.Errorf("%q is %+v, %v", text, first, err)
-		}
+		err := yaml.NewDecoder(&out).Decode(&first)
+		assert.NoError(t, err, "%q", text)
+		assert.Equal(t, "ConfigMap", first.Kind, "%q", text)
+		assert.Equal(t, strings.TrimRight(text, "\n"), strings.TrimRight(first.Data["matrix.yaml"], "\n"), "%q", text)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
@@ -99,9 +100,8 @@ func TestMergeLeavesOutSnapshotData(t *testing.T) {
 	require.NoError(t, err)
 	for _, image := range images {
 		data := merged.Path(strings.TrimPrefix(filepath.Dir(image), dir.Path()))
-		if isDirectory(data) || !isDirectory(filepath.Dir(data)) {
-			t.Errorf("%s: expected the run without its data", data)
-		}
+		assert.False(t, isDirectory(data), "%s: expected the run without its data", data)
+		assert.True(t, isDirectory(filepath.Dir(data)), "%s: expected the run without its data", data)
 	}
 	if !maps.Equal(before, modificationTimes(t, dir.Path())) {
 		t.Error("merge changed its source")
@@ -126,8 +126,8 @@ func TestCopiesStaySparse(t *testing.T) {
 		require.NoError(t, err)
 		var stat syscall.Stat_t
 		require.NoError(t, syscall.Stat(image, &stat))
-		if same, used := bytes.Equal(got, want), 512*stat.Blocks; !same || used > imageBytes/4 {
-			t.Errorf("%s takes %d bytes; its content is the same: %v", image, used, same)
-		}
+		same, used := bytes.Equal(got, want), 512*stat.Blocks
+		assert.True(t, same, "%s takes %d bytes; its content is the same", image, used)
+		assert.LessOrEqual(t, used, int64(imageBytes/4), "%s takes %d bytes; its content is the same", image, used)
 	}
 }

@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
@@ -49,9 +52,9 @@ func TestUnaskedMemberIsNotUp(t *testing.T) {
 func TestMemberWithoutItsData(t *testing.T) {
 	h, info, s := simulated(t, "gossip simple uniform random", 7417, "duration=24s")
 	want := func(f results.Forgotten) bool { return f.Member == "n1" && f.Reads == 187 && f.Keys == 71 }
-	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !slices.ContainsFunc(s.Findings.Forgotten, want) {
-		t.Fatalf("%q: %s", wrong, s.Answer)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	require.Empty(t, wrong, s.Answer)
+	require.True(t, slices.ContainsFunc(s.Findings.Forgotten, want), "%q: %s", wrong, s.Answer)
 	if s.Findings.Forgotten = nil; len(resultstest.Recount(h, info, s)) == 0 {
 		t.Error("the recount does not miss it")
 	}
@@ -60,9 +63,9 @@ func TestMemberWithoutItsData(t *testing.T) {
 // A member exits under two faults, one after the other.
 func TestExitsAreRecounted(t *testing.T) {
 	h, info, s := simulatedAnyLeader(t, "etcd wan lease random", 13130, "duration=24s")
-	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || len(s.Findings.Exits) != 2 {
-		t.Fatalf("%q: %s", wrong, s.Answer)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	require.Empty(t, wrong, s.Answer)
+	require.Len(t, s.Findings.Exits, 2, s.Answer)
 	if s.Findings.Exits[0].Injection = s.Findings.Exits[1].Injection; len(resultstest.Recount(h, info, s)) == 0 {
 		t.Error("the recount does not miss the wrong fault")
 	}
@@ -72,9 +75,10 @@ func TestExitsAreRecounted(t *testing.T) {
 func TestWhatEtcdAllows(t *testing.T) {
 	testenv.Long(t)
 	h, info, s := simulatedAnyLeader(t, "etcd wan watch random", 8217, "duration=24s")
-	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || s.Findings.LateWrites == nil || s.Findings.Serializable == nil {
-		t.Fatalf("%q: %s", wrong, s.Answer)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	require.Empty(t, wrong, s.Answer)
+	require.NotNil(t, s.Findings.LateWrites, s.Answer)
+	require.NotNil(t, s.Findings.Serializable, s.Answer)
 	s.Findings.LateWrites.Remain--
 	if s.Findings.Serializable.N++; len(resultstest.Recount(h, info, s)) != 2 {
 		t.Errorf("of two errors the recount finds %q", resultstest.Recount(h, info, s))
@@ -84,26 +88,28 @@ func TestWhatEtcdAllows(t *testing.T) {
 // After bit rot, n3 of gossip refuses for a while, and clients ask the others. Later it is cut off. Both times count.
 func TestMemberThatRefuses(t *testing.T) {
 	h, info, s := simulated(t, "gossip wan set random", 8327, "duration=24s")
-	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !strings.Contains(rowsOf(s), "n3 5.29 s") {
-		t.Errorf("%q: %s", wrong, s.Answer)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	assert.Empty(t, wrong, s.Answer)
+	assert.Contains(t, rowsOf(s), "n3 5.29 s", s.Answer)
 }
 
 // Of five members, the old leader reaches only the new one, and serves through that.
 func TestFollowerNeedsNoMajorityOfItsOwn(t *testing.T) {
 	h, info, s := simulated(t, "etcd simple uniform no-quorum-leader", 1, "duration=18s", "number-nodes=5")
 	long := slices.DeleteFunc(slices.Clone(s.Findings.Members), func(m results.MemberDown) bool { return m.Length < 5500 })
-	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || len(long) != 1 {
-		t.Errorf("%q; only the member that was killed is down for the 6 s of the fault: %+v", wrong, s.Findings.Members)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	assert.Empty(t, wrong,
+		"%q; only the member that was killed is down for the 6 s of the fault: %+v", wrong, s.Findings.Members)
+	assert.Len(t, long, 1,
+		"%q; only the member that was killed is down for the 6 s of the fault: %+v", wrong, s.Findings.Members)
 }
 
 // All clients send a third of their operations to a follower that is cut off; for a moment one sends more.
 func TestNoClientIsDownByChance(t *testing.T) {
 	h, info, s := simulatedAnyLeader(t, "etcd wan uniform detach-follower", 3, "duration=18s")
-	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || s.Findings.LongestOutage() != nil {
-		t.Fatalf("%q: %s", wrong, s.Answer)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	require.Empty(t, wrong, s.Answer)
+	require.Nil(t, s.Findings.LongestOutage(), s.Answer)
 	if s.Answers.WorstNode.Node = s.Leaders.List[0].Node; len(resultstest.Recount(h, info, s)) == 0 {
 		t.Error("the recount accepts another node")
 	}
@@ -126,9 +132,9 @@ func TestCallersStuckOnOneMember(t *testing.T) {
 			stuck++
 		}
 	}
-	if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || stuck == 0 {
-		t.Errorf("%q: %s", wrong, s.Answer)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	assert.Empty(t, wrong, s.Answer)
+	assert.NotZero(t, stuck, s.Answer)
 }
 
 // Under loss a follower takes writes, and answers no reads. A stream on one that is cut off hears late of revoked leases.
@@ -142,9 +148,9 @@ func TestWhatOnlySomeOperationsShow(t *testing.T) {
 		{"etcd simple lease partial-partition", 5, "watch delay: 3.94 s"},
 	} {
 		h, info, s := simulatedAnyLeader(t, c.args, c.seed, "duration=18s")
-		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 || !strings.Contains(rowsOf(s), c.want) {
-			t.Errorf("%s: %q: %s", c.args, wrong, s.Answer)
-		}
+		wrong := resultstest.Recount(h, info, s)
+		assert.Empty(t, wrong, "%s: %s", c.args, s.Answer)
+		assert.Contains(t, rowsOf(s), c.want, "%s: %s", c.args, s.Answer)
 	}
 }
 
@@ -152,8 +158,10 @@ func TestWhatOnlySomeOperationsShow(t *testing.T) {
 func TestExitAtStart(t *testing.T) {
 	for fault, starting := range map[string]bool{"bit-rot": true, "failing-disk": false} {
 		_, _, s := simulated(t, "etcd simple uniform "+fault, 1, "duration=9s")
-		if all := s.Findings.Exits; len(all) == 0 || all[0].AtStart != starting || all[0].Injection == nil {
-			t.Errorf("%s: %s", fault, s.Answer)
+		all := s.Findings.Exits
+		if assert.NotEmpty(t, all, "%s: %s", fault, s.Answer) {
+			assert.Equal(t, starting, all[0].AtStart, "%s: %s", fault, s.Answer)
+			assert.NotNil(t, all[0].Injection, "%s: %s", fault, s.Answer)
 		}
 	}
 }
@@ -171,8 +179,10 @@ func TestClientsDownInASlowGap(t *testing.T) {
 func TestLeasesEndAfterTheirOwnFault(t *testing.T) {
 	_, _, s := simulatedAnyLeader(t, "etcd simple lease timeline", 1, "duration=24s",
 		"faults=cut between=c1,nodes at=5s for=10s; clock-jump at=14.5s for=1s")
-	if l := s.Findings.Leases; l.N == 0 || l.First < 10_000 || l.Last > 11_000 {
-		t.Errorf("%+v", l)
+	l := s.Findings.Leases
+	if assert.NotZero(t, l.N) {
+		assert.GreaterOrEqual(t, l.First, 10_000.0)
+		assert.LessOrEqual(t, l.Last, 11_000.0)
 	}
 }
 
@@ -181,18 +191,18 @@ func TestQueuesForLocksAreNoOutage(t *testing.T) {
 	h, info, s := simulatedAnyLeader(t, "etcd simple lock random", 13606,
 		"duration=24s", "number-nodes=5", "number-clients=2")
 	unfinished := slices.ContainsFunc(scorecard.Of(s).Rows, func(r scorecard.Row) bool { return strings.Contains(r.Value, "≥") })
-	if wrong := resultstest.Recount(h, info, s); unfinished || len(wrong) > 0 {
-		t.Errorf("%q: %s", wrong, s.Answer)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	assert.False(t, unfinished, s.Answer)
+	assert.Empty(t, wrong, s.Answer)
 }
 
 // Two writes hang in n1, which gets no other for five seconds.
 func TestWritesThatWereNotSent(t *testing.T) {
 	h, info, s := simulatedAnyLeader(t, "etcd simple sessions random", 14410, "duration=24s", "link-latency=1ms")
 	i := slices.IndexFunc(s.Findings.Outages, func(d results.Downtime) bool { return d.Of == "n1" && d.Unsent > 5000 })
-	if wrong := resultstest.Recount(h, info, s); i < 0 || len(wrong) > 0 {
-		t.Fatalf("%q: %+v", wrong, s.Findings.Outages)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	require.GreaterOrEqual(t, i, 0, "%+v", s.Findings.Outages)
+	require.Empty(t, wrong, "%+v", s.Findings.Outages)
 	if s.Findings.Outages[i].Unsent += 500; len(resultstest.Recount(h, info, s)) == 0 {
 		t.Error("half a second too much is not found")
 	}
@@ -201,9 +211,9 @@ func TestWritesThatWereNotSent(t *testing.T) {
 // A panic ends the load. The operations that were under way then did not fail by the store's fault.
 func TestCancelledOperationsMissNoSLO(t *testing.T) {
 	h, info, s := simulatedAnyLeader(t, "etcd simple append twin-identity", 1001, "duration=12s")
-	if wrong := resultstest.Recount(h, info, s); s.LoadEnd > 11 || len(wrong) > 0 {
-		t.Fatalf("%q: %s", wrong, s.Answer)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	require.LessOrEqual(t, s.LoadEnd, 11.0, s.Answer)
+	require.Empty(t, wrong, s.Answer)
 	if all := s.Degradation.WithinSLO.All; all.Offered == s.Ops.Offered {
 		t.Errorf("all %d operations count: %s", all.Offered, s.Answer)
 	}
@@ -213,9 +223,9 @@ func TestCancelledOperationsMissNoSLO(t *testing.T) {
 func TestFailedLocksMayHaveAsked(t *testing.T) {
 	h, info, s := simulatedAnyLeader(t, "etcd simple lock random", 7806, "duration=24s")
 	unasked := slices.ContainsFunc(s.Findings.Outages, func(d results.Downtime) bool { return d.Unasked > 0 })
-	if wrong := resultstest.Recount(h, info, s); unasked || len(wrong) > 0 {
-		t.Errorf("%q: %+v", wrong, s.Findings.Outages)
-	}
+	wrong := resultstest.Recount(h, info, s)
+	assert.False(t, unasked, "%+v", s.Findings.Outages)
+	assert.Empty(t, wrong, "%+v", s.Findings.Outages)
 }
 
 // A deposed leader that is resumed does not know the leases that its successor has granted.
@@ -232,9 +242,9 @@ func TestWronglyRefusedKeepAlives(t *testing.T) {
 			n++
 		}
 	}
-	if n == 0 || s.Findings.Leases.Denied != n || !strings.Contains(rowsOf(s), "false expiries: ") {
-		t.Errorf("%d were refused: %s", n, s.Answer)
-	}
+	assert.NotZero(t, n, "%d were refused: %s", n, s.Answer)
+	assert.Equal(t, n, s.Findings.Leases.Denied, "%d were refused: %s", n, s.Answer)
+	assert.Contains(t, rowsOf(s), "false expiries: ", "%d were refused: %s", n, s.Answer)
 }
 
 // A member of gossip acknowledges writes while it is cut off, and then loses its log.
@@ -243,9 +253,12 @@ func TestWhoAcknowledgedLostWrites(t *testing.T) {
 	l := s.Findings.Lost
 	cut := s.Injections[1]
 	rot := s.Injections[3]
-	if l == nil || l.At == nil || !slices.Equal(l.By, rot.Impaired) || l.At[0] < *cut.Acted ||
-		l.At[1] > *rot.InEffect ||
-		!slices.Contains(l.Then, 3) {
-		t.Errorf("%+v: %s", l, s.Answer)
+	if assert.NotNil(t, l, s.Answer) {
+		if assert.NotNil(t, l.At, s.Answer) {
+			assert.True(t, slices.Equal(l.By, rot.Impaired), "%+v: %s", l, s.Answer)
+			assert.GreaterOrEqual(t, l.At[0], *cut.Acted, s.Answer)
+			assert.LessOrEqual(t, l.At[1], *rot.InEffect, s.Answer)
+			assert.Contains(t, l.Then, 3, s.Answer)
+		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -24,10 +26,9 @@ func TestConstrainedWaitsForAWrite(t *testing.T) {
 			second := s.Injections[1]
 			waited := *second.Acted - second.Planned[0]
 			warns := slices.Contains(s.Findings.WarningKinds, results.WarnNoEffect)
-			if s.Verdict != results.StatusValid || warns == c.hasWrite || waited > 3.001 {
-				t.Errorf("%v, seed %d: %s after a wait of %.3f s, warnings %v", c.flags, seed+1, s.Verdict, waited,
-					s.Findings.WarningKinds)
-			}
+			assert.Equal(t, results.StatusValid, s.Verdict, "%v, seed %d: %v", c.flags, seed+1, s.Findings.WarningKinds)
+			assert.NotEqual(t, c.hasWrite, warns, "%v, seed %d: %v", c.flags, seed+1, s.Findings.WarningKinds)
+			assert.LessOrEqual(t, waited, 3.001, "%v, seed %d: %v", c.flags, seed+1, s.Findings.WarningKinds)
 			if leader := s.Leaders.Leading(*second.Healed - 1); (leader == "") != c.hasWrite {
 				t.Errorf("%v, seed %d: got the leader %q before the heal", c.flags, seed+1, leader)
 			}

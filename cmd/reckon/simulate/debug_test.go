@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -27,17 +28,17 @@ func TestOutcomeByGuarantees(t *testing.T) {
 	}
 	var out bytes.Buffer
 	d := &debugger{subject: p, cluster: c, out: output{&out, new(bool)}}
-	if err := d.outcome(nil); err != nil || controls == 0 || !strings.Contains(out.String(), "no guarantee is violated") {
-		t.Errorf("%d controls violated: %v\n%s", controls, err, &out)
-	}
+	err = d.outcome(nil)
+	assert.NoError(t, err, "%d controls violated", controls)
+	assert.NotZero(t, controls, "%d controls violated", controls)
+	assert.Contains(t, out.String(), "no guarantee is violated", "%d controls violated", controls)
 }
 
 func TestInspectWhatCannotBeSimulated(t *testing.T) {
 	p := planOf(t, "etcd@v3.5.9 simple uniform leader", plan.Flags{"seed": {"1"}})
 	for _, point := range []string{"", "5s", "invalid"} {
-		if err := inspect(planned{p}, point, new(bytes.Buffer)); err == nil || !strings.Contains(err.Error(), "can be simulated") {
-			t.Errorf("%q: %v", point, err)
-		}
+		err := inspect(planned{p}, point, new(bytes.Buffer))
+		assert.ErrorContains(t, err, "can be simulated", "%q", point)
 	}
 }
 
@@ -60,8 +61,11 @@ func TestPlayFile(t *testing.T) {
 		if out.Len() > 0 {
 			said += "(\n" + more
 		}
-		if met != (c.err == "") || said != c.says || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
-			t.Errorf("%s:\n%q, want %q; %t, %v", c.text, said, c.says, met, err)
+		assert.Equal(t, c.err == "", met, c.text)
+		assert.Equal(t, c.says, said, c.text)
+		if assert.Equal(t, c.err == "", err == nil, c.text) {
+			assert.False(t, err != nil && !strings.Contains(err.Error(), c.err),
+				"%s:\n%q, want %q; %t, %v", c.text, said, c.says, met, err)
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
@@ -32,8 +34,7 @@ func TestEachTypedFaultHasOneRow(t *testing.T) {
 				rows++
 			}
 		}
-		if rows != tc.rows || !strings.Contains(s.Answer, tc.name) {
-			t.Errorf("%s %s: got %d rows and %q, want %d and %q", tc.fault, tc.flag, rows, s.Answer, tc.rows, tc.name)
-		}
+		assert.Equal(t, tc.rows, rows, "tc.fault %s, tc.flag %s", tc.fault, tc.flag)
+		assert.Contains(t, s.Answer, tc.name, "tc.fault %s, tc.flag %s", tc.fault, tc.flag)
 	}
 }

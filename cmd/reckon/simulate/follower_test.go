@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -64,13 +65,11 @@ func TestRecordWithTheFormerFollowerStaysValid(t *testing.T) {
 		former.Injections = former.NewInjections()
 		former.Setting.PinnedNode = "n1"
 		node, h := pausedNode(t, former)
-		if node != pinned || node == today {
-			t.Fatalf("got a pause of %s, and today of %s; want another seed", node, today)
-		}
+		require.Equal(t, pinned, node, "want another seed")
+		require.NotEqual(t, today, node, "want another seed")
 		defects := fmt.Sprint(validity.Violated(pauseAfterElection(t, "leader", seed), h))
 		got := strings.Contains(defects, "it does ["+today+" paused]")
-		if got != wantDefect || (!got && defects != "[]") {
-			t.Errorf("a pause of %s: got the defects %s", node, defects)
-		}
+		assert.Equal(t, wantDefect, got, "a pause of %s", node)
+		assert.False(t, !got && defects != "[]", "a pause of %s: got the defects %s", node, defects)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -31,9 +33,8 @@ func TestLeasesAloneBlameNoHealthyNode(t *testing.T) {
 				down = append(down, m.Member)
 			}
 		}
-		if s.Verdict != results.StatusValid || strings.Join(down, " ") != tc.down {
-			t.Errorf("%+v: got %q with the nodes %q down", tc, s.Answer, down)
-		}
+		assert.Equal(t, results.StatusValid, s.Verdict, "%+v: got %q with the nodes %q down", tc, s.Answer, down)
+		assert.Equal(t, tc.down, strings.Join(down, " "), "%+v: got %q with the nodes %q down", tc, s.Answer, down)
 		for _, wrong := range resultstest.Recount(h, info, s) {
 			t.Errorf("%+v: %s", tc, wrong)
 		}

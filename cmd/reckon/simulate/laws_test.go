@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -68,9 +69,8 @@ func TestNumbersOfFollowersAreSimilar(t *testing.T) {
 		} {
 			a := measureValue(t, n2, name)
 			b := measureValue(t, n3, name)
-			if math.IsNaN(a) != math.IsNaN(b) || max(a, b) > 2*min(a, b)+slack {
-				t.Errorf("%s: got %v for n2 and %v for n3, want similar values", name, a, b)
-			}
+			assert.Equal(t, math.IsNaN(b), math.IsNaN(a), "%s: want similar values", name)
+			assert.LessOrEqual(t, max(a, b), 2*min(a, b)+slack, "%s: want similar values", name)
 		}
 	})
 }
@@ -95,9 +95,8 @@ func TestNumbersOfRejoinedNodesHold(t *testing.T) {
 					}
 				}
 			}
-			if sent == 0 || failed > 0 {
-				t.Errorf("after %d s: %d of %d operations failed from %.1f s on, want none", length, failed, sent, from)
-			}
+			assert.NotZero(t, sent, "after %d s: %.1f", length, from)
+			assert.LessOrEqual(t, failed, 0, "after %d s: %.1f", length, from)
 		}
 	})
 }
@@ -117,17 +116,21 @@ func TestNumbersOfAMinorityShowNoGeneralOutage(t *testing.T) {
 			}
 		}
 		d := s.Findings.LongestOutage()
-		if balance == "pinned" && (d == nil || d.Scope != results.OfClient || d.Length < 85_000) {
-			t.Errorf("got the longest outage %+v, want that of the follower's client", d)
+		if balance == "pinned" {
+			if assert.NotNil(t, d, "want that of the follower's client") {
+				assert.Equal(t, results.OfClient, d.Scope, "want that of the follower's client")
+				assert.GreaterOrEqual(t, d.Length, 85_000.0, "want that of the follower's client")
+			}
 		}
 	})
 }
 
 func TestOutagesOfPinnedClientsAreRecounted(t *testing.T) {
 	h, info, s := simulated(t, "etcd wan uniform partial-partition", 5, "balance=pinned", "rate=30")
-	if g := s.Outages.Reads; g.Length < *g.Usual || g.Outage() {
-		t.Errorf("got %+v, want a gap of all reads that has the length of an outage, and is none", g)
-	}
+	g := s.Outages.Reads
+	assert.GreaterOrEqual(t, g.Length, *g.Usual,
+		"want a gap of all reads that has the length of an outage, and is none")
+	assert.False(t, g.Outage(), "got %+v, want a gap of all reads that has the length of an outage, and is none", g)
 	for _, wrong := range resultstest.Recount(h, info, s) {
 		t.Error(wrong)
 	}
@@ -155,9 +158,11 @@ func TestNumbersOfDowntimeAreOrdered(t *testing.T) {
 				least = max(least, s.Setup.ElectionTimeout/2)
 			}
 			held := measure.ApplyText(fmt.Sprintf("downtime < %.0fms", least-1), s, time.Second)
-			if least == 0 || s.Verdict != results.StatusValid || held.Verdict == check.Valid {
-				t.Errorf("rate %v: got %s and %q, want a valid run that does not meet it", rate, s.Verdict, held.Detail)
-			}
+			assert.NotZero(t, least, "rate %v: %q; want a valid run that does not meet it", rate, held.Detail)
+			assert.Equal(t, results.StatusValid, s.Verdict,
+				"rate %v: %q; want a valid run that does not meet it", rate, held.Detail)
+			assert.NotEqual(t, check.Valid, held.Verdict,
+				"rate %v: %q; want a valid run that does not meet it", rate, held.Detail)
 		}
 	})
 }

@@ -86,9 +86,8 @@ func TestNumbersOfSerializableReads(t *testing.T) {
 			"etcd %s uniform %s seed=%d leader=n1 balance=pinned number-clients=3 rate=60 max-key=20 write-ratio=%v "+
 				"fault-at=3s fault-for=%ds duration=25s",
 			pick(rng, "simple", "wan"), faults[seed%len(faults)], seed, pick(rng, 0.5, 0.8), 4+rng.IntN(5)))
-		if s.Rejoin == nil || s.Verdict != results.StatusValid {
-			t.Fatalf("got the rejoin %v and the verdict %v, want one in a valid run: %s", s.Rejoin, s.Verdict, s.Reason)
-		}
+		require.NotNil(t, s.Rejoin, "want one in a valid run: %s", s.Reason)
+		require.Equal(t, results.StatusValid, s.Verdict, "want one in a valid run: %s", s.Reason)
 		start, _ := h.PhaseStart("load")
 		firstWrite := math.Inf(1) // in milliseconds after the heal
 		for _, o := range h.In(history.Load) {

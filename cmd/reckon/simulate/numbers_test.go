@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -231,10 +232,10 @@ func checkNumbers(t *testing.T, h *history.History, s results.Summary) (heldUp i
 	for i, want := range counts {
 		a := cmp.Or(answers[i], &results.AnswerStats{})
 		q := cmp.Or(latencies[i], &results.Quantiles{})
-		if a.Sent != want.sent || q.N+a.Unanswered != a.Sent || q.N < want.atLeast || q.N > want.atMost {
-			t.Errorf("phase %d: got %d sent, %d unanswered and %d latencies, want %+v",
-				i, a.Sent, a.Unanswered, q.N, want)
-		}
+		assert.Equal(t, want.sent, a.Sent, "phase %d", i)
+		assert.Equal(t, a.Sent, q.N+a.Unanswered, "phase %d", i)
+		assert.GreaterOrEqual(t, q.N, want.atLeast, "phase %d", i)
+		assert.LessOrEqual(t, q.N, want.atMost, "phase %d", i)
 		if q.Max > 1e3*want.slowest.Seconds()+0.001 {
 			t.Errorf("phase %d: got a latency of %v ms, want at most %v", i, q.Max, want.slowest)
 		}
@@ -282,24 +283,23 @@ func checkThroughput(t *testing.T, h *history.History, s results.Summary) {
 			}
 		}
 	}
-	if whole, byPhase = math.Round(whole), math.Round(byPhase); whole < atLeast || whole > atMost {
-		t.Errorf("the throughput counts %v operations, want %v to %v", whole, atLeast, atMost)
-	}
+	whole, byPhase = math.Round(whole), math.Round(byPhase)
+	assert.GreaterOrEqual(t, whole, atLeast)
+	assert.LessOrEqual(t, whole, atMost)
 	if during := s.Throughput.During; during != nil && math.Round(*during*(edges[2]-edges[1])) < withinFault {
 		t.Errorf("got %v ops/s during the fault, but %v were sent and acknowledged in it", *during, withinFault)
 	}
-	if byPhase < whole-unrated || byPhase > whole+caught {
-		t.Errorf("the phases count %v operations, want %v and at most %v more", byPhase, whole, caught)
-	}
+	assert.GreaterOrEqual(t, byPhase, whole-unrated, "want %v and at most %v more", whole, caught)
+	assert.LessOrEqual(t, byPhase, whole+caught, "want %v and at most %v more", whole, caught)
 }
 
 // checkNoOutage expects that no client had an outage. Without a fault, no node had one either.
 func checkNoOutage(t *testing.T, s results.Summary) {
 	t.Helper()
 	for _, d := range s.Findings.Outages {
-		if s.FaultFrom == nil || (d.Scope != results.OfMember && !d.Possibly) {
-			t.Errorf("got an outage of %q %s from %v s for %v ms, want none", d.Of, d.Kind, d.From, d.Length)
-		}
+		assert.NotNil(t, s.FaultFrom, "d.Of %q, d.Kind %s, d.From %v, d.Length %v", d.Of, d.Kind, d.From, d.Length)
+		assert.False(t, d.Scope != results.OfMember && !d.Possibly,
+			"got an outage of %q %s from %v s for %v ms, want none", d.Of, d.Kind, d.From, d.Length)
 	}
 	if got := mustFind(t, "errors").Read(measure.From(s)).Value; s.FaultFrom == nil && got > 0 {
 		t.Errorf("got %v %% errors without a fault, want none", got)
@@ -353,9 +353,10 @@ func TestKillOfAllNodesSparesThoseThatAreDead(t *testing.T) {
 			plan.Flags{"faults": {timeline}, "duration": {"30s"}})
 		require.NoError(t, err)
 		got := strings.Join(preview.Warnings(p), " ")
-		if warns := until < 23; (got != "") != warns || strings.Contains(got, "does not affect n1, n2") != warns {
-			t.Errorf("%s: got the warnings %q, want one about n1 and n2: %v", timeline, got, warns)
-		}
+		warns := until < 23
+		assert.Equal(t, warns, got != "", "%s: want one about n1 and n2: %v", timeline, warns)
+		assert.Equal(t, warns, strings.Contains(got, "does not affect n1, n2"),
+			"%s: want one about n1 and n2: %v", timeline, warns)
 		h, _, s := simulated(t, "etcd simple uniform timeline", 1, "faults="+timeline, "duration=30s", "rate=20")
 		checkNumbers(t, h, s)
 		if checkLostMajority(t, s, [][2]float64{{5, until}, {8, 23}}) != 2 {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -107,8 +108,8 @@ func TestHeadline(t *testing.T) {
 			}
 			for i, r := range s.Unavailability.Recoveries { // the words and the number are one
 				text := scorecard.RecoveryText(s, i)
-				if r.Took != nil && r.Kind != results.RecoveredNoOutage && !strings.Contains(text, human.Length(*r.Took)) {
-					t.Errorf("injection %d: %q, took_ms %v", i+1, text, *r.Took)
+				if r.Took != nil && r.Kind != results.RecoveredNoOutage {
+					assert.Contains(t, text, human.Length(*r.Took), "injection %d", i+1)
 				}
 			}
 		})
@@ -125,9 +126,8 @@ func TestWasAnythingLost(t *testing.T) {
 			t.Parallel()
 			_, _, s := simulated(t, args, 1, "duration=15s")
 			want := ". 0 of "
-			if !strings.Contains(s.Answer, want) || s.Findings.Lost.Partly != strings.Contains(args, "sessions") {
-				t.Errorf("%s", s.Answer)
-			}
+			assert.Contains(t, s.Answer, want)
+			assert.Equal(t, strings.Contains(args, "sessions"), s.Findings.Lost.Partly)
 		})
 	}
 	_, _, s := simulated(t, "gossip wan uniform isolate", 1, "duration=30s")
@@ -157,9 +157,9 @@ func TestWhatWorkloadsAreRunFor(t *testing.T) {
 func TestOperatorWouldStopToo(t *testing.T) {
 	_, _, s := simulatedAnyLeader(t, "etcd simple uniform churn", 6)
 	const want = "fault 4 (rolling) was abandoned: wait for the other nodes before killing n3"
-	if s.Verdict != results.StatusValid || len(s.Findings.Stopped) != 1 || !strings.Contains(rowsOf(s), want) {
-		t.Errorf("%s: %s %s", s.Verdict, s.Reason, s.Answer)
-	}
+	assert.Equal(t, results.StatusValid, s.Verdict, "s.Reason %s, s.Answer %s", s.Reason, s.Answer)
+	assert.Len(t, s.Findings.Stopped, 1, "s.Reason %s, s.Answer %s", s.Reason, s.Answer)
+	assert.Contains(t, rowsOf(s), want, "s.Reason %s, s.Answer %s", s.Reason, s.Answer)
 }
 
 // TestRandomRestartThatCannotGoOn: neither does one among random faults, which then does nothing.
@@ -169,17 +169,15 @@ func TestRandomRestartThatCannotGoOn(t *testing.T) {
 	waited := slices.ContainsFunc(h.Events, func(e history.Event) bool {
 		return strings.HasPrefix(e.Detail, "skipped: wait for the other nodes")
 	})
-	if !waited || s.Verdict != results.StatusValid {
-		t.Errorf("a restart waited in vain: %t; %s: %s", waited, s.Verdict, s.Reason)
-	}
+	assert.True(t, waited, "a restart waited in vain: %s", s.Reason)
+	assert.Equal(t, results.StatusValid, s.Verdict, "a restart waited in vain: %s", s.Reason)
 }
 
 // TestTwinsFloodNobody: both members with one identity answer every append, and yet the run ends.
 func TestTwinsFloodNobody(t *testing.T) {
 	_, _, s := simulatedAnyLeader(t, "etcd simple append twin-identity", 1001, "duration=12s")
-	if s.Links.Packets > 50_000 || s.Verdict != results.StatusInvalid {
-		t.Errorf("%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
-	}
+	assert.LessOrEqual(t, s.Links.Packets, 50_000.0, "%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
+	assert.Equal(t, results.StatusInvalid, s.Verdict, "%v packets; %s: %s", s.Links.Packets, s.Verdict, s.Reason)
 	if !slices.Contains(s.Findings.WarningKinds, results.WarnShortLoad) { // as the twin panics
 		t.Error(s.Answer)
 	}

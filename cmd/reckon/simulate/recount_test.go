@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -66,9 +67,9 @@ func TestOutagesOfRandomRuns(t *testing.T) {
 				t.Parallel()
 				h, info, s := simulated(t, load.args+" random", seed, "duration=30s")
 				// Nothing misbehaves in virtual time, and etcd withstands all random faults. Gossip may lose a write's only copy.
-				if s.Verdict == results.StatusInconclusive || s.Verdict == results.StatusInvalid && strings.HasPrefix(load.args, "etcd") {
-					t.Errorf("%s, seed %d: %s", load.args, seed, s.Reason)
-				}
+				assert.NotEqual(t, results.StatusInconclusive, s.Verdict, "%s, seed %d: %s", load.args, seed, s.Reason)
+				assert.False(t, s.Verdict == results.StatusInvalid && strings.HasPrefix(load.args, "etcd"),
+					"%s, seed %d: %s", load.args, seed, s.Reason)
 				if load.callers > 0 {
 					closed(h, load.callers)
 					info.InFlight = load.callers
@@ -123,17 +124,18 @@ func TestInstantsAreConclusive(t *testing.T) {
 // there for events.
 func TestWatchesOutliveNoPowerCut(t *testing.T) {
 	_, _, s := simulated(t, "etcd simple watch power-cut", 1, "duration=30s", "fault-at=5s", "fault-for=1s", "rate=100")
-	if e := s.Findings.Events; e == nil || e.Latest > 5000 {
-		t.Errorf("%+v: %s", e, s.Answer)
+	e := s.Findings.Events
+	if assert.NotNil(t, e, s.Answer) {
+		assert.LessOrEqual(t, e.Latest, 5000.0, s.Answer)
 	}
 }
 
 // TestWrongCircumstancesAreFound plants errors in what is said of a run with overlapping faults.
 func TestWrongCircumstancesAreFound(t *testing.T) {
 	h, info, right := simulatedAnyLeader(t, "etcd wan uniform random", 3104, "duration=24s")
-	if wrong := resultstest.Recount(h, info, right); len(wrong) > 0 || !slices.Equal(right.Findings.Outages[0].Already, []string{"n2"}) {
-		t.Fatalf("%q: %s", wrong, right.Answer)
-	}
+	wrong := resultstest.Recount(h, info, right)
+	require.Empty(t, wrong, right.Answer)
+	require.Equal(t, []string{"n2"}, right.Findings.Outages[0].Already, right.Answer)
 	for name, spoil := range testenv.FewKeys(2, map[string]func(f *results.Findings){
 		"a member's total":    func(f *results.Findings) { f.Members[0].Length -= 500 },
 		"a member left out":   func(f *results.Findings) { f.Members = f.Members[:2] },
@@ -175,9 +177,9 @@ func TestLeasesAroundLateRequests(t *testing.T) {
 // A second flip of the same bit would mend the log.
 func TestNoBitRotsTwice(t *testing.T) {
 	_, _, s := simulatedAnyLeader(t, "etcd simple sessions random", 7325, "duration=24s")
-	if k := s.Injections[3]; !k.Nothing || !strings.Contains(k.Detail, "has that damage already") {
-		t.Errorf("%+v", k)
-	}
+	k := s.Injections[3]
+	assert.True(t, k.Nothing)
+	assert.Contains(t, k.Detail, "has that damage already")
 }
 
 // TestOutagesOfRecordedRuns recounts every run below the directory RECKON_OUTAGE_DIR; by default those of a release

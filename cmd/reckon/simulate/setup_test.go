@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 )
 
@@ -54,9 +56,7 @@ func TestSetupStatesTheConditions(t *testing.T) {
 				t.Errorf("%s %s: got %q, want %q in it", tc.args, tc.flags, got, want)
 			}
 		}
-		if strings.Contains(got, tc.never) || s.Setup.LossOrRateLimit != tc.lossOrRate {
-			t.Errorf("%s %s: got %q with loss or a rate limit: %v; want %v, and no %q",
-				tc.args, tc.flags, got, s.Setup.LossOrRateLimit, tc.lossOrRate, tc.never)
-		}
+		assert.NotContains(t, got, tc.never, "tc.args %s, tc.flags %s", tc.args, tc.flags)
+		assert.Equal(t, tc.lossOrRate, s.Setup.LossOrRateLimit, "tc.args %s, tc.flags %s", tc.args, tc.flags)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -138,8 +139,8 @@ func TestNodeWithLongerElectionTimeoutDoesNotTakeOver(t *testing.T) {
 			t.Errorf("seed %d: got an outage of %v ms, want the 5 s for which n2 refuses to vote", seed, got)
 		}
 		_, _, s = simulated(t, line, seed, append(flags, "number-nodes=5", "etcd-flag=n2:election-timeout=5000")...)
-		if got := s.Leaders.At(5); got == "n2" || got == "" {
-			t.Errorf("seed %d: got the leader %q, want one of n3, n4 and n5", seed, got)
-		}
+		got := s.Leaders.At(5)
+		assert.NotEqual(t, "n2", got, "seed %d: want one of n3, n4 and n5", seed)
+		assert.NotEmpty(t, got, "seed %d: want one of n3, n4 and n5", seed)
 	}
 }

@@ -3,9 +3,10 @@ package simulate
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -50,10 +51,10 @@ func checkSlices(t *testing.T, h *history.History, info summary.Info, s results.
 					throughput += one.Throughput.OK
 				}
 			}
-			if sum != whole || math.Abs(throughput-s.Throughput.OK) > 0.01 {
-				t.Errorf("slices by %q, by kind %v: got %v and %v ops/s, want %v and %v ops/s",
-					label, byKind, sum, throughput, whole, s.Throughput.OK)
-			}
+			assert.Equal(t, whole, sum,
+				"slices by %q, by kind %v: want %v and %v ops/s", label, byKind, whole, s.Throughput.OK)
+			assert.InDelta(t, s.Throughput.OK, throughput, 0.01,
+				"slices by %q, by kind %v: want %v and %v ops/s", label, byKind, whole, s.Throughput.OK)
 		}
 	}
 	for _, one := range s.Slices {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -36,9 +37,8 @@ func TestNumbersUnderASpike(t *testing.T) {
 		t.Run(c.args+" "+strings.Join(c.flags, " "), func(t *testing.T) {
 			t.Parallel()
 			h, info, s := simulated(t, c.args, 1, append([]string{"rate=20", "duration=12s"}, c.flags...)...)
-			if s.Verdict != results.StatusValid || !s.Injections[0].Verified {
-				t.Fatalf("got %s (%s), want a valid run with a verified spike", s.Verdict, s.Reason)
-			}
+			require.Equal(t, results.StatusValid, s.Verdict, "%s; want a valid run with a verified spike", s.Reason)
+			require.True(t, s.Injections[0].Verified, "%s; want a valid run with a verified spike", s.Reason)
 			checkNumbers(t, h, s)
 			if !strings.Contains(c.args, "timeline") {
 				checkNoOutage(t, s)
@@ -97,9 +97,11 @@ func TestSpikeThatWasNotSentAsPlannedIsInconclusive(t *testing.T) {
 		require.NoError(t, run.RunPlan())
 		s := judge.Of(p, results.PlanFile{Backend: results.Simulated}, &run.History, run.Verdicts(t.Context()))
 		differs := strings.Contains(strings.Join(s.Inconclusive, "\n"), "its plan has")
-		if s.Verdict != results.StatusInconclusive || !differs || s.Injections[0].Verified != c.observed {
-			t.Errorf("%s: got %s for %q, verified: %v; want operations that differ from the plan, verified: %v",
-				name, s.Verdict, s.Inconclusive, s.Injections[0].Verified, c.observed)
-		}
+		assert.Equal(t, results.StatusInconclusive, s.Verdict,
+			"%s: %q; want operations that differ from the plan, verified: %v", name, s.Inconclusive, c.observed)
+		assert.True(t, differs,
+			"%s: %q; want operations that differ from the plan, verified: %v", name, s.Inconclusive, c.observed)
+		assert.Equal(t, c.observed, s.Injections[0].Verified,
+			"%s: %q; want operations that differ from the plan, verified: %v", name, s.Inconclusive, c.observed)
 	}
 }

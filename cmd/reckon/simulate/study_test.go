@@ -4,9 +4,9 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -34,12 +34,14 @@ func TestRecord(t *testing.T) {
 	add(matrix.Shard{}, "c")
 	add(matrix.Shard{Index: 2, Of: 3}, "d")
 	r, err := ReadStudy(dir, form)
-	if err != nil || len(r.Done) != 3 || r.Done["a\t1"] != "came to\ta" || r.Done["c\t1"] == "" || r.Done["d\t1"] == "" {
-		t.Errorf("%v, %v", r, err)
+	if assert.NoError(t, err) {
+		assert.Len(t, r.Done, 3)
+		assert.Equal(t, "came to\ta", r.Done["a\t1"])
+		assert.NotEmpty(t, r.Done["c\t1"])
+		assert.NotEmpty(t, r.Done["d\t1"])
 	}
-	if _, err := ReadStudy(dir, StudyForm{Title: "another", Columns: form.Columns, Run: 2}); err == nil || !strings.Contains(err.Error(), "belongs to another study: a study") {
-		t.Errorf("another study's record: %v", err)
-	}
+	_, err = ReadStudy(dir, StudyForm{Title: "another", Columns: form.Columns, Run: 2})
+	assert.ErrorContains(t, err, "belongs to another study: a study", "another study's record")
 	if _, err := ReadStudy(filepath.Join(dir, "none"), form); err != nil {
 		t.Error(err)
 	}
@@ -53,15 +55,15 @@ func TestRunsOfEarlierSimulatorsAreSetAside(t *testing.T) {
 		{3, 0, 0}, {3, 1, 0}, {4, 0, 1}, {4, 1, 1}, {6, 0, 2},
 	} {
 		simulator = step.version
-		if r, err := ReadStudy(dir, form); err != nil || len(r.Done) != step.wantDone {
-			t.Errorf("%+v: read %v and %v, want only the runs of this simulator", step, r, err)
+		r, err := ReadStudy(dir, form)
+		if assert.NoError(t, err, "%+v: want only the runs of this simulator", step) {
+			assert.Len(t, r.Done, step.wantDone, "%+v: want only the runs of this simulator", step)
 		}
-		r, err := OpenStudy(dir, form, matrix.Shard{})
+		r, err = OpenStudy(dir, form, matrix.Shard{})
 		require.NoError(t, err)
 		aside, err := filepath.Glob(filepath.Join(dir, "aside", "*", "*"))
-		if len(r.Done) != step.wantDone || len(aside) != step.wantAside {
-			t.Errorf("got the runs %v, and %q aside; want %+v", r.Done, aside, step)
-		}
+		assert.Len(t, r.Done, step.wantDone, "%+v", step)
+		assert.Len(t, aside, step.wantAside, "%+v", step)
 		require.NoError(t, errors.Join(err, r.Add("a", "1"), r.Close()))
 	}
 }

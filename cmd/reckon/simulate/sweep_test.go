@@ -12,6 +12,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
@@ -55,9 +56,10 @@ func judgeBothWays(t *testing.T, p *plan.Plan) {
 	require.NoError(t, err)
 	one, err := launch.Judge.Conclude(dir)
 	require.NoError(t, err)
-	if one.Verdict != many.Verdict || one.Verdict == results.StatusInconclusive {
-		t.Errorf("one run is %s (%s); with --runs it is %s (%s)", one.Verdict, one.Reason, many.Verdict, many.Reason)
-	}
+	assert.Equal(t, many.Verdict, one.Verdict,
+		"one run is %s (%s); with --runs it is %s (%s)", one.Verdict, one.Reason, many.Verdict, many.Reason)
+	assert.NotEqual(t, results.StatusInconclusive, one.Verdict,
+		"one run is %s (%s); with --runs it is %s (%s)", one.Verdict, one.Reason, many.Verdict, many.Reason)
 }
 
 func TestBothWaysAgree(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -24,9 +25,9 @@ func TestQuantilesCountThoseThatDidNotRecover(t *testing.T) {
 	for range 19 {
 		all = append(all, measure.Reading{State: measure.AtLeast, Low: 700, High: math.Inf(1)})
 	}
-	if got := quantiles(all, "ms"); !strings.HasPrefix(got, "p50 ≥ 700 ms") || !strings.Contains(got, "19 of 20") {
-		t.Errorf("one of twenty runs recovered: %s", got)
-	}
+	got := quantiles(all, "ms")
+	assert.True(t, strings.HasPrefix(got, "p50 ≥ 700 ms"), "one of twenty runs recovered: %s", got)
+	assert.Contains(t, got, "19 of 20", "one of twenty runs recovered")
 	const want = "p50 20.0 ms  p90 30.0 ms  p99 30.0 ms  max 30.0 ms"
 	if got := quantiles([]measure.Reading{exact(30), exact(10), exact(20)}, "ms"); got != want {
 		t.Errorf("%q, want %q", got, want)
@@ -80,9 +81,9 @@ func TestManySeedsShowTheOutageOfOneClient(t *testing.T) {
 	c.print(&out, p)
 	_, _, s := simulated(t, "etcd wan uniform partial-partition", 1, "duration=18s", "balance=pinned")
 	longest := s.Findings.LongestOutage().Length
-	if want := "outage p50 " + human.Length(longest); longest < 5500 || !strings.Contains(singleSpaced(&out), want) {
-		t.Errorf("no %q in\n%s", want, &out)
-	}
+	want := "outage p50 " + human.Length(longest)
+	assert.GreaterOrEqual(t, longest, 5500.0)
+	assert.Contains(t, singleSpaced(&out), want)
 }
 
 // Seeds that could not be simulated measured nothing, and say nothing about how probable a violation is.
@@ -98,10 +99,11 @@ func TestSeedsThatWereNotSimulated(t *testing.T) {
 	}
 	var out bytes.Buffer
 	c.print(&out, p)
-	if s := singleSpaced(&out); !strings.Contains(s, "outage p50 30.0 ms") || strings.Contains(s, "time to recover") ||
-		strings.Contains(s, "probability") || !strings.Contains(s, "--replay 0 ") {
-		t.Errorf("%s", s)
-	}
+	s := singleSpaced(&out)
+	assert.Contains(t, s, "outage p50 30.0 ms")
+	assert.NotContains(t, s, "time to recover")
+	assert.NotContains(t, s, "probability")
+	assert.Contains(t, s, "--replay 0 ")
 }
 
 // The checks of a run that was cut short are not decided, so it counts as none.
@@ -110,14 +112,12 @@ func TestSeedsThatWereInterrupted(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	c := newTally(io.Discard, 2)
 	c.simulate(ctx, p, false)
-	if c.runs != 2 || c.bad() {
-		t.Errorf("got %d runs and the failures %v, want 2 and none", c.runs, c.wrong)
-	}
+	assert.Equal(t, 2, c.runs, "%v", c.wrong)
+	assert.False(t, c.bad(), "got %d runs and the failures %v, want 2 and none", c.runs, c.wrong)
 	stop()
 	c.simulate(ctx, p, false)
-	if c.runs != 2 || c.bad() {
-		t.Errorf("interrupted: got %d runs and the failures %v, want no more than before", c.runs, c.wrong)
-	}
+	assert.Equal(t, 2, c.runs, "interrupted: %v; want no more than before", c.wrong)
+	assert.False(t, c.bad(), "interrupted: got %d runs and the failures %v, want no more than before", c.runs, c.wrong)
 }
 
 func singleSpaced(out *bytes.Buffer) string { return strings.Join(strings.Fields(out.String()), " ") }

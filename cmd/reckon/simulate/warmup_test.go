@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -20,9 +21,9 @@ func TestWarmup(t *testing.T) {
 	p, err := plan.Simulated(plan.Args{System: "etcd", Topology: "simple", Workload: "uniform", Fault: "leader"},
 		plan.Flags{"warmup": {"2s"}, "duration": {"9s"}, "rate": {"50"}})
 	require.NoError(t, err)
-	if k := p.Injections[0]; k.From != 5*time.Second || k.To != 8*time.Second {
-		t.Errorf("the fault lasts from %v to %v, want the middle third of the 9 s after the warm-up", k.From, k.To)
-	}
+	k := p.Injections[0]
+	assert.Equal(t, 5*time.Second, k.From, "want the middle third of the 9 s after the warm-up")
+	assert.Equal(t, 8*time.Second, k.To, "want the middle third of the 9 s after the warm-up")
 	s, err := sim.New(p)
 	require.NoError(t, err)
 	defer s.Close()
@@ -39,19 +40,26 @@ func TestWarmup(t *testing.T) {
 			latencies = append(latencies, o.Return-o.Due)
 		}
 	}
-	if sum.Verdict != results.StatusValid || sum.Ops.Offered != 550 || sum.Warmup != 2 {
-		t.Errorf("%s (%s) with %d operations and a warm-up of %v s", sum.Verdict, sum.Reason, sum.Ops.Offered, sum.Warmup)
+	assert.Equal(t, results.StatusValid, sum.Verdict,
+		"%s (%s) with %d operations and a warm-up of %v s", sum.Verdict, sum.Reason, sum.Ops.Offered, sum.Warmup)
+	assert.Equal(t, 550, sum.Ops.Offered,
+		"%s (%s) with %d operations and a warm-up of %v s", sum.Verdict, sum.Reason, sum.Ops.Offered, sum.Warmup)
+	assert.Equal(t, 2.0, sum.Warmup,
+		"%s (%s) with %d operations and a warm-up of %v s", sum.Verdict, sum.Reason, sum.Ops.Offered, sum.Warmup)
+	all := sum.Latency.All
+	if assert.Equal(t, len(latencies), all.N, "want that of %d operations", len(latencies)) {
+		assert.Equal(t, float64(slices.Max(latencies).Microseconds())/1e3, all.Max,
+			"want that of %d operations", len(latencies))
 	}
-	if all := sum.Latency.All; all.N != len(latencies) || all.Max != float64(slices.Max(latencies).Microseconds())/1e3 {
-		t.Errorf("latency is %+v, want that of %d operations", all, len(latencies))
-	}
-	if rate, rated := sum.Throughput.Offered, sum.Degradation.WithinSLO.All.Offered; rate != 50 || rated != 450 {
-		t.Errorf("%v operations a second, %d held to the SLO; want 50 and 450", rate, rated)
-	}
+	rate, rated := sum.Throughput.Offered, sum.Degradation.WithinSLO.All.Offered
+	assert.Equal(t, 50.0, rate)
+	assert.Equal(t, 450, rated)
 
 	first := slices.IndexFunc(h.Ops, func(o history.Op) bool { return o.Stage == history.Load })
 	h.Ops[first].Return += 1500 * time.Millisecond
-	if slow := summarise(); *slow.Latency.Before != *sum.Latency.Before || *slow.Throughput.Goodput != *sum.Throughput.Goodput {
-		t.Errorf("a slow operation of the warm-up changed %+v to %+v", sum.Latency.Before, slow.Latency.Before)
-	}
+	slow := summarise()
+	assert.Equal(t, *sum.Latency.Before, *slow.Latency.Before,
+		"a slow operation of the warm-up changed %+v to %+v", sum.Latency.Before, slow.Latency.Before)
+	assert.Equal(t, *sum.Throughput.Goodput, *slow.Throughput.Goodput,
+		"a slow operation of the warm-up changed %+v to %+v", sum.Latency.Before, slow.Latency.Before)
 }

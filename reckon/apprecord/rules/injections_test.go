@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -114,9 +116,9 @@ func TestSingleRoundSparesNoWrite(t *testing.T) {
 	w := armedWorld(t, apprecord.DropRequests, "sends get a")
 	w.Config.Expected = apprecord.Expectations{}
 	w.wait(1)
-	if key := (apprecord.Range{Key: "a"}); !w.fail("c1", request("get", key)) || !w.fail("c1", request("put", key)) {
-		t.Errorf("got %d injections, want 2", len(w.Injections))
-	}
+	key := (apprecord.Range{Key: "a"})
+	assert.True(t, w.fail("c1", request("get", key)), "got %d injections, want 2", len(w.Injections))
+	assert.True(t, w.fail("c1", request("put", key)), "got %d injections, want 2", len(w.Injections))
 }
 
 func TestFailedProbeNamesTheLastRequestBeforeIt(t *testing.T) {
@@ -130,9 +132,13 @@ func TestFailedProbeNamesTheLastRequestBeforeIt(t *testing.T) {
 		w.fail("c1", apprecord.Request{Kind: "revoke lease"}) // never repeated, but too late to be the cause
 		w.tell(apprecord.Input{Kind: apprecord.NotServing, Instance: "app on c1", From: w.Injections[i].At + time.Second})
 		got := apprecord.ProblemsIn(w.events)
-		if len(got) != 1 || len(got[0].Evidence) != 2 || !strings.HasPrefix(got[0].Evidence[0].Text, want) ||
-			got[0].Remedy != "" || got[0].Repeat != nil {
-			t.Errorf("got %+v, want one problem that names %s, and does not blame it", got, want)
+		if assert.Len(t, got, 1, "want one problem that names %s, and does not blame it", want) {
+			if assert.Len(t, got[0].Evidence, 2, "want one problem that names %s, and does not blame it", want) {
+				assert.True(t, strings.HasPrefix(got[0].Evidence[0].Text, want),
+					"got %+v, want one problem that names %s, and does not blame it", got, want)
+				assert.Empty(t, got[0].Remedy, "want one problem that names %s, and does not blame it", want)
+				assert.Nil(t, got[0].Repeat, "want one problem that names %s, and does not blame it", want)
+			}
 		}
 	}
 }
@@ -203,9 +209,8 @@ func TestFailureNamesItsRequest(t *testing.T) {
 		for _, p := range apprecord.ProblemsIn(w.events) {
 			got += fmt.Sprint(p, p.Repeat)
 		}
-		if got != c.want || goesOn == strings.HasPrefix(name, "never") {
-			t.Errorf("%s: %s; a second round: %v", name, got, goesOn)
-		}
+		assert.Equal(t, c.want, got, name)
+		assert.NotEqual(t, strings.HasPrefix(name, "never"), goesOn, name)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
@@ -87,7 +89,8 @@ func TestLaneIsHeldUntilTheFirstFault(t *testing.T) {
 	w := newScenario(apprecord.Config{}, nil)
 	w.cancel("c1", 1, "")
 	w.judge(t, apprecord.Watches, nil)
-	if l := apprecord.LanesIn(w.events)[0]; len(l.Spans) != 2 || l.Spans[0].State != apprecord.Held {
-		t.Errorf("%+v", l)
+	l := apprecord.LanesIn(w.events)[0]
+	if assert.Len(t, l.Spans, 2) {
+		assert.Equal(t, apprecord.Held, l.Spans[0].State)
 	}
 }

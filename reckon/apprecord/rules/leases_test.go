@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
@@ -65,9 +67,9 @@ func TestSurveyFindsRenewedLeases(t *testing.T) {
 	} {
 		x := startWorld(apprecord.Config{Mode: apprecord.Survey}, c.start).beginLoad().kept()
 		var parsed apprecord.Expectations
-		if err := parsed.UnmarshalText([]byte(x.String())); err != nil || parsed.LeaseTTL != c.want {
-			t.Errorf("%s: got %s and %v, want a lease of %v", name, x, err, c.want)
-		}
+		err := parsed.UnmarshalText([]byte(x.String()))
+		assert.NoError(t, err, "%s: %s", name, x)
+		assert.Equal(t, c.want, parsed.LeaseTTL, "%s: %s", name, x)
 	}
 }
 

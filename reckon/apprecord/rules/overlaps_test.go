@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -73,9 +75,9 @@ func TestALongOverlapBreaksTheRuleLeader(t *testing.T) {
 	} {
 		events := JudgeOverlaps(c.events(), c.leaseTTL)
 		got := apprecord.CheckBasicRules(&history.History{Events: events})
-		if (got.Verdict == check.Invalid) != (c.want != "") || !strings.HasPrefix(got.Detail, c.want) {
-			t.Errorf("%s: got %s %q, want the violation %q", name, got.Verdict, got.Detail, c.want)
-		}
+		assert.Equal(t, c.want != "", got.Verdict == check.Invalid, name)
+		assert.True(t, strings.HasPrefix(got.Detail, c.want),
+			"%s: got %s %q, want the violation %q", name, got.Verdict, got.Detail, c.want)
 		isExplained := slices.ContainsFunc(apprecord.ProblemsIn(events), func(p apprecord.Problem) bool {
 			return p.Rule == apprecord.Leader && p.What == lateStepDown
 		})

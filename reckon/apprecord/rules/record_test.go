@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -42,8 +43,8 @@ func TestControlExcusesOnlyWhatItGivesUp(t *testing.T) {
 		var changed bytes.Buffer
 		require.NoError(t, apprecord.CopyWithExpectations(&changed, &w.record, control.kept()))
 		replayed, _, err := Replay(&changed)
-		if err != nil || string(replayed.Findings()[0].Outcome) != want {
-			t.Errorf("%d of 3 keys lost: %v, %v", len(lost), replayed.Findings()[0], err)
+		if assert.NoError(t, err, "%d of 3 keys lost", len(lost)) {
+			assert.Equal(t, want, string(replayed.Findings()[0].Outcome), "%d of 3 keys lost", len(lost))
 		}
 	}
 }
@@ -64,9 +65,8 @@ func TestDamagedRecordIsNotJudged(t *testing.T) {
 		{compress(`{"format":2,"mode":7}` + "\n"), "its format is 2, and this reckon reads formats up to 1"},
 		{compress(`{"format":1}` + "\n[\n"), "line 2"},
 	} {
-		if _, _, err := Replay(bytes.NewReader(c.record)); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%v, want %s", err, c.want)
-		}
+		_, _, err := Replay(bytes.NewReader(c.record))
+		assert.ErrorContains(t, err, c.want)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -69,13 +70,13 @@ func TestRecordedDrills(t *testing.T) {
 				if isAboutALock && len(warned) > 0 {
 					t.Errorf("got the warnings %q, want none beside the lock that explains them", warned)
 				}
-				if len(broken) != 1 || !regexp.MustCompile(c.Failure).MatchString(broken[0]) {
-					t.Errorf("got the failures %q, want one that matches %s", broken, c.Failure)
+				if assert.Len(t, broken, 1, "want one that matches %s", c.Failure) {
+					assert.Regexp(t, c.Failure, broken[0], "want one that matches %s", c.Failure)
 				}
 			case c.Warning != "":
-				if len(broken) > 0 || !slices.ContainsFunc(warned, regexp.MustCompile(c.Warning).MatchString) {
-					t.Errorf("got the failures %q and the warnings %q, want the warning %s", broken, warned, c.Warning)
-				}
+				assert.Empty(t, broken)
+				assert.True(t, slices.ContainsFunc(warned, regexp.MustCompile(c.Warning).MatchString),
+					"got the failures %q and the warnings %q, want the warning %s", broken, warned, c.Warning)
 			case len(broken)+len(warned) > 0 || len(texts[apprecord.RuleKept]) == 0:
 				t.Errorf("got %q, want a kept rule, and no failure or warning", texts)
 			}
@@ -172,9 +173,9 @@ func TestSpellingOfKeysChangesNoVerdict(t *testing.T) {
 					r = apprecord.NewRecorder(&renamed, c)
 				}
 				add := func(in apprecord.Input) { r.Add(s.input(in)) }
-				if err := apprecord.ReadRecord(bytes.NewReader(record), begin, add); err != nil || r.Close() != nil {
-					t.Fatal(err)
-				}
+				err := apprecord.ReadRecord(bytes.NewReader(record), begin, add)
+				require.NoError(t, err)
+				require.NoError(t, r.Close())
 				if got := outcomes(t, renamed.Bytes()); got != want {
 					t.Errorf("spelt with %s:\n got %s\nwant %s", alphabet, got, want)
 				}

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 )
 
@@ -62,9 +64,8 @@ func TestSurveyFindsRegularRequests(t *testing.T) {
 		w := emptyWorld(apprecord.Config{Traced: true, Mode: apprecord.Survey, IgnoredPrefixes: []string{"tmp/"}})
 		c.start(w)
 		got := w.beginLoad().keptText()
-		if got != "within 0s"+c.want || expecting(t, got).Expected.String() != got {
-			t.Errorf("%s: %s", name, got)
-		}
+		assert.Equal(t, "within 0s"+c.want, got, name)
+		assert.Equal(t, expecting(t, got).Expected.String(), got, name)
 	}
 }
 

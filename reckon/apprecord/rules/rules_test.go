@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -155,9 +157,8 @@ func TestStallExcusesOnlyWhatHadComeBack(t *testing.T) {
 			}
 		})
 		stalled := slices.ContainsFunc(w.events, func(e history.Event) bool { return e.Step == apprecord.Stalled })
-		if !strings.HasPrefix(got, want) || stalled == (want == "broken") {
-			t.Errorf("%s went in a stall: %s; inconclusive: %v", key, got, stalled)
-		}
+		assert.True(t, strings.HasPrefix(got, want), "%s went in a stall: %s; inconclusive: %v", key, got, stalled)
+		assert.NotEqual(t, want == "broken", stalled, "%s went in a stall", key)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -66,9 +67,11 @@ func TestSurveyExpectsWhatLasts(t *testing.T) {
 		seconds := w.playUntilSteady(c.script)
 		got := w.keptText()
 		givenUp := w.givenUp()
-		if seconds < c.seconds-1 || seconds > c.seconds+1 || got != c.want || givenUp != c.givenUp || w.Stall() > 0 {
-			t.Errorf("%s: after %d s, it expects %q and not %q; stalled for %v", name, seconds, got, givenUp, w.Stall())
-		}
+		assert.GreaterOrEqual(t, seconds, c.seconds-1, name)
+		assert.LessOrEqual(t, seconds, c.seconds+1, name)
+		assert.Equal(t, c.want, got, name)
+		assert.Equal(t, c.givenUp, givenUp, name)
+		assert.LessOrEqual(t, w.Stall(), time.Duration(0), name)
 	}
 }
 
@@ -141,7 +144,7 @@ func TestExpectationsFitIntoAnArgument(t *testing.T) {
 	text := w.keptText()
 	want := []string{"it covers 17 of 101 registrations"}
 	gaps := w.Gaps[apprecord.Registrations]
-	if len(text) > apprecord.MaxExpectedBytes || !strings.HasSuffix(text, "1 watch cfg/") || !slices.Equal(gaps, want) {
-		t.Errorf("%d bytes: %q", len(text), gaps)
-	}
+	assert.LessOrEqual(t, len(text), apprecord.MaxExpectedBytes, "%d bytes", len(text))
+	assert.True(t, strings.HasSuffix(text, "1 watch cfg/"), "%d bytes: %q", len(text), gaps)
+	assert.True(t, slices.Equal(gaps, want), "%d bytes: %q", len(text), gaps)
 }

@@ -3,12 +3,12 @@ package rules
 import (
 	"bytes"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -218,8 +218,9 @@ func (w *world) judge(t testing.TB, rule apprecord.Rule, each func(w *world, sec
 	}
 	w.tell(apprecord.Input{Kind: apprecord.WaitEnded})
 	require.NoError(t, w.recorder.Close())
-	if _, events, err := Replay(bytes.NewReader(w.record.Bytes())); err != nil || !reflect.DeepEqual(events, w.events) {
-		t.Errorf("the replay differs from the run: %v", err)
+	_, events, err := Replay(bytes.NewReader(w.record.Bytes()))
+	if assert.NoError(t, err, "the replay differs from the run") {
+		assert.Equal(t, w.events, events, "the replay differs from the run")
 	}
 	if i := slices.IndexFunc(w.events, func(e history.Event) bool { return !IsDerived(e) }); i >= 0 {
 		t.Errorf("a check would have this event twice: %v", w.events[i])

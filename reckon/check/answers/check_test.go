@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -278,9 +279,9 @@ func TestCheck(t *testing.T) {
 		if tc.want != "" {
 			want = check.Invalid
 		}
-		if !applies || got.Verdict != want || got.Brief != tc.want {
-			t.Errorf("%s: got %s, %q (%s), want %s, %q", tc.name, got.Verdict, got.Brief, got.Detail, want, tc.want)
-		}
+		assert.True(t, applies, "%s: %s", tc.name, got.Detail)
+		assert.Equal(t, want, got.Verdict, "%s: %s", tc.name, got.Detail)
+		assert.Equal(t, tc.want, got.Brief, "%s: %s", tc.name, got.Detail)
 		if got.StaleRead != strings.HasPrefix(tc.want, "Stale read") {
 			t.Errorf("%s: got StaleRead %t", tc.name, got.StaleRead)
 		}
@@ -321,9 +322,9 @@ func TestADamagedRecordIsUnknown(t *testing.T) {
 		"a newer format":   bytes.Replace(file, []byte(`"format":1`), []byte(`"format":2`), 1),
 		"no answers":       new(run).encode(t),
 	} {
-		if got, applies := r.checkFile(file); !applies || got.Verdict != check.Unknown {
-			t.Errorf("%s: got %v, want unknown", name, got)
-		}
+		got, applies := r.checkFile(file)
+		assert.True(t, applies, "%s: %v", name, got)
+		assert.Equal(t, check.Unknown, got.Verdict, "%s: %v", name, got)
 	}
 	if got, _ := r.checkFile(file); got.Verdict != check.Valid {
 		t.Errorf("the whole record: got %v, want valid", got)

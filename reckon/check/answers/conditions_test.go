@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -55,9 +57,9 @@ func TestConditions(t *testing.T) {
 				want = check.Invalid
 				brief = "Wrong transaction: n2 reported failure, although the conditions on key " + key + " "
 			}
-			if got.Verdict != want || !strings.HasPrefix(got.Brief, brief) {
-				t.Errorf("%s, held %t: got %s, %q, want %s, %q", tc.name, held, got.Verdict, got.Brief, want, brief)
-			}
+			assert.Equal(t, want, got.Verdict, "%s, held %t", tc.name, held)
+			assert.True(t, strings.HasPrefix(got.Brief, brief),
+				"%s, held %t: got %s, %q, want %s, %q", tc.name, held, got.Verdict, got.Brief, want, brief)
 		}
 	}
 }

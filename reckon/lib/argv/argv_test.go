@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestSplit(t *testing.T) {
@@ -18,9 +20,9 @@ func TestSplit(t *testing.T) {
 		"if ! { * ~ [[ A=b x[1":     {"if", "!", "{", "*", "~", "[[", "A=b", "x[1"},
 		"caf\xe9 é":                 {"caf\uFFFD", "é"},
 	} {
-		if got, err := Split(line); err != nil || !slices.Equal(got, want) {
-			t.Errorf("%q: got %q and %v, want %q", line, got, err, want)
-		}
+		got, err := Split(line)
+		assert.NoError(t, err, "%q", line)
+		assert.True(t, slices.Equal(got, want), "%q: got %q and %v, want %q", line, got, err, want)
 	}
 }
 

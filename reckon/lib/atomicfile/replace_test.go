@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestReplacingLeavesOneWholeFile(t *testing.T) {
@@ -29,8 +31,8 @@ func TestReplacingLeavesOneWholeFile(t *testing.T) {
 		err := step.replace()
 		got, _ := os.ReadFile(path)
 		entries, _ := os.ReadDir(dir)
-		if (err != nil) != step.fails || string(got) != step.want || len(entries) != 1 {
-			t.Errorf("%s: got %q, %v and %d files; want only %q", step.name, got, err, len(entries), step.want)
-		}
+		assert.Equal(t, step.fails, err != nil, step.name)
+		assert.Equal(t, step.want, string(got), step.name)
+		assert.Len(t, entries, 1, step.name)
 	}
 }

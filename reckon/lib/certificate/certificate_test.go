@@ -8,11 +8,10 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/certificate"
@@ -28,8 +27,9 @@ func TestAnExpiredCertificateFailsTheNextHandshakeAndSparesTheOpenConnection(t *
 		t.Errorf("the open connection failed: %v", err)
 	}
 	var refused *tls.CertificateVerificationError
-	if _, err := connect(t, s, address, "c1"); !errors.As(err, &refused) || !isExpired(refused.Err) {
-		t.Errorf("a new connection ended with %v, want an expired certificate", err)
+	_, err := connect(t, s, address, "c1")
+	if assert.ErrorAs(t, err, &refused, "want an expired certificate") {
+		assert.True(t, isExpired(refused.Err), "a new connection ended with %v, want an expired certificate", err)
 	}
 
 	require.NoError(t, s.Expire("n1", false))
@@ -44,17 +44,14 @@ func TestAServerRefusesAClientWhoseCertificateHasExpired(t *testing.T) {
 	if err == nil { // with TLS 1.3 a client learns it by the first answer
 		err = talk(conn)
 	}
-	if err == nil || !strings.Contains(err.Error(), "expired certificate") {
-		t.Errorf("got %v, want an alert of an expired certificate", err)
-	}
+	assert.ErrorContains(t, err, "expired certificate", "want an alert of an expired certificate")
 }
 
 func TestTheAuthoritysKeyIsKeptNowhere(t *testing.T) {
 	s := made(t)
 	keys, err := filepath.Glob(filepath.Join(string(s), "*.key"))
-	if err != nil || len(keys) != 2 {
-		t.Errorf("keys %v, want those of n1 and c1 (%v)", keys, err)
-	}
+	assert.NoError(t, err, "want those of n1 and c1 (%v)", err)
+	assert.Len(t, keys, 2, "want those of n1 and c1 (%v)", err)
 	for _, k := range keys {
 		if info, err := os.Stat(k); err != nil || info.Mode().Perm() != 0o600 {
 			t.Errorf("%s can be read by others: %v (%v)", k, info.Mode(), err)
@@ -68,9 +65,9 @@ func TestNoCertificateNamesAUser(t *testing.T) {
 	for _, host := range []string{"n1", "c1"} {
 		pair, err := tls.LoadX509KeyPair(s.Certificate(host), s.Key(host))
 		require.NoError(t, err)
-		if name := pair.Leaf.Subject; name.CommonName != "" || !slices.Equal(name.OrganizationalUnit, []string{host}) {
-			t.Errorf("the certificate of %s names %s", host, name)
-		}
+		name := pair.Leaf.Subject
+		assert.Empty(t, name.CommonName, "the certificate of %s names %s", host, name)
+		assert.Equal(t, []string{host}, name.OrganizationalUnit, "the certificate of %s names %s", host, name)
 	}
 }
 

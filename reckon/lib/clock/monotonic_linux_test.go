@@ -3,6 +3,8 @@ package clock
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestClocksOfOneEpochAgree(t *testing.T) {
@@ -13,7 +15,7 @@ func TestClocksOfOneEpochAgree(t *testing.T) {
 	y := b.Now()
 	z := a.Now()
 	const slack = time.Millisecond // a bound for hangs, not for accuracy
-	if x < 0 || y < x-slack || z < y-slack {
-		t.Errorf("clocks disagree: %v %v %v", x, y, z)
-	}
+	assert.GreaterOrEqual(t, x, time.Duration(0), "clocks disagree")
+	assert.GreaterOrEqual(t, y, x-slack, "clocks disagree")
+	assert.GreaterOrEqual(t, z, y-slack, "clocks disagree")
 }

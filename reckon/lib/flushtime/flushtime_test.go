@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -75,9 +76,9 @@ $ echo ${?}`, measured},
 
 func TestRead(t *testing.T) {
 	for _, f := range files {
-		if d, err := read([]byte(f.content)); err != nil || d.String() != f.want {
-			t.Errorf("%s: %v, %v; expected %s", f.name, d, err, f.want)
-		}
+		d, err := read([]byte(f.content))
+		assert.NoError(t, err, f.name)
+		assert.Equal(t, f.want, d.String(), f.name)
 	}
 }
 
@@ -107,9 +108,8 @@ func TestRefusals(t *testing.T) {
 		histogram("soon", "1", "+Inf", "1"):                "want seconds",
 		"\n" + bucketMetric + "{le=\n":                     "line 2",
 	} {
-		if _, err := read([]byte(content)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, expected %q", content, err, want)
-		}
+		_, err := read([]byte(content))
+		assert.ErrorContains(t, err, want, "%q", content)
 	}
 }
 
@@ -119,9 +119,8 @@ func TestOneTruncatedHistogramAmongSeveralIsRefused(t *testing.T) {
 	for end := 2; end < len(pairs); end += 2 {
 		truncated := histogram(pairs[:end]...)
 		for _, content := range []string{whole + truncated, truncated + whole} {
-			if d, err := read([]byte(content)); err == nil || !strings.Contains(err.Error(), "incomplete") {
-				t.Errorf("%d buckets: %v, %v", end/2, d, err)
-			}
+			d, err := read([]byte(content))
+			assert.ErrorContains(t, err, "incomplete", "%d buckets: %v", end/2, d)
 		}
 	}
 	if _, err := read([]byte(whole + histogram(pairs[2:]...))); err != nil {
@@ -150,9 +149,8 @@ func TestRareTimesKeepTheirShare(t *testing.T) {
 func TestSummary(t *testing.T) {
 	d, err := Parse("1ms-3ms:98,1s-2s:2")
 	const want = "100 fsyncs with a median of 2.02ms, a p99 of 1.5s and a maximum of 2s"
-	if err != nil || d.Summary() != want {
-		t.Errorf("%s, %v", d.Summary(), err)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, want, d.Summary())
 	for _, wrong := range []string{"", "1ms-2ms:0", "2ms-1ms:1", "2ms-3ms:1,1ms-2ms:1", "1ms-2h:1", "1ms:4"} {
 		if _, err := Parse(wrong); err == nil {
 			t.Errorf("%q is taken", wrong)
@@ -171,11 +169,12 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		var again Distribution
-		if err := again.Set(d.String()); err != nil || again.String() != d.String() {
-			t.Fatalf("%v became %v, %v", d, again, err)
-		}
-		if low, high := d.Quantile(0), d.Quantile(1); low < 0 || high < low || high > maxTime {
-			t.Fatalf("%v has times from %v to %v", d, low, high)
-		}
+		err = again.Set(d.String())
+		require.NoError(t, err)
+		require.Equal(t, d.String(), again.String())
+		low, high := d.Quantile(0), d.Quantile(1)
+		require.GreaterOrEqual(t, low, time.Duration(0), "%v has times from %v to %v", d, low, high)
+		require.GreaterOrEqual(t, high, low, "%v has times from %v to %v", d, low, high)
+		require.LessOrEqual(t, high, maxTime, "%v has times from %v to %v", d, low, high)
 	})
 }

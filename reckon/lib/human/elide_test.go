@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/stretchr/testify/require"
 )
 
 func within(runes int) func(string) bool {
@@ -39,9 +41,11 @@ func TestDistinctLabelsStayDistinct(t *testing.T) {
 		originals := map[string]string{}
 		for _, label := range labels {
 			short := Elide(label, labels, fits)
-			if other, seen := originals[short]; (seen && other != label) || !fits(short) {
-				t.Fatalf("%q became %q, want a label that fits and differs from that of %q", label, short, other)
-			}
+			other, seen := originals[short]
+			require.False(t, seen && other != label,
+				"%q became %q, want a label that fits and differs from that of %q", label, short, other)
+			require.True(t, fits(short),
+				"%q became %q, want a label that fits and differs from that of %q", label, short, other)
 			originals[short] = label
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"testing/iotest"
 	"unicode/utf8"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
@@ -31,13 +32,12 @@ func TestAByteOrderMarkSaysTheEncoding(t *testing.T) {
 	for _, want := range []string{"", "a", "é", table, strings.Repeat("北\n", 5000)} {
 		marked := "\uFEFF" + want
 		for _, given := range []string{want, marked, encoded(t, littleEndian, marked), encoded(t, bigEndian, marked)} {
-			if got, err := DecodeText([]byte(given)); string(got) != want || err != nil {
-				t.Errorf("%.40q: got %.40q, %v", given, got, err)
-			}
+			got, err := DecodeText([]byte(given))
+			assert.Equal(t, want, string(got), "%.40q", given)
+			assert.NoError(t, err, "%.40q", given)
 			slow, err := io.ReadAll(NewTextReader(iotest.OneByteReader(strings.NewReader(given))))
-			if string(slow) != want || err != nil {
-				t.Errorf("%.40q, byte by byte: got %.40q, %v", given, slow, err)
-			}
+			assert.Equal(t, want, string(slow), "%.40q, byte by byte", given)
+			assert.NoError(t, err, "%.40q, byte by byte", given)
 		}
 	}
 }
@@ -53,8 +53,9 @@ func TestOtherEncodingsAreRefusedWithTheLineAndTheByte(t *testing.T) {
 		strings.Repeat("é\n", 9000) + "\xE8ve":               "line 9001 has the byte 0xE8",
 	} {
 		_, err := DecodeText([]byte(given))
-		if err == nil || !strings.HasPrefix(err.Error(), want) || !strings.Contains(err.Error(), "save it as UTF-8") {
-			t.Errorf("%.40q: got %v, want %s", given, err, want)
+		if assert.Error(t, err, "%.40q", given) {
+			assert.True(t, strings.HasPrefix(err.Error(), want), "%.40q: got %v, want %s", given, err, want)
+			assert.ErrorContains(t, err, "save it as UTF-8", "%.40q", given)
 		}
 	}
 }
@@ -69,9 +70,10 @@ func FuzzDecode(f *testing.F) {
 		if err != nil || strings.HasPrefix(string(one), "\uFEFF") {
 			return
 		}
-		if again, err := DecodeText(one); err != nil || !utf8.Valid(one) || string(again) != string(one) {
-			t.Fatalf("%q is %q, which is %q, %v", b, one, again, err)
-		}
+		again, err := DecodeText(one)
+		require.NoError(t, err, "%q", b)
+		require.True(t, utf8.Valid(one), "%q is %q, which is %q, %v", b, one, again, err)
+		require.Equal(t, string(one), string(again), "%q", b)
 	})
 }
 

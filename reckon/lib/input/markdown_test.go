@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"unicode"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestMarkdownForms(t *testing.T) {
@@ -41,9 +43,9 @@ func TestMarkdownForms(t *testing.T) {
 		"bare, in parts": "rtt | a b | c\n---|---|---\na b | | 0.5\n\nc | 1,234.5\n\nUp | down.",
 		"decimal commas": head + rule + "| a b | | 0,5 |\n| c | 1.234,5 | |\n",
 	} {
-		if got, err := read(content); got != want || err != nil {
-			t.Errorf("%s: got %q (%v), want %q", name, got, err, want)
-		}
+		got, err := read(content)
+		assert.Equal(t, want, got, name)
+		assert.NoError(t, err, name)
 	}
 }
 
@@ -65,8 +67,9 @@ func TestMarkdownKeepsEveryCellInItsPlace(t *testing.T) {
 		if err != nil {
 			got = fmt.Sprint("error: ", err)
 		}
-		if got != want && (err == nil || !strings.HasPrefix(got, want)) {
-			t.Errorf("%q: got %q, want %q", content, got, want)
+		if got != want {
+			assert.Error(t, err, "%q", content)
+			assert.True(t, strings.HasPrefix(got, want), "%q: got %q, want %q", content, got, want)
 		}
 	}
 }
@@ -84,13 +87,15 @@ func TestTablesWithoutTimesAreLeftOut(t *testing.T) {
 			"| term | latency |\n" + rule + "| slow | high |\n",
 		} {
 			for _, page := range []string{times + "\n" + other, other + "\n## Links\n" + times} {
-				if got, err := read(page); got != want || err != nil {
-					t.Errorf("%q: got %q, %v, want %q", page, got, err, want)
-				}
+				got, err := read(page)
+				assert.Equal(t, want, got, "%q", page)
+				assert.NoError(t, err, "%q", page)
 			}
 		}
-		if got, err := read(times + "\n" + times); err == nil || !strings.HasPrefix(err.Error(), "lines 1 and 5 both") {
-			t.Errorf("%q twice: got %q, %v, want a refusal", times, got, err)
+		got, err := read(times + "\n" + times)
+		if assert.Error(t, err, "%q twice: %q", times, got) {
+			assert.True(t, strings.HasPrefix(err.Error(), "lines 1 and 5 both"),
+				"%q twice: got %q, %v, want a refusal", times, got, err)
 		}
 	}
 }
@@ -122,8 +127,11 @@ func FuzzMarkdown(f *testing.F) {
 		if err != nil || !isOneCell {
 			return
 		}
-		if rows := table.Rows; len(rows) != 3 || rows[1].Cell(2) != "7" || rows[2].Cell(1) != "8" || rows[2].Line != 4 {
-			t.Errorf("with the cell %q: got %v, want 7 and 8 in their places", cell, rows)
+		rows := table.Rows
+		if assert.Len(t, rows, 3, "with the cell %q: want 7 and 8 in their places", cell) {
+			assert.Equal(t, "7", rows[1].Cell(2), "with the cell %q: want 7 and 8 in their places", cell)
+			assert.Equal(t, "8", rows[2].Cell(1), "with the cell %q: want 7 and 8 in their places", cell)
+			assert.Equal(t, 4, rows[2].Line, "with the cell %q: want 7 and 8 in their places", cell)
 		}
 	})
 }

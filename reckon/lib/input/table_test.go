@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -42,9 +43,9 @@ func TestForms(t *testing.T) {
 		"# measured, by ping, in May, at night\n,,,\nrtt, a  b ,,c\n,,,\na\u00a0b,,,0.5\n\"c\",\"1,234.5\",,\n,,,\n",
 		"```csv\nrtt,a b,c\na b,,０.５\nc,1234.5\n```\n",
 	} {
-		if got, err := read(content); got != want || err != nil {
-			t.Errorf("%q is\n%s, %v", content, got, err)
-		}
+		got, err := read(content)
+		assert.Equal(t, want, got, "%q", content)
+		assert.NoError(t, err, "%q", content)
 	}
 }
 
@@ -93,9 +94,9 @@ func TestNumbers(t *testing.T) {
 // What an error asks for is taken.
 func TestWantedNumbers(t *testing.T) {
 	for given, want := range map[string]string{"a;1234;20": "a|1234|20", "a;1.2340;20": "a|1.2340|20"} {
-		if got, err := read(given); got != want || err != nil {
-			t.Errorf("%q is %q, %v", given, got, err)
-		}
+		got, err := read(given)
+		assert.Equal(t, want, got, "%q", given)
+		assert.NoError(t, err, "%q", given)
 	}
 }
 
@@ -107,9 +108,8 @@ func TestOtherKinds(t *testing.T) {
 		"a,\x1b[32mb":        "control characters",
 		"a,М\xEE\xF1":        "line 1 has the byte 0xEE",
 	} {
-		if got, err := read(given); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q is %q, %v; want %s", given, got, err, want)
-		}
+		got, err := read(given)
+		assert.ErrorContains(t, err, want, "given %q, got %q", given, got)
 	}
 }
 
@@ -163,13 +163,12 @@ func FuzzTable(f *testing.F) {
 		before := shown(one)
 		one.separator = ','
 		for _, r := range one.Rows {
-			if r.Len() == 0 || r.Cell(r.Len()-1) == "" {
-				t.Fatalf("%q has the row %q", b, r.cells)
-			}
+			require.NotZero(t, r.Len(), "%q has the row %q", b, r.cells)
+			require.NotEmpty(t, r.Cell(r.Len()-1), "%q has the row %q", b, r.cells)
 		}
-		if err := one.Numbers(one.Rows, func(int) bool { return false }); err != nil || shown(one) != before {
-			t.Fatalf("%q is %q, and then %q, %v", b, before, shown(one), err)
-		}
+		err = one.Numbers(one.Rows, func(int) bool { return false })
+		require.NoError(t, err, "%q", b)
+		require.Equal(t, before, shown(one), "%q", b)
 	})
 }
 

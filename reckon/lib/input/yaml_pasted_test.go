@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"go.yaml.in/yaml/v3"
 )
 
@@ -22,12 +23,14 @@ func TestARefusalNamesTheFirstNoBreakSpace(t *testing.T) {
 		for _, space := range noBreakSpaces {
 			_, err := ReadYAML([]byte(strings.ReplaceAll(text, "_", string(space))), parse)
 			want := fmt.Sprintf("line %d: a no-break space, %U,", wantLine, space)
-			if err == nil || strings.Contains(err.Error(), want) != (wantLine > 0) {
-				t.Errorf("%q with %U: got %v, want an error with such a space on line %d", text, space, err, wantLine)
+			if assert.Error(t, err, "%q with %U: want an error with such a space on line %d", text, space, wantLine) {
+				assert.Equal(t, wantLine > 0, strings.Contains(err.Error(), want),
+					"%q with %U: want an error with such a space on line %d", text, space, wantLine)
 			}
 		}
 	}
-	if got, err := ReadYAML([]byte("a: [x\u00a0y]"), parse); err != nil || got["a"][0] != "x\u00a0y" {
-		t.Errorf("a valid file: got %q, %v, want its text as it is", got, err)
+	got, err := ReadYAML([]byte("a: [x\u00a0y]"), parse)
+	if assert.NoError(t, err, "a valid file: want its text as it is") {
+		assert.Equal(t, "x\u00a0y", got["a"][0], "a valid file: want its text as it is")
 	}
 }

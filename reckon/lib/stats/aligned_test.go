@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
@@ -76,8 +78,9 @@ func TestAlignedRanksCountsAllPermutations(t *testing.T) {
 		if want := enumeratedP(blocks); math.Abs(got-want) > 1e-12 {
 			t.Fatalf("%v: got %v, want %v", blocks, got, want)
 		}
-		if math.Abs(shift) == 9 && (got != blocks.SmallestP() || float64(9*side) != shift) {
-			t.Fatalf("%v: got %v and side %d, want the smallest P, %v", blocks, got, side, blocks.SmallestP())
+		if math.Abs(shift) == 9 {
+			require.Equal(t, blocks.SmallestP(), got)
+			require.Equal(t, shift, float64(9*side))
 		}
 	}
 }
@@ -101,9 +104,9 @@ func TestAlignedRanksIsExactWhereMannWhitneyIs(t *testing.T) {
 func TestAlignedRanksTakesUnboundedValuesAsTheLargest(t *testing.T) {
 	inf := []float64{math.Inf(1)}
 	blocks := append(slices.Repeat(Blocks{{{1}, inf}}, 6), [2][]float64{inf, inf})
-	if p, side := blocks.AlignedRanks(); p != 2.0/64 || side != 1 {
-		t.Errorf("got %v and side %d, want 2/64 and 1", p, side)
-	}
+	p, side := blocks.AlignedRanks()
+	assert.Equal(t, 2.0/64, p)
+	assert.Equal(t, 1, side)
 	if p, _ := slices.Repeat(Blocks{{inf, inf}}, 60).AlignedRanks(); p != 1 {
 		t.Errorf("equal pairs: got %v, want 1", p)
 	}
@@ -124,9 +127,8 @@ func TestAlignedRanksHasItsLevelAndPower(t *testing.T) {
 					found++
 				}
 			}
-			if found < tc.least || found > tc.most {
-				t.Errorf("%d pairs: %v of 1000 differ, want %+v", pairs, found, tc)
-			}
+			assert.GreaterOrEqual(t, found, tc.least, "%d pairs", pairs)
+			assert.LessOrEqual(t, found, tc.most, "%d pairs", pairs)
 		}
 	}
 }
@@ -135,8 +137,7 @@ func TestMedianRankFollowsTheBinomialDistribution(t *testing.T) {
 	for _, n := range []int{5, 6, 30, 1074, 1075, 10_000} {
 		k := float64(MedianRank(n))
 		d := distuv.Binomial{N: float64(n), P: 0.5}
-		if d.CDF(k-1) > 0.025 || d.CDF(k) <= 0.025 {
-			t.Errorf("%d values: got rank %v, with tails of %v and %v around 0.025", n, k, d.CDF(k-1), d.CDF(k))
-		}
+		assert.LessOrEqual(t, d.CDF(k-1), 0.025, "%d values", n)
+		assert.Greater(t, d.CDF(k), 0.025, "%d values", n)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // likeRuns returns distributions that measures of runs have: skewed, in two lumps, in whole
@@ -127,9 +129,10 @@ func TestDetectableOfWhatShowsNothing(t *testing.T) {
 		t.Errorf("values that do not vary could have shown %v", d)
 	}
 	whole := func() float64 { return float64(1 + rng.IntN(3)) }
-	if d, ok := Detectable(draw(20, whole), draw(20, whole), Level, rng); !ok || d != math.Trunc(d) || d < 1 {
-		t.Errorf("counts could have shown a difference of %v, %v", d, ok)
-	}
+	d, ok := Detectable(draw(20, whole), draw(20, whole), Level, rng)
+	assert.True(t, ok, "counts could have shown a difference of %v, %v", d, ok)
+	assert.Equal(t, math.Trunc(d), d, "counts could have shown a difference of %v, %v", d, ok)
+	assert.GreaterOrEqual(t, d, 1.0, "counts could have shown a difference of %v, %v", d, ok)
 }
 
 // Six values each, none of which overlap, have a P of 2/924: thirteen tests leave that.
@@ -137,9 +140,9 @@ func TestAFarShiftOfSixIsDetectable(t *testing.T) {
 	rng := rand.New(rand.NewPCG(6, 6))
 	a := draw(6, rng.NormFloat64)
 	b := draw(6, rng.NormFloat64)
-	if d, ok := Detectable(a, b, Level/13, rng); !ok || d > 20 {
-		t.Errorf("six values each could have shown %v, %v", d, ok)
-	}
+	d, ok := Detectable(a, b, Level/13, rng)
+	assert.True(t, ok, "six values each could have shown %v, %v", d, ok)
+	assert.LessOrEqual(t, d, 20.0, "six values each could have shown %v, %v", d, ok)
 }
 
 func BenchmarkOneMeasureOfThousandRuns(b *testing.B) {

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestQuantile(t *testing.T) {
@@ -38,8 +40,8 @@ func TestQuantileByCounting(t *testing.T) {
 			}
 			return float64(n) / float64(len(samples))
 		}
-		if share(got) < q || got > samples[0] && share(got-1) >= q && slices.Contains(samples, got-1) {
-			t.Fatalf("quantile %v of %v is %d", q, samples, got)
-		}
+		require.GreaterOrEqual(t, share(got), q)
+		require.False(t, got > samples[0] && share(got-1) >= q && slices.Contains(samples, got-1),
+			"quantile %v of %v is %d", q, samples, got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
@@ -118,9 +119,9 @@ func TestHolm(t *testing.T) {
 	for i, want := range []float64{.03, .06, .06, .02} {
 		near(t, fmt.Sprint("corrected P ", i), got[i], want, 1e-12)
 	}
-	if got := Holm([]float64{0.7, 0.9}); got[0] != 1 || got[1] != 1 {
-		t.Errorf("corrected to %v", got)
-	}
+	got = Holm([]float64{0.7, 0.9})
+	assert.Equal(t, 1.0, got[0])
+	assert.Equal(t, 1.0, got[1])
 }
 
 // Two samples for which the same formulas were worked out with NumPy and 400,000 plain
@@ -191,13 +192,11 @@ func TestIntervalOfWhatHasNone(t *testing.T) {
 		t.Error("an interval of a difference that nobody knows")
 	}
 	got, ok := DifferenceOfMedians([]float64{1, 2, 3, 4, 5, 6}, never, rng)
-	if !ok || !math.IsInf(got.Low, 1) {
-		t.Errorf("an endless outage is %v, %v longer", got, ok)
-	}
+	assert.True(t, ok, "an endless outage is %v, %v longer", got, ok)
+	assert.True(t, math.IsInf(got.Low, 1), "an endless outage is %v, %v longer", got, ok)
 	same, ok := DifferenceOfMedians([]float64{1, 1, 1, 1, 1, 1}, []float64{3, 3, 3, 3, 3, 3}, rng)
-	if !ok || same != (Interval{2, 2}) {
-		t.Errorf("samples that do not vary differ by %v, %v", same, ok)
-	}
+	assert.True(t, ok, "samples that do not vary differ by %v, %v", same, ok)
+	assert.Equal(t, Interval{2, 2}, same, "samples that do not vary differ by %v, %v", same, ok)
 }
 
 func draw(n int, next func() float64) []float64 {
@@ -226,11 +225,10 @@ func TestIntervalWithFewUnknownResamples(t *testing.T) {
 	inf := math.Inf(1)
 	a := []float64{1, 2, 3, 4, 5, 6, 7, inf, inf, inf}
 	i, ok := DifferenceOfMedians(a, a, rand.New(rand.NewPCG(1, 1)))
-	if ok || i.Low > i.High {
-		t.Errorf("in both a third never: %v, %v", i, ok)
-	}
+	assert.False(t, ok, "in both a third never")
+	assert.LessOrEqual(t, i.Low, i.High, "in both a third never")
 	b := []float64{11, 12, 13, 14, 15, 16, 17, 18, 19, inf}
-	if i, ok := DifferenceOfMedians(a, b, rand.New(rand.NewPCG(1, 1))); !ok || math.IsInf(i.High, 0) {
-		t.Errorf("a third and a tenth never: %v, %v", i, ok)
-	}
+	i, ok = DifferenceOfMedians(a, b, rand.New(rand.NewPCG(1, 1)))
+	assert.True(t, ok, "a third and a tenth never")
+	assert.False(t, math.IsInf(i.High, 0), "a third and a tenth never: %v, %v", i, ok)
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
@@ -165,9 +166,10 @@ func TestUniformAfterNormal(t *testing.T) {
 	first := took[0]
 	last := took[len(took)-1]
 	late := last > 70*ms && testenv.InLab() // elsewhere a busy machine may read one late
-	if first < 40*ms || first > 42*ms || last < 58*ms || late {
-		t.Errorf("packets took %v to %v, want 40ms to 60ms", first, last)
-	}
+	assert.GreaterOrEqual(t, first, 40*ms, "want 40ms to 60ms")
+	assert.LessOrEqual(t, first, 42*ms, "want 40ms to 60ms")
+	assert.GreaterOrEqual(t, last, 58*ms, "want 40ms to 60ms")
+	assert.False(t, late, "want 40ms to 60ms")
 }
 
 // In virtual time a round trip takes twice the delay, to a tenth of a millisecond.
@@ -185,9 +187,9 @@ func TestRoundTripInTheLab(t *testing.T) {
 	for _, delay := range []time.Duration{100 * time.Microsecond, time.Millisecond, 5 * time.Millisecond, 20 * time.Millisecond, 100 * time.Millisecond} {
 		p50, p99 := rounds(delay)
 		t.Logf("2 x %v: p50 %v, p99 %v", delay, p50, p99)
-		if most := 2*delay + 100*time.Microsecond; p50 < 2*delay || p99 > most {
-			t.Errorf("2 x %v: p50 %v and p99 %v, want up to %v", delay, p50, p99, most)
-		}
+		most := 2*delay + 100*time.Microsecond
+		assert.GreaterOrEqual(t, p50, 2*delay, "2 x %v: want up to %v", delay, most)
+		assert.LessOrEqual(t, p99, most, "2 x %v: want up to %v", delay, most)
 	}
 }
 

@@ -1,6 +1,10 @@
 package netem
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
 
 // The filters match every length above the MTU, once, and none below.
 func TestLengthsAboveTheMTU(t *testing.T) {
@@ -12,9 +16,9 @@ func TestLengthsAboveTheMTU(t *testing.T) {
 					n++
 				}
 			}
-			if want := mtu > 0 && length > mtu; n > 1 || n == 1 != want {
-				t.Fatalf("with an MTU of %d, %d filters match %d bytes", mtu, n, length)
-			}
+			want := mtu > 0 && length > mtu
+			require.LessOrEqual(t, n, 1, "with an MTU of %d, %d filters match %d bytes", mtu, n, length)
+			require.Equal(t, want, n == 1, "with an MTU of %d, %d filters match %d bytes", mtu, n, length)
 		}
 	}
 }

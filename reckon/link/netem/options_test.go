@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -170,7 +171,7 @@ func TestEvenTable(t *testing.T) {
 	for _, v := range table {
 		sum += int(v)
 	}
-	if table[0] != -8190 || table[len(table)-1] != 8190 || sum != 0 {
-		t.Errorf("from %d to %d, sum %d", table[0], table[len(table)-1], sum)
-	}
+	assert.Equal(t, int16(-8190), table[0])
+	assert.Equal(t, int16(8190), table[len(table)-1], "from %d to %d, sum %d", table[0], table[len(table)-1], sum)
+	assert.Zero(t, sum, "from %d to %d, sum %d", table[0], table[len(table)-1], sum)
 }

@@ -1,10 +1,10 @@
 package netem
 
 import (
-	"errors"
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/vishvananda/netlink/nl"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -40,9 +40,9 @@ func TestParse(t *testing.T) {
 		{"a statistic cut off", answer(attribute(nil, nl.TCA_STATS2, attribute(nil, nl.TCA_STATS_QUEUE, encodeUint32s(1)))), statistics{place: at}, errShort},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if got, err := parseStatistics(tt.m); got != tt.want || !errors.Is(err, tt.err) {
-				t.Errorf("got %+v, %v, want %+v, %v", got, err, tt.want, tt.err)
-			}
+			got, err := parseStatistics(tt.m)
+			assert.Equal(t, tt.want, got)
+			assert.ErrorIs(t, err, tt.err)
 		})
 	}
 }
@@ -67,9 +67,9 @@ func TestBooks(t *testing.T) {
 	} {
 		p.countDrops(step.drops, step.old, step.now)
 	}
-	if p.lost != 16 || p.cut != 5 || p.unexpected != 4 {
-		t.Errorf("lost %d, cut %d, unexpected %d, want 16, 5, 4", p.lost, p.cut, p.unexpected)
-	}
+	assert.Equal(t, uint64(16), p.lost)
+	assert.Equal(t, uint64(5), p.cut)
+	assert.Equal(t, p.unexpected, uint64(4))
 }
 
 func TestGone(t *testing.T) {
@@ -85,9 +85,9 @@ func TestGone(t *testing.T) {
 		{"and several when it leaves", statistics{queued: 1, backlog: 10 * 1514}, statistics{packets: 10, bytes: 10 * 1514}, 0, 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			if packets, bytes := purgedBetween(tt.before, tt.after); packets != tt.packets || bytes != tt.bytes {
-				t.Errorf("%d packets, %d bytes, want %d, %d", packets, bytes, tt.packets, tt.bytes)
-			}
+			packets, bytes := purgedBetween(tt.before, tt.after)
+			assert.Equal(t, tt.packets, packets)
+			assert.Equal(t, tt.bytes, bytes)
 		})
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -177,9 +178,11 @@ func TestLateness(t *testing.T) {
 		l.rtt(c, l.addr("n2"))
 	}
 	late, err := l.fabric.Lateness(l.ctx())
-	if err != nil || late.P50 < 0 || late.P50 > late.P99 || late.P99 > late.Max || late.Max == 0 {
-		t.Errorf("lateness %+v, %v", late, err)
-	}
+	assert.NoError(t, err)
+	assert.GreaterOrEqual(t, late.P50, 0.0)
+	assert.LessOrEqual(t, late.P50, late.P99)
+	assert.LessOrEqual(t, late.P99, late.Max)
+	assert.NotZero(t, late.Max)
 }
 
 // Buffers are also bounded in bytes, for delays and rates that allow more packets than there is
@@ -302,7 +305,7 @@ func TestDescriptionHasThePriorityThatTheKernelReports(t *testing.T) {
 	}
 	got := l.fabric.Describe().String()
 	form := regexp.MustCompile(`^userspace, packet sockets, (real-time \(SCHED_FIFO\)|nice -\d+|plain) priority$`)
-	if !form.MatchString(got) || strings.Contains(got, "real-time") != isRealTime {
-		t.Errorf("got %q, want the form %s and real-time = %t", got, form, isRealTime)
-	}
+	assert.Regexp(t, form, got, "want the form %s and real-time = %t", form, isRealTime)
+	assert.Equal(t, isRealTime, strings.Contains(got, "real-time"),
+		"want the form %s and real-time = %t", form, isRealTime)
 }

@@ -45,11 +45,11 @@ func TestAFloodedSwitchOnOneCPUTakesRequests(t *testing.T) {
 	// The switch needs far longer for the segments of a datagram than the sender does for the whole.
 	raw, err := c.SyscallConn()
 	require.NoError(t, err)
-	if failed := raw.Control(func(fd uintptr) {
+	failed := raw.Control(func(fd uintptr) {
 		err = unix.SetsockoptInt(int(fd), unix.SOL_UDP, unix.UDP_SEGMENT, 16)
-	}); failed != nil || err != nil {
-		t.Fatal(failed, err)
-	}
+	})
+	require.NoError(t, failed)
+	require.NoError(t, err)
 	flood, stop := context.WithTimeout(t.Context(), patience/2)
 	var sender sync.WaitGroup
 	defer sender.Wait()

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // superFrame builds the frame that the kernel delivers for payload bytes of a connection.
@@ -61,18 +63,17 @@ func TestSuperframe(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			tr := superframeOf(tt.frame)
-			if tr.segments != tt.segments || tr.bytes(tt.frame) != tt.bytes {
-				t.Errorf("%d segments, %d bytes, want %d and %d", tr.segments, tr.bytes(tt.frame), tt.segments, tt.bytes)
-			}
+			assert.Equal(t, tt.segments, tr.segments)
+			assert.Equal(t, tt.bytes, tr.bytes(tt.frame))
 		})
 	}
 }
 
 func TestRoutable(t *testing.T) {
 	f := superFrame(protoUDP, 10, 0)
-	if dst, ok := routable(f); !ok || dst != [4]byte{10, 0, 0, 2} {
-		t.Errorf("bound for %v, %v", dst, ok)
-	}
+	dst, ok := routable(f)
+	assert.True(t, ok)
+	assert.Equal(t, [4]byte{10, 0, 0, 2}, dst)
 	for n := range ipAt + 20 {
 		if _, ok := routable(f[:n]); ok {
 			t.Errorf("%d bytes are routable", n)
@@ -131,9 +132,9 @@ func checkRun(t *testing.T, tr superframe, dst, f []byte, from, to int) {
 		}
 		last := l4[13]&0x09 == 0x09
 		first := l4[13]&0x80 != 0
-		if last != (to == tr.segments) || first != (from == 0) || l4[13]&0x10 == 0 {
-			t.Errorf("flags %x", l4[13])
-		}
+		assert.Equal(t, to == tr.segments, last)
+		assert.Equal(t, from == 0, first)
+		assert.NotZero(t, l4[13]&0x10)
 	}
 	// The kernel completes the checksum from the sum of the pseudo-header.
 	pseudo := append(append([]byte{}, ip[12:20]...), 0, ip[9], byte(len(l4)>>8), byte(len(l4)))

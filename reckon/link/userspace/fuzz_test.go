@@ -3,6 +3,8 @@ package userspace
 import (
 	"encoding/binary"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // FuzzFrame takes frames apart as the switch does: whatever a host sends, each part lies within it.
@@ -29,9 +31,8 @@ func FuzzFrame(f *testing.F) {
 		}
 		s := superframeOf(frame)
 		setDestination(frame, [6]byte{1})
-		if s.segments < 1 || s.bytes(frame) < 0 {
-			t.Fatalf("%+v", s)
-		}
+		require.GreaterOrEqual(t, s.segments, 1)
+		require.GreaterOrEqual(t, s.bytes(frame), 0)
 		for from := 0; from < s.segments && from < 100; from++ {
 			part := frame
 			if s.segments > 1 {

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -140,8 +142,8 @@ func TestDueWithoutJitter(t *testing.T) {
 	if got, _ := p.dueTime(190, 1500); got != 191 {
 		t.Errorf("another shape: due at %d, want 191", got)
 	}
-	if p.draws.jitter.rng != nil || p.draws.reorder.rng != nil {
-		t.Error("something was drawn: other shapes' draws are shifted")
+	if assert.Nil(t, p.draws.jitter.rng, "something was drawn") {
+		assert.Nil(t, p.draws.reorder.rng, "something was drawn")
 	}
 }
 
@@ -159,16 +161,15 @@ func TestDueWithJitter(t *testing.T) {
 		low = min(low, x)
 		high = max(high, x)
 	}
-	if low < float64(d-j) || high > float64(d+j) {
-		t.Errorf("from %v to %v: outside %v ± %v", time.Duration(low), time.Duration(high), d, j)
-	}
+	assert.GreaterOrEqual(t, low, float64(d-j), "from %v to %v", time.Duration(low), time.Duration(high))
+	assert.LessOrEqual(t, high, float64(d+j), "from %v to %v", time.Duration(low), time.Duration(high))
 	sigma := float64(j) / math.Sqrt(3) / math.Sqrt(n)
 	if mean := sum / n; math.Abs(mean-float64(d)) > 5*sigma {
 		t.Errorf("mean %v, want %v", time.Duration(mean), d)
 	}
-	if reach := float64(j) * 0.99; low > float64(d)-reach || high < float64(d)+reach {
-		t.Errorf("from %v to %v: does not fill %v ± %v", time.Duration(low), time.Duration(high), d, j)
-	}
+	reach := float64(j) * 0.99
+	assert.LessOrEqual(t, low, float64(d)-reach, "from %v to %v: %v", time.Duration(low), time.Duration(high), j)
+	assert.GreaterOrEqual(t, high, float64(d)+reach, "from %v to %v: %v", time.Duration(low), time.Duration(high), j)
 }
 
 func TestLossDraws(t *testing.T) {
@@ -202,9 +203,8 @@ func TestPool(t *testing.T) {
 	var p pool
 	for _, n := range []int{1, 2048, 2049, 65560, maxFrame} {
 		x := p.get(n)
-		if len(x.frame) != n || cap(x.frame) != sizeClasses[x.class] {
-			t.Errorf("%d bytes: %d of %d in class %d", n, len(x.frame), cap(x.frame), x.class)
-		}
+		assert.Len(t, x.frame, n, "%d bytes", n)
+		assert.Equal(t, sizeClasses[x.class], cap(x.frame), "%d bytes", n)
 		p.put(x)
 		if y := p.get(n); y != x {
 			t.Error("a packet that is free was not used again")

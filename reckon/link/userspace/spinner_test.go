@@ -3,6 +3,9 @@ package userspace
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 const us = int64(time.Microsecond)
@@ -24,9 +27,9 @@ func TestLead(t *testing.T) {
 		for i := range 200 * len(c.late) {
 			p.observe(c.late[i%len(c.late)])
 		}
-		if got := p.lead(); got < c.least || got > c.most {
-			t.Errorf("%s: %d us, want %d to %d", c.name, got/us, c.least/us, c.most/us)
-		}
+		got := p.lead()
+		assert.GreaterOrEqual(t, got, c.least, "%s: %d, %d", c.name, c.least/us, c.most/us)
+		assert.LessOrEqual(t, got, c.most, "%s: %d, %d", c.name, c.least/us, c.most/us)
 	}
 }
 
@@ -45,9 +48,9 @@ func TestSpinningIsBounded(t *testing.T) {
 			awake += 10 * us
 		}
 	}
-	if most := 10*second/creditShare + maxCredit; awake > most || awake < most/2 {
-		t.Errorf("awake for %v of 10 s, want about %v", time.Duration(awake), time.Duration(most))
-	}
+	most := 10*second/creditShare + maxCredit
+	assert.LessOrEqual(t, awake, most)
+	assert.GreaterOrEqual(t, awake, most/2)
 }
 
 // A machine with one core never spins beyond minLead.
@@ -71,8 +74,9 @@ func TestWantedProcessorsAreLeftAlone(t *testing.T) {
 		crowded := now < 100*sampleInterval && now/sampleInterval%7 == 1 // seen now and then
 		p.recordSample(now, crowded)
 		spins := p.lead() > 0 || p.staysAwake(now, now)
-		if want := now >= 100*sampleInterval+contentionBackoff; spins != want && (want || now < 100*sampleInterval) {
-			t.Fatalf("at %d us: spins %v", now/us, spins)
+		if want := now >= 100*sampleInterval+contentionBackoff; spins != want {
+			require.False(t, want, "at %d us", now/us)
+			require.GreaterOrEqual(t, now, 100*sampleInterval, "at %d us", now/us)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -29,7 +30,7 @@ func TestUnreadPacketsMeetTheShapeOfTheirArrival(t *testing.T) {
 			require.NoError(t, err)
 		}
 	}
-	if got := l.counters(there); got.Packets != rounds*burst || got.Lost != rounds*burst/2 {
-		t.Errorf("got %+v, want %d packets, of which half are lost", got, rounds*burst)
-	}
+	got := l.counters(there)
+	assert.Equal(t, uint64(rounds*burst), got.Packets, "want %d packets, of which half are lost", rounds*burst)
+	assert.Equal(t, uint64(rounds*burst/2), got.Lost, "want %d packets, of which half are lost", rounds*burst)
 }

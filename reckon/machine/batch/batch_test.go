@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestMain(m *testing.M) {
@@ -65,13 +67,14 @@ func TestOnlyAnUndisturbedProcessIsUsedAgain(t *testing.T) {
 		var pool Pool
 		before, _, _ := run(&pool, "first", false)
 		_, output, status := run(&pool, c.command, c.kill)
-		if output, _, _ = strings.Cut(output, "\n\ngoroutine"); output != c.output || status != c.status {
-			t.Errorf("%q: got %q and status %d, want %q and %d", c.command, output, status, c.output, c.status)
-		}
+		output, _, _ = strings.Cut(output, "\n\ngoroutine")
+		assert.Equal(t, c.output, output, "%q", c.command)
+		assert.Equal(t, c.status, status, "%q", c.command)
 		after, output, status := run(&pool, "last", false)
-		if reused := after == before; reused != c.reused || output != "last" || status != 0 {
-			t.Errorf("after %q: got %q, status %d, reused %v; want last, 0, %v", c.command, output, status, reused, c.reused)
-		}
+		reused := after == before
+		assert.Equal(t, c.reused, reused, "after %q", c.command)
+		assert.Equal(t, "last", output, "after %q", c.command)
+		assert.Zero(t, status, "after %q", c.command)
 		pool.Close()
 	}
 }
@@ -84,18 +87,17 @@ func TestConcurrentCommandsKeepTheirOutput(t *testing.T) {
 		all.Go(func() {
 			for i := range 20 {
 				want := fmt.Sprint(job, i)
-				if _, got, status := run(&pool, want, false); got != want || status != 0 {
-					t.Errorf("got %q and status %d, want %q and 0", got, status, want)
-				}
+				_, got, status := run(&pool, want, false)
+				assert.Equal(t, want, got)
+				assert.Zero(t, status)
 			}
 		})
 	}
 	all.Wait()
 	idle := pool.idle
 	pool.Close()
-	if len(idle) == 0 || len(idle) > jobs {
-		t.Errorf("got %d processes, want 1 to %d", len(idle), jobs)
-	}
+	assert.NotEmpty(t, idle)
+	assert.LessOrEqual(t, len(idle), jobs)
 	for _, c := range idle {
 		if err := c.Kill(); !errors.Is(err, os.ErrProcessDone) {
 			t.Errorf("after Close: got %v, want a process that has ended", err)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -86,9 +87,9 @@ func (l *lab) send(t *testing.T, text string, arrives bool) {
 	}
 	l.in.SetReadDeadline(time.Now().Add(10 * time.Second))
 	buf := make([]byte, 2000)
-	if n, err := l.in.Read(buf); err != nil || string(buf[:n]) != text {
-		t.Fatalf("n2 received %.40q, %v, want %.40q", buf[:n], err, text)
-	}
+	n, err := l.in.Read(buf)
+	require.NoError(t, err)
+	require.Equal(t, text, string(buf[:n]))
 }
 
 // read lists the packets of a host's file: direction, payload, comments without their times.
@@ -159,16 +160,18 @@ func TestCapture(t *testing.T) {
 	if d := cmp.Diff([]string{"in one", "in two" + noted, "in four"}, l.read(t, "n2")); d != "" {
 		t.Errorf("n2: %s", d)
 	}
-	if len(accounts) != 2 || accounts[0].Packets != 4 || accounts[1].Packets != 3 || accounts[0].Dropped != 0 {
-		t.Errorf("accounts %+v", accounts)
+	if assert.Len(t, accounts, 2) {
+		assert.Equal(t, uint64(4), accounts[0].Packets)
+		assert.Equal(t, uint64(3), accounts[1].Packets)
+		assert.Zero(t, accounts[0].Dropped)
 	}
 	// Notes after the last packet are kept.
-	if b, err := os.ReadFile(filepath.Join(l.dir, "n2.pcapng")); err != nil || !strings.Contains(string(b), "phase done") {
-		t.Errorf("the last note is missing: %v", err)
-	}
-	if again, err := c.Close(); again != nil || err != nil {
-		t.Errorf("closed again: %v, %v", again, err)
-	}
+	b, err := os.ReadFile(filepath.Join(l.dir, "n2.pcapng"))
+	assert.NoError(t, err, "the last note is missing")
+	assert.Contains(t, string(b), "phase done", "the last note is missing")
+	again, err := c.Close()
+	assert.Nil(t, again, "closed again")
+	assert.NoError(t, err, "closed again")
 }
 
 // The packets that the fabric reports as dropped are marked, those and no others, with the reason.
@@ -202,9 +205,8 @@ func TestDropsAreMarked(t *testing.T) {
 	report := func() {
 		t.Helper()
 		drops, omitted, err := l.fabric.Drops(t.Context())
-		if err != nil || omitted != 0 {
-			t.Fatalf("%d omitted, %v", omitted, err)
-		}
+		require.NoError(t, err)
+		require.Zero(t, omitted)
 		c.Drops(drops)
 	}
 	const sent = 200
@@ -247,9 +249,10 @@ func TestDropsAreMarked(t *testing.T) {
 		"lost: n1>n2 is lossy": n.Lost - 1, "lost: n1>n2 drops packets above its MTU": 1,
 		"lost: n1>n2 has a full queue": n.Overflow, "lost: n1>n2 was cut while the packet was under way": 1,
 	}
-	if d := cmp.Diff(want, comments); d != "" || n.Lost < 2 || n.Overflow == 0 {
-		t.Errorf("counted %+v, marked: %s", n, d)
-	}
+	d := cmp.Diff(want, comments)
+	assert.Empty(t, d, "counted %+v, marked", n)
+	assert.GreaterOrEqual(t, n.Lost, uint64(2), "counted %+v, marked", n)
+	assert.NotZero(t, n.Overflow, "counted %+v, marked", n)
 }
 
 // A capture whose file is full lets the packets pass and counts them.
@@ -263,9 +266,10 @@ func TestCaptureIsFull(t *testing.T) {
 	accounts, err := c.Close()
 	require.NoError(t, err)
 	for _, a := range accounts {
-		if a.Packets == 0 || a.Unwritten == 0 || a.Packets+a.Unwritten+a.Dropped != sent || a.Bytes > capture.LeastLimit {
-			t.Errorf("%+v", a)
-		}
+		assert.NotZero(t, a.Packets, "%+v", a)
+		assert.NotZero(t, a.Unwritten, "%+v", a)
+		assert.Equal(t, uint64(sent), a.Packets+a.Unwritten+a.Dropped, "%+v", a)
+		assert.LessOrEqual(t, a.Bytes, int64(capture.LeastLimit), "%+v", a)
 	}
 }
 
@@ -277,7 +281,5 @@ func TestCaptureRefuses(t *testing.T) {
 	h := head
 	h.Interface = "eth7"
 	_, err = capture.Start(l.hub, capture.Config{Head: h, Limit: 1 << 20}, []capture.Source{{Host: l.hosts[0], File: f}})
-	if err == nil || !strings.Contains(err.Error(), "at n1: find interface eth7: no such device") {
-		t.Errorf("got %v", err)
-	}
+	assert.ErrorContains(t, err, "at n1: find interface eth7: no such device")
 }

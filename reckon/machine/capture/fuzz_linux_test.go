@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -33,9 +32,12 @@ func FuzzUpdates(f *testing.F) {
 			pieces.take(rest[:n])
 			rest = rest[n:]
 		}
-		if !reflect.DeepEqual(whole.changes, pieces.changes) || !reflect.DeepEqual(whole.drops, pieces.drops) || string(whole.partial) != string(pieces.partial) {
-			t.Fatalf("%+v in one piece, %+v in pieces of %d bytes", whole, pieces, int(size)+1)
-		}
+		require.Equal(t, pieces.changes, whole.changes,
+			"%+v in one piece, %+v in pieces of %d bytes", whole, pieces, int(size)+1)
+		require.Equal(t, pieces.drops, whole.drops,
+			"%+v in one piece, %+v in pieces of %d bytes", whole, pieces, int(size)+1)
+		require.Equal(t, string(pieces.partial), string(whole.partial),
+			"%+v in one piece, %+v in pieces of %d bytes", whole, pieces, int(size)+1)
 		if lines := strings.Count(string(text), "\n"); len(whole.changes) > lines {
 			t.Fatalf("%d changes in %d lines", len(whole.changes), lines)
 		}

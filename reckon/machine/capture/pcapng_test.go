@@ -13,6 +13,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
@@ -72,9 +73,12 @@ func blocks(t *testing.T, file []byte) (kinds []uint32) {
 			t.Fatalf("%d bytes are left over", len(file))
 		}
 		n := binary.LittleEndian.Uint32(file[4:])
-		if n%4 != 0 || n < 12 || int(n) > len(file) || binary.LittleEndian.Uint32(file[n-4:]) != n {
-			t.Fatalf("block %d is %d bytes long, and %d are left", len(kinds), n, len(file))
-		}
+		require.Zero(t, n%4, "block %d is %d bytes long, and %d are left", len(kinds), n, len(file))
+		require.GreaterOrEqual(t, n, uint32(12), "block %d is %d bytes long, and %d are left", len(kinds), n, len(file))
+		require.LessOrEqual(t, int(n), len(file),
+			"block %d is %d bytes long, and %d are left", len(kinds), n, len(file))
+		require.Equal(t, n, binary.LittleEndian.Uint32(file[n-4:]),
+			"block %d is %d bytes long, and %d are left", len(kinds), n, len(file))
 		kinds = append(kinds, binary.LittleEndian.Uint32(file))
 		file = file[n:]
 	}
@@ -120,9 +124,8 @@ type broken struct{}
 func (broken) Write([]byte) (int, error) { return 0, errors.New("no space left on device") }
 
 func TestBrokenDisk(t *testing.T) {
-	if _, err := capture.NewWriter(broken{}, head, 1<<20); err == nil || !strings.Contains(err.Error(), "no space left") {
-		t.Errorf("got %v", err)
-	}
+	_, err := capture.NewWriter(broken{}, head, 1<<20)
+	assert.ErrorContains(t, err, "no space left")
 }
 
 // What tshark and capinfos make of the file, if they are installed.

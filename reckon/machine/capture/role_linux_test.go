@@ -7,6 +7,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 )
@@ -39,7 +40,8 @@ func TestWhatPassedBeforeTheEndIsWritten(t *testing.T) {
 	}
 	p.ring.next = 0
 	r := recorder{updates: updates{over: true}, files: []*hostFile{p}}
-	if err := r.finish(end); err != nil || file.packets != before {
-		t.Errorf("%d packets were written, %v; want %d", file.packets, err, before)
+	err = r.finish(end)
+	if assert.NoError(t, err) {
+		assert.Equal(t, uint64(before), file.packets)
 	}
 }

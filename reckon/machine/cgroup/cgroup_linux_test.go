@@ -6,12 +6,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -147,9 +147,9 @@ func TestMemoryThatWasThere(t *testing.T) {
 		t.Error(err)
 	}
 	if line, err := out.ReadString('\n'); err == nil { // the kernel ends it, or the program that it pipes through
-		if seen, err := g.Kept(); err != nil || !strings.Contains(seen, "of memory") {
-			t.Errorf("it says %q, and %s (%v)", line, seen, err)
-		}
+		seen, err := g.Kept()
+		assert.NoError(t, err, "it says %q, and %s (%v)", line, seen, err)
+		assert.Contains(t, seen, "of memory", "it says %q, and %s (%v)", line, seen, err)
 	}
 	if err := g.Remove(); err != nil {
 		t.Error(err)

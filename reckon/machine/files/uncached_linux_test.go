@@ -31,12 +31,15 @@ func TestReadsAnyRange(t *testing.T) {
 			want := make([]byte, length)
 			n, err := r.ReadAt(got, offset)
 			wantN, wantErr := bytes.NewReader(content).ReadAt(want, offset)
-			if n != wantN || err != wantErr || !bytes.Equal(got, want) {
-				t.Fatalf("%d bytes at %d of %d: read %d, %v; want %d, %v", length, offset, size, n, err, wantN, wantErr)
-			}
-			if view, err := r.View(make([]byte, length), offset); err != wantErr || !bytes.Equal(view, want) {
-				t.Fatalf("the view of %d bytes at %d of %d differs: %v", length, offset, size, err)
-			}
+			require.Equal(t, wantN, n, "%d bytes at %d of %d", length, offset, size)
+			require.True(t, err == wantErr,
+				"%d bytes at %d of %d: read %d, %v; want %d, %v", length, offset, size, n, err, wantN, wantErr)
+			require.True(t, bytes.Equal(got, want),
+				"%d bytes at %d of %d: read %d, %v; want %d, %v", length, offset, size, n, err, wantN, wantErr)
+			view, err := r.View(make([]byte, length), offset)
+			require.True(t, err == wantErr, "the view of %d bytes at %d of %d differs: %v", length, offset, size, err)
+			require.True(t, bytes.Equal(view, want),
+				"the view of %d bytes at %d of %d differs: %v", length, offset, size, err)
 		}
 	}
 }

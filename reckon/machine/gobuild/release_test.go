@@ -3,6 +3,8 @@ package gobuild
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestAReleaseHasTheDefaultsOfItsOwnGo(t *testing.T) {
@@ -14,8 +16,9 @@ func TestAReleaseHasTheDefaultsOfItsOwnGo(t *testing.T) {
 		{"go 1.27.0", "default=go1.27", ""},
 	} {
 		godebug, tags, err := releaseDefaults([]byte("module example.org/store\n" + tc.directives + "\n"))
-		if got := strings.Join(godebug, " "); err != nil || got != tc.godebug || tags != tc.tags {
-			t.Errorf("%q: got %q, %q and %v, want %q and %q", tc.directives, got, tags, err, tc.godebug, tc.tags)
-		}
+		got := strings.Join(godebug, " ")
+		assert.NoError(t, err, "%q", tc.directives)
+		assert.Equal(t, tc.godebug, got, "%q", tc.directives)
+		assert.Equal(t, tc.tags, tags, "%q", tc.directives)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -23,8 +24,10 @@ func TestKilledBuildIsSwept(t *testing.T) {
 	}
 	sweep(cache)
 	left, err := filepath.Glob(filepath.Join(cache, "*"))
-	if err != nil || len(left) != 2 || filepath.Base(left[0]) != "build-2" {
-		t.Errorf("left are %v, %v", left, err)
+	if assert.NoError(t, err) {
+		if assert.Len(t, left, 2) {
+			assert.Equal(t, "build-2", filepath.Base(left[0]))
+		}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 
@@ -52,9 +53,9 @@ func TestUnplugAndPlugAgain(t *testing.T) {
 	defer local.Close()
 	plugged := func(want bool) {
 		t.Helper()
-		if got, err := n1.Plugged(); err != nil || got != want {
-			t.Fatalf("plugged in: %v, %v", got, err)
-		}
+		got, err := n1.Plugged()
+		require.NoError(t, err, "plugged in")
+		require.Equal(t, want, got, "plugged in")
 	}
 	before := configuration(t, n1)
 	for range 3 {
@@ -72,9 +73,9 @@ func TestUnplugAndPlugAgain(t *testing.T) {
 			t.Fatalf("before:\n%s\nafter:\n%s", before, after)
 		}
 	}
-	if !strings.Contains(before, "neighbour "+host.Gateway.String()) || !strings.Contains(before, "address 10.0.0.1/32") {
-		t.Errorf("the configuration listed is incomplete:\n%s", before)
-	}
+	assert.Contains(t, before, "neighbour "+host.Gateway.String(),
+		"the configuration listed is incomplete:\n%s", before)
+	assert.Contains(t, before, "address 10.0.0.1/32", "the configuration listed is incomplete:\n%s", before)
 }
 
 // A reset ends the connections with the named peers, under either family, and nothing else.
@@ -116,24 +117,24 @@ func testReset(t *testing.T) {
 			}
 		}()
 	}
-	if n, err := n1.Connections(me); err != nil || n != len(ends) {
-		t.Fatalf("%d connections, %v", n, err)
-	}
-	if n, err := n1.Reset(me); err != nil || n == 0 {
-		t.Fatalf("%d were reset, %v", n, err)
-	}
+	n, err := n1.Connections(me)
+	require.NoError(t, err)
+	require.Equal(t, len(ends), n)
+	n, err = n1.Reset(me)
+	require.NoError(t, err)
+	require.NotZero(t, n)
 	for _, c := range ends {
 		if _, err := c.Read(make([]byte, 1)); !errors.Is(err, syscall.ECONNABORTED) && !errors.Is(err, syscall.ECONNRESET) {
 			t.Errorf("%s>%s reads %v", c.LocalAddr(), c.RemoteAddr(), err)
 		}
 		c.Close()
 	}
-	if n, err := n1.Connections(me); err != nil || n != 0 {
-		t.Errorf("%d connections are left, %v", n, err)
-	}
-	if n, err := n1.Connections(other); err != nil || n != len(kept) {
-		t.Errorf("of %d connections with another peer %d are left, %v", len(kept), n, err)
-	}
+	n, err = n1.Connections(me)
+	assert.NoError(t, err)
+	assert.Zero(t, n)
+	n, err = n1.Connections(other)
+	assert.NoError(t, err, "of %d connections with another peer %d are left, %v", len(kept), n, err)
+	assert.Equal(t, len(kept), n, "of %d connections with another peer %d are left, %v", len(kept), n, err)
 }
 
 func selfJoined(t *testing.T, h *host.Host, l net.Listener, from netip.Addr) []net.Conn {

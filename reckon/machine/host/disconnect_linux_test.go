@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -47,9 +48,9 @@ func TestResetWithoutSockDestroyWakesAnotherProcess(t *testing.T) {
 	_, err = served.Read(make([]byte, 1)) // cat has started
 	must(err)
 
-	if n, err := n1.Reset(server.Addr()); n != 1 || err != nil {
-		t.Fatalf("got %d resets (%v), want 1", n, err)
-	}
+	n, err := n1.Reset(server.Addr())
+	require.Equal(t, 1, n)
+	require.NoError(t, err)
 	if <-cat.Done(); cat.Err() == nil {
 		t.Errorf("cat: got a clean end %q, want an error", &complaint)
 	}
@@ -60,7 +61,7 @@ func TestResetWithoutSockDestroyWakesAnotherProcess(t *testing.T) {
 	queued, err := n1.Dial(t.Context(), "tcp", server.String())
 	must(err)
 	defer queued.Close()
-	if n, err := n1.Connections(netip.MustParseAddr("127.0.0.1")); n != 0 || err != nil {
-		t.Errorf("with a connection that is not accepted: got %d (%v), want 0", n, err)
-	}
+	n, err = n1.Connections(netip.MustParseAddr("127.0.0.1"))
+	assert.Zero(t, n, "with a connection that is not accepted")
+	assert.NoError(t, err, "with a connection that is not accepted")
 }

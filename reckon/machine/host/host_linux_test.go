@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 
@@ -59,8 +60,9 @@ func TestEveryGroupMayPing(t *testing.T) {
 		groups, err = os.ReadFile("/proc/sys/net/ipv4/ping_group_range")
 		return err
 	})
-	if err != nil || groups[0] != '0' || (string(groups) != "0\t0\n") != host.HasOtherUsers() {
-		t.Errorf("the groups are %q, %v", groups, err)
+	if assert.NoError(t, err) {
+		assert.Equal(t, byte('0'), groups[0])
+		assert.Equal(t, host.HasOtherUsers(), string(groups) != "0\t0\n")
 	}
 }
 
@@ -164,9 +166,11 @@ func TestStarIsAllOrNothing(t *testing.T) {
 	awaitLinks(t, hub, 6)
 	for i, h := range hosts {
 		want := host.Port{Name: h.Name(), Addr: addr(i + 1), Interface: h.Name(), MAC: h.Port().MAC}
-		if got := h.Port(); got.Name != want.Name || got.Addr != want.Addr || got.Interface != want.Interface || len(got.MAC) != 6 {
-			t.Errorf("port %+v, want %+v", got, want)
-		}
+		got := h.Port()
+		assert.Equal(t, want.Name, got.Name)
+		assert.True(t, got.Addr == want.Addr, "port %+v, want %+v", got, want)
+		assert.Equal(t, want.Interface, got.Interface)
+		assert.Len(t, got.MAC, 6)
 	}
 	require.NoError(t, host.CloseAll(hosts))
 	awaitLinks(t, hub, 1)

@@ -1,10 +1,10 @@
 package host
 
 import (
-	"errors"
 	"io/fs"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/vishvananda/netlink"
 )
 
@@ -21,8 +21,7 @@ func TestOnlyInterruptedDumpsAreRepeated(t *testing.T) {
 			}
 			return []int{calls}, tc.err
 		})
-		if got[0] != tc.wantCalls || !errors.Is(err, tc.err) {
-			t.Errorf("got the result of call %d and %v, want %+v", got[0], err, tc)
-		}
+		assert.Equal(t, tc.wantCalls, got[0], "%+v", tc)
+		assert.ErrorIs(t, err, tc.err, "%+v", tc)
 	}
 }

@@ -8,12 +8,12 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -154,9 +154,8 @@ func tree(t *testing.T) (cmd *exec.Cmd, out *bufio.Reader) {
 	require.NoError(t, r.SetReadDeadline(time.Now().Add(30*time.Second)))
 	out = bufio.NewReader(r)
 	line, err := out.ReadString('\n')
-	if err != nil || line != "up 1\n" {
-		t.Fatalf("the runner said %q, %v", line, err)
-	}
+	require.NoError(t, err)
+	require.Equal(t, "up 1\n", line)
 	return cmd, out
 }
 
@@ -185,9 +184,9 @@ func TestKillOfTheOutermostEndsEverything(t *testing.T) {
 		}
 		require.NoError(t, cmd.Process.Kill())
 		// The pipe ends when the last process that could write to it has ended.
-		if rest, err := io.ReadAll(out); err != nil || len(rest) > 0 {
-			t.Fatalf("after the kill: %q, %v", rest, err)
-		}
+		rest, err := io.ReadAll(out)
+		require.NoError(t, err, "after the kill")
+		require.Empty(t, rest, "after the kill")
 		for end := time.Now().Add(30 * time.Second); namespaces(t) > before; {
 			if time.Now().After(end) {
 				t.Fatalf("%d namespaces are left, %d before", namespaces(t), before)
@@ -208,9 +207,8 @@ func TestInterruptReachesTheRunner(t *testing.T) {
 		cmd, out := tree(t)
 		require.NoError(t, cmd.Process.Signal(s))
 		rest, err := io.ReadAll(out)
-		if err != nil || string(rest) != "interrupted\n" {
-			t.Errorf("%v: it said %q, %v", s, rest, err)
-		}
+		assert.NoError(t, err, "%v", s)
+		assert.Equal(t, "interrupted\n", string(rest), "%v", s)
 		if cmd.Wait(); cmd.ProcessState.ExitCode() != 7 {
 			t.Errorf("%v: %v, want the runner's own status 7", s, cmd.ProcessState)
 		}
@@ -221,9 +219,8 @@ func TestSettleRefusesWhoIsNotIsolated(t *testing.T) {
 	if host.Isolated() {
 		t.Fatal("isolated still, or again")
 	}
-	if err := host.Settle(); err == nil || !strings.Contains(err.Error(), "not isolated") {
-		t.Errorf("Settle: %v", err)
-	}
+	err := host.Settle()
+	assert.ErrorContains(t, err, "not isolated", "Settle")
 }
 
 // The lifeline alone suffices: here the thread that starts the runner lives on.
@@ -242,13 +239,13 @@ func TestLifeline(t *testing.T) {
 	require.NoError(t, cmd.Start())
 	w.Close()
 	out := bufio.NewReader(r)
-	if line, err := out.ReadString('\n'); err != nil || line != "up 1\n" {
-		t.Fatalf("the runner said %q, %v", line, err)
-	}
+	line, err := out.ReadString('\n')
+	require.NoError(t, err)
+	require.Equal(t, "up 1\n", line)
 	ours.Close() // as this process's death would
 	_, err = io.ReadAll(out)
 	require.NoError(t, err)
-	if err := cmd.Wait(); err == nil || cmd.ProcessState.ExitCode() != 137 {
-		t.Errorf("%v, want status 137", cmd.ProcessState)
-	}
+	err = cmd.Wait()
+	assert.Error(t, err)
+	assert.Equal(t, 137, cmd.ProcessState.ExitCode())
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -35,9 +36,9 @@ func start(t testing.TB, h *host.Host) (p *host.Process, in io.Writer, out *bufi
 	stdout.Close()
 	t.Cleanup(func() { w.Close(); r.Close() })
 	out = bufio.NewReader(r)
-	if line, err := out.ReadString('\n'); err != nil || line != "ready\n" {
-		t.Fatalf("the process said %q, %v", line, err)
-	}
+	line, err := out.ReadString('\n')
+	require.NoError(t, err)
+	require.Equal(t, "ready\n", line)
 	return p, w, out
 }
 
@@ -73,9 +74,8 @@ func TestKill(t *testing.T) {
 	if s := state(t, p); s != 0 {
 		t.Errorf("killed, it is in state %c", s)
 	}
-	if err := p.Err(); err == nil || !strings.Contains(err.Error(), "killed") {
-		t.Errorf("it ended with %v", err)
-	}
+	err := p.Err()
+	assert.ErrorContains(t, err, "killed")
 	if err := p.Pause(); err == nil {
 		t.Error("a dead process was paused")
 	}
@@ -98,9 +98,9 @@ func TestPauseAndResume(t *testing.T) {
 			t.Fatalf("written to, it is in state %c", s)
 		}
 		require.NoError(t, p.Resume())
-		if line, err := out.ReadString('\n'); err != nil || line != fmt.Sprintln(i) {
-			t.Fatalf("resumed, it said %q, %v", line, err)
-		}
+		line, err := out.ReadString('\n')
+		require.NoError(t, err, "resumed, it said %q, %v", line, err)
+		require.Equal(t, fmt.Sprintln(i), line, "resumed, it said %q, %v", line, err)
 	}
 	require.NoError(t, p.Pause())
 	require.NoError(t, p.Kill()) // also from a pause
@@ -114,9 +114,9 @@ func TestExitStatus(t *testing.T) {
 	})
 	require.NoError(t, err)
 	<-p.Done()
-	if p.State().ExitCode() != 3 || p.Err() == nil || out.String() != "hello\n" {
-		t.Errorf("status %v, error %v, output %q", p.State(), p.Err(), out.String())
-	}
+	assert.Equal(t, 3, p.State().ExitCode())
+	assert.Error(t, p.Err())
+	assert.Equal(t, "hello\n", out.String())
 	for _, c := range []host.Command{{}, {Path: "/no/such/program", Args: []string{"x"}}} {
 		if _, err := h.Start(c); err == nil {
 			t.Errorf("%+v was started", c)
@@ -148,14 +148,15 @@ func TestFreeze(t *testing.T) {
 	for range 20 {
 		p, in, out := start(t, h)
 		require.NoError(t, p.Freeze())
-		if all, stopped, err := p.Threads(); err != nil || all == 0 || stopped != all {
-			t.Errorf("%d of %d threads are stopped, %v", stopped, all, err)
-		}
+		all, stopped, err := p.Threads()
+		assert.NoError(t, err)
+		assert.NotZero(t, all)
+		assert.Equal(t, all, stopped)
 		require.NoError(t, p.Resume())
 		fmt.Fprintln(in, "on")
-		if line, err := out.ReadString('\n'); err != nil || line != "on\n" {
-			t.Errorf("it said %q, %v", line, err)
-		}
+		line, err := out.ReadString('\n')
+		assert.NoError(t, err)
+		assert.Equal(t, "on\n", line)
 		require.NoError(t, p.Kill())
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -82,9 +83,9 @@ func TestProcessInARootChangesOnlyWhatIsShared(t *testing.T) {
 			Stdout: &said, Stderr: &said,
 		})
 		require.NoError(t, err)
-		if err := p.Err(); err != nil || strings.Join(strings.Fields(said.String()), " ") != want {
-			t.Errorf("it said %q, %v; want %q", said.String(), err, want)
-		}
+		err = p.Err()
+		assert.NoError(t, err)
+		assert.Equal(t, want, strings.Join(strings.Fields(said.String()), " "))
 	}
 	if after := contents(root); !slices.Equal(before, after) {
 		t.Errorf("the root had %q, and has %q", before, after)
@@ -97,9 +98,9 @@ func TestProcessInARootChangesOnlyWhatIsShared(t *testing.T) {
 		t.Error("a program that is not there was started")
 	}
 	var text []byte
-	if err := h.Do(func() (err error) { text, err = os.ReadFile(hidden); return err }); err != nil || string(text) != "hidden" {
-		t.Errorf("the host reads %q, %v", text, err)
-	}
+	err := h.Do(func() (err error) { text, err = os.ReadFile(hidden); return err })
+	assert.NoError(t, err)
+	assert.Equal(t, "hidden", string(text))
 }
 
 func runScribe(t *testing.T, h *host.Host, c host.Command, paths ...string) string {
@@ -133,8 +134,9 @@ func TestUserOfARootCanUseItsOwnFiles(t *testing.T) {
 			t.Errorf("user %s: got %s, want %s", user, got, want)
 		}
 	}
-	if info, err := os.Stat(root + "/etc/store/conf"); err != nil || info.Sys().(*syscall.Stat_t).Uid != 77 {
-		t.Errorf("the owner in the root itself has changed: %v", err)
+	info, err := os.Stat(root + "/etc/store/conf")
+	if assert.NoError(t, err, "the owner in the root itself has changed") {
+		assert.Equal(t, uint32(77), info.Sys().(*syscall.Stat_t).Uid, "the owner in the root itself has changed")
 	}
 }
 
@@ -172,9 +174,9 @@ func TestContainerKeepsItsWritesAndLeavesItsSourcesUnchanged(t *testing.T) {
 		t.Errorf("the sources had %q, and have %q", before, after)
 	}
 	var name string
-	if err := h.Do(func() (err error) { name, err = os.Hostname(); return err }); err != nil || name == "web" {
-		t.Errorf("outside the container, the host name is %q, %v", name, err)
-	}
+	err = h.Do(func() (err error) { name, err = os.Hostname(); return err })
+	assert.NoError(t, err, "outside the container, the host name is %q, %v", name, err)
+	assert.NotEqual(t, "web", name, "outside the container, the host name is %q, %v", name, err)
 }
 
 func TestRootIsTried(t *testing.T) {
@@ -183,7 +185,8 @@ func TestRootIsTried(t *testing.T) {
 	if err := host.TryRoot(root); err != nil {
 		t.Error(err)
 	}
-	if err := host.TryRoot(root + "/etc/motd"); err == nil || !strings.HasPrefix(err.Error(), "enter the root ") {
-		t.Errorf("a file is entered with %v", err)
+	err := host.TryRoot(root + "/etc/motd")
+	if assert.Error(t, err) {
+		assert.True(t, strings.HasPrefix(err.Error(), "enter the root "), "a file is entered with %v", err)
 	}
 }

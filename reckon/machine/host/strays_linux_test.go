@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -169,10 +170,9 @@ func TestUser(t *testing.T) {
 	var out strings.Builder
 	p, err := h.Start(host.Command{Path: "sh", Args: []string{"sh", "-c", "id -un; stat -c %U .; touch made && stat -c %U made"}, User: "nobody", Dir: dir, Stdout: &out, Stderr: &out})
 	require.NoError(t, err)
-	if err := p.Err(); err != nil || out.String() != "nobody\nnobody\nnobody\n" {
-		t.Errorf("%v: %s", err, out.String())
-	}
-	if _, err := h.Start(host.Command{Path: "sh", Args: []string{"sh"}, User: "no-such-user"}); err == nil || !strings.Contains(err.Error(), "unknown user no-such-user") {
-		t.Errorf("got %v", err)
-	}
+	err = p.Err()
+	assert.NoError(t, err)
+	assert.Equal(t, "nobody\nnobody\nnobody\n", out.String())
+	_, err = h.Start(host.Command{Path: "sh", Args: []string{"sh"}, User: "no-such-user"})
+	assert.ErrorContains(t, err, "unknown user no-such-user")
 }

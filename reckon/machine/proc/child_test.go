@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/machine/proc"
 )
@@ -38,9 +39,9 @@ func TestRun(t *testing.T) {
 		<-ended
 		watched = true
 	})
-	if err == nil || err.Error() != "exit status 7" || !watched || out.String() != "["+role+" one two]\n" {
-		t.Errorf("%v, watched %t, output %q", err, watched, out.String())
-	}
+	assert.EqualError(t, err, "exit status 7")
+	assert.True(t, watched)
+	assert.Equal(t, "["+role+" one two]\n", out.String())
 }
 
 // watch may end the child.
@@ -52,9 +53,7 @@ func TestRunIsEndedByWatch(t *testing.T) {
 		}
 		<-ended
 	})
-	if err == nil || !strings.Contains(err.Error(), "killed") {
-		t.Errorf("got %v", err)
-	}
+	assert.ErrorContains(t, err, "killed")
 }
 
 // A child that cannot be started is an error, and nothing is watched.
@@ -62,7 +61,7 @@ func TestRunWithoutAProgram(t *testing.T) {
 	cmd := proc.Command(role)
 	cmd.Path = "/nowhere"
 	err := proc.Run(cmd, func(<-chan struct{}) { t.Error("it is watched") })
-	if err == nil || !strings.HasPrefix(err.Error(), "start "+role+": ") {
-		t.Errorf("got %v", err)
+	if assert.Error(t, err) {
+		assert.True(t, strings.HasPrefix(err.Error(), "start "+role+": "), "got %v", err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -37,9 +38,8 @@ func TestNeglect(t *testing.T) {
 	cmd.Stderr = log
 	require.NoError(t, cmd.Start())
 	over, seen, err := log.StopReading(cmd.Process.Pid)
-	if err != nil || seen == "" {
-		t.Fatalf("%q: %v", seen, err)
-	}
+	require.NoError(t, err)
+	require.NotEmpty(t, seen)
 	for deadline := time.Now().Add(time.Minute); ; { // until it sleeps, as the pipe is full
 		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", cmd.Process.Pid))
 		require.NoError(t, err)
@@ -50,9 +50,9 @@ func TestNeglect(t *testing.T) {
 			t.Fatalf("it goes on though nobody reads its log: %s", stat)
 		}
 	}
-	if seen, err := over(); err != nil || seen == "" {
-		t.Errorf("%q: %v", seen, err)
-	}
+	seen, err = over()
+	assert.NoError(t, err)
+	assert.NotEmpty(t, seen)
 	require.NoError(t, cmd.Process.Kill())
 	_ = cmd.Wait() // it was killed
 }

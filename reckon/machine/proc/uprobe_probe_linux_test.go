@@ -8,10 +8,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -26,12 +26,11 @@ func entered() { calls++ }
 func TestFind(t *testing.T) {
 	own, err := ExecutablePath("")
 	require.NoError(t, err)
-	if _, err := FindFunction(own, "github.com/reckon-bench/reckon/reckon/machine/proc.enterd"); err == nil || !strings.Contains(err.Error(), "no function") {
-		t.Errorf("a function that there is not: %v", err)
-	}
-	if _, err := FindFunction(own, "uprobe.entered"); err == nil || !strings.Contains(err.Error(), "github.com/reckon-bench/reckon/reckon/machine/proc.entered") {
-		t.Errorf("a function without its package's path: %v; want the right name", err)
-	}
+	_, err = FindFunction(own, "github.com/reckon-bench/reckon/reckon/machine/proc.enterd")
+	assert.ErrorContains(t, err, "no function", "a function that there is not")
+	_, err = FindFunction(own, "uprobe.entered")
+	assert.ErrorContains(t, err, "github.com/reckon-bench/reckon/reckon/machine/proc.entered",
+		"a function without its package's path: want the right name")
 	if _, err := FindFunction("/dev/null", "f"); err == nil {
 		t.Error("a file that is no program has functions")
 	}
@@ -61,13 +60,12 @@ func TestFindBehindC(t *testing.T) {
 	i := slices.IndexFunc(symbols, func(s elf.Symbol) bool { return s.Name == "main.f" })
 	section := file.Sections[symbols[i].Section]
 	want := symbols[i].Value - section.Addr + section.Offset
-	if at, err := FindFunction(program, "main.f"); at != want || err != nil {
-		t.Errorf("it begins at %#x, %v; want %#x", at, err, want)
-	}
+	at, err := FindFunction(program, "main.f")
+	assert.Equal(t, want, at)
+	assert.NoError(t, err)
 	build("-s")
-	if _, err := FindFunction(program, "main.f"); err == nil || !strings.Contains(err.Error(), "code in C") {
-		t.Errorf("stripped: %v", err)
-	}
+	_, err = FindFunction(program, "main.f")
+	assert.ErrorContains(t, err, "code in C", "stripped")
 }
 
 func TestProbe(t *testing.T) {
@@ -91,8 +89,8 @@ func TestProbe(t *testing.T) {
 	}
 	for range 300 { // more than a ring holds at once
 		entered()
-		if pid, err := p.Next(t.Context()); err != nil || pid != os.Getpid() {
-			t.Fatalf("process %d entered it (%v), want %d", pid, err, os.Getpid())
-		}
+		pid, err := p.Next(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, os.Getpid(), pid)
 	}
 }

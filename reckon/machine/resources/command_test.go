@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -54,9 +55,9 @@ func TestTicksCountTheWholeTreeAndNothingElse(t *testing.T) {
 		{"other work gets its ID", func() { set(7, 1, 500) }, 80, true},
 	} {
 		step.change()
-		if got, known := matrix.ticks(); got != step.want || known != step.known {
-			t.Errorf("%s: got %v, %v, want %v, %v", step.name, got, known, step.want, step.known)
-		}
+		got, known := matrix.ticks()
+		assert.Equal(t, step.want, got, step.name)
+		assert.Equal(t, step.known, known, step.name)
 	}
 }
 

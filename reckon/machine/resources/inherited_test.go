@@ -8,6 +8,7 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -78,9 +79,8 @@ func TestQuota(t *testing.T) {
 			cores = q.Cores
 			throttled = q.Throttled()
 		}
-		if cores != tc.cores || throttled != tc.throttled {
-			t.Errorf("%s: got %v cores, throttled for %v; want %v, %v", tc.name, cores, throttled, tc.cores, tc.throttled)
-		}
+		assert.Equal(t, tc.cores, cores, tc.name)
+		assert.Equal(t, tc.throttled, throttled, tc.name)
 	}
 }
 
@@ -92,8 +92,10 @@ func TestPressureIsThatOfTheLimitedGroup(t *testing.T) {
 	q.dir = t.TempDir()
 	const text = "some avg10=0.00 avg60=0.00 avg300=0.00 total=7\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=1\n"
 	require.NoError(t, os.WriteFile(q.dir+"/io.pressure", []byte(text), 0o666))
-	if io, cpu := q.Pressure("io").Some, q.Pressure("cpu").Some; io == nil || io.Total != 7 || cpu != nil {
-		t.Errorf("got %+v for io and %+v for cpu, want a total of 7 and nothing", io, cpu)
+	io, cpu := q.Pressure("io").Some, q.Pressure("cpu").Some
+	if assert.NotNil(t, io, "want a total of 7 and nothing") {
+		assert.Equal(t, uint64(7), io.Total, "want a total of 7 and nothing")
+		assert.Nil(t, cpu, "want a total of 7 and nothing")
 	}
 }
 

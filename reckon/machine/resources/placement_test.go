@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -26,9 +27,8 @@ func TestAllocate(t *testing.T) {
 	} {
 		t.Setenv(PlacementVariable, caller.Share(c.job, c.jobs).String())
 		got, err := AvailableCPUs().Allocate(c.nodes, c.perNode)
-		if (err != nil) != (c.want == "") || (err == nil && fmt.Sprint(got) != c.want) {
-			t.Errorf("%+v: got %v, %v", c, got, err)
-		}
+		assert.Equal(t, c.want == "", err != nil, "%+v", c)
+		assert.False(t, err == nil && fmt.Sprint(got) != c.want, "%+v: got %v, %v", c, got, err)
 		if early := caller.Check(c.nodes, c.perNode, c.jobs); (early == nil) != (err == nil) {
 			t.Errorf("%+v: Check returned %v, but Allocate returned %v", c, early, err)
 		}

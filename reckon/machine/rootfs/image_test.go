@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -18,16 +19,17 @@ func inspectOutput(config string) []byte {
 // Docker 29 omits the empty fields that earlier engines print as null.
 func TestImageWithoutVariablesIsDecoded(t *testing.T) {
 	for _, config := range []string{``, `, "Config": null`, `, "Config": {}`, `, "Config": {"Env": null}`} {
-		if got, err := decodeImage(inspectOutput(config)); err != nil || got.ID != "sha256:1" || got.Config.Env != nil {
-			t.Errorf("%q: got %+v, %v", config, got, err)
-		}
+		got, err := decodeImage(inspectOutput(config))
+		assert.NoError(t, err, "%q", config)
+		assert.Equal(t, "sha256:1", got.ID, "%q", config)
+		assert.Nil(t, got.Config.Env, "%q", config)
 	}
 }
 
 func TestImageForAnotherPlatformIsRefused(t *testing.T) {
 	_, err := decodeImage([]byte(`[{"Os": "windows", "Architecture": "amd64"}]`))
-	if err == nil || !strings.HasPrefix(err.Error(), "it is for windows/amd64; want ") {
-		t.Errorf("got %v", err)
+	if assert.Error(t, err) {
+		assert.True(t, strings.HasPrefix(err.Error(), "it is for windows/amd64; want "), "got %v", err)
 	}
 }
 

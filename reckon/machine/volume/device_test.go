@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -85,9 +86,9 @@ func TestTornWrites(t *testing.T) {
 			t.Fatal("half a sector was written")
 		}
 	}
-	if all := len(m) / DeviceSector; kept < all/4 || kept > 3*all/4 {
-		t.Errorf("%d of %d sectors were written", kept, all)
-	}
+	all := len(m) / DeviceSector
+	assert.GreaterOrEqual(t, kept, all/4, "%d of %d sectors were written", kept, all)
+	assert.LessOrEqual(t, kept, 3*all/4, "%d of %d sectors were written", kept, all)
 }
 
 // Each flaw does what it says, and nothing once it is gone.
@@ -101,26 +102,36 @@ func TestFlaws(t *testing.T) {
 		return d.read(make([]byte, DeviceSector), deviceBlock), d.write([]byte{1}, 0), d.flush()
 	}
 	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Delay: time.Second}})
-	if r, w, f := ask(); r != nil || w != nil || f != nil || len(slept) != 1 || slept[0] != time.Second {
-		t.Errorf("slow: %v %v %v, slept %v", r, w, f, slept)
+	r, w, f := ask()
+	if assert.NoError(t, r, "slow") {
+		if assert.NoError(t, w, "slow") {
+			if assert.NoError(t, f, "slow") {
+				if assert.Len(t, slept, 1, "slow") {
+					assert.Equal(t, time.Second, slept[0], "slow")
+				}
+			}
+		}
 	}
 	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskAllRequests} {
 		with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing, On: on, Share: 1}})
 		r, w, f := ask()
 		fails := func(kind reckon.DiskRequest) bool { return on == kind || on == reckon.DiskAllRequests }
-		if (r != nil) != fails(reckon.DiskReads) || (w != nil) != fails(reckon.DiskWrites) ||
-			(f != nil) != fails(reckon.DiskFlushes) {
-			t.Errorf("failing %s: %v %v %v", on, r, w, f)
-		}
+		assert.Equal(t, fails(reckon.DiskReads), r != nil, "failing %s", on)
+		assert.Equal(t, fails(reckon.DiskWrites), w != nil, "failing %s", on)
+		assert.Equal(t, fails(reckon.DiskFlushes), f != nil, "failing %s", on)
 	}
 	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector}, At: deviceBlock + 5})
-	if r, w, f := ask(); !errors.Is(r, syscall.EIO) || w != nil || f != nil || d.read(make([]byte, DeviceSector), deviceBlock+DeviceSector) != nil {
-		t.Errorf("a bad sector: %v %v %v", r, w, f)
+	r, w, f = ask()
+	assert.ErrorIs(t, r, syscall.EIO, "a bad sector")
+	if assert.NoError(t, w, "a bad sector") {
+		if assert.NoError(t, f, "a bad sector") {
+			assert.NoError(t, d.read(make([]byte, DeviceSector), deviceBlock+DeviceSector), "a bad sector")
+		}
 	}
 	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskRot}, At: deviceBlock + 5, Bit: 4})
-	if b := contents(t, d, deviceBlock, 10); b[5] != 4 || bytes.Count(b, []byte{0}) != 9 {
-		t.Errorf("rot: %v", b)
-	}
+	b := contents(t, d, deviceBlock, 10)
+	assert.Equal(t, byte(4), b[5], "rot")
+	assert.Equal(t, 9, bytes.Count(b, []byte{0}), "rot")
 	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskLying}})
 	require.NoError(t, d.write([]byte{7}, 0))
 	require.NoError(t, d.flush())
@@ -128,9 +139,11 @@ func TestFlaws(t *testing.T) {
 		t.Error("a disk that lies has flushed")
 	}
 	with()
-	if r, w, f := ask(); r != nil || w != nil || f != nil || len(slept) != 1 {
-		t.Errorf("well: %v %v %v", r, w, f)
-	}
+	r, w, f = ask()
+	assert.NoError(t, r, "well")
+	assert.NoError(t, w, "well")
+	assert.NoError(t, f, "well")
+	assert.Len(t, slept, 1, "well")
 }
 
 // A request to a disk that stalls returns once it does not any more.
@@ -165,8 +178,13 @@ func TestRecording(t *testing.T) {
 	require.NoError(t, d.write([]byte("after"), 0))
 	all, err := ReadDeviceRecording(path)
 	require.NoError(t, err)
-	if len(all) != 3 || all[0].At != 100 || string(all[0].Data) != "one" || all[1].Data != nil || len(all[2].Data) != 2*deviceBlock || all[2].When.Before(all[0].When) {
-		t.Errorf("%+v", all)
+	if assert.Len(t, all, 3) {
+		assert.Equal(t, int64(100), all[0].At)
+		assert.Equal(t, "one", string(all[0].Data))
+		if assert.Nil(t, all[1].Data) {
+			assert.Len(t, all[2].Data, 2*deviceBlock)
+			assert.False(t, all[2].When.Before(all[0].When), "%+v", all)
+		}
 	}
 }
 

@@ -6,10 +6,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -52,17 +52,16 @@ func TestDiskFaults(t *testing.T) {
 		ended := 0
 		stop := func() error { ended++; return nil }
 		end, seen, err := v.Inject(c.t, stop)
-		if err != nil || !strings.Contains(seen, c.seen) {
-			t.Fatalf("%v: %q, %v", c.t, seen, err)
-		}
+		require.NoError(t, err, "%v", c.t)
+		require.Contains(t, seen, c.seen, "%v", c.t)
 		over, err := end()
-		if err != nil || (ended != c.ends && (c.ends != ifAborted || ended > 1)) {
-			t.Fatalf("%v: is over: %q, %v; the process was ended %d times", c.t, over, err, ended)
-		}
+		require.NoError(t, err, "%v: is over: %q, %v; the process was ended %d times", c.t, over, err, ended)
+		require.False(t, ended != c.ends && (c.ends != ifAborted || ended > 1),
+			"%v: is over: %q, %v; the process was ended %d times", c.t, over, err, ended)
 		t.Logf("%v: %s; over: %s", c.t, seen, over)
-		if after, err := os.ReadFile(log); err != nil || !bytes.Equal(before, after) {
-			t.Fatalf("%v: the log has changed: %v", c.t, err)
-		}
+		after, err := os.ReadFile(log)
+		require.NoError(t, err, "%v", c.t)
+		require.True(t, bytes.Equal(before, after), "%v: the log has changed: %v", c.t, err)
 		err = errors.Join(v.probeWrite(), v.flushed.commitJournal())
 		require.NoError(t, err, "%v: the process was ended %d times, and the file system is still aborted", c.t, ended)
 	}
@@ -79,9 +78,8 @@ func TestMeasuredTimesFollowANewSegment(t *testing.T) {
 	defer next.Close()
 	require.NoError(t, unix.Fallocate(int(next.Fd()), 0, 0, 1<<20))
 	at, err := extents(next)
-	if err != nil || len(at) == 0 {
-		t.Fatalf("the segment is at %v, %v", at, err)
-	}
+	require.NoError(t, err)
+	require.NotEmpty(t, at)
 	known := func() bool {
 		v.mu.Lock()
 		defer v.mu.Unlock()
@@ -94,9 +92,9 @@ func TestMeasuredTimesFollowANewSegment(t *testing.T) {
 	}
 	begun := time.Now()
 	_, err = next.WriteString("entry")
-	if err := errors.Join(err, next.Sync()); err != nil || time.Since(begun) < 300*time.Millisecond {
-		t.Errorf("an fsync took %v, %v", time.Since(begun), err)
-	}
+	err = errors.Join(err, next.Sync())
+	assert.NoError(t, err)
+	assert.GreaterOrEqual(t, time.Since(begun), 300*time.Millisecond)
 }
 
 // What a disk that lies has flushed is lost with the power, and what was flushed before is not.
@@ -109,9 +107,8 @@ func TestLyingDiskLosesPower(t *testing.T) {
 	_, err = v.Cut(nil, nil)
 	require.NoError(t, err)
 	seen, err := v.On()
-	if err != nil || !strings.Contains(seen, "without some of what was flushed") {
-		t.Errorf("%q, %v", seen, err)
-	}
+	assert.NoError(t, err)
+	assert.Contains(t, seen, "without some of what was flushed")
 	if b, err := os.ReadFile(log); string(b) != "true" {
 		t.Errorf("what was flushed before: %q, %v", b, err)
 	}
@@ -148,12 +145,12 @@ func TestStalledDiskHasOtherFaults(t *testing.T) {
 		require.NoError(t, err)
 		responds, _, err := v.Inject(reckon.DiskFault{Kind: reckon.DiskStalled}, nothing)
 		require.NoError(t, err)
-		if seen, err := over(); err != nil || !strings.Contains(seen, "another fault stalls the disk") {
-			t.Errorf("%v is over: %q, %v", other, seen, err)
-		}
-		if seen, err := responds(); err != nil || !strings.Contains(seen, "the flush that hung has returned") {
-			t.Errorf("the disk responds again: %q, %v", seen, err)
-		}
+		seen, err := over()
+		assert.NoError(t, err, "%v is over", other)
+		assert.Contains(t, seen, "another fault stalls the disk", "%v is over", other)
+		seen, err = responds()
+		assert.NoError(t, err, "the disk responds again")
+		assert.Contains(t, seen, "the flush that hung has returned", "the disk responds again")
 	}
 }
 
@@ -164,9 +161,8 @@ func TestStalledDiskIsMounted(t *testing.T) {
 	require.NoError(t, err)
 	_, err = v.Cut(nil, nil)
 	require.NoError(t, err)
-	if _, err := v.On(); err == nil || !strings.Contains(err.Error(), "stalled") {
-		t.Errorf("a disk that stalls is mounted: %v", err)
-	}
+	_, err = v.On()
+	assert.ErrorContains(t, err, "stalled", "a disk that stalls is mounted")
 	mounted := make(chan error)
 	go func() {
 		_, err := v.On()
@@ -189,7 +185,7 @@ func TestLyingDiskIsWellBeforePowerReturns(t *testing.T) {
 	require.NoError(t, err)
 	_, err = well()
 	require.NoError(t, err)
-	if seen, err := v.On(); err != nil || !strings.Contains(seen, "without some of what was flushed") {
-		t.Errorf("%q, %v", seen, err)
-	}
+	seen, err := v.On()
+	assert.NoError(t, err)
+	assert.Contains(t, seen, "without some of what was flushed")
 }

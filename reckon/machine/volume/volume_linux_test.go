@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -114,9 +115,9 @@ func TestPowerCut(t *testing.T) {
 		seen, err = v.On()
 		require.NoError(t, err)
 		t.Log(seen)
-		if b, err := os.ReadFile(kept); err != nil || len(b) != 10_000+i {
-			t.Errorf("what was flushed: %d bytes, %v", len(b), err)
-		}
+		b, err := os.ReadFile(kept)
+		assert.NoError(t, err, "what was flushed")
+		assert.Len(t, b, 10_000+i, "what was flushed")
 		if b, _ := os.ReadFile(lost); len(b) > 0 {
 			t.Errorf("what was not flushed is there: %q", b)
 		}
@@ -156,15 +157,13 @@ func TestWitness(t *testing.T) {
 	v.flushed.last += 10
 	_, err := v.Cut(nothing, nothing)
 	require.NoError(t, err)
-	if _, err := v.On(); err == nil || !strings.Contains(err.Error(), "lost what was flushed") {
-		t.Errorf("a disk that lost what was flushed: %v", err)
-	}
+	_, err = v.On()
+	assert.ErrorContains(t, err, "lost what was flushed", "a disk that lost what was flushed")
 	w := made(t)
 	_, err = w.Cut(func() error { return syncAll(w.At) }, nothing)
 	require.NoError(t, err)
-	if _, err := w.On(); err == nil || !strings.Contains(err.Error(), "still there") {
-		t.Errorf("a power cut that lost nothing: %v", err)
-	}
+	_, err = w.On()
+	assert.ErrorContains(t, err, "still there", "a power cut that lost nothing")
 	w.Syncfs = true
 	_, err = w.Cut(func() error { return syncAll(w.At) }, nothing)
 	require.NoError(t, err)
@@ -186,8 +185,10 @@ func syncAll(at string) error {
 func TestTemplate(t *testing.T) {
 	image := filepath.Join(t.TempDir(), "image")
 	require.NoError(t, Format(image))
-	if info, err := os.Stat(image); err != nil || info.Size() != Size || info.Sys().(*syscall.Stat_t).Blocks*512 > 1<<20 {
-		t.Errorf("an empty disk: %v, %v", info, err)
+	info, err := os.Stat(image)
+	if assert.NoError(t, err, "an empty disk") {
+		assert.Equal(t, int64(Size), info.Size(), "an empty disk")
+		assert.LessOrEqual(t, info.Sys().(*syscall.Stat_t).Blocks*512, int64(1<<20), "an empty disk")
 	}
 	if !golden.Updating() {
 		return

@@ -1,10 +1,10 @@
 package preview_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -26,8 +26,8 @@ func TestThePreviewKillsThePlansFirstLeader(t *testing.T) {
 		p, err := plan.New(plan.Args{System: "etcd", Topology: "wan", Workload: "uniform", Fault: "leader"}, tc.flags)
 		require.NoError(t, err)
 		got := preview.Of(p)[0]
-		if !slices.Equal(got.Dead, []string{tc.dead}) || !strings.HasPrefix(got.Quorum, tc.wantQuorum) {
-			t.Errorf("%v: got %v dead and %q, want %s and %q", tc.flags, got.Dead, got.Quorum, tc.dead, tc.wantQuorum)
-		}
+		assert.Equal(t, []string{tc.dead}, got.Dead, "%v", tc.flags)
+		assert.True(t, strings.HasPrefix(got.Quorum, tc.wantQuorum),
+			"%v: got %v dead and %q, want %s and %q", tc.flags, got.Dead, got.Quorum, tc.dead, tc.wantQuorum)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -32,9 +33,8 @@ func TestFlagsThatTakeAwayAFaultsEffectAreWarnedOf(t *testing.T) {
 		p, err := planOfFault(c.fault, c.flags)
 		require.NoError(t, err)
 		got := strings.Join(preview.FlagWarnings(p), "\n")
-		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
-			t.Errorf("%s %v: got %q, want %q", c.fault, c.flags, got, c.want)
-		}
+		assert.Equal(t, c.want == "", got == "", "c.fault %s, c.flags %v", c.fault, c.flags)
+		assert.Contains(t, got, c.want, "c.fault %s, c.flags %v", c.fault, c.flags)
 	}
 }
 
@@ -60,9 +60,7 @@ func TestAFlagBesideATimelineIsRefusedWithItsKey(t *testing.T) {
 		{"lossy", "fault-netem", "loss 5%", `netem="loss 5%"`},
 	} {
 		_, err := planOfFault("timeline", plan.Flags{"faults": {c.entry}, c.flag: {c.value}})
-		if err == nil || !strings.Contains(err.Error(), "write "+c.key+" in") {
-			t.Errorf("--%s: got %v, want advice to write %s", c.flag, err, c.key)
-		}
+		assert.ErrorContains(t, err, "write "+c.key+" in", "--%s: want advice to write %s", c.flag, c.key)
 		if _, err := planOfFault("timeline", plan.Flags{"faults": {c.entry + " " + c.key}}); err != nil {
 			t.Error(err)
 		}

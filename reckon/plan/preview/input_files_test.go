@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -111,9 +112,8 @@ func TestOnlyATableItselfStatesItsUnitAndDirection(t *testing.T) {
 func TestWanUnitSettlesTheDirection(t *testing.T) {
 	for unit, want := range map[string]string{"rtt": "round trips of 90 to", "one-way": "delays of 90 to"} {
 		got, warnings := readInput(t, "wan-matrix", sitesTable+"\nNot one-way.\n", plan.Flags{"wan-unit": {unit}})
-		if !strings.Contains(got, want) || warnings != "" {
-			t.Errorf("--wan-unit %s: got %s and the warnings %q, want %s", unit, got, warnings, want)
-		}
+		assert.Contains(t, got, want, "--wan-unit %s", unit)
+		assert.Empty(t, warnings, "--wan-unit %s", unit)
 	}
 }
 
@@ -133,10 +133,8 @@ func TestARowThatBeginsWithASpreadsheetsErrorIsNamed(t *testing.T) {
 		} {
 			content := strings.Replace(tc.content, "X", cell, 1)
 			reading, warnings := readInput(t, tc.flag, content, nil)
-			if !strings.Contains(reading, tc.reading) || !strings.Contains(warnings, "spreadsheet error "+cell) {
-				t.Errorf("--%s %q: got %s and %q, want %q and the cell",
-					tc.flag, content, reading, warnings, tc.reading)
-			}
+			assert.Contains(t, reading, tc.reading, "--%s %q", tc.flag, content)
+			assert.Contains(t, warnings, "spreadsheet error "+cell, "--%s %q", tc.flag, content)
 		}
 	}
 	if _, got := readInput(t, "disk-distribution", "#N/A means none\n#1, of two\n3\n", nil); got != "" {
@@ -155,13 +153,12 @@ func TestAFaultTakesATotalLossInEitherSyntax(t *testing.T) {
 		return fmt.Sprint(preview.Of(p)), nil
 	}
 	want, err := planned(plan.Flags{"fault-loss": {"100"}})
-	if err != nil || !strings.Contains(want, "✗") {
-		t.Fatalf("--fault-loss 100: got %s, %v, want a cut", want, err)
-	}
+	require.NoError(t, err, "--fault-loss 100")
+	require.Contains(t, want, "✗", "--fault-loss 100")
 	for _, line := range []string{"loss 100%", "delay 5ms loss 100%", "tc qdisc add dev eth0 root netem loss 100"} {
-		if got, err := planned(plan.Flags{"fault-netem": {line}}); got != want || err != nil {
-			t.Errorf("%s: got %s, %v, want %s", line, got, err, want)
-		}
+		got, err := planned(plan.Flags{"fault-netem": {line}})
+		assert.Equal(t, want, got, line)
+		assert.NoError(t, err, line)
 	}
 	for _, refused := range []plan.Flags{
 		{"netem": {"loss 100%"}}, {"fault-netem": {"corrupt 100%"}},

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 )
@@ -39,8 +41,8 @@ func TestAnOperationTimeoutBelowTheRouteIsWarnedOf(t *testing.T) {
 			continue
 		}
 		got := strings.Join(preview.FlagWarnings(p), "\n")
-		if warns := strings.Contains(got, "--op-timeout"); warns != (tc.want != "") || !strings.Contains(got, tc.want) {
-			t.Errorf("%s %s: got %q, want %q", tc.args, tc.flags, got, tc.want)
-		}
+		warns := strings.Contains(got, "--op-timeout")
+		assert.Equal(t, tc.want != "", warns, "tc.args %s, tc.flags %s", tc.args, tc.flags)
+		assert.Contains(t, got, tc.want, "tc.args %s, tc.flags %s", tc.args, tc.flags)
 	}
 }

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -101,8 +101,9 @@ func TestWarnsOfAFaultOnADeadNode(t *testing.T) {
 			return reckon.Injection{Heal: heal}, err
 		}
 		got := Warnings(planOf(t, 3, 1, script{injectionAt(1, 9, killsLeader)}, script{injectionAt(1, 9, jump)}))
-		if len(got) != want || (want > 0 && !strings.HasPrefix(got[0], `f2 tests nothing: fault "f1" keeps`)) {
-			t.Errorf("n%d: got %q, want %d warnings", node+1, got, want)
+		if assert.Len(t, got, want, "n%d", node+1) {
+			assert.False(t, want > 0 && !strings.HasPrefix(got[0], `f2 tests nothing: fault "f1" keeps`),
+				"n%d: got %q, want %d warnings", node+1, got, want)
 		}
 	}
 }
@@ -114,8 +115,9 @@ func TestWaysToEnd(t *testing.T) {
 			heal, err := c.Nodes()[0].Hold(ctx, end)
 			return reckon.Injection{Detail: "ended n1", Heal: heal}, err
 		})})
-		if len(all) != 1 || !slices.Equal(all[0].Dead, []string{"n1"}) || all[0].Leader != "n2" {
-			t.Errorf("%v: %v", end, all)
+		if assert.Len(t, all, 1, "%v", end) {
+			assert.Equal(t, []string{"n1"}, all[0].Dead, "%v", end)
+			assert.Equal(t, "n2", all[0].Leader, "%v", end)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -93,9 +94,8 @@ func TestWarningsBeforeARun(t *testing.T) {
 			p, err := plan.New(runArgs, flags)
 			require.NoError(t, err, tc.line)
 			got := AllWarnings(p)
-			if len(got) != min(1, len(tc.want)) || !strings.Contains(strings.Join(got, ""), tc.want) {
-				t.Errorf("%s, seed %s: got %q, want %q", tc.line, seed, got, tc.want)
-			}
+			assert.Len(t, got, min(1, len(tc.want)), "%s, seed %s", tc.line, seed)
+			assert.Contains(t, strings.Join(got, ""), tc.want, "%s, seed %s", tc.line, seed)
 		}
 	}
 }

@@ -1,6 +1,10 @@
 package simplify
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
 
 func TestAlike(t *testing.T) {
 	const (
@@ -14,8 +18,7 @@ func TestAlike(t *testing.T) {
 		a, b string
 		want bool
 	}{{crash, again, true}, {denied, other, true}, {crash, slow, false}, {slow, denied, false}} {
-		if IsSameFailure(c.a, c.b) != c.want || IsSameFailure(c.b, c.a) != c.want {
-			t.Errorf("%.40q and %.40q: want %t", c.a, c.b, c.want)
-		}
+		assert.Equal(t, c.want, IsSameFailure(c.a, c.b), "%.40q and %.40q", c.a, c.b)
+		assert.Equal(t, c.want, IsSameFailure(c.b, c.a), "%.40q and %.40q", c.a, c.b)
 	}
 }

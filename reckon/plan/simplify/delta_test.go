@@ -3,6 +3,8 @@ package simplify
 import (
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // Minimize finds a set from which nothing can be left out, with few questions.
@@ -20,8 +22,7 @@ func TestMinimize(t *testing.T) {
 			got = keep
 			return true
 		})
-		if !slices.Equal(got, needed) || asked > 200 {
-			t.Errorf("got %v with %d questions, want %v", got, asked, needed)
-		}
+		assert.True(t, slices.Equal(got, needed), "got %v with %d questions, want %v", got, asked, needed)
+		assert.LessOrEqual(t, asked, 200, "%v", needed)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 )
 
@@ -17,9 +19,9 @@ func TestReduceToNoFault(t *testing.T) {
 		runs++
 		return c.Args.Fault != "none" || len(c.Flags["mtbf"]) == 0 // which the fault none refuses
 	})
-	if got := strings.Join(small.Arguments(), " "); !strings.HasPrefix(got, "etcd simple uniform none") || runs > 12 {
-		t.Errorf("%s after %d runs", got, runs)
-	}
+	got := strings.Join(small.Arguments(), " ")
+	assert.True(t, strings.HasPrefix(got, "etcd simple uniform none"), "%s after %d runs", got, runs)
+	assert.LessOrEqual(t, runs, 12)
 }
 
 // What does not matter goes, and what does stays: here a killed leader, three members, and one of the

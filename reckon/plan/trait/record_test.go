@@ -3,6 +3,8 @@ package trait
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -23,8 +25,8 @@ func TestImpliedTraitsAreThoseOfTheFaults(t *testing.T) {
 	}
 	for fault, want := range implied {
 		w, _ := registeredFault(fault)
-		if got := w.Traits & recorded; got != want || ToRecord(fault) != nil {
-			t.Errorf("%s: got the traits %b and the record %q, want %b and none", fault, got, ToRecord(fault), want)
-		}
+		got := w.Traits & recorded
+		assert.Equal(t, want, got, fault)
+		assert.Nil(t, ToRecord(fault), fault)
 	}
 }

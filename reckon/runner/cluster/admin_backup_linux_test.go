@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -168,8 +169,9 @@ func TestARunThatIsCutShortDoesNotWaitForItsBackup(t *testing.T) {
 		require.NoError(t, err)
 		cutShort(cause)
 		healCtx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		if err := heal(healCtx); err != nil || healCtx.Err() != nil {
-			t.Errorf("%v: the heal returned %v, and its context has %v; want neither error", cause, err, healCtx.Err())
+		err = heal(healCtx)
+		if assert.NoError(t, err, "%v", cause) {
+			assert.NoError(t, healCtx.Err(), "%v", cause)
 		}
 		cancel()
 		if !slices.Equal(got, want) {

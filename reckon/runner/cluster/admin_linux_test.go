@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -35,9 +36,10 @@ func TestFailedHealIsRecordedAtOnce(t *testing.T) {
 	heal, err := a.Do(t.Context(), unseen{}, "n2", admin.Promote) // the store has no learners
 	require.NoError(t, err)
 	err = heal(t.Context())
-	if err == nil || last.Kind != history.Missed || last.End != history.EndHealed || last.Subject != "n2" {
-		t.Errorf("the heal returned %v, and recorded %v", err, last)
-	}
+	assert.Error(t, err, "the heal returned %v, and recorded %v", err, last)
+	assert.Equal(t, history.Missed, last.Kind, "the heal returned %v, and recorded %v", err, last)
+	assert.Equal(t, history.EndHealed, last.End, "the heal returned %v, and recorded %v", err, last)
+	assert.Equal(t, "n2", last.Subject, "the heal returned %v, and recorded %v", err, last)
 }
 
 func TestTheDeadlineDoesNotReplaceTheLastError(t *testing.T) {

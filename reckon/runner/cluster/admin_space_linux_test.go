@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -56,9 +57,9 @@ func TestFilledAndKilled(t *testing.T) {
 		o := operate(t, running)
 		o.System = &quota{err: errors.New("connection reset")}
 		_, err := o.Do(t.Context(), unseen{}, "n2", admin.Fill)
-		if err == nil || errors.Is(err, reckon.ErrNotReady) != notReady || o.Filled.Load() != 0 {
-			t.Errorf("%s runs: %v; filled %d times", running, err, o.Filled.Load())
-		}
+		assert.Error(t, err, "%s runs", running)
+		assert.Equal(t, notReady, errors.Is(err, reckon.ErrNotReady), "%s runs", running)
+		assert.Zero(t, o.Filled.Load(), "%s runs", running)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -102,9 +103,8 @@ func TestLateAnswerOfAKilledNode(t *testing.T) {
 	}
 	b.hold(t, 0, reckon.Dead)
 	n1.recordStatus(reckon.Status{Ready: true, Leader: true, Term: 1}, nil)
-	if b.Monitor.Leading().Node != "" || b.Monitor.Node("n1").Up {
-		t.Errorf("a dead node leads: %v, up %v", b.Monitor.Leading(), b.Monitor.Node("n1").Up)
-	}
+	assert.Empty(t, b.Monitor.Leading().Node, "a dead node leads")
+	assert.False(t, b.Monitor.Node("n1").Up, "a dead node leads")
 }
 
 // One that someone else has stopped makes the run no result; one that an injection holds paused does
@@ -134,13 +134,11 @@ func TestUnaskedEnd(t *testing.T) {
 	b := newBed(t, "n1")
 	require.NoError(t, b.find("n1").process.Kill()) // behind the cluster's back
 	err := b.await(t.Context(), func(clusterstate.View) error { return errors.New("never") })
-	if err == nil || !strings.Contains(err.Error(), "n1 ended by itself") {
-		t.Errorf("got %v", err)
-	}
+	assert.ErrorContains(t, err, "n1 ended by itself")
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if len(b.events) == 0 || !strings.HasPrefix(b.events[0], "harness  n1 ended by itself") {
-		t.Errorf("events %q", b.events)
+	if assert.NotEmpty(t, b.events) {
+		assert.True(t, strings.HasPrefix(b.events[0], "harness  n1 ended by itself"), "events %q", b.events)
 	}
 }
 
@@ -181,8 +179,8 @@ func TestEndsByItself(t *testing.T) {
 		require.NoError(t, n.process.Signal(c.signal))
 		_ = b.await(t.Context(), func(clusterstate.View) error { return errors.New("never") })
 		b.mu.Lock()
-		if len(b.events) == 0 || !strings.HasPrefix(b.events[0], c.want) {
-			t.Errorf("%s: %q, want %q", c.name, b.events, c.want)
+		if assert.NotEmpty(t, b.events, c.name) {
+			assert.True(t, strings.HasPrefix(b.events[0], c.want), "%s: %q, want %q", c.name, b.events, c.want)
 		}
 		b.mu.Unlock()
 	}
@@ -201,8 +199,8 @@ func TestEndsByItselfAtLast(t *testing.T) {
 	b.Close()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if len(b.events) != 1 || !strings.HasPrefix(b.events[0], "ended n1 signal: aborted") {
-		t.Errorf("events %q", b.events)
+	if assert.Len(t, b.events, 1) {
+		assert.True(t, strings.HasPrefix(b.events[0], "ended n1 signal: aborted"), "events %q", b.events)
 	}
 }
 
@@ -233,9 +231,7 @@ func TestHoldsSayWhatIs(t *testing.T) {
 		}
 	}
 	_, err := b.ViewFor(clusterstate.ByHand, nil).Nodes()[0].Hold(t.Context(), reckon.Paused)
-	if err == nil || !strings.Contains(err.Error(), "pause n1: it is dead, held so by fault 1, fault 2") {
-		t.Errorf("a dead node is paused by hand: %v", err)
-	}
+	assert.ErrorContains(t, err, "pause n1: it is dead, held so by fault 1, fault 2", "a dead node is paused by hand")
 	b.hold(t, 2, reckon.Paused)()
 	if want := "verified n1 struck: n1 is dead, held so by fault 1, fault 2, and is stopped as soon as it is started"; !b.said(want) {
 		t.Errorf("nobody said %q: %q", want, b.events)
@@ -272,9 +268,7 @@ func TestAPauseIsLookedAt(t *testing.T) {
 	b.hold(t, 0, reckon.Paused)
 	require.NoError(t, b.find("n1").process.Resume())
 	_, err := b.ViewFor(1, nil).Nodes()[0].Hold(t.Context(), reckon.Paused)
-	if err == nil || !strings.Contains(err.Error(), "1 of 1 threads") {
-		t.Errorf("got %v", err)
-	}
+	assert.ErrorContains(t, err, "1 of 1 threads")
 	if got := b.find("n1").holds.By(reckon.Paused); len(got) != 1 {
 		t.Errorf("a hold that failed holds: %v", got)
 	}
@@ -307,10 +301,9 @@ func TestNobodyKillsWhatHasEnded(t *testing.T) {
 	b := newBed(t, "n1")
 	n := b.find("n1")
 	require.NoError(t, n.process.Kill())
-	if _, err := b.ViewFor(0, nil).Nodes()[0].Hold(t.Context(), reckon.Dead); !errors.Is(err, reckon.ErrNotReady) ||
-		!strings.Contains(err.Error(), "its process has ended by itself") {
-		t.Errorf("got %v", err)
-	}
+	_, err := b.ViewFor(0, nil).Nodes()[0].Hold(t.Context(), reckon.Dead)
+	assert.ErrorIs(t, err, reckon.ErrNotReady)
+	assert.ErrorContains(t, err, "its process has ended by itself")
 	if left := b.Undo(t.Context(), 0); left != "" {
 		t.Errorf("an injection that failed left %s", left)
 	}
@@ -341,9 +334,8 @@ func TestHoldAll(t *testing.T) {
 	n2.killed = true // its end is no event: it is to be found at the injection
 	n2.mu.Unlock()
 	require.NoError(t, n2.process.Kill())
-	if _, err := v.HoldAll(t.Context(), v.Nodes(), reckon.Dead); err == nil || !strings.Contains(err.Error(), "kill n2: its process has ended by itself") {
-		t.Errorf("got %v", err)
-	}
+	_, err = v.HoldAll(t.Context(), v.Nodes(), reckon.Dead)
+	assert.ErrorContains(t, err, "kill n2: its process has ended by itself")
 	if got := states(); !slices.Equal(got, []string{"running", "running", "running"}) {
 		t.Errorf("after one could not be held they are %v", got)
 	}

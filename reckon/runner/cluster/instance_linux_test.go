@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 )
 
@@ -57,8 +59,8 @@ func TestWorkerRunsAgainAfterAPowerCut(t *testing.T) {
 			}
 			_, err = release()
 		}
-		if got := strings.Join(log.steps, ", "); got != want || (err != nil) != (failsAt != "") {
-			t.Errorf("failing at %q: got %q (%v), want %q", failsAt, got, err, want)
-		}
+		got := strings.Join(log.steps, ", ")
+		assert.Equal(t, want, got, "failing at %q", failsAt)
+		assert.Equal(t, failsAt != "", err != nil, "failing at %q", failsAt)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -32,13 +33,14 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 	first := b.ViewFor(0, told)
 	second := b.ViewFor(1, told)
 	n, err := first.Leader(t.Context())
-	if err != nil || n.Name() != "n1" {
-		t.Fatalf("%v leads, %v", n, err)
-	}
+	require.NoError(t, err)
+	require.Equal(t, "n1", n.Name())
 	_, err = n.Hold(t.Context(), reckon.Dead)
 	require.NoError(t, err)
-	if n, err := second.Leader(t.Context()); err != nil || n.Name() != "n1" || n.State() != reckon.Running {
-		t.Errorf("the second is told that %v led, %v", n, err)
+	n, err = second.Leader(t.Context())
+	if assert.NoError(t, err, "the second is told that %v led, %v", n, err) {
+		assert.Equal(t, "n1", n.Name(), "the second is told that %v led, %v", n, err)
+		assert.Equal(t, reckon.Running, n.State(), "the second is told that %v led, %v", n, err)
 	}
 	if got := b.ViewFor(2, b.TakeSnapshot()).Nodes()[0].State(); got != reckon.Dead {
 		t.Errorf("a later injection is told that n1 is %s", got)
@@ -50,12 +52,14 @@ func TestTheSnapshotIsOfBefore(t *testing.T) {
 	}
 	later := b.TakeSnapshot() // has no leader, so its views share the first that one of them finds
 	b.find("n2").recordStatus(reckon.Status{Ready: true, Leader: true, Term: 2}, nil)
-	if n, err := b.ViewFor(3, later).Leader(t.Context()); err != nil || n.Name() != "n2" {
-		t.Errorf("%v leads, %v", n, err)
+	n, err = b.ViewFor(3, later).Leader(t.Context())
+	if assert.NoError(t, err) {
+		assert.Equal(t, "n2", n.Name())
 	}
 	b.find("n2").recordStatus(reckon.Status{Ready: true}, nil)
-	if n, err := b.ViewFor(4, later).Leader(ctx); err != nil || n.Name() != "n2" {
-		t.Errorf("the next is told that %v leads, %v", n, err)
+	n, err = b.ViewFor(4, later).Leader(ctx)
+	if assert.NoError(t, err, "the next is told that %v leads, %v", n, err) {
+		assert.Equal(t, "n2", n.Name(), "the next is told that %v leads, %v", n, err)
 	}
 }
 
@@ -80,9 +84,11 @@ func TestWhenAViewActed(t *testing.T) {
 	release, err := v.Nodes()[0].Hold(t.Context(), reckon.Dead)
 	require.NoError(t, err)
 	first, ok := v.FirstActionTime()
-	if held := b.Clock.Now(); !ok || first < before || first >= held {
-		t.Errorf("it acted at %v, %v; it was asked at %v and held at %v", first, ok, before, held)
-	}
+	held := b.Clock.Now()
+	assert.True(t, ok, "it acted at %v, %v; it was asked at %v and held at %v", first, ok, before, held)
+	assert.GreaterOrEqual(t, first, before,
+		"it acted at %v, %v; it was asked at %v and held at %v", first, ok, before, held)
+	assert.Less(t, first, held, "it acted at %v, %v; it was asked at %v and held at %v", first, ok, before, held)
 	require.NoError(t, release(t.Context()))
 	_, err = v.Nodes()[0].Hold(t.Context(), reckon.Paused)
 	require.NoError(t, err)

@@ -13,6 +13,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -227,9 +228,9 @@ func TestOrders(t *testing.T) {
 		{link.Shape{Loss: 0.25}, 73, 15, nil, []Order{{n1n2, 15, 501}}}, // 0.75^73 and 0.25^15 are below 1e-9
 	} {
 		m := linkSnapshot{links: link.Matrix{n1n2: tc.now}}
-		if measure, pass := probesToMeasure(tc.now), probesToPass(tc.now); measure != tc.measure || pass != tc.pass {
-			t.Errorf("%v: got %d probes to measure and %d to pass", tc.now, measure, pass)
-		}
+		measure, pass := probesToMeasure(tc.now), probesToPass(tc.now)
+		assert.Equal(t, tc.measure, measure, "%v: got %d probes to measure and %d to pass", tc.now, measure, pass)
+		assert.Equal(t, tc.pass, pass, "%v: got %d probes to measure and %d to pass", tc.now, measure, pass)
 		if got := oversizeOrders(m, paths); !slices.Equal(got, tc.oversize) {
 			t.Errorf("%v: got the oversize orders %v, want %v", tc.now, got, tc.oversize)
 		}
@@ -320,9 +321,9 @@ func TestOnlyIntactProbesCountAndOnlyOnce(t *testing.T) {
 	}
 	p.recordArrival("n2", probe(7, 1), 50)
 	p.recordArrival("n2", probe(7, 1), 60)
-	if !slices.Equal(train.delays, []time.Duration{30}) || !train.Reached() || train.Whole() {
-		t.Errorf("got the delays %v, want one of 30ns", train.delays)
-	}
+	assert.Equal(t, []time.Duration{30}, train.delays, "want one of 30ns")
+	assert.True(t, train.Reached(), "got the delays %v, want one of 30ns", train.delays)
+	assert.False(t, train.Whole(), "got the delays %v, want one of 30ns", train.delays)
 }
 
 // timed returns how long do takes on the virtual clock.
@@ -401,8 +402,7 @@ func TestAChangeWaitsForTheHealOfItsPaths(t *testing.T) {
 			t.Errorf("another path waited for %v, and the heal is valid until %v", took, heal.validUntil())
 		}
 		took = timed(func() { v.AwaitHeals(t.Context(), link.CutPaths(n1n2)) })
-		if took != 2*time.Second || heal.validUntil() != took {
-			t.Errorf("the same path waited for %v, and the heal is valid until %v; want 2s", took, heal.validUntil())
-		}
+		assert.Equal(t, 2*time.Second, took)
+		assert.Equal(t, took, heal.validUntil())
 	})
 }

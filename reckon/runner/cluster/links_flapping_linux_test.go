@@ -5,10 +5,11 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -80,8 +81,9 @@ func TestFlappingThatNeverHeals(t *testing.T) {
 	for i := range 10 {
 		l.inject(i, link.Cut([]string{"n1"}, []string{"n2"}))()
 	}
-	if why, _ := l.verdict(); len(why) < 5 || !strings.Contains(why[0], "which is no longer cut") {
-		t.Errorf("got %q", why)
+	why, _ := l.verdict()
+	if assert.GreaterOrEqual(t, len(why), 5) {
+		assert.Contains(t, why[0], "which is no longer cut")
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -41,9 +42,10 @@ func TestProbesAfterTheHeal(t *testing.T) {
 	} {
 		v := NewVerifier(VerifierConfig{Prober: NewProber(stopped{}, nil)})
 		said, err := v.checkNoneArrived([]*Train{c.b}, nil, 10*millisecond)
-		if got := fmt.Sprint(err); said != c.said || c.want == "" && err != nil || c.want != "" && got != c.want {
-			t.Errorf("%s: said %q, %v", c.said+c.want, said, err)
-		}
+		got := fmt.Sprint(err)
+		assert.Equal(t, c.said, said, c.said+c.want)
+		assert.False(t, c.want == "" && err != nil, "%s: said %q, %v", c.said+c.want, said, err)
+		assert.False(t, c.want != "" && got != c.want, "%s: said %q, %v", c.said+c.want, said, err)
 	}
 }
 
@@ -81,9 +83,12 @@ func TestJudgeUnderALaterCut(t *testing.T) {
 		_, err = net.Degrade(t.Context(), link.Matrix{p: {Cut: true}})
 		require.NoError(t, err)
 		said, err := v.matchesPlan(m, []*Train{b}, map[*Train]bool{b: !c.unmet})
-		if got := fmt.Sprint(err); said != c.said || c.want == "" && err != nil || c.want != "" && got != c.want {
-			t.Errorf("%d of %d came through %s: said %q, %v", len(c.delays), c.sent, c.s, said, err)
-		}
+		got := fmt.Sprint(err)
+		assert.Equal(t, c.said, said, "%d of %d came through %s", len(c.delays), c.sent, c.s)
+		assert.False(t, c.want == "" && err != nil,
+			"%d of %d came through %s: said %q, %v", len(c.delays), c.sent, c.s, said, err)
+		assert.False(t, c.want != "" && got != c.want,
+			"%d of %d came through %s: said %q, %v", len(c.delays), c.sent, c.s, said, err)
 	}
 }
 

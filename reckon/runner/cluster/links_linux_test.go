@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
@@ -120,9 +121,9 @@ func TestCutByReset(t *testing.T) {
 	if len(why) > 0 {
 		t.Errorf("found out: %q", why)
 	}
-	if seen := strings.Join(injections[1].Seen, "\n"); !strings.Contains(seen, "of connections were reset at 2 hosts, and none is left") || !injections[1].Verified {
-		t.Errorf("seen: %s", seen)
-	}
+	seen := strings.Join(injections[1].Seen, "\n")
+	assert.Contains(t, seen, "of connections were reset at 2 hosts, and none is left", "seen")
+	assert.True(t, injections[1].Verified, "seen")
 }
 
 // What a reset sends into the cut is marked as lost in captures.
@@ -148,9 +149,9 @@ func TestCapturesMarkResets(t *testing.T) {
 	l.cut(0, reckon.Reset, path("n1", "n2"), path("n2", "n1"))
 	_, err = k.Close()
 	require.NoError(t, err)
-	if b, err := os.ReadFile(f.Name()); err != nil || !bytes.Contains(b, []byte("lost: n1>n2 is cut")) {
-		t.Errorf("no packet is marked, %v", err)
-	}
+	b, err := os.ReadFile(f.Name())
+	assert.NoError(t, err)
+	assert.True(t, bytes.Contains(b, []byte("lost: n1>n2 is cut")), "no packet is marked, %v", err)
 }
 
 // uncounted is a fabric whose counters cannot be read.
@@ -174,9 +175,8 @@ func TestCancelledCutNeverReachesTheFabric(t *testing.T) {
 	loadEnded := errors.New("the load ended")
 	cancel(loadEnded)
 	_, err := l.links.Cut(ctx, labInjection{l, 0}, []link.Path{n1n2}, reckon.Drop)
-	if !errors.Is(err, loadEnded) || cuts.Load() != 0 {
-		t.Errorf("got %v and %d cuts in the fabric, want %v and none", err, cuts.Load(), loadEnded)
-	}
+	assert.ErrorIs(t, err, loadEnded)
+	assert.Zero(t, cuts.Load())
 }
 
 // A cut that is cancelled while the fabric applies it may drop the probes of an earlier heal.
@@ -190,9 +190,9 @@ func TestCutThatIsTakenBackCountsAsAChange(t *testing.T) {
 	require.NoError(t, err)
 	before := v.snapshot()
 	_, err = NewLinks(LinksConfig{Net: v.Net, Verifier: v}).Cut(ctx, labInjection{}, []link.Path{n1n2}, reckon.Drop)
-	if unchanged := v.unchangedSince(before, n1n2); err == nil || unchanged {
-		t.Errorf("got %v and unchanged %t, want an error and false", err, unchanged)
-	}
+	unchanged := v.unchangedSince(before, n1n2)
+	assert.Error(t, err)
+	assert.False(t, unchanged)
 }
 
 // cancelledByCut is a fabric whose caller gives up while it applies a cut of n1>n2.
@@ -300,9 +300,7 @@ func TestLinkDownIsForAllPathsOfAHost(t *testing.T) {
 		slices.Concat(isolated("n1"), []link.Path{path("n2", "n3")}),
 	} {
 		_, err := l.links.Cut(t.Context(), labInjection{l, 0}, paths, reckon.LinkDown)
-		if err == nil || !strings.Contains(err.Error(), "exactly one host") {
-			t.Errorf("%v: %v", paths, err)
-		}
+		assert.ErrorContains(t, err, "exactly one host", "%v", paths)
 	}
 	if l.net.Links().String() != wires.String() {
 		t.Errorf("a cut that was refused has changed the links:\n%s", l.net.Links())
@@ -329,9 +327,9 @@ func testSenderIsTold(t *testing.T, kind int, want string) {
 	to := &net.IPNet{IP: l.hosts["n2"].Port().Addr.AsSlice(), Mask: net.CIDRMask(32, 32)}
 	require.NoError(t, l.hosts["n1"].Netlink().RouteAdd(&netlink.Route{Dst: to, Type: kind}))
 	l.cut(0, reckon.Drop, path("n1", "n2"))
-	if why, _ := l.verdict(); len(why) == 0 || !strings.Contains(strings.Join(why, "\n"), want) {
-		t.Errorf("got %q", why)
-	}
+	why, _ := l.verdict()
+	assert.NotEmpty(t, why)
+	assert.Contains(t, strings.Join(why, "\n"), want)
 }
 
 // A session at the prompt has no verifier.

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -49,9 +50,9 @@ func TestSilence(t *testing.T) {
 		_, err := l.hosts["n2"].Dial(ctx, "tcp", address)
 		return err
 	}
-	if err := dial(300 * millisecond); err == nil || errors.Is(err, syscall.ECONNREFUSED) {
-		t.Errorf("a connection to the silent host: %v, want no answer", err)
-	}
+	err = dial(300 * millisecond)
+	assert.Error(t, err, "a connection to the silent host")
+	assert.NotErrorIs(t, err, syscall.ECONNREFUSED, "a connection to the silent host")
 	require.NoError(t, speak())
 	if err := dial(time.Minute); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("a connection once it speaks again: %v, want it refused", err)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -182,9 +183,10 @@ func TestSurveyCountsItsProbesAndChecksTheMTU(t *testing.T) {
 	l.survey(plan)
 	took := l.prober.Clock.Now() - before
 	got := l.h.Events[len(l.h.Events)-1].Data
-	if got["paths"] != 6 || got["probed"] != 6 || got["packets"] != 60 || got["took_s"] > took.Seconds() {
-		t.Errorf("got %v within %v, want 60 packets on 6 paths", got, took)
-	}
+	assert.Equal(t, 6.0, got["paths"], "want 60 packets on 6 paths")
+	assert.Equal(t, 6.0, got["probed"], "want 60 packets on 6 paths")
+	assert.Equal(t, 60.0, got["packets"], "want 60 packets on 6 paths")
+	assert.LessOrEqual(t, got["took_s"], took.Seconds(), "want 60 packets on 6 paths")
 	plan[path("n1", "n2")] = link.Shape{MTU: 499}
 	err := l.prober.Survey(t.Context(), []string{"n1", "n2"}, plan, labSlack, nil, l.Event)
 	if want := "packets of 500 bytes came through n1>n2, whose MTU is 499"; !strings.Contains(fmt.Sprint(err), want) {
@@ -236,8 +238,9 @@ func TestLyingLinksAreFoundOut(t *testing.T) {
 			t.Parallel()
 			l := newLabOf(t, labPlan, c.lie)
 			l.survey(labPlan)
-			if why, _ := l.verdict(); len(why) != 1 || !strings.Contains(why[0], c.want) {
-				t.Errorf("got %q, want %q", why, c.want)
+			why, _ := l.verdict()
+			if assert.Len(t, why, 1) {
+				assert.Contains(t, why[0], c.want)
 			}
 		})
 	}
@@ -339,8 +342,9 @@ func TestFalseInjectionsAreDetected(t *testing.T) {
 			})
 			l.survey(wires)
 			l.inject(0, c.overlay)()
-			if why, _ := l.verdict(); len(why) != 1 || !strings.Contains(why[0], c.want) {
-				t.Errorf("got %q, want %q", why, c.want)
+			why, _ := l.verdict()
+			if assert.Len(t, why, 1) {
+				assert.Contains(t, why[0], c.want)
 			}
 		})
 	}
@@ -355,8 +359,9 @@ func TestCutsTooMuch(t *testing.T) {
 	behind := l.verifier.Fabric // not by the Net, which would know
 	require.NoError(t, behind.Apply(t.Context(), link.Matrix{path("n2", "n3"): {Cut: true}}))
 	l.inject(0, link.Cut([]string{"n1"}, []string{"n2"}))()
-	if why, _ := l.verdict(); len(why) != 1 || !strings.Contains(why[0], "came through n2>n3, which is not cut") {
-		t.Errorf("got %q", why)
+	why, _ := l.verdict()
+	if assert.Len(t, why, 1) {
+		assert.Contains(t, why[0], "came through n2>n3, which is not cut")
 	}
 }
 
@@ -394,8 +399,10 @@ func TestACutOverProbesOnTheirWay(t *testing.T) {
 		mend()
 		why, injections := l.verdict()
 		saysSo := strings.Contains(fmt.Sprint(injections[0].Seen), "too short to tell")
-		if len(why) > 0 || injections[0].Verified || !saysSo || !injections[1].Verified {
-			t.Errorf("got the defects %q and %+v, want none, and only the cut verified", why, injections)
+		assert.Empty(t, why, "want none, and only the cut verified")
+		assert.False(t, injections[0].Verified, "want none, and only the cut verified")
+		if assert.True(t, saysSo, "want none, and only the cut verified") {
+			assert.True(t, injections[1].Verified, "want none, and only the cut verified")
 		}
 	})
 }

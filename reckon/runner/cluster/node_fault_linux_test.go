@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -59,9 +60,8 @@ func TestOnlyAFaultInEffectExplainsAnExit(t *testing.T) {
 			}
 			got := b.find("n1").activeFaults.Load()
 			want := tc.fails == nil && !tc.healed
-			if (got == 1) != want || got < 0 {
-				t.Errorf("got %d faults in effect", got)
-			}
+			assert.Equal(t, want, got == 1, "got %d faults in effect", got)
+			assert.GreaterOrEqual(t, got, int32(0), "got %d faults in effect", got)
 			require.NoError(t, b.find("n1").process.Signal(syscall.SIGABRT))
 			b.awaitSaid(t, tc.want)
 		})
@@ -91,8 +91,8 @@ func TestAnExitAfterAHealedDiskFaultIsFollowedByARestart(t *testing.T) {
 		}
 		return nil
 	})
-	if err != nil || b.MemberOfProcess(first.PID()) != "" {
-		t.Errorf("got %v, and the status %+v", err, b.Status())
+	if assert.NoError(t, err) {
+		assert.Empty(t, b.MemberOfProcess(first.PID()))
 	}
 }
 
@@ -126,13 +126,15 @@ func TestOnlyNewControlGroupsRestartAProcess(t *testing.T) {
 	first := n.process.PID()
 	missing := []string{filepath.Join(t.TempDir(), "cgroup.procs")}
 	for _, files := range [][]string{missing, nil} {
-		if pid, err := n.SetCgroups(files, files != nil); pid != first || err != nil || n.hasExited() {
-			t.Errorf("%v: got process %d, %v, want %d to keep running", files, pid, err, first)
+		pid, err := n.SetCgroups(files, files != nil)
+		assert.Equal(t, first, pid, "%v: want %d to keep running", files, first)
+		if assert.NoError(t, err, "%v: want %d to keep running", files, first) {
+			assert.False(t, n.hasExited(), "%v: got process %d, %v, want %d to keep running", files, pid, err, first)
 		}
 	}
-	if _, err := n.SetCgroups(missing, false); !errors.Is(err, syscall.ENOENT) || !n.hasExited() {
-		t.Errorf("got %v, want a restart that fails on the missing group", err)
-	}
+	_, err := n.SetCgroups(missing, false)
+	assert.ErrorIs(t, err, syscall.ENOENT, "want a restart that fails on the missing group")
+	assert.True(t, n.hasExited(), "got %v, want a restart that fails on the missing group", err)
 }
 
 func TestStatusShowsHolds(t *testing.T) {
@@ -141,9 +143,10 @@ func TestStatusShowsHolds(t *testing.T) {
 		if state != reckon.Running {
 			b.hold(t, i, state)
 		}
-		if s := b.Status()[0]; s.Paused != (i > 0) || s.Dead != (i > 1) || b.MemberOfProcess(s.PID) != "n1" {
-			t.Errorf("after %v: got %+v", state, s)
-		}
+		s := b.Status()[0]
+		assert.Equal(t, i > 0, s.Paused, "after %v", state)
+		assert.Equal(t, i > 1, s.Dead, "after %v", state)
+		assert.Equal(t, "n1", b.MemberOfProcess(s.PID), "after %v", state)
 	}
 }
 
@@ -159,8 +162,9 @@ func TestHoldsOfOtherProcessesAreRecorded(t *testing.T) {
 		if err == nil {
 			err = release(t.Context())
 		}
-		if err != nil || v.logged(want+" struck: paused;") == "" || v.logged(want+" healed: not paused;") == "" {
-			t.Errorf("%s: got %v, and the events %q", want, err, v.events)
+		if assert.NoError(t, err, want) {
+			assert.NotEmpty(t, v.logged(want+" struck: paused;"), want)
+			assert.NotEmpty(t, v.logged(want+" healed: not paused;"), want)
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 func TestRedactionSeesWholeLines(t *testing.T) {
@@ -13,9 +15,9 @@ func TestRedactionSeesWholeLines(t *testing.T) {
 		return bytes.ReplaceAll(line, []byte("secret"), []byte("?"))
 	}}
 	for _, part := range []string{"a sec", "ret\nb secret\nc ", "secre"} {
-		if n, err := io.WriteString(w, part); err != nil || n != len(part) {
-			t.Fatal(n, err)
-		}
+		n, err := io.WriteString(w, part)
+		require.NoError(t, err)
+		require.Equal(t, len(part), n)
 	}
 	if log.String() != "a ?\nb ?\n" {
 		t.Errorf("%q", log.String())

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/machine/capture"
@@ -59,8 +61,9 @@ func TestInterruptionsAreNoHarnessErrors(t *testing.T) {
 			t.Errorf("%s: a step follows one that failed", c.name)
 			return nil
 		})
-		if len(rec.all) != 1 || rec.all[0].Kind != c.want || (err == nil) != (c.want == history.Interrupted) {
-			t.Errorf("%s: recorded %v, and returned %v; want %s", c.name, rec.all, err, c.want)
+		if assert.Len(t, rec.all, 1, c.name) {
+			assert.Equal(t, c.want, rec.all[0].Kind, c.name)
+			assert.Equal(t, c.want == history.Interrupted, err == nil, c.name)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -95,10 +96,9 @@ func TestFinalReadsOutlastChangesOfLeader(t *testing.T) {
 				Journal: NewJournal(rec, clock.NewMonotonic(clock.Epoch()), new(capture.Set), func(error) {}),
 			}
 			require.NoError(t, reads.readMember(t.Context(), reckon.Member{Name: "n1"}))
-			if got, took := rec.answered.Load(), time.Since(start); got != tc.wantAnswered || took != tc.wantTime {
-				t.Errorf("%s: got %d answers after %v, want %d after %v",
-					tc.name, got, took, tc.wantAnswered, tc.wantTime)
-			}
+			got, took := rec.answered.Load(), time.Since(start)
+			assert.Equal(t, tc.wantAnswered, got, tc.name)
+			assert.Equal(t, tc.wantTime, took, tc.name)
 		})
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
 	"github.com/reckon-bench/reckon/reckon/runner/load"
@@ -22,8 +24,8 @@ func TestALongStepShowsItsProgress(t *testing.T) {
 		time.Sleep(reportEvery * 3 / 2)
 		stop()
 		notes := j.progress.takeSnapshot(0).Notes
-		if len(notes) != 1 || !strings.HasSuffix(notes[0], "preload: 153,253 of 1,000,000 keys written") {
-			t.Errorf("%q", notes)
+		if assert.Len(t, notes, 1) {
+			assert.True(t, strings.HasSuffix(notes[0], "preload: 153,253 of 1,000,000 keys written"), "%q", notes)
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -37,7 +38,6 @@ func TestLogRecordsArrivals(t *testing.T) {
 		log.(*timedLog).now = func() time.Duration { return at }
 		fmt.Fprintln(log, "x")
 	}
-	if r.log.String() != "old\nx\nx\nx\n" || r.times.String() != "4 2000000\n8 5000000\n" {
-		t.Errorf("log %q, times %q", r.log.String(), r.times.String())
-	}
+	assert.Equal(t, "old\nx\nx\nx\n", r.log.String())
+	assert.Equal(t, "4 2000000\n8 5000000\n", r.times.String())
 }

@@ -16,6 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -54,9 +55,8 @@ func TestLineWriter(t *testing.T) {
 	w.Close()
 	<-read
 	all := strings.Split(strings.TrimSuffix(got.String(), "\n"), "\n")
-	if len(all) != writers*lines+1 || all[len(all)-1] != "done" {
-		t.Fatalf("%d lines, the last %q", len(all), all[len(all)-1])
-	}
+	require.Len(t, all, writers*lines+1)
+	require.Equal(t, "done", all[len(all)-1])
 	next := map[string]int{}
 	for _, line := range all[:len(all)-1] {
 		var op reckon.Op
@@ -108,9 +108,8 @@ func benchmarkOffer(b *testing.B, rate int) {
 		start := mono.Now() + 10*time.Millisecond
 		offered, lag, err := g.Send(b.Context(), evenly(time.Second/time.Duration(rate)), start, start+length)
 		stop()
-		if err != nil || offered != rate*int(length/time.Second) {
-			b.Fatalf("offered %d: %v", offered, err)
-		}
+		require.NoError(b, err, "offered %d", offered)
+		require.Equal(b, rate*int(length/time.Second), offered, "offered %d", offered)
 		took := (mono.Now() - start).Seconds()
 		b.ReportMetric(float64(offered)/took, "ops/s")
 		b.ReportMetric(float64((cpuTime(b)-before).Nanoseconds())/1e3/float64(offered), "cpu-us/op")
@@ -168,9 +167,9 @@ func TestLoadWithoutClient(t *testing.T) {
 			continue
 		}
 		var got Report
-		if err := json.Unmarshal([]byte(text), &got); err != nil || got.Error != "the client program ended" {
-			t.Errorf("%s, %v", line, err)
-		}
+		err := json.Unmarshal([]byte(text), &got)
+		assert.NoError(t, err, line)
+		assert.Equal(t, "the client program ended", got.Error, line)
 		return
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -54,8 +55,9 @@ func TestReady(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
 			err := startProgram(t, c.line).handOver(ctx)
-			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
-				t.Errorf("%v; want %q", err, c.want)
+			if assert.False(t, c.want == "" && err != nil, "%v; want %q", err, c.want) {
+				assert.False(t, c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)),
+					"%v; want %q", err, c.want)
 			}
 		})
 	}
@@ -74,8 +76,9 @@ func TestClockAhead(t *testing.T) {
 		r.arrived = now
 		ops := []reckon.Op{{Kind: history.Write, Key: "a", Value: "1"}}
 		err := p.applyResults(ops, []result{r}, 0)
-		if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
-			t.Errorf("ahead by %v: %v, want %q", c.ahead, err, c.want)
+		if assert.False(t, c.want == "" && err != nil, "ahead by %v: %v, want %q", c.ahead, err, c.want) {
+			assert.False(t, c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)),
+				"ahead by %v: %v, want %q", c.ahead, err, c.want)
 		}
 	}
 }
@@ -116,12 +119,14 @@ func TestCutShort(t *testing.T) {
 		},
 	})
 	require.NoError(t, err)
-	if offered, _, err := p.Send(ctx, from); err != nil || offered != n || len(recorded) != n {
-		t.Fatalf("%d operations were offered, and %d recorded: %v", offered, len(recorded), err)
-	}
+	offered, _, err := p.Send(ctx, from)
+	require.NoError(t, err, "%d operations were offered, and %d recorded", offered, len(recorded))
+	require.Equal(t, n, offered, "%d operations were offered, and %d recorded", offered, len(recorded))
+	require.Len(t, recorded, n, "%d operations were offered, and %d recorded", offered, len(recorded))
 	for i, op := range recorded {
-		if want := i%20 != 7; (op.Outcome == history.OK) != want || want && op.Latency() > 100*time.Millisecond {
-			t.Errorf("number %d was answered: %t; recorded as %s after %v: %s", i, want, op.Outcome, op.Latency(), op.Error)
-		}
+		want := i%20 != 7
+		assert.Equal(t, want, op.Outcome == history.OK, "number %d was answered: %s", i, op.Error)
+		assert.False(t, want && op.Latency() > 100*time.Millisecond,
+			"number %d was answered, %t, %s, %s", i, want, op.Outcome, op.Error)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -45,13 +46,12 @@ func TestUnreadableOutput(t *testing.T) {
 		frame(resultFrame("sing", 1, 2, 1)):    `op_kind "sing"`,
 		frame(resultFrame("write", 2, 1.5, 1)): "came before it was submitted",
 	} {
-		if _, err := readFrame(strings.NewReader(in)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, want %q", in, err, want)
-		}
+		_, err := readFrame(strings.NewReader(in))
+		assert.ErrorContains(t, err, want, "%q", in)
 	}
-	if m, err := readFrame(io.MultiReader(strings.NewReader(frame(`{"kind":"ready"}`)))); err != nil || m.Kind != "ready" {
-		t.Errorf("%v, %v", m, err)
-	}
+	m, err := readFrame(io.MultiReader(strings.NewReader(frame(`{"kind":"ready"}`))))
+	assert.NoError(t, err)
+	assert.Equal(t, "ready", m.Kind)
 }
 
 func must[T any](v T, err error) T {
@@ -94,8 +94,9 @@ func TestMatch(t *testing.T) {
 		{"ahead of its time", results(resultFrame("write", 999, 1001, 1000), r(1000.01), w(1000.02)), "before it was due"},
 	} {
 		err := match(schedule, c.results)
-		if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
-			t.Errorf("%s: %v, want %q", c.name, err, c.want)
+		if assert.False(t, c.want == "" && err != nil, "%s: %v, want %q", c.name, err, c.want) {
+			assert.False(t, c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)),
+				"%s: %v, want %q", c.name, err, c.want)
 		}
 	}
 }
@@ -131,8 +132,9 @@ func TestIdentify(t *testing.T) {
 			c.spoil(&results[len(results)-2])
 		}
 		found, err := matchPartial(schedule, results)
-		if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
-			t.Errorf("%s: %v, want %q", c.name, err, c.want)
+		if assert.False(t, c.want == "" && err != nil, "%s: %v, want %q", c.name, err, c.want) {
+			assert.False(t, c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)),
+				"%s: %v, want %q", c.name, err, c.want)
 		}
 		n := 0
 		for i, r := range found {

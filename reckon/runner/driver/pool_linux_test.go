@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/host"
@@ -83,7 +84,7 @@ func TestAClosedDriverIsSilent(t *testing.T) {
 		time.Sleep(time.Millisecond)
 	}
 	d.close()
-	if begun, n := sink.begun.Load(), sink.lines.Load(); begun != 1 || n != 1 {
-		t.Errorf("%d operations are to be recorded, %d are", begun, n)
-	}
+	begun, n := sink.begun.Load(), sink.lines.Load()
+	assert.Equal(t, int64(1), begun, "%d operations are to be recorded, %d are", begun, n)
+	assert.Equal(t, int64(1), n, "%d operations are to be recorded, %d are", begun, n)
 }

@@ -12,6 +12,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -168,16 +171,16 @@ func TestAMemberThatBelievesAndDoesNotServe(t *testing.T) {
 			asked := b.clock.Now()
 			b.Settle()
 			time.Sleep(10 * time.Second)
-			if why := b.settled(asked); why == nil || why.Error() != c.want {
-				t.Errorf("%s: %v, want %s", c.name, why, c.want)
-			}
+			why := b.settled(asked)
+			assert.EqualError(t, why, c.want, c.name)
 			time.Sleep(10 * time.Second)
 			if why := b.settled(asked); why != nil {
 				t.Errorf("%s, healed: %v", c.name, why)
 			}
-			if at := b.monitor.Steady(); at < healed || at > healed+plan.ProbeInterval+10*time.Millisecond {
-				t.Errorf("%s: it settled at %v, and was healed at %v", c.name, at, healed)
-			}
+			at := b.monitor.Steady()
+			assert.GreaterOrEqual(t, at, healed, "%s: it settled at %v, and was healed at %v", c.name, at, healed)
+			assert.LessOrEqual(t, at, healed+plan.ProbeInterval+10*time.Millisecond,
+				"%s: it settled at %v, and was healed at %v", c.name, at, healed)
 			b.stop()
 		})
 	}
@@ -196,18 +199,21 @@ func TestProbesOnRecord(t *testing.T) {
 		slices.SortStableFunc(b.ops, func(a, b reckon.Op) int { return int(a.Call - b.Call) })
 		for _, op := range b.ops {
 			count[op.Via]++
-			if op.Stage != history.Probing || op.Key != history.ServingKey || op.Client != "c1" || op.Kind != history.Read || op.Process < history.ProbeProcess {
-				t.Fatalf("recorded %+v", op)
-			}
-			if before, any := last[op.Process]; any && (op.Call < before.Return || before.Outcome == history.Unknown) {
-				t.Fatalf("one process: %s, %s", before, op)
+			require.Equal(t, history.Probing, op.Stage, "recorded %+v", op)
+			require.Equal(t, history.ServingKey, op.Key, "recorded %+v", op)
+			require.Equal(t, "c1", op.Client, "recorded %+v", op)
+			require.Equal(t, history.Read, op.Kind, "recorded %+v", op)
+			require.GreaterOrEqual(t, op.Process, history.ProbeProcess, "recorded %+v", op)
+			if before, any := last[op.Process]; any {
+				require.GreaterOrEqual(t, op.Call, before.Return, "one process")
+				require.NotEqual(t, history.Unknown, before.Outcome, "one process")
 			}
 			last[op.Process] = op
 		}
 		for _, m := range []string{"n1", "n2", "n3"} {
-			if n := count[m]; n < 30 || n > 40 {
-				t.Errorf("%d reads through %s in 20 s", n, m)
-			}
+			n := count[m]
+			assert.GreaterOrEqual(t, n, 30, "%d reads through %s in 20 s", n, m)
+			assert.LessOrEqual(t, n, 40, "%d reads through %s in 20 s", n, m)
 		}
 	})
 }
@@ -231,8 +237,9 @@ func TestNobodyAsksWhatTheLoadTells(t *testing.T) {
 		last := b.clock.Now()
 		time.Sleep(2 * time.Second)
 		b.stop()
-		if n := len(b.ops); n == 0 || b.ops[n-1].Call < last+time.Second {
-			t.Error("asked nothing once the load had ceased")
+		n = len(b.ops)
+		if assert.NotZero(t, n, "asked nothing once the load had ceased") {
+			assert.GreaterOrEqual(t, b.ops[n-1].Call, last+time.Second, "asked nothing once the load had ceased")
 		}
 		for _, op := range b.ops {
 			if op.Call > time.Second && op.Call < last+time.Second {
@@ -246,9 +253,9 @@ func TestKeepAlivesDoNotReplaceProbes(t *testing.T) {
 	var answers int
 	p := newProber(proberConfig{Answer: func(clusterstate.Answer) { answers++ }})
 	p.Saw(reckon.Op{Via: "n1", Kind: history.Write, Verb: history.KeepAlive, Outcome: history.OK, Return: 1})
-	if _, busy := p.lastLoadOp["n1"]; busy || answers > 0 {
-		t.Errorf("after a keep-alive: got %d answers and busy %t, want none and false", answers, busy)
-	}
+	_, busy := p.lastLoadOp["n1"]
+	assert.False(t, busy, "after a keep-alive")
+	assert.LessOrEqual(t, answers, 0, "after a keep-alive")
 }
 
 // Of the load what is new is passed on at once, and the same again only now and then; what was sent
@@ -281,14 +288,12 @@ func TestWhatIsPassedOn(t *testing.T) {
 func TestAMemberThatCannotBeDialled(t *testing.T) {
 	p := newProber(proberConfig{Clock: since{time.Now()}, Timeout: time.Second,
 		Record: func(op reckon.Op) {
-			if op.Outcome != history.Failed || op.Error != "never sent: no such host" {
-				t.Errorf("recorded %+v", op)
-			}
+			assert.Equal(t, history.Failed, op.Outcome)
+			assert.Equal(t, "never sent: no such host", op.Error)
 		},
 		Answer: func(a clusterstate.Answer) {
-			if a.OK || a.Node != "n1" {
-				t.Errorf("answered %+v", a)
-			}
+			assert.False(t, a.OK)
+			assert.Equal(t, "n1", a.Node)
 		}})
 	p.probeMember(t.Context(), reckon.Member{Name: "n1"}, true, &clientPool{dial: func(context.Context) (reckon.Client, error) { return nil, errors.New("no such host") }})
 }
@@ -313,9 +318,9 @@ func TestHowManyClientsAreMade(t *testing.T) {
 			b.Settle()
 			time.Sleep(20 * time.Second)
 			b.stop()
-			if n := made.Load(); n < c.least || n > c.most {
-				t.Errorf("%s: %d clients were made in 20 s, want %d to %d", c.name, n, c.least, c.most)
-			}
+			n := made.Load()
+			assert.GreaterOrEqual(t, n, c.least, c.name)
+			assert.LessOrEqual(t, n, c.most, c.name)
 			if n := open.Load(); n != 0 {
 				t.Errorf("%s: %d clients were left open", c.name, n)
 			}
@@ -354,8 +359,8 @@ func TestLongTimeoutDoesNotDelayTheNewsOfAReturn(t *testing.T) {
 		b := newBench(t, liars{timeout: time.Minute, deaf: isDeaf}, "n1")
 		time.Sleep(healed + plan.ProbeInterval)
 		b.stop()
-		if len(b.ops) == 0 || b.ops[0].Outcome != history.OK {
-			t.Errorf("one interval after the return: got %v, want an answer", b.ops)
+		if assert.NotEmpty(t, b.ops, "one interval after the return") {
+			assert.Equal(t, history.OK, b.ops[0].Outcome, "one interval after the return")
 		}
 	})
 }

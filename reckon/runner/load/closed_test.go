@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -36,14 +37,17 @@ func TestCallersWaitForAnswers(t *testing.T) {
 		op.Outcome = history.OK
 		return op
 	})
-	if want := callers * int(time.Second/took); offered != want || len(ops) != want || lag > 1 {
-		t.Fatalf("offered %d, recorded %d, want %d; lag %v", offered, len(ops), want, lag)
-	}
+	want := callers * int(time.Second/took)
+	require.Equal(t, want, offered)
+	require.Len(t, ops, want)
+	require.LessOrEqual(t, lag, time.Duration(1))
 	last := map[int]time.Duration{}
 	for _, op := range ops {
-		if before, ok := last[op.Process]; op.Due != op.Call || op.Process >= callers || ok && op.Call != before {
-			t.Fatalf("%v of process %d was due at %v and sent at %v, after an answer at %v", op, op.Process, op.Due, op.Call, before)
-		}
+		before, ok := last[op.Process]
+		require.Equal(t, op.Call, op.Due, "%v", op)
+		require.Less(t, op.Process, callers, "%v", op)
+		require.False(t, ok && op.Call != before,
+			"%v of process %d was due at %v and sent at %v, after an answer at %v", op, op.Process, op.Due, op.Call, before)
 		last[op.Process] = op.Return
 	}
 }
@@ -63,9 +67,8 @@ func TestCallersPauseAfterFailures(t *testing.T) {
 		}, 3 * int(time.Second/failurePause)},
 	} {
 		ops, offered, _ := offerClosed(t, 3, c.do)
-		if offered != c.offered || len(ops) != offered {
-			t.Errorf("%s: offered %d, recorded %d, want %d", name, offered, len(ops), c.offered)
-		}
+		assert.Equal(t, c.offered, offered, name)
+		assert.Len(t, ops, offered, name)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -60,8 +62,8 @@ func TestUnansweredKeepAlivesGoToTheNextNode(t *testing.T) {
 		want := []string{
 			"1 n1 0", "2 n1 500", "2 n5 0", "3 n3 100", "3 n4 600", "3 n5 1100", "4 n3 1000", "5 n4 2200", "5 n5 2700",
 		}
-		if err != nil || offered != len(ops) || !slices.Equal(got, want) {
-			t.Errorf("got %d operations %q and %v, want %q", offered, got, err, want)
-		}
+		assert.NoError(t, err)
+		assert.Equal(t, len(ops), offered)
+		assert.True(t, slices.Equal(got, want), "got %d operations %q and %v, want %q", offered, got, err, want)
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -78,9 +79,9 @@ func TestArrivalsDoNotWaitForAStalledStore(t *testing.T) {
 		return op
 	}
 	ops, offered, err := offerAll(t, evenly(100, 100*time.Millisecond), 10*time.Second, 1000, do)
-	if err != nil || offered != 100 || len(ops) != 100 {
-		t.Fatalf("offered %d, recorded %d: %v", offered, len(ops), err)
-	}
+	require.NoError(t, err, "offered %d, recorded %d", offered, len(ops))
+	require.Equal(t, 100, offered, "offered %d, recorded %d", offered, len(ops))
+	require.Len(t, ops, 100, "offered %d, recorded %d", offered, len(ops))
 	for _, op := range ops {
 		if op.Call != op.Due {
 			t.Errorf("%v was dispatched %v late", op, op.Call-op.Due)
@@ -112,9 +113,9 @@ func TestEveryOperationEndsOnce(t *testing.T) {
 		return op
 	}
 	ops, offered, err := offerAll(t, evenly(99, 10*time.Millisecond), time.Minute, 1000, do)
-	if err != nil || offered != 99 || len(ops) != 99 {
-		t.Fatalf("offered %d, recorded %d: %v", offered, len(ops), err)
-	}
+	require.NoError(t, err, "offered %d, recorded %d", offered, len(ops))
+	require.Equal(t, 99, offered, "offered %d, recorded %d", offered, len(ops))
+	require.Len(t, ops, 99, "offered %d, recorded %d", offered, len(ops))
 	seen := map[string]bool{}
 	for _, op := range ops {
 		if seen[op.Value] {
@@ -171,22 +172,23 @@ func TestProcesses(t *testing.T) {
 		if op.Process%2 != 1 {
 			t.Errorf("%v: client 1 of 2 has odd processes", op)
 		}
-		if before, ok := last[op.Process]; ok && (before.Return > op.Call || before.Outcome == history.Unknown) {
-			t.Errorf("%v follows %v", op, before)
+		if before, ok := last[op.Process]; ok {
+			assert.LessOrEqual(t, before.Return, op.Call, "%v follows %v", op, before)
+			assert.NotEqual(t, history.Unknown, before.Outcome, "%v follows %v", op, before)
 		}
 		last[op.Process] = op
 	}
-	if len(last) >= len(ops) || len(last) < 40 {
-		t.Errorf("%d processes for %d operations, of which 40 were unknown", len(last), len(ops))
-	}
+	assert.Less(t, len(last), len(ops), "%d processes for %d operations, of which 40 were unknown", len(last), len(ops))
+	assert.GreaterOrEqual(t, len(last), 40,
+		"%d processes for %d operations, of which 40 were unknown", len(last), len(ops))
 }
 
 func TestTheCapEndsTheLoad(t *testing.T) {
 	do := func(ctx context.Context, op reckon.Op) reckon.Op { <-ctx.Done(); return op }
 	ops, offered, err := offerAll(t, evenly(100, time.Millisecond), time.Minute, 10, do)
-	if err == nil || offered != 10 || len(ops) != 10 {
-		t.Errorf("offered %d, recorded %d: %v", offered, len(ops), err)
-	}
+	assert.Error(t, err, "offered %d, recorded %d", offered, len(ops))
+	assert.Equal(t, 10, offered, "offered %d, recorded %d", offered, len(ops))
+	assert.Len(t, ops, 10, "offered %d, recorded %d", offered, len(ops))
 }
 
 func TestMergeKeepsOrder(t *testing.T) {

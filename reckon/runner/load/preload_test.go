@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -89,20 +91,21 @@ func (l *serialLink) preload(keys, size int) error {
 func TestPreloadLimitsWhatIsInFlight(t *testing.T) {
 	for size, want := range map[int]int{10: plan.AtOnce, 100_000: 2, plan.PreloadBytes: 1, 1_000_000: 1} {
 		l := serialLink{perWrite: time.Millisecond}
-		if err := l.preload(100, size); err != nil || len(l.written) != 100 || l.sent != 100 || l.mostInFlight != want {
-			t.Errorf("%d bytes: got %d keys in %d writes, %d at once, and %v; want 100 keys, %d at once",
-				size, len(l.written), l.sent, l.mostInFlight, err, want)
-		}
+		err := l.preload(100, size)
+		assert.NoError(t, err, "%d bytes: want 100 keys, %d at once", size, want)
+		assert.Len(t, l.written, 100, "%d bytes: want 100 keys, %d at once", size, want)
+		assert.Equal(t, 100, l.sent, "%d bytes: want 100 keys, %d at once", size, want)
+		assert.Equal(t, want, l.mostInFlight, "%d bytes: want 100 keys, %d at once", size, want)
 	}
 }
 
 func TestPreloadKeepsUpWithASlowLink(t *testing.T) {
 	for _, perWrite := range []time.Duration{50 * time.Millisecond, 300 * time.Millisecond, 500 * time.Millisecond} {
 		l := serialLink{perWrite: perWrite}
-		if err := l.preload(1000, 10_000); err != nil || len(l.written) != 1000 || l.now > 1100*perWrite {
-			t.Errorf("%v a write: got %d keys after %v, and %v; want 1000 within %v",
-				perWrite, len(l.written), l.now, err, 1100*perWrite)
-		}
+		err := l.preload(1000, 10_000)
+		assert.NoError(t, err, "%v a write: %v", perWrite, 1100*perWrite)
+		assert.Len(t, l.written, 1000, "%v a write: %v", perWrite, 1100*perWrite)
+		assert.LessOrEqual(t, l.now, 1100*perWrite, "%v a write: %v", perWrite, 1100*perWrite)
 	}
 }
 
@@ -119,8 +122,7 @@ func TestFailedPreloadSaysHowFarItCame(t *testing.T) {
 			"after 999 of the 1,000 keys of c1, because a key was not acknowledged in 10 attempts"},
 	} {
 		err := c.link.preload(1000, plan.PreloadBytes)
-		if err == nil || !strings.Contains(err.Error(), c.want) || len(c.link.inFlight) > 0 {
-			t.Errorf("got %v with %d writes in flight, want %q", err, len(c.link.inFlight), c.want)
-		}
+		assert.ErrorContains(t, err, c.want)
+		assert.Empty(t, c.link.inFlight)
 	}
 }

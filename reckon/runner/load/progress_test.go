@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -28,24 +29,24 @@ func TestLatenciesAddUp(t *testing.T) {
 		t.Fatalf("%d latencies, want 300", sum.Count())
 	}
 	for q, want := range map[float64]time.Duration{0.5: 150 * time.Millisecond, 0.99: 296 * time.Millisecond} {
-		if got := sum.Quantile(q); got != all.Quantile(q) || (got-want).Abs() > want/50 {
-			t.Errorf("quantile %v is %v, want %v", q, got, want)
-		}
+		got := sum.Quantile(q)
+		assert.Equal(t, all.Quantile(q), got, "%v", q)
+		assert.LessOrEqual(t, (got - want).Abs(), want/50, "%v", q)
 	}
 }
 
 func TestNoLatencies(t *testing.T) {
 	var l Latencies
 	l.Merge(Latencies{})
-	if l.Count() != 0 || l.Quantile(0.5) != 0 {
-		t.Errorf("%d latencies, median %v", l.Count(), l.Quantile(0.5))
-	}
+	assert.Zero(t, l.Count())
+	assert.Zero(t, l.Quantile(0.5))
 	b, err := json.Marshal(Progress{OK: 1})
 	require.NoError(t, err)
 	var p Progress
-	if err := json.Unmarshal(b, &p); err != nil || p.OK != 1 || p.Latencies.Count() != 0 {
-		t.Errorf("%s is read as %+v, %v", b, p, err)
-	}
+	err = json.Unmarshal(b, &p)
+	assert.NoError(t, err, "%s is read as %+v, %v", b, p, err)
+	assert.Equal(t, 1, p.OK, "%s is read as %+v, %v", b, p, err)
+	assert.Zero(t, p.Latencies.Count(), "%s is read as %+v, %v", b, p, err)
 }
 
 func FuzzLatencies(f *testing.F) {
@@ -57,8 +58,9 @@ func FuzzLatencies(f *testing.F) {
 			return
 		}
 		b, _ := l.MarshalText() // never fails
-		if err := again.UnmarshalText(b); err != nil || again.Count() != l.Count() || again.Quantile(0.5) != l.Quantile(0.5) {
-			t.Errorf("%q became %q: %v", text, b, err)
-		}
+		err := again.UnmarshalText(b)
+		assert.NoError(t, err, "%q became %q", text, b)
+		assert.Equal(t, l.Count(), again.Count(), "%q became %q", text, b)
+		assert.Equal(t, l.Quantile(0.5), again.Quantile(0.5), "%q became %q", text, b)
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -73,9 +74,8 @@ func TestAFaultThatIsTriedAgain(t *testing.T) {
 			cuts := 0
 			planned := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).Strikes(setting, seed.Stream(1, "isolate"))[0]
 			e := inject(t, planned, c.first, c.second, func(shown *clusterstate.Snapshot) reckon.Cluster { return toldCluster{shown: shown, cuts: &cuts} })
-			if e.Kind != history.Injected || e.Detail != c.want {
-				t.Errorf("%s: %s, want %s", e.Kind, e.Detail, c.want)
-			}
+			assert.Equal(t, history.Injected, e.Kind)
+			assert.Equal(t, c.want, e.Detail)
 		})
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -286,9 +288,9 @@ func TestSnapshotsOfOneInstant(t *testing.T) {
 		return reckon.Injection{}, nil
 	}}}
 	_, ok := n.inject(t.Context(), s, 0, false)
-	if want := []string{"n1 leads paused, n3 paused", "n1 leads paused, n3 running", "n2 leads dead, n3 dead", "n2 leads paused, n3 paused"}; !ok || !slices.Equal(seen, want) {
-		t.Errorf("saw %q, want %q", seen, want)
-	}
+	want := []string{"n1 leads paused, n3 paused", "n1 leads paused, n3 running", "n2 leads dead, n3 dead", "n2 leads paused, n3 paused"}
+	assert.True(t, ok)
+	assert.True(t, slices.Equal(seen, want), "saw %q, want %q", seen, want)
 }
 
 // acting is a reckon.Cluster that only knows when something was first done to it.
@@ -329,9 +331,10 @@ func TestInjectionsSayWhenTheyBegan(t *testing.T) {
 		k.Run(t.Context(), 10*time.Second, []plan.Injection{s})
 		synctest.Wait()
 		const want = 1*time.Second + 370*time.Millisecond + 250*time.Millisecond + 370*time.Millisecond
-		if e := events[0]; e.Kind != history.Injected || e.At != want || e.Data["took_s"] != 0.07 {
-			t.Errorf("got %v at %v, which took %v s; want one at %v that took 0.07 s", e.Kind, e.At, e.Data["took_s"], want)
-		}
+		e := events[0]
+		assert.Equal(t, history.Injected, e.Kind, "want one at %v that took 0.07 s", want)
+		assert.Equal(t, want, e.At, "want one at %v that took 0.07 s", want)
+		assert.Equal(t, 0.07, e.Data["took_s"], "want one at %v that took 0.07 s", want)
 
 		// One that acts and never takes effect says since when the store may have felt it.
 		events = nil
@@ -344,9 +347,9 @@ func TestInjectionsSayWhenTheyBegan(t *testing.T) {
 		}
 		k.Run(t.Context(), 30*time.Second, []plan.Injection{s})
 		synctest.Wait()
-		if e := events[0]; e.Kind != history.Missed || e.At-e.Attempt() != s.From {
-			t.Errorf("got %+v, want one that began at %v", e, s.From)
-		}
+		e = events[0]
+		assert.Equal(t, history.Missed, e.Kind, "want one that began at %v", s.From)
+		assert.Equal(t, s.From, e.At-e.Attempt(), "want one that began at %v", s.From)
 	})
 }
 

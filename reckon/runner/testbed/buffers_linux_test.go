@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -30,9 +31,9 @@ func TestHostsGetTheLargestBuffersOnlyUnderNetem(t *testing.T) {
 		for _, name := range []string{"tcp_rmem", "tcp_wmem"} {
 			var got []byte
 			err := n1.Do(func() (err error) { got, err = os.ReadFile("/proc/sys/net/ipv4/" + name); return err })
-			if err != nil || !strings.HasSuffix(string(got), fmt.Sprintf("\t%d\n", want)) {
-				t.Errorf("%s under %s: got %q, %v, want a limit of %d", name, fabric, got, err, want)
-			}
+			assert.NoError(t, err, "%s under %s", name, fabric)
+			assert.True(t, strings.HasSuffix(string(got), fmt.Sprintf("\t%d\n", want)),
+				"%s under %s: got %q, %v, want a limit of %d", name, fabric, got, err, want)
 		}
 	}
 }

@@ -4,9 +4,9 @@ import (
 	"maps"
 	"net"
 	"net/netip"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -75,9 +75,9 @@ func TestConnectionsHaveThePlannedCongestionControl(t *testing.T) {
 			connectNodes(t, bed)
 			for name, h := range bed.Hosts {
 				got, err := h.CongestionControls()
-				if want := map[string]int{tc.name: 1}; err != nil || !maps.Equal(got, want) {
-					t.Errorf("connections of %s: got %v, %v; want %v", name, got, err, want)
-				}
+				want := map[string]int{tc.name: 1}
+				assert.NoError(t, err, "connections of %s", name)
+				assert.True(t, maps.Equal(got, want), "connections of %s: got %v, %v; want %v", name, got, err, want)
 			}
 			if err := bed.RecordLinks(t.Context()); err != nil {
 				t.Error(err)
@@ -94,9 +94,8 @@ func TestAnotherCongestionControlIsNoticed(t *testing.T) {
 	require.NoError(t, bed.Hosts["n2"].SetCongestionControl("reno"))
 	connectNodes(t, bed)
 	const want = "n2 use the congestion control reno, not cubic"
-	if err := bed.RecordLinks(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("got %v, want an error with %q", err, want)
-	}
+	err := bed.RecordLinks(t.Context())
+	assert.ErrorContains(t, err, want)
 }
 
 func TestHostsWorkWithoutThePlannedCongestionControl(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
@@ -49,9 +50,9 @@ func TestOtherWorkIsWhatTheCommandDidNotUse(t *testing.T) {
 	} {
 		now := noise{own: tc.own, ownKnown: true}
 		now.addCPUs(parseStat(t, tc.stat), nil)
-		if got, ok := now.percentagesSince(noise{ownKnown: true})["other_cpu_pct"]; !ok || got != tc.want {
-			t.Errorf("%s: got %v, %v, want %v", tc.name, got, ok, tc.want)
-		}
+		got, ok := now.percentagesSince(noise{ownKnown: true})["other_cpu_pct"]
+		assert.True(t, ok, tc.name)
+		assert.Equal(t, tc.want, got, tc.name)
 		for _, last := range []noise{{}, {own: 1000, ownKnown: true}} {
 			if got, ok := now.percentagesSince(last)["other_cpu_pct"]; ok {
 				t.Errorf("%s, after %+v: got %v, want no value", tc.name, last, got)
@@ -85,9 +86,9 @@ func TestOtherWorkCountsOnlyOnTheCommandsCPUs(t *testing.T) {
 func TestThrottlingIsAShareOfTheTime(t *testing.T) {
 	last := noise{at: time.Now(), quota: 0.5, throttled: time.Minute}
 	now := noise{at: last.at.Add(time.Second), quota: 0.5, throttled: last.throttled + 300*time.Millisecond}
-	if got := now.percentagesSince(last); got["throttled_pct"] != 30 || got["cpu_quota"] != 0.5 {
-		t.Errorf("got %v, want 30 %% throttled by a quota of 0.5", got)
-	}
+	got := now.percentagesSince(last)
+	assert.Equal(t, 30.0, got["throttled_pct"], "want 30 % throttled by a quota of 0.5")
+	assert.Equal(t, 0.5, got["cpu_quota"], "want 30 % throttled by a quota of 0.5")
 	// A percentage above 100 makes a run inconclusive.
 	now = noise{at: last.at.Add(resources.SampleInterval), quota: 4, throttled: now.throttled}
 	for name, v := range now.percentagesSince(last) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/clock"
@@ -38,8 +39,9 @@ func TestTheLastDropsAreAskedFor(t *testing.T) {
 	b.Packets.Add(k, links)
 	b.Stop()
 	b.Packets.ReportDrops(b.life, b.Fabric.dropReporter())
-	if err := b.EndCapture(); err != nil || fabric.live != 2 {
-		t.Errorf("asked %d times, %v", fabric.live, err)
+	err = b.EndCapture()
+	if assert.NoError(t, err) {
+		assert.Equal(t, 2, fabric.live)
 	}
 }
 

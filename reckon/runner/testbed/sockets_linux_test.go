@@ -42,16 +42,16 @@ func TestSocketSampleHasTheUnsentBytesOfEachPath(t *testing.T) {
 		conn net.Conn
 		path link.Path
 	}{{dialed, forward}, {accepted, forward.Back()}} {
-		if paths, err := sampler.sample(); err != nil || paths[tc.path].Unsent != 0 {
-			t.Fatalf("%s before writing: got %+v, %v, want no unsent bytes", tc.path, paths[tc.path], err)
-		}
+		paths, err := sampler.sample()
+		require.NoError(t, err, "%s before writing: want no unsent bytes", tc.path)
+		require.Zero(t, paths[tc.path].Unsent, "%s before writing: want no unsent bytes", tc.path)
 		go tc.conn.Write(make([]byte, 32<<20)) // ends when the connection is closed
 		var got link.Sockets
 		for deadline := time.Now().Add(30 * time.Second); got.Unsent == 0 || got.Segments == 0; {
 			paths, err := sampler.sample()
-			if err != nil || time.Now().After(deadline) {
-				t.Fatalf("%s: got %+v, %v, want unsent bytes and segments", tc.path, got, err)
-			}
+			require.NoError(t, err, "%s: %+v; want unsent bytes and segments", tc.path, got)
+			require.False(t, time.Now().After(deadline),
+				"%s: got %+v, %v, want unsent bytes and segments", tc.path, got, err)
 			got.Unsent, got.Segments = paths[tc.path].Unsent, got.Segments+paths[tc.path].Segments
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -100,9 +101,11 @@ func TestMembersTakeTurns(t *testing.T) {
 	var members []string
 	for range 4 {
 		o := b.one(history.Read, "k")
-		if o.Outcome != history.OK || o.Value != "v" || o.Version != 3 || o.Revision != 7 || o.Return-o.Call != 2*ms {
-			t.Fatalf("%v", o)
-		}
+		require.Equal(t, history.OK, o.Outcome)
+		require.Equal(t, "v", o.Value)
+		require.Equal(t, int64(3), o.Version)
+		require.Equal(t, int64(7), o.Revision)
+		require.Equal(t, 2*ms, o.Return-o.Call)
 		members = append(members, o.Member)
 	}
 	if !slices.Equal(members, []string{"n1", "n2", "n1", "n2"}) && !slices.Equal(members, []string{"n2", "n1", "n2", "n1"}) {
@@ -126,9 +129,9 @@ func TestOutcomes(t *testing.T) {
 		{history.Read, "refuse", history.Failed, "raft proposal dropped"},
 	} {
 		o := newBench(t).one(tt.kind, tt.key)
-		if o.Outcome != tt.want || !strings.Contains(o.Error, tt.err) || (tt.err == "") != (o.Error == "") {
-			t.Errorf("%v %s: %v (%s), want %v (%s)", tt.kind, tt.key, o.Outcome, o.Error, tt.want, tt.err)
-		}
+		assert.Equal(t, tt.want, o.Outcome, "tt.kind %v, tt.key %s", tt.kind, tt.key)
+		assert.Contains(t, o.Error, tt.err, "tt.kind %v, tt.key %s", tt.kind, tt.key)
+		assert.Equal(t, o.Error == "", tt.err == "", "tt.kind %v, tt.key %s", tt.kind, tt.key)
 		if tt.kind == history.Write && o.Value != "w" {
 			t.Errorf("a write of w is recorded as one of %q", o.Value)
 		}
@@ -146,17 +149,16 @@ func TestReadsAreRepeatedAndWritesAreNot(t *testing.T) {
 	b.nodes[0].Kill()
 	b.nodes[1].Kill()
 	b.run(10 * ms)
-	if len(asked) != 0 || len(b.got) != 2 {
-		t.Fatalf("asked %v, then %v", asked, b.got)
-	}
-	if len(b.ops) != 1 || b.ops[0].Outcome != history.Unknown || !strings.Contains(b.ops[0].Error, "connection closed") {
-		t.Fatalf("killed: %v", b.ops)
-	}
+	require.Empty(t, asked)
+	require.Len(t, b.got, 2)
+	require.Len(t, b.ops, 1, "killed")
+	require.Equal(t, history.Unknown, b.ops[0].Outcome, "killed")
+	require.Contains(t, b.ops[0].Error, "connection closed", "killed")
 	b.nodes[1].Start(0)
 	b.run(200 * ms) // the read waits for a connection, and goes to the one that is back
-	if n := len(b.got); n != 3 || b.got[2] != "n2 read silent" {
-		t.Errorf("asked %v", b.got)
-	}
+	n := len(b.got)
+	assert.Equal(t, 3, n)
+	assert.Equal(t, "n2 read silent", b.got[2])
 }
 
 // A read that all members refuse is repeated for as long as it may take, but with pauses: else time
@@ -164,9 +166,9 @@ func TestReadsAreRepeatedAndWritesAreNot(t *testing.T) {
 func TestRefusedReadsPause(t *testing.T) {
 	b := newBench(t)
 	b.one(history.Read, "fail")
-	if n := len(b.got); n < 100 || n > 500 {
-		t.Errorf("sent %d times within 5 s", n)
-	}
+	n := len(b.got)
+	assert.GreaterOrEqual(t, n, 100, "sent %d times within 5 s", n)
+	assert.LessOrEqual(t, n, 500, "sent %d times within 5 s", n)
 }
 
 func TestWhatWasNeverSentIsFailed(t *testing.T) {
@@ -175,9 +177,8 @@ func TestWhatWasNeverSentIsFailed(t *testing.T) {
 	b.nodes[1].Kill()
 	b.run(100 * ms)
 	o := b.one(history.Write, "k")
-	if o.Outcome != history.Failed || !strings.HasPrefix(o.Error, "never sent: ") {
-		t.Errorf("%v (%s)", o.Outcome, o.Error)
-	}
+	assert.Equal(t, history.Failed, o.Outcome)
+	assert.True(t, strings.HasPrefix(o.Error, "never sent: "), "%v (%s)", o.Outcome, o.Error)
 	b.nodes[0].Start(0)
 	b.run(time.Second)
 	if o := b.one(history.Write, "k"); o.Outcome != history.OK {
@@ -194,9 +195,9 @@ func TestASilentMemberIsLeftOut(t *testing.T) {
 		b.one(history.Read, "k")
 	}
 	for range 6 {
-		if o := b.one(history.Read, "k"); o.Outcome != history.OK || o.Member != "n2" {
-			t.Errorf("%v (%s) by %s", o.Outcome, o.Error, o.Member)
-		}
+		o := b.one(history.Read, "k")
+		assert.Equal(t, history.OK, o.Outcome, "%v (%s) by %s", o.Outcome, o.Error, o.Member)
+		assert.Equal(t, "n2", o.Member, "%v (%s) by %s", o.Outcome, o.Error, o.Member)
 	}
 }
 
@@ -206,7 +207,6 @@ func TestAskGoesThroughOneMember(t *testing.T) {
 		b.client.DoThrough(1, history.Op{Kind: history.Read, Key: "k"}, func(o history.Op) { b.ops = append(b.ops, o) })
 	}
 	b.run(time.Second)
-	if len(b.ops) != 3 || slices.ContainsFunc(b.ops, func(o history.Op) bool { return o.Member != "n2" }) {
-		t.Errorf("%v", b.ops)
-	}
+	assert.Len(t, b.ops, 3)
+	assert.False(t, slices.ContainsFunc(b.ops, func(o history.Op) bool { return o.Member != "n2" }), "%v", b.ops)
 }

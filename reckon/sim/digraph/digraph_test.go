@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/sim/digraph"
 )
 
@@ -108,9 +110,9 @@ func TestCanonicalFormIsThatOfEveryRenaming(t *testing.T) {
 func TestGraphsAreReadAsWritten(t *testing.T) {
 	t.Parallel()
 	for _, g := range digraph.All(3, 1) {
-		if got, err := digraph.Parse(3, g.String()); err != nil || got != g {
-			t.Errorf("%v is read as %v, %v", g, got, err)
-		}
+		got, err := digraph.Parse(3, g.String())
+		assert.NoError(t, err, "%v is read as %v, %v", g, got, err)
+		assert.Equal(t, g, got, "%v is read as %v, %v", g, got, err)
 	}
 	for _, bad := range []string{"", "L", "L<>L", "L<>d", "La", "L<>a,b"} {
 		if g, err := digraph.Parse(3, bad); err == nil {
@@ -138,9 +140,10 @@ func TestTheoryAgreesWithSearch(t *testing.T) {
 func agree(t *testing.T, g digraph.Graph) {
 	t.Helper()
 	want, electable := searched(g)
-	if got := g.Prospect(); got != want || got == digraph.Elects && g.Electable() != electable {
-		t.Errorf("%v: %v and %d can be elected, want %v and %d", g, got, g.Electable(), want, electable)
-	}
+	got := g.Prospect()
+	assert.Equal(t, want, got)
+	assert.False(t, got == digraph.Elects && g.Electable() != electable,
+		"g %v, got %v, want %v, electable %d", g, got, want, electable)
 }
 
 // searched tries every majority, and every node in it as the leader.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
@@ -65,9 +66,9 @@ func TestAPowerCutLeavesWhatWasSynced(t *testing.T) {
 	if got := b.content("d/a"); got != "synced and not" {
 		t.Errorf("a read sees %q, not what the cache holds", got)
 	}
-	if bytes, names := b.Unsynced(); bytes != 8 || names != 1 {
-		t.Errorf("%d bytes, %d names unsynced; want 8 and 1", bytes, names)
-	}
+	bytes, names := b.Unsynced()
+	assert.Equal(t, 8, bytes)
+	assert.Equal(t, 1, names)
 	b.PowerCut(Lose)
 	if got := b.content("d/a"); got != "synced" {
 		t.Errorf("the cut left %q", got)
@@ -90,9 +91,9 @@ func TestRenameIsDurableWithItsDirectory(t *testing.T) {
 			want = "d/new"
 		}
 		b.PowerCut(Lose)
-		if got := b.List("d"); !slices.Equal(got, []string{want}) || b.content(want) != "x" {
-			t.Errorf("directory synced %v: the cut left %v", synced, got)
-		}
+		got := b.List("d")
+		assert.Equal(t, []string{want}, got, "directory synced %v", synced)
+		assert.Equal(t, b.content(want), "x", "directory synced %v", synced)
 	}
 }
 
@@ -252,9 +253,8 @@ func TestABadSectorHurtsOnlyWhoReadsIt(t *testing.T) {
 	_, err := b.BadSector("d/a", 600)
 	b.must(err)
 	b.Read("d/a", 0, make([]byte, 512), func(n int, err error) {
-		if n != 512 || err != nil {
-			t.Errorf("the good sector: %d, %v", n, err)
-		}
+		assert.Equal(t, 512, n, "the good sector")
+		assert.NoError(t, err, "the good sector")
 	})
 	b.must(b.loop.Run(loop.Stop{}))
 }
@@ -266,9 +266,9 @@ func TestFullDisk(t *testing.T) {
 	if err := b.Write("d/a", 1000, []byte("x"), nil); !errors.Is(err, ErrFull) {
 		t.Errorf("grew a full disk: %v", err)
 	}
-	if err := b.Write("d/b", 0, []byte("x"), nil); !errors.Is(err, ErrFull) || len(b.List("d")) != 1 {
-		t.Errorf("created on a full disk: %v", err)
-	}
+	err := b.Write("d/b", 0, []byte("x"), nil)
+	assert.ErrorIs(t, err, ErrFull, "created on a full disk")
+	assert.Len(t, b.List("d"), 1, "created on a full disk")
 	b.must(b.Write("d/a", 500, make([]byte, 500), nil)) // within what there is
 	again := b.Fill()
 	mend() // the first that was laid, while the second is in effect
@@ -302,9 +302,9 @@ func TestTornWriteAndIgnoredSyncShowOnlyAfterTheCut(t *testing.T) {
 		if tt.name == "ignored" {
 			continue // what is kept was never synced: Keep is the luck of a cache that was written back
 		}
-		if got := len(b.content("d/a")); got > tt.most || got == 0 {
-			t.Errorf("%s: the cut left %d bytes", tt.name, got)
-		}
+		got := len(b.content("d/a"))
+		assert.LessOrEqual(t, got, tt.most, tt.name)
+		assert.NotZero(t, got, tt.name)
 	}
 	b := newBench(t, 1)
 	b.must(b.Write("d/a", 0, nil, nil))
@@ -411,9 +411,9 @@ func TestSlowSyncs(t *testing.T) {
 	sync := func(done func(error)) { b.Sync("a", done) }
 	fixed := b.SlowSyncs(Latency{Base: 100 * time.Millisecond})
 	for range 100 {
-		if d := took(sync); d < 100*time.Millisecond || d > 110*time.Millisecond {
-			t.Fatalf("a sync takes %v, want 100 ms more than its own", d)
-		}
+		d := took(sync)
+		require.GreaterOrEqual(t, d, 100*time.Millisecond, "want 100 ms more than its own")
+		require.LessOrEqual(t, d, 110*time.Millisecond, "want 100 ms more than its own")
 	}
 	if d := took(func(done func(error)) { b.Read("a", 0, make([]byte, 1), func(_ int, err error) { done(err) }) }); d > time.Millisecond {
 		t.Errorf("a read takes %v", d)
@@ -429,9 +429,11 @@ func TestSlowSyncs(t *testing.T) {
 			long++
 		}
 	}
-	if mean := sum / syncs; mean < 51*time.Millisecond || mean > 53*time.Millisecond || long < 200 || long > 300 {
-		t.Errorf("%v on average, and %d of %d above 302 ms; want 52ms, and about 248", mean, long, syncs)
-	}
+	mean := sum / syncs
+	assert.GreaterOrEqual(t, mean, 51*time.Millisecond, "want 52ms, and about 248")
+	assert.LessOrEqual(t, mean, 53*time.Millisecond, "want 52ms, and about 248")
+	assert.GreaterOrEqual(t, long, 200, "want 52ms, and about 248")
+	assert.LessOrEqual(t, long, 300, "want 52ms, and about 248")
 	mend()
 	measured := b.TimeSyncs(func(*rand.Rand) time.Duration { return 17 * time.Millisecond })
 	if d := took(sync); d != 17*time.Millisecond {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -48,9 +49,10 @@ func fill(t *testing.T, s *kv, rng *rand.Rand, n int) {
 // same compares two stores by all that they answer.
 func same(t *testing.T, a, b *kv) {
 	t.Helper()
-	if a.Revision() != b.Revision() || a.Hash() != b.Hash() || !slices.Equal(a.Leases(), b.Leases()) || a.Compacted() != b.Compacted() {
-		t.Errorf("revisions %d and %d, hashes %x and %x", a.Revision(), b.Revision(), a.Hash(), b.Hash())
-	}
+	assert.Equal(t, b.Revision(), a.Revision())
+	assert.Equal(t, b.Hash(), a.Hash())
+	assert.True(t, slices.Equal(a.Leases(), b.Leases()))
+	assert.Equal(t, b.Compacted(), a.Compacted())
 	if !slices.Equal(slices.Collect(a.Changes("n1")), slices.Collect(b.Changes("n1"))) {
 		t.Error("their pasts differ")
 	}
@@ -141,13 +143,21 @@ func TestTransactions(t *testing.T) {
 		Else: []history.Action{{Do: history.Get, Key: "a"}},
 	}
 	held, answers, changed, err := s.Txn(swap)
-	if !held || !changed || err != nil || len(answers) != 3 || answers[1].Count != 1 || answers[2].String() != "a=3" || s.Revision() != 5 {
-		t.Errorf("swap: %v, %v, %v, %v at revision %d", held, answers, changed, err, s.Revision())
+	if assert.True(t, held, "swap") {
+		assert.True(t, changed, "swap")
+		if assert.NoError(t, err, "swap") {
+			if assert.Len(t, answers, 3, "swap") {
+				assert.Equal(t, int64(1), answers[1].Count, "swap")
+				assert.Equal(t, "a=3", answers[2].String(), "swap")
+				assert.Equal(t, int64(5), s.Revision(), "swap")
+			}
+		}
 	}
 	held, answers, changed, _ = s.Txn(swap)
-	if held || changed || answers[0].String() != "a=3" || s.Revision() != 5 {
-		t.Errorf("again: %v, %v, %v at revision %d", held, answers, changed, s.Revision())
-	}
+	assert.False(t, held, "again")
+	assert.False(t, changed, "again")
+	assert.Equal(t, "a=3", answers[0].String(), "again")
+	assert.Equal(t, int64(5), s.Revision(), "again")
 	for _, c := range []struct {
 		action history.Action
 		want   string
@@ -169,9 +179,9 @@ func TestTransactions(t *testing.T) {
 	if _, err := s.Since(3, "a", false); !errors.Is(err, errCompacted) {
 		t.Errorf("watched from a compacted revision: %v", err)
 	}
-	if all, err := s.Since(4, "", true); err != nil || len(all) != 3 {
-		t.Errorf("watched from revision 4: %v, %v", all, err)
-	}
+	all, err := s.Since(4, "", true)
+	assert.NoError(t, err, "watched from revision 4")
+	assert.Len(t, all, 3, "watched from revision 4")
 }
 
 func TestLeases(t *testing.T) {
@@ -186,17 +196,20 @@ func TestLeases(t *testing.T) {
 	put(t, s, "a", "1", 7)
 	put(t, s, "b", "1", 7)
 	put(t, s, "b", "2", 0) // it is no longer the lease's
-	if err := s.Revoke(7); err != nil || s.Get("a").Version != 0 || s.Get("b").Value != "2" || s.Revision() != 5 {
-		t.Errorf("revoked: %v, a %v, b %v at revision %d", err, s.Get("a"), s.Get("b"), s.Revision())
+	err := s.Revoke(7)
+	if assert.NoError(t, err, "revoked") {
+		assert.Zero(t, s.Get("a").Version, "revoked")
+		assert.Equal(t, "2", s.Get("b").Value, "revoked")
+		assert.Equal(t, int64(5), s.Revision(), "revoked")
 	}
 	var l lessor
 	l.Promote(s, 0, time.Second) // 8 lives until 6 s
-	if got := l.Expired(5 * time.Second); got != nil || !l.Renew(8, 5, 5*time.Second) {
-		t.Errorf("expired early: %v", got)
-	}
-	if got := l.Expired(10 * time.Second); !slices.Equal(got, []int64{8}) || l.Renew(8, 5, 10*time.Second) {
-		t.Errorf("expired: %v", got)
-	}
+	got := l.Expired(5 * time.Second)
+	assert.Nil(t, got, "expired early")
+	assert.True(t, l.Renew(8, 5, 5*time.Second), "expired early: %v", got)
+	got = l.Expired(10 * time.Second)
+	assert.Equal(t, []int64{8}, got, "expired")
+	assert.False(t, l.Renew(8, 5, 10*time.Second), "expired: %v", got)
 	if got := l.Expired(11 * time.Second); got != nil {
 		t.Errorf("revoked again at once: %v", got)
 	}
@@ -221,9 +234,9 @@ func TestManyLeases(t *testing.T) {
 			l.Forget(id)
 			now++
 		}
-		if ended += now; now > endsPerSecond+1 || second <= ttl && now > 0 {
-			t.Errorf("%d leases ended in second %d", now, second)
-		}
+		ended += now
+		assert.LessOrEqual(t, now, endsPerSecond+1, "%d leases ended in second %d", now, second)
+		assert.False(t, second <= ttl && now > 0, "%d leases ended in second %d", now, second)
 	}
 	if ended != leases {
 		t.Errorf("%d of %d leases ended", ended, leases)
@@ -243,7 +256,9 @@ func TestRangeSkipsDeletedKeys(t *testing.T) {
 		t.Errorf("a range of an empty store looks at %d keys", len(got))
 	}
 	got, err := s.Range(&history.Action{Key: "lock/", Prefix: true, At: last})
-	if err != nil || len(got.Keys) != 1 || got.Keys[0].Key != "lock/100" {
-		t.Errorf("at revision %d: %+v, %v; want lock/100", last, got, err)
+	if assert.NoError(t, err, "at revision %d", last) {
+		if assert.Len(t, got.Keys, 1, "at revision %d", last) {
+			assert.Equal(t, "lock/100", got.Keys[0].Key, "at revision %d", last)
+		}
 	}
 }

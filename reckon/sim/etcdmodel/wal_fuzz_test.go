@@ -35,8 +35,8 @@ func FuzzOpen(f *testing.F) {
 			return
 		}
 		_, again, err := openWAL(d, WALOptions{}, alive)
-		if err != nil || len(again.Entries) != len(c.Entries) || again.Snapshot != c.Snapshot {
-			t.Fatalf("%x: %d entries, and again %+v, %v", content, len(c.Entries), again, err)
-		}
+		require.NoError(t, err, "%x", content)
+		require.Len(t, again.Entries, len(c.Entries), "%x", content)
+		require.Equal(t, c.Snapshot, again.Snapshot, "%x", content)
 	})
 }

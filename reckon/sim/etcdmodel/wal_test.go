@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/raft/v3/raftpb"
 
@@ -227,8 +228,10 @@ func TestInstalledSnapshotReplacesTheLog(t *testing.T) {
 	_ = b.loop.Run(loop.Stop{})
 	_, c, err := openWAL(b.disk, b.options, alive)
 	require.NoError(t, err)
-	if len(c.Entries) != 0 || c.Snapshot != (walMark{4, 3}) {
-		t.Errorf("after %v there are %d entries of a history that it replaced", c.Snapshot, len(c.Entries))
+	if assert.Empty(t, c.Entries,
+		"after %v there are %d entries of a history that it replaced", c.Snapshot, len(c.Entries)) {
+		assert.Equal(t, walMark{4, 3}, c.Snapshot,
+			"after %v there are %d entries of a history that it replaced", c.Snapshot, len(c.Entries))
 	}
 	b.agrees("installed", c, 4)
 }

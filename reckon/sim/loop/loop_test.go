@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -89,9 +90,9 @@ func TestStops(t *testing.T) {
 		t.Errorf("stopped by event at %v, %d hooks left", l.Now(), len(l.after))
 	}
 	l.At(8*ms, Label{}, func() { l.Fail(errors.New("broken")); l.Fail(errors.New("again")) })
-	if err := l.Run(Stop{}); err == nil || err.Error() != "broken" || l.Now() != 8*ms {
-		t.Errorf("err %v at %v, want the first failure at 8 ms", err, l.Now())
-	}
+	err := l.Run(Stop{})
+	assert.EqualError(t, err, "broken", "want the first failure at 8 ms")
+	assert.Equal(t, 8*ms, l.Now(), "want the first failure at 8 ms")
 	if l.Step() {
 		t.Error("an event ran after the failure")
 	}
@@ -143,9 +144,8 @@ func TestShuffleDrawsTheOrderOfWhatIsDueAtOnce(t *testing.T) {
 	if !slices.Equal(a, b) {
 		t.Error("one seed has two orders")
 	}
-	if slices.IsSorted(a) || slices.Equal(a, order(2)) {
-		t.Error("the seed does not decide the order")
-	}
+	assert.False(t, slices.IsSorted(a), "the seed does not decide the order")
+	assert.False(t, slices.Equal(a, order(2)), "the seed does not decide the order")
 }
 
 func TestHoldKeepsOneHostsWorkBack(t *testing.T) {
@@ -161,9 +161,8 @@ func TestHoldKeepsOneHostsWorkBack(t *testing.T) {
 	l.At(6*ms, Label{Subject: Nobody}, second)
 	_ = l.Run(Stop{})
 	want := []string{"n2 0s", "n2 1ms", "n2 2ms", "n1 6ms", "n1 6ms", "n1 6ms"}
-	if !slices.Equal(got, want) || l.Held(1) {
-		t.Errorf("got %v, want %v", got, want)
-	}
+	assert.True(t, slices.Equal(got, want), "got %v, want %v", got, want)
+	assert.False(t, l.Held(1), "got %v, want %v", got, want)
 }
 
 func TestCoroutinesWaitWhileTimeGoesOn(t *testing.T) {

@@ -2,12 +2,12 @@ package network
 
 import (
 	"context"
-	"math"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -34,9 +34,9 @@ func TestPathsShareTheirHostsRate(t *testing.T) {
 				}
 			}
 			require.NoError(t, l.Run(loop.Stop{}))
-			if bits != 8*size*packets*(hosts-1) || math.Abs(float64(bits)/last.Seconds()/rate-1) > 0.001 {
-				t.Errorf("%d hosts, packets of %d bytes: %d bits arrived in %v", hosts, size, bits, last)
-			}
+			assert.Equal(t, 8*size*packets*(hosts-1), bits, "%d hosts, packets of %d bytes", hosts, size)
+			assert.InDelta(t, 1.0, float64(bits)/last.Seconds()/rate, 0.001,
+				"%d hosts, packets of %d bytes", hosts, size)
 		}
 	}
 }
@@ -47,9 +47,10 @@ func TestHeartbeatWaitsForTheQueueButNotForTheBacklog(t *testing.T) {
 	w.Send(Packet{From: 0, To: 1, Size: 1000 * mss, Stream: true, Entries: true, Payload: "backlog"})
 	w.do(time.Second, func() { w.Send(Packet{From: 0, To: 1, Size: 100, Stream: true, Payload: "heartbeat"}) })
 	w.run()
-	if waited := w.at[0] - time.Second; w.got[0] != "heartbeat" || waited < 20*ms || waited > 130*ms {
-		t.Errorf("got %v at %v", w.got, w.at)
-	}
+	waited := w.at[0] - time.Second
+	assert.Equal(t, "heartbeat", w.got[0], "got %v at %v", w.got, w.at)
+	assert.GreaterOrEqual(t, waited, 20*ms, "got %v at %v", w.got, w.at)
+	assert.LessOrEqual(t, waited, 130*ms, "got %v at %v", w.got, w.at)
 }
 
 func TestCardQueueIsLimitedInBytes(t *testing.T) {
@@ -61,9 +62,9 @@ func TestCardQueueIsLimitedInBytes(t *testing.T) {
 	}
 	w.run()
 	c, _ := w.Counters(context.Background())
-	if drops := c[link.Path{From: "a", To: "all"}].Overflow; len(w.got) != limit || drops != 5 {
-		t.Errorf("%d of %d arrived, and %d were dropped", len(w.got), limit+5, drops)
-	}
+	drops := c[link.Path{From: "a", To: "all"}].Overflow
+	assert.Len(t, w.got, limit, "%d of %d arrived, and %d were dropped", len(w.got), limit+5, drops)
+	assert.Equal(t, uint64(5), drops, "%d of %d arrived, and %d were dropped", len(w.got), limit+5, drops)
 }
 
 func TestPacketsToAnExemptHostBypassTheQueue(t *testing.T) {

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -25,18 +27,20 @@ func TestDeliveredFollowsTheWire(t *testing.T) {
 			w.do(at, func() {
 				now := w.Delivered()[ab].Bytes
 				fits := rate / 8 * every.Seconds()
-				if got := float64(now - last); got > fits+mtu || got < 0.8*fits {
-					t.Errorf("on the host: %t, at %v: got %v bytes, want about %v", onHost, at, got, fits)
-				}
+				got := float64(now - last)
+				assert.LessOrEqual(t, got, fits+mtu, "on the host: %t, %v", onHost, at)
+				assert.GreaterOrEqual(t, got, 0.8*fits, "on the host: %t, %v", onHost, at)
 				last = now
 			})
 		}
 		w.run()
 		there := w.Delivered()[ab]
 		back := w.Delivered()[ab.Back()]
-		if there.Packets < segments || there.Bytes != there.Packets*mtu || back.Packets < segments/2 {
-			t.Errorf("on the host: %t: got %+v, and %+v back, want all segments and their acks", onHost, there, back)
-		}
+		assert.GreaterOrEqual(t, there.Packets, uint64(segments),
+			"on the host: %t; want all segments and their acks", onHost)
+		assert.Equal(t, there.Packets*mtu, there.Bytes, "on the host: %t; want all segments and their acks", onHost)
+		assert.GreaterOrEqual(t, back.Packets, uint64(segments/2),
+			"on the host: %t; want all segments and their acks", onHost)
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 )
 
@@ -67,9 +69,8 @@ func TestAPathDeliversWhatItsRatesAllow(t *testing.T) {
 			var got float64
 			w.do(rows*step, func() { got = float64(w.Delivered()[ab].Bytes) * 8 / (rows * step).Seconds() })
 			w.run()
-			if got > tc.mean || got < 0.95*tc.mean {
-				t.Errorf("%s, stream %t: got %.0f bit/s, want just below %.0f", name, isStream, got, tc.mean)
-			}
+			assert.LessOrEqual(t, got, tc.mean, "%s, stream %t: want just below %.0f", name, isStream, tc.mean)
+			assert.GreaterOrEqual(t, got, 0.95*tc.mean, "%s, stream %t: want just below %.0f", name, isStream, tc.mean)
 		}
 	}
 }

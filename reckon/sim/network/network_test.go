@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
@@ -57,9 +59,8 @@ func TestDelayAndCut(t *testing.T) {
 	w.loop.At(7*ms, loop.Label{}, func() { w.must(w.Apply(context.Background(), link.Matrix{ab: {Delay: 10 * ms}})) })
 	w.loop.At(8*ms, loop.Label{}, func() { w.send("late") })
 	w.run()
-	if !slices.Equal(w.got, []string{"late"}) || w.at[0] != 18*ms {
-		t.Errorf("got %v at %v: a cut loses what is under way", w.got, w.at)
-	}
+	assert.Equal(t, []string{"late"}, w.got, "got %v at %v: a cut loses what is under way", w.got, w.at)
+	assert.Equal(t, 18*ms, w.at[0], "got %v at %v: a cut loses what is under way", w.got, w.at)
 	c, _ := w.Counters(context.Background())
 	if c[ab] != (link.Counters{Packets: 3, Bytes: 300, Cut: 2}) {
 		t.Errorf("counted %+v", c[ab])
@@ -108,9 +109,9 @@ func TestFullCorrelationKeepsTheDelay(t *testing.T) {
 		w.send(i)
 	}
 	w.run()
-	if least, most := slices.Min(w.at), slices.Max(w.at); least != most || least == 10*ms {
-		t.Errorf("delays from %v to %v, expected one random delay", least, most)
-	}
+	least, most := slices.Min(w.at), slices.Max(w.at)
+	assert.Equal(t, most, least, "expected one random delay")
+	assert.NotEqual(t, 10*ms, least, "expected one random delay")
 }
 
 func TestJitterSpreadsDelays(t *testing.T) {
@@ -121,9 +122,10 @@ func TestJitterSpreadsDelays(t *testing.T) {
 	w.run()
 	least := slices.Min(w.at)
 	most := slices.Max(w.at)
-	if least < 6*ms || least > 6*ms+ms/10 || most > 14*ms || most < 14*ms-ms/10 {
-		t.Errorf("delays from %v to %v, want 6 to 14 ms", least, most)
-	}
+	assert.GreaterOrEqual(t, least, 6*ms, "want 6 to 14 ms")
+	assert.LessOrEqual(t, least, 6*ms+ms/10, "want 6 to 14 ms")
+	assert.LessOrEqual(t, most, 14*ms, "want 6 to 14 ms")
+	assert.GreaterOrEqual(t, most, 14*ms-ms/10, "want 6 to 14 ms")
 	if slices.Equal(w.got[:3], []string{"0", "1", "2"}) {
 		t.Error("no packet overtook another")
 	}
@@ -144,9 +146,9 @@ func TestRateQueuesAndOverflows(t *testing.T) {
 		w.send(i)
 	}
 	w.run()
-	if c, _ := w.Counters(context.Background()); len(w.got) != limit || c[ab].Overflow != 5 {
-		t.Errorf("%d of %d arrived, %d overflowed", len(w.got), limit+5, c[ab].Overflow)
-	}
+	c, _ := w.Counters(context.Background())
+	assert.Len(t, w.got, limit)
+	assert.Equal(t, uint64(5), c[ab].Overflow)
 }
 
 // An even flow below the rate loses nothing. One above it gets the rate, and waits as long as the manual says.
@@ -160,10 +162,9 @@ func TestEvenFlows(t *testing.T) {
 				}
 				got, last, drops := evenFlow(t, s, size, 1.5, 3*queueing)
 				waited := last - delay
-				if math.Abs(got/float64(rate)-1) > 0.02 || (waited-queueing).Abs() > queueing/50 || drops == 0 {
-					t.Errorf("%v, %d bytes, at 150 %%: got %.0f bit/s, %v in the queue and %d drops, want %v and some",
-						s, size, got, waited, drops, queueing)
-				}
+				assert.InDelta(t, 1.0, got/float64(rate), 0.02, "%v, %d bytes, at 150 %%", s, size)
+				assert.LessOrEqual(t, (waited - queueing).Abs(), queueing/50, "%v, %d bytes, at 150 %%", s, size)
+				assert.NotZero(t, drops, "%v, %d bytes, at 150 %%", s, size)
 			}
 		}
 	}
@@ -216,9 +217,8 @@ func TestStreams(t *testing.T) {
 		want = append(want, fmt.Sprint(i))
 	}
 	w.run()
-	if !slices.Equal(w.got, want) || !slices.IsSorted(w.at) {
-		t.Errorf("%d of 300 arrived, or not in order", len(w.got))
-	}
+	assert.True(t, slices.Equal(w.got, want), "%d of 300 arrived, or not in order", len(w.got))
+	assert.True(t, slices.IsSorted(w.at), "%d of 300 arrived, or not in order", len(w.got))
 	if last := w.at[299]; last > 5*time.Second {
 		t.Errorf("the last arrives at %v: what follows a lost packet tells of the gap", last)
 	}
@@ -234,9 +234,9 @@ func TestStreams(t *testing.T) {
 	send(50*ms, "next")
 	send(51*ms, "last")
 	w.run()
-	if !slices.Equal(w.got, []string{"lost", "next", "last"}) || w.at[0] != 56*ms { // it is sent again when next was acknowledged, and takes 3 ms
-		t.Errorf("%v arrived at %v", w.got, w.at)
-	}
+	// it is sent again when next was acknowledged, and takes 3 ms
+	assert.Equal(t, []string{"lost", "next", "last"}, w.got)
+	assert.Equal(t, 56*ms, w.at[0])
 }
 
 // After a cut a stream is silent until the next attempt is due, also for what is sent meanwhile. Another
@@ -260,9 +260,10 @@ func TestStreamsAfterACut(t *testing.T) {
 	// and time out at 352, 800 and 1,664 ms. The single one of 500 ms is sent again at 716, 932 and 1,376 ms. After a
 	// timeout the window has one segment, so the rest follows a round trip later.
 	want := []string{"other", "under way", "behind", "after the heal"}
-	if !slices.Equal(w.got, want) || w.at[0] != 1386*ms || w.at[1] != 1674*ms || w.at[3] != 1684*ms {
-		t.Errorf("got %v at %v", w.got, w.at)
-	}
+	assert.True(t, slices.Equal(w.got, want), "got %v at %v", w.got, w.at)
+	assert.Equal(t, 1386*ms, w.at[0])
+	assert.Equal(t, 1674*ms, w.at[1])
+	assert.Equal(t, 1684*ms, w.at[3])
 
 	w = newWire(t, 1, link.Shape{Cut: true})
 	send(0, 0, "lost with its connection")
@@ -270,9 +271,8 @@ func TestStreamsAfterACut(t *testing.T) {
 	w.loop.At(1100*ms, loop.Label{}, func() { w.Reset(1, 0) })
 	send(1101*ms, 0, "new")
 	w.run()
-	if !slices.Equal(w.got, []string{"new"}) || w.at[0] != 1101*ms {
-		t.Errorf("on a new connection: got %v at %v", w.got, w.at)
-	}
+	assert.Equal(t, []string{"new"}, w.got, "on a new connection")
+	assert.Equal(t, 1101*ms, w.at[0], "on a new connection")
 }
 
 // A sender who waits no longer than its Patience is told.
@@ -287,9 +287,9 @@ func TestBrokenStreams(t *testing.T) {
 	})
 	w.Send(Packet{From: 0, To: 1, Payload: "x", Stream: true, Patience: 3 * time.Second})
 	w.run()
-	if len(w.got) != 0 || told != 3412*ms { // three seconds after the first timeout, which follows a probe
-		t.Errorf("told at %v, got %v", told, w.got)
-	}
+	// three seconds after the first timeout, which follows a probe
+	assert.Empty(t, w.got)
+	assert.Equal(t, 3412*ms, told)
 }
 
 func TestFaultHooks(t *testing.T) {
@@ -303,12 +303,12 @@ func TestFaultHooks(t *testing.T) {
 	for i := range 4 {
 		w.send(10 + i)
 	}
-	if kept := w.Kept(ab); len(kept) != 4 || kept[0].Payload != 10 {
-		t.Errorf("kept %v", kept)
+	kept := w.Kept(ab)
+	if assert.Len(t, kept, 4) {
+		assert.True(t, kept[0].Payload == 10, "kept %v", kept)
 	}
-	if !w.DeliverNow(ab, 2) || w.DeliverNow(ab, 3) {
-		t.Error("delivers what it does not hold, or not what it does")
-	}
+	assert.True(t, w.DeliverNow(ab, 2), "delivers what it does not hold, or not what it does")
+	assert.False(t, w.DeliverNow(ab, 3), "delivers what it does not hold, or not what it does")
 	w.Reorder(ab)
 	w.run()
 	if !slices.Equal(w.got, []string{"12", "2"}) {

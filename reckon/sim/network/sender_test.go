@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
@@ -64,9 +66,8 @@ func TestThroughputUnderLossFitsMathis(t *testing.T) {
 			w.run()
 			got := segments / w.at[0].Seconds()
 			want := 1.22 / math.Sqrt(loss) / (2 * delay).Seconds()
-			if got < 0.7*want || got > 1.2*want {
-				t.Errorf("loss %v, delay %v: got %.0f segments a second, want about %.0f", loss, delay, got, want)
-			}
+			assert.GreaterOrEqual(t, got, 0.7*want, "loss %v, delay %v", loss, delay)
+			assert.LessOrEqual(t, got, 1.2*want, "loss %v, delay %v", loss, delay)
 		}
 	}
 }
@@ -105,9 +106,10 @@ func TestBulkTransferFillsARateAndLosesLittle(t *testing.T) {
 			w.write(0, segments, "x")
 			w.run()
 			share := segments * mtu * 8 / w.at[0].Seconds() / float64(rate)
-			if resent := w.Sockets()[ab].Retransmitted; share < 0.9 || share > 1 || resent > segments/50 {
-				t.Errorf("rate %d, of the host: %t: used %.2f of it, and resent %d segments", rate, onHost, share, resent)
-			}
+			resent := w.Sockets()[ab].Retransmitted
+			assert.GreaterOrEqual(t, share, 0.9, "rate %d, of the host: %t", rate, onHost)
+			assert.LessOrEqual(t, share, 1.0, "rate %d, of the host: %t", rate, onHost)
+			assert.LessOrEqual(t, resent, uint64(segments/50), "rate %d, of the host: %t", rate, onHost)
 		}
 	}
 }
@@ -193,9 +195,9 @@ func TestPeerQueueIsBounded(t *testing.T) {
 		w.Send(Packet{To: 1, Size: headerSize + bufferPerSegment, Stream: true, ReadTimeout: time.Minute})
 	}
 	w.run()
-	if got, want := len(w.got), maxPeerMessages; got <= want || got > want+initialWindow {
-		t.Errorf("%d messages arrived, want %d and those of the send buffer", got, want)
-	}
+	got, want := len(w.got), maxPeerMessages
+	assert.Greater(t, got, want, "want %d and those of the send buffer", want)
+	assert.LessOrEqual(t, got, want+initialWindow, "want %d and those of the send buffer", want)
 }
 
 // Whatever the links do for a while, each message arrives once, in order, and no sooner than the delay allows.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -67,9 +68,9 @@ func (s *sites) expectArrivals(want map[string]time.Duration) {
 	s.t.Helper()
 	require.NoError(s.t, s.loop.Run(loop.Stop{}))
 	for payload, at := range want {
-		if got, ok := s.arrived[payload]; !ok || (got-at).Abs() > at/1000 {
-			s.t.Errorf("%s: got the last arrival at %v, want %v", payload, got, at)
-		}
+		got, ok := s.arrived[payload]
+		assert.True(s.t, ok, payload)
+		assert.LessOrEqual(s.t, (got - at).Abs(), at/1000, payload)
 	}
 }
 

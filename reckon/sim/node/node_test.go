@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/sim/disk"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/reckon/sim/network"
@@ -138,9 +140,8 @@ func TestFreezeKeepsWorkBack(t *testing.T) {
 	w.tell(w.n1, "one")
 	w.tell(w.n2, "two")
 	w.run()
-	if !slices.Equal(w.got, []string{"n2 two"}) || !w.n1.Frozen() {
-		t.Errorf("frozen: got %v", w.got)
-	}
+	assert.Equal(t, []string{"n2 two"}, w.got, "frozen")
+	assert.True(t, w.n1.Frozen(), "frozen: got %v", w.got)
 	thaw()
 	w.run()
 	if !slices.Equal(w.got, []string{"n2 two", "n1 one"}) {
@@ -170,9 +171,8 @@ func TestPanicsAndExitsEndTheProgramAlone(t *testing.T) {
 	for _, s := range []string{"panic", "exit"} {
 		w.tell(w.n1, s)
 		w.run()
-		if w.n1.State() != Stopped || w.n2.State() != Running {
-			t.Errorf("after %s: %v and %v", s, w.n1.State(), w.n2.State())
-		}
+		assert.Equal(t, Stopped, w.n1.State(), "after %s", s)
+		assert.Equal(t, Running, w.n2.State(), "after %s", s)
 		w.n1.Start(0)
 		w.run()
 	}
@@ -214,8 +214,9 @@ func TestClock(t *testing.T) {
 
 func TestMemory(t *testing.T) {
 	w := newWorld(t)
-	if m, ok := w.n1.Memory(); !ok || m.Entries != len(w.got) {
-		t.Errorf("holds %+v, %v", m, ok)
+	m, ok := w.n1.Memory()
+	if assert.True(t, ok) {
+		assert.Equal(t, len(w.got), m.Entries)
 	}
 	w.n1.Kill()
 	if _, ok := w.n1.Memory(); ok {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/sim/world"
@@ -22,9 +23,8 @@ const least = 16
 // Every scenario of the corpus is what it says: all that must hold does, and a planted defect is found.
 func TestCorpus(t *testing.T) {
 	files, err := filepath.Glob(corpus)
-	if err != nil || len(files) < least {
-		t.Fatalf("%d files, %v; want at least %d", len(files), err, least)
-	}
+	require.NoError(t, err, "want at least %d", least)
+	require.GreaterOrEqual(t, len(files), least, "want at least %d", least)
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".yaml"), func(t *testing.T) {
 			t.Parallel()
@@ -78,9 +78,8 @@ func TestReadRefuses(t *testing.T) {
 		good + "operations: [{at: 0s, client: c7, do: read 3}]": "no client c7",
 	} {
 		_, err := Read(strings.NewReader(text))
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%q: %v, want one line with %q", text, err, want)
-		}
+		assert.ErrorContains(t, err, want, "%q: want one line with %q", text, want)
+		assert.NotContains(t, err.Error(), "\n", "%q: want one line with %q", text, want)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -204,9 +205,9 @@ func TestGapsAreNamed(t *testing.T) {
 			t.Errorf("without pre-vote, %q was reached", step)
 		}
 	}
-	if got := tally.Never(CoverageStep); slices.Contains(got, elected) || slices.Contains(got, toCandidate) {
-		t.Errorf("nobody was elected: never %v", got)
-	}
+	got := tally.Never(CoverageStep)
+	assert.NotContains(t, got, elected, "nobody was elected")
+	assert.NotContains(t, got, toCandidate, "nobody was elected")
 	var out strings.Builder
 	tally.Print(&out)
 	for _, want := range []string{"faults: freeze; twin; swap-disks\n", "messages sent: MsgPreVote; ", "of 8 seeds"} {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/sim/world"
@@ -23,7 +24,7 @@ func TestKindOf(t *testing.T) {
 			}
 		}
 	}
-	if other, err := world.ParseCall("n1>n2 hold"); err != nil || KindOf(other) != "" {
-		t.Errorf("hold is of kind %q, %v; want none", KindOf(other), err)
-	}
+	other, err := world.ParseCall("n1>n2 hold")
+	assert.NoError(t, err)
+	assert.Empty(t, KindOf(other))
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/sim/etcdmodel"
@@ -20,14 +21,14 @@ func TestReduce(t *testing.T) {
 	if small.Finds != invariant.EntryDurable && small.Finds != invariant.CommitDurable {
 		t.Errorf("finds %q", small.Finds)
 	}
-	if len(small.Timeline) > 1 || len(small.Operations) > 2 || small.Cluster.Members > 3 {
-		t.Errorf("after %d runs there is left\n%s", tries, small.Encode())
-	}
+	assert.LessOrEqual(t, len(small.Timeline), 1, "tries %d", tries)
+	assert.LessOrEqual(t, len(small.Operations), 2, "tries %d", tries)
+	assert.LessOrEqual(t, small.Cluster.Members, 3, "tries %d", tries)
 	if _, _, err := h.Reduce(Trial{Seed: 1, Duration: time.Second}.Draw()); !errors.Is(err, errSound) {
 		t.Errorf("a sound scenario: %v", err)
 	}
 	h.Stop = func() bool { return true }
-	if same, _, err := h.Reduce(s); err != nil || len(same.Timeline) != len(s.Timeline) {
-		t.Errorf("without time: %v, %d injections of %d", err, len(same.Timeline), len(s.Timeline))
-	}
+	same, _, err := h.Reduce(s)
+	assert.NoError(t, err, "without time")
+	assert.Len(t, same.Timeline, len(s.Timeline), "without time")
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -126,16 +127,15 @@ func TestPathsAndRoles(t *testing.T) {
 		"rest kill": "want a host", "n1>n2 kill": `unknown face "kill"`, "n1 power-cut some": "unknown rest", "n1>n2 false lies": "unknown message",
 		"n1 clock skew 3": "must be a time", "n1 kill now": "takes no argument", "n1>n2 shape loss": "want PART=VALUE",
 	} {
-		if _, err := world.ParseCall(text); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%s: %v, want one line with %q", text, err, want)
-		}
+		_, err := world.ParseCall(text)
+		assert.ErrorContains(t, err, want, "%s: want one line with %q", text, want)
+		assert.NotContains(t, err.Error(), "\n", "%s: want one line with %q", text, want)
 	}
 	for text, want := range map[string]string{"n9 kill": `no host "n9"`, "c1 kill": "no program", "n1>n1 cut": "no path leads"} {
 		c, err := world.ParseCall(text)
 		require.NoError(t, err)
-		if _, _, err := c.Apply(w); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", text, err, want)
-		}
+		_, _, err = c.Apply(w)
+		assert.ErrorContains(t, err, want, text)
 	}
 }
 

@@ -3,10 +3,10 @@ package world_test
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/raft/v3/raftpb"
 
@@ -86,14 +86,19 @@ func TestDiskHooks(t *testing.T) {
 	bytes, names := n.Disk.Unsynced()     // what a power cut could take away
 	content, ok := n.Disk.Medium(segment) // what it could not
 	n.Disk.PowerCut(disk.Any)             // any subset of the unsynced sectors survives
-	if err != nil || rot != nil || !ok || len(content) == 0 || bytes < 0 || names < 0 {
-		t.Errorf("%v, %v, %v, %d bytes on the medium", err, rot, ok, len(content))
-	}
+	assert.NoError(t, err, "%v, %v, %v, %d bytes on the medium", err, rot, ok, len(content))
+	assert.NoError(t, rot, "%v, %v, %v, %d bytes on the medium", err, rot, ok, len(content))
+	assert.True(t, ok, "%v, %v, %v, %d bytes on the medium", err, rot, ok, len(content))
+	assert.NotEmpty(t, content, "%v, %v, %v, %d bytes on the medium", err, rot, ok, len(content))
+	assert.GreaterOrEqual(t, bytes, 0, "%v, %v, %v, %d bytes on the medium", err, rot, ok, len(content))
+	assert.GreaterOrEqual(t, names, 0, "%v, %v, %v, %d bytes on the medium", err, rot, ok, len(content))
 	n.Start(0)
 	w.Until(w.Loop.Now()+time.Second, func() bool { return false })
 	var f *world.Failure
-	if err := w.Loop.Failure(); !errors.As(err, &f) || f.Name != world.EndedByItself || !strings.Contains(f.Detail, "checksum") {
-		t.Errorf("a member starts on a rotten log: %v", err)
+	err = w.Loop.Failure()
+	if assert.ErrorAs(t, err, &f, "a member starts on a rotten log") {
+		assert.Equal(t, world.EndedByItself, f.Name, "a member starts on a rotten log")
+		assert.Contains(t, f.Detail, "checksum", "a member starts on a rotten log")
 	}
 }
 
@@ -103,9 +108,8 @@ func TestNetworkHooks(t *testing.T) {
 	// Network.
 	heal, err := w.Links.Degrade(ctx, link.Matrix{path: {Loss: 0.5, Duplicate: 0.1}}) // any link.Shape, as on real links
 	release, err2 := w.Network.Hold(path)                                             // keep what n1 sends to n2
-	if err != nil || err2 != nil {
-		t.Fatal(err, err2)
-	}
+	require.NoError(t, err)
+	require.NoError(t, err2)
 	write(t, w, history.OK) // n3 is a majority with either
 	if len(w.Network.Kept(path)) < 2 {
 		t.Fatalf("%d packets kept", len(w.Network.Kept(path)))
@@ -145,8 +149,9 @@ func TestFalseMessages(t *testing.T) {
 	if err := w.Loop.Failure(); errors.As(err, &f) {
 		t.Errorf("orders to stand for election harm nobody, but %v", err)
 	}
-	if l := w.Leader(); l == nil || world.Member(l).Status().Term < 5 {
-		t.Error("nobody followed the false orders")
+	l := w.Leader()
+	if assert.NotNil(t, l, "nobody followed the false orders") {
+		assert.GreaterOrEqual(t, world.Member(l).Status().Term, uint64(5), "nobody followed the false orders")
 	}
 }
 
@@ -183,9 +188,9 @@ func TestNodeAndClockHooks(t *testing.T) {
 	n.Jump(-time.Minute) // and now a minute less
 	n.Drift(1.1)         // 1.1 seconds in a second
 	write(t, w, history.OK)
-	if off := n.Clock.Now() - w.Loop.Now(); off < 58*time.Minute || off > 60*time.Minute {
-		t.Errorf("the clock is off by %v", off)
-	}
+	off := n.Clock.Now() - w.Loop.Now()
+	assert.GreaterOrEqual(t, off, 58*time.Minute, "the clock is off by %v", off)
+	assert.LessOrEqual(t, off, 60*time.Minute, "the clock is off by %v", off)
 }
 
 // A clone is a host of another's identity, on a copy of its disk.
@@ -219,7 +224,7 @@ func TestSchedulerHooks(t *testing.T) {
 	err2 := w.Run(loop.Stop{Time: w.Loop.Now() + time.Second})                               // a second on
 	err3 := w.Run(loop.Stop{Event: func(e loop.Event) bool { return e.Kind == loop.Timer }}) // up to the next timer
 	digest := w.Loop.Digest()                                                                // of all that happened
-	if err := errors.Join(err, err2, err3); err != nil || digest == 0 {
-		t.Error(err, digest)
-	}
+	err = errors.Join(err, err2, err3)
+	assert.NoError(t, err)
+	assert.NotZero(t, digest)
 }

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 )
 
@@ -29,9 +31,8 @@ func TestJitterIsEachSimulationsOwn(t *testing.T) {
 	var wg sync.WaitGroup
 	for range 8 {
 		wg.Go(func() {
-			if !bytes.Equal(draw(1), one) || !bytes.Equal(draw(2), two) {
-				t.Error("a seed's jitter depends on what runs beside it")
-			}
+			assert.True(t, bytes.Equal(draw(1), one), "a seed's jitter depends on what runs beside it")
+			assert.True(t, bytes.Equal(draw(2), two), "a seed's jitter depends on what runs beside it")
 		})
 	}
 	wg.Wait()
@@ -39,9 +40,8 @@ func TestJitterIsEachSimulationsOwn(t *testing.T) {
 	b := make([]byte, 32)
 	_, _ = rand.Reader.Read(a)
 	_, _ = rand.Reader.Read(b)
-	if bytes.Equal(a, b) || bytes.Equal(a, one) {
-		t.Error("outside of simulations the random numbers are no longer random")
-	}
+	assert.False(t, bytes.Equal(a, b), "outside of simulations the random numbers are no longer random")
+	assert.False(t, bytes.Equal(a, one), "outside of simulations the random numbers are no longer random")
 	outer := newJitter(loop.New(1))
 	release := jitterSeed(outer)
 	jitterSeed(newJitter(loop.New(2)))()

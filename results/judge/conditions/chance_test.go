@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -39,9 +41,8 @@ func TestHitLeader(t *testing.T) {
 			Action: &results.Action{Kind: tc.did, Hosts: tc.hosts},
 		}}
 		isHit, ok := OfRecord(f, &results.Setup{Nodes: 3, FirstLeader: "n1"}, injections, leaders).HitLeader()
-		if isHit != tc.wantHit || ok != tc.wantOK {
-			t.Errorf("%s: got %v and %v, want %v and %v", tc.name, isHit, ok, tc.wantHit, tc.wantOK)
-		}
+		assert.Equal(t, tc.wantHit, isHit, tc.name)
+		assert.Equal(t, tc.wantOK, ok, tc.name)
 	}
 }
 
@@ -70,10 +71,10 @@ func TestShapeHasARandomTargetOrEnd(t *testing.T) {
 		{TimelineFlag, `[{"fault":"shape","with":{"fault-to":"random"}}]`, true, true},
 	} {
 		c := slowedRun(plan.Flags{tc.flag: {tc.value}}, results.Setup{FirstLeader: "n1"}, "n1")
-		if isHit, isRandom := c.HitLeader(); !isHit || isRandom != tc.wantRandom || refusesTarget(c) == tc.wantRemedy {
-			t.Errorf("--%s %s: got hit %v, random %v, remedy %v; want true, %v, %v",
-				tc.flag, tc.value, isHit, isRandom, !refusesTarget(c), tc.wantRandom, tc.wantRemedy)
-		}
+		isHit, isRandom := c.HitLeader()
+		assert.True(t, isHit, "--%s %s", tc.flag, tc.value)
+		assert.Equal(t, tc.wantRandom, isRandom, "--%s %s", tc.flag, tc.value)
+		assert.NotEqual(t, tc.wantRemedy, refusesTarget(c), "--%s %s", tc.flag, tc.value)
 	}
 }
 
@@ -86,9 +87,8 @@ func TestClientsOfARoleAreComparedByTheRole(t *testing.T) {
 	renamed := run("follower", "n2", "n3", "n3")
 	other := run("follower", "n2", "n3", "n1")
 	got := ChanceConditions([]Conditions{own}, []Conditions{renamed, other})
-	if got[0][0] != got[1][0] || got[0][0] == got[1][1] {
-		t.Errorf("got the circumstances %q, want only the last to differ", got)
-	}
+	assert.Equal(t, got[1][0], got[0][0], "want only the last to differ")
+	assert.NotEqual(t, got[1][1], got[0][0], "want only the last to differ")
 	if got := Warning(true, [][]Conditions{{own}, {other}}); !strings.Contains(got, "a pinned client's node") {
 		t.Errorf("with one row that spares the clients' follower: got the warning %q, want one on that", got)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -93,9 +94,10 @@ func TestTimelineTextGivesTheSameTimeline(t *testing.T) {
 		{`{fault: pause, when: 'log ~ "it''s"'}`, "[{"},
 	} {
 		got := conditions.TimelineText(recorded(tc.typed))
-		if !strings.HasPrefix(got, tc.want) || recorded(got) != recorded(tc.typed) {
-			t.Errorf("%s: got %q, want %q, which must give the same timeline", tc.typed, got, tc.want)
-		}
+		assert.True(t, strings.HasPrefix(got, tc.want),
+			"%s: got %q, want %q, which must give the same timeline", tc.typed, got, tc.want)
+		assert.Equal(t, recorded(tc.typed), recorded(got),
+			"%s: want %q, which must give the same timeline", tc.typed, tc.want)
 	}
 }
 
@@ -150,7 +152,7 @@ func TestExamplesVaryOnlyWhatTheySay(t *testing.T) {
 
 func TestWorkersArePinnedToARoleToo(t *testing.T) {
 	c := conditions.OfPlan(planOf(t, "etcd simple kibishii none --balance=follower"), results.PlanFile{})
-	if c.PinnedNodes == nil || strings.Join(*c.PinnedNodes, ",") != "n2" {
-		t.Errorf("got the pinned nodes %v, want n2", c.PinnedNodes)
+	if assert.NotNil(t, c.PinnedNodes) {
+		assert.Equal(t, "n2", strings.Join(*c.PinnedNodes, ","))
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -184,12 +186,12 @@ func TestWarning(t *testing.T) {
 		for row := range strings.SplitSeq(tc.study, "|") {
 			rows = append(rows, rowOf(row))
 		}
-		if got := Warning(true, rows); !strings.Contains(got+"$", tc.want) || (got == "") != (tc.want == "") {
-			t.Errorf("%q: got %q, want %q", tc.study, got, tc.want)
-		}
-		if got := Warning(false, rows); strings.Contains(got, "leader") || strings.Contains(got, "fault") {
-			t.Errorf("%q: with missing repeats, got %q", tc.study, got)
-		}
+		got := Warning(true, rows)
+		assert.Contains(t, got+"$", tc.want, "%q", tc.study)
+		assert.Equal(t, tc.want == "", got == "", "%q", tc.study)
+		got = Warning(false, rows)
+		assert.NotContains(t, got, "leader", "%q", tc.study)
+		assert.NotContains(t, got, "fault", "%q", tc.study)
 		if want, _, _ := strings.Cut(Warning(true, rows), "; set"); Caveat(rows) != want {
 			t.Errorf("%q: got the caveat %q, want %q", tc.study, Caveat(rows), want)
 		}

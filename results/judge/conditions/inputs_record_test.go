@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -29,9 +30,9 @@ func recordRun(t *testing.T, p *plan.Plan) string {
 func wantStale(t *testing.T, dir string, want ...string) {
 	t.Helper()
 	run, err := readPlan(dir)
-	if got := (InputSums{}).Stale(run); err != nil || !slices.Equal(got, want) {
-		t.Errorf("got the changes %q and %v, want %q", got, err, want)
-	}
+	got := (InputSums{}).Stale(run)
+	assert.NoError(t, err)
+	assert.True(t, slices.Equal(got, want), "got the changes %q and %v, want %q", got, err, want)
 }
 
 func TestOnlyTheProgramOfACommandIsPublic(t *testing.T) {

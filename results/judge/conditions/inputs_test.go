@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -44,9 +45,9 @@ func TestOtherProgramsAreNoticed(t *testing.T) {
 	}
 	first := runWith("v1", "a")
 	second := runWith("v2", "b")
-	if got := (InputSums{}).Changed(first); !slices.Equal(got, []string{"etcd"}) || len(InputSums{}.Changed(second)) > 0 {
-		t.Errorf("got the changes %q, want etcd for the first run only", got)
-	}
+	got := (InputSums{}).Changed(first)
+	assert.Equal(t, []string{"etcd"}, got, "want etcd for the first run only")
+	assert.Empty(t, InputSums{}.Changed(second), "want etcd for the first run only")
 	want := []string{
 		"The runs had different versions of etcd: 2 with SHA-256 3e23e816, 1 with SHA-256 ca978112.",
 		"The runs had different versions of reckon: 1 with v1, 2 with v2.",

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -47,9 +48,8 @@ func TestValuesAreReadAsClojurePrintsThem(t *testing.T) {
 		{"; first\n[1 #_ [2 3] ; more\n 4 #_5]", []any{int64(1), int64(4)}},
 	} {
 		got, err := parseEDN(c.given)
-		if err != nil || !reflect.DeepEqual(got, c.want) {
-			t.Errorf("%s: got %#v, %v; want %#v", c.given, got, err, c.want)
-		}
+		assert.NoError(t, err, c.given)
+		assert.Equal(t, c.want, got, c.given)
 	}
 }
 
@@ -67,9 +67,8 @@ func TestWhatIsNoValueIsRefusedWithItsCause(t *testing.T) {
 		`1 2`:                       "has 2 values",
 		strings.Repeat("[", 100000): "collections in each other",
 	} {
-		if v, err := parseEDN(given); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%.20s: got %v, %v; want an error with %q", given, v, err, want)
-		}
+		v, err := parseEDN(given)
+		assert.ErrorContains(t, err, want, "%.20s: %v", given, v)
 	}
 }
 
@@ -93,27 +92,25 @@ func TestNextPassesOverTheListAroundAllValues(t *testing.T) {
 			got = append(got, ednText(v))
 			last = r.Line()
 		}
-		if fmt.Sprint(got) != "[{:a 1} {:a 2} {:a 3}]" || last != line {
-			t.Errorf("%s: got %v, the last on line %d; want line %d", given, got, last, line)
-		}
+		assert.Equal(t, "[{:a 1} {:a 2} {:a 3}]", fmt.Sprint(got), given)
+		assert.Equal(t, line, last, given)
 	}
 }
 
 func TestJSONIsRead(t *testing.T) {
 	v, err := newEDNJSONReader(strings.NewReader(`{"a" :null,"b":[-1, 2.5,"c:\/"], "d":{"e":true}}`)).Next()
 	want := ednMap{{"a", nil}, {"b", []any{int64(-1), ednWord("2.5"), "c:/"}}, {"d", ednMap{{"e", true}}}}
-	if err != nil || !reflect.DeepEqual(v, want) {
-		t.Errorf("got %#v, %v; want %#v", v, err, want)
-	}
+	assert.NoError(t, err)
+	assert.True(t, reflect.DeepEqual(v, want), "got %#v, %v; want %#v", v, err, want)
 }
 
 func TestEqualValuesHaveEqualTexts(t *testing.T) {
 	for _, c := range [][2]string{{`#{1 2}`, `#{2 1}`}, {`{:a 1 "b" 2}`, `{"b" 2, :a 1}`}, {`(1 2)`, `[1,2]`}, {`"é"`, `"\u00e9"`}} {
 		a, errA := parseEDN(c[0])
 		b, errB := parseEDN(c[1])
-		if errA != nil || errB != nil || ednText(a) != ednText(b) {
-			t.Errorf("%s and %s: %s and %s; %v, %v", c[0], c[1], ednText(a), ednText(b), errA, errB)
-		}
+		assert.NoError(t, errA, "%s and %s", c[0], c[1])
+		assert.NoError(t, errB, "%s and %s", c[0], c[1])
+		assert.Equal(t, ednText(b), ednText(a), "%s and %s", c[0], c[1])
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -48,11 +49,11 @@ func want(t *testing.T, path, model string, valid bool) {
 	if !valid {
 		expected = check.Invalid
 	}
-	if err != nil || v.Verdict != expected {
-		t.Errorf("%s: %v (%s), want %v; %v", path, v.Verdict, v.Detail, expected, err)
-	}
-	if !valid && (len(v.Evidence) == 0 || len(v.Evidence) > len(h)) {
-		t.Errorf("%s: the evidence has %d of %d operations", path, len(v.Evidence), len(h))
+	assert.NoError(t, err, "%s: %s", path, v.Detail)
+	assert.Equal(t, expected, v.Verdict, "%s: %s", path, v.Detail)
+	if !valid {
+		assert.NotEmpty(t, v.Evidence, path)
+		assert.LessOrEqual(t, len(v.Evidence), len(h), path)
 	}
 }
 
@@ -116,9 +117,8 @@ func TestJepsenEDN(t *testing.T) {
 		if err != nil {
 			got = err.Error()
 		}
-		if !strings.Contains(got, c.want) || err == nil && got != c.want {
-			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
-		}
+		assert.Contains(t, got, c.want, c.name)
+		assert.False(t, err == nil && got != c.want, "%s: got %s, want %s", c.name, got, c.want)
 	}
 }
 
@@ -153,8 +153,9 @@ func TestWhatNeedsNoSearchComesFirst(t *testing.T) {
 		{Process: 0, Do: "read", Key: "a", Value: "1", Call: 5, End: 6}, {Process: 0, Do: "read", Key: "b", Value: "3", Call: 7, End: 8},
 	}
 	for model, want := range map[string]string{"register": "key b: 3 was found", "key-value": "key b: 3 was found"} {
-		if v, err := h.Judge(Promise{Model: model}, time.Minute); err != nil || v.Verdict != check.Invalid || !strings.Contains(v.Detail, want) {
-			t.Errorf("%s: %v, %v; want %q", model, v, err, want)
-		}
+		v, err := h.Judge(Promise{Model: model}, time.Minute)
+		assert.NoError(t, err, model)
+		assert.Equal(t, check.Invalid, v.Verdict, model)
+		assert.Contains(t, v.Detail, want, model)
 	}
 }

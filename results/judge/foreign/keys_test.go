@@ -3,6 +3,8 @@ package foreign
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestValidVerdictCountsAllKeys(t *testing.T) {
@@ -12,7 +14,7 @@ func TestValidVerdictCountsAllKeys(t *testing.T) {
 		{Do: "read", Key: "b", Value: "2", Call: 5, End: 6},
 	}
 	const want = "all 2 keys pass, with 3 operations in total"
-	if v, err := h.Judge(Promise{Model: "register"}, time.Minute); err != nil || v.Detail != want {
-		t.Errorf("got %q, %v; want %q", v.Detail, err, want)
-	}
+	v, err := h.Judge(Promise{Model: "register"}, time.Minute)
+	assert.NoError(t, err)
+	assert.Equal(t, want, v.Detail)
 }

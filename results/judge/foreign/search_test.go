@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 )
@@ -88,17 +90,16 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 			want := asPorcupine(h, initial)
 			seen[want]++
 			got, err := h.register(Promise{Initial: initial}, time.Minute)
-			if err != nil || got.Verdict != want {
-				t.Fatalf("%v, want %v, of a register that begins with %q:\n%v", got, want, initial, h)
-			}
+			require.NoError(t, err, "%v; want %v, of a register that begins with %q:\n%v", got, want, initial, h)
+			require.Equal(t, want, got.Verdict,
+				"%v; want %v, of a register that begins with %q:\n%v", got, want, initial, h)
 			if want == check.Invalid {
 				isSmallest(t, got.Evidence, initial)
 			}
 		}
 	}
-	if seen[check.Valid] < 1000 || seen[check.Invalid] < 1000 {
-		t.Errorf("the histories are too much alike: %v", seen)
-	}
+	assert.GreaterOrEqual(t, seen[check.Valid], 1000, "the histories are too much alike")
+	assert.GreaterOrEqual(t, seen[check.Invalid], 1000, "the histories are too much alike")
 }
 
 // A few operations contradict only where the whole history does.

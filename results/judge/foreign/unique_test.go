@@ -7,6 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 )
 
@@ -47,9 +50,8 @@ func TestConstructedOrderAgreesWithPorcupine(t *testing.T) {
 			isSmallest(t, proof, initial)
 		}
 	}
-	if seen[check.Valid] < 500 || seen[check.Invalid] < 500 {
-		t.Errorf("the histories are too much alike: %v", seen)
-	}
+	assert.GreaterOrEqual(t, seen[check.Valid], 500, "the histories are too much alike")
+	assert.GreaterOrEqual(t, seen[check.Invalid], 500, "the histories are too much alike")
 }
 
 // In an outage, hundreds of writes to one key overlap. A search would try their orders.
@@ -67,9 +69,8 @@ func TestOverlappingUniqueWritesAreDecided(t *testing.T) {
 	stale := Op{Process: n, Do: "read", Value: "7", Call: 40 * n, End: 40*n + 1}
 	for want, h := range map[check.Verdict]History{check.Valid: h, check.Invalid: append(slices.Clone(h), stale)} {
 		got, err := h.Judge(Promise{Model: "register"}, 10*time.Second)
-		if err != nil || got.Verdict != want {
-			t.Fatalf("got %v (%s) and error %v, want %v", got.Verdict, got.Detail, err, want)
-		}
+		require.NoError(t, err, got.Detail)
+		require.Equal(t, want, got.Verdict, got.Detail)
 		if want == check.Invalid && got.Evidence[len(got.Evidence)-1].Call != stale.Call {
 			t.Errorf("got the evidence %v, want it to end with %v", got.Evidence, stale)
 		}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/headline"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -79,8 +81,9 @@ func TestHeadlineHasLatencyAndPasses(t *testing.T) {
 	} {
 		s := resultstest.MainJob()
 		tc.change(&s)
-		if got := headline.Answer(s); !strings.HasSuffix(got, tc.want) || len(strings.Fields(got)) > 40 {
-			t.Errorf("%s: got %q, want at most 40 words that end in %q", name, got, tc.want)
-		}
+		got := headline.Answer(s)
+		assert.True(t, strings.HasSuffix(got, tc.want),
+			"%s: got %q, want at most 40 words that end in %q", name, got, tc.want)
+		assert.LessOrEqual(t, len(strings.Fields(got)), 40, "%s: want at most 40 words that end in %q", name, tc.want)
 	}
 }

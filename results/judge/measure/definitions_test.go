@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -31,13 +33,19 @@ func TestMeasuresKnowWhenTheyChanged(t *testing.T) {
 		"member outage": false, "p99": false, "errors": false, "failed passes": false,
 	} {
 		m, err := Find(name)
-		if err != nil || !m.UnchangedSince(5, calm) || m.UnchangedSince(5, faulty) == changed {
-			t.Errorf("%s: want it unchanged since 5 in a calm run, and changed=%v in another; %v", name, changed, err)
-		}
+		assert.NoError(t, err,
+			"%s: want it unchanged since 5 in a calm run, and changed=%v in another; %v", name, changed, err)
+		assert.True(t, m.UnchangedSince(5, calm),
+			"%s: want it unchanged since 5 in a calm run, and changed=%v in another; %v", name, changed, err)
+		assert.NotEqual(t, changed, m.UnchangedSince(5, faulty),
+			"%s: want it unchanged since 5 in a calm run, and changed=%v in another; %v", name, changed, err)
 		today := results.DefinitionsVersion
-		if m.UnchangedSince(4, calm) || m.UnchangedSince(today+1, calm) || !m.UnchangedSince(today, faulty) {
-			t.Errorf("%s: want it changed in unknown definitions, and unchanged in today's", name)
-		}
+		assert.False(t, m.UnchangedSince(4, calm),
+			"%s: want it changed in unknown definitions, and unchanged in today's", name)
+		assert.False(t, m.UnchangedSince(today+1, calm),
+			"%s: want it changed in unknown definitions, and unchanged in today's", name)
+		assert.True(t, m.UnchangedSince(today, faulty),
+			"%s: want it changed in unknown definitions, and unchanged in today's", name)
 	}
 }
 
@@ -127,9 +135,9 @@ func TestDefinitions8ChangeOnlyWhatTheyCorrect(t *testing.T) {
 		for _, measure := range names {
 			m, err := Find(measure)
 			want := measure == "throughput after" || slices.Contains(tc.want, measure)
-			if got := !m.UnchangedSince(7, o); err != nil || got != want {
-				t.Errorf("%s: %s: got changed=%v, want %v; %v", name, measure, got, want, err)
-			}
+			got := !m.UnchangedSince(7, o)
+			assert.NoError(t, err, "%s: %s", name, measure)
+			assert.Equal(t, want, got, "%s: %s", name, measure)
 		}
 	}
 }
@@ -142,9 +150,9 @@ func TestDefinitions9ChangeOnlyWhatTheyCorrect(t *testing.T) {
 		m, err := Find(name)
 		for n := range 3 {
 			got := !m.UnchangedSince(8, Outcome{Injections: make([]results.Injection, n)})
-			if want := n >= fromInjections; err != nil || got != want {
-				t.Errorf("%s, with %d injections: got changed=%v, want %v; %v", name, n, got, want, err)
-			}
+			want := n >= fromInjections
+			assert.NoError(t, err, "%s, with %d injections", name, n)
+			assert.Equal(t, want, got, "%s, with %d injections", name, n)
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -115,8 +117,10 @@ func TestFailoverBeginsAtTheLoss(t *testing.T) {
 		s.Unavailability.Gap = [2]float64{c.firstWait, 4.5}
 		s.Unavailability.Recoveries = []results.Recovery{{Gap: &s.Unavailability.Gap}}
 		gap, leader := FailoverGap(s)
-		if gap == nil || gap.Length != c.want || gap.To() != 4.5 || leader != "n2" {
-			t.Errorf("%s: got %+v to %q, want %v ms to n2", name, gap, leader, c.want)
+		if assert.NotNil(t, gap, "%s: want %v ms to n2", name, c.want) {
+			assert.Equal(t, c.want, gap.Length, "%s: want %v ms to n2", name, c.want)
+			assert.Equal(t, 4.5, gap.To(), "%s: want %v ms to n2", name, c.want)
+			assert.Equal(t, "n2", leader, "%s: want %v ms to n2", name, c.want)
 		}
 	}
 }
@@ -128,7 +132,9 @@ func TestTheLongestFailoverIsShown(t *testing.T) {
 		{Node: "n1"}, {At: 2}, {At: 2.1, Node: "n2"}, {At: 4}, {At: 4.2, Node: "n3"}, {At: 6}, {At: 6.1, Node: "n1"},
 	}
 	s.Unavailability.Failovers = [][2]float64{{2, 2.125}, {4, 4.25}, {6, 6.125}}
-	if gap, leader := FailoverGap(s); gap == nil || gap.Length != 250 || leader != "n3" {
-		t.Errorf("got %+v to %q, want 250 ms to n3", gap, leader)
+	gap, leader := FailoverGap(s)
+	if assert.NotNil(t, gap, "want 250 ms to n3") {
+		assert.Equal(t, 250.0, gap.Length, "want 250 ms to n3")
+		assert.Equal(t, "n3", leader, "want 250 ms to n3")
 	}
 }

@@ -3,13 +3,15 @@ package measure
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestAHeadingDoesNotMakeACountATime(t *testing.T) {
 	m := group("outages", []Measure{{Name: "outages seen", of: func(Outcome) (float64, int) { return 1, 0 }}})[0]
-	if m.Unit != "" || m.IsOutage() || m.ShowsFailover() {
-		t.Errorf("got %+v, want a count", m)
-	}
+	assert.Empty(t, m.Unit)
+	assert.False(t, m.IsOutage(), "got %+v, want a count", m)
+	assert.False(t, m.ShowsFailover(), "got %+v, want a count", m)
 	o := Outcome{LoadEnd: 10}
 	o.Outages.NoMajority = [][2]float64{{2, 6}}
 	if limit := (Threshold{Measure: m, Below: true, Limit: 3}); limit.Unattainable(o, time.Second) {

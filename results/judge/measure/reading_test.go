@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -65,9 +67,9 @@ func TestNoMarkedRunCanChangeAnExactMedian(t *testing.T) {
 
 func TestLongestOutageIsTheOutageUnlessItIsAStoredKey(t *testing.T) {
 	for _, name := range []string{"longest outage", "Longest  Outage", "longest outage{client=c1}"} {
-		if m, err := Find(name); err != nil || m.Whole().Name != Outage {
-			t.Errorf("%s: got %q and %v, want outage", name, m.Name, err)
-		}
+		m, err := Find(name)
+		assert.NoError(t, err, "%s: %q", name, m.Name)
+		assert.Equal(t, Outage, m.Whole().Name, "%s: %q", name, m.Name)
 	}
 	m, _ := FindStored("longest outage")
 	if got, want := m.Title()+" in "+m.Column(), "outage of all clients in longest_outage_ms"; got != want {

@@ -1,9 +1,10 @@
 package measure
 
 import (
-	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestAmbiguousThresholdsAreRefused(t *testing.T) {
@@ -34,8 +35,8 @@ func TestAmbiguousThresholdsAreRefused(t *testing.T) {
 		if refusal := CheckUnambiguous([]Threshold{threshold}, c.slo > 0); refusal != nil {
 			got = refusal.Error()
 		}
-		if err != nil || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%s with an SLO of %v: %q, %v; want %q", c.text, c.slo, got, err, c.want)
-		}
+		assert.NoError(t, err, "%s with an SLO of %v", c.text, c.slo)
+		assert.Contains(t, got, c.want, "%s with an SLO of %v", c.text, c.slo)
+		assert.Equal(t, c.want == "", got == "", "%s with an SLO of %v", c.text, c.slo)
 	}
 }

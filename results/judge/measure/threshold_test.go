@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -103,22 +104,22 @@ func TestThresholds(t *testing.T) {
 			t.Errorf("%s: %v", c.text, err)
 			continue
 		}
-		if got, says := x.Apply(c.o, 800*time.Millisecond); got != c.want || !strings.Contains(says, c.says) {
-			t.Errorf("%s: %v, %q; want %v, %q", c.text, got, says, c.want, c.says)
-		}
+		got, says := x.Apply(c.o, 800*time.Millisecond)
+		assert.Equal(t, c.want, got, c.text)
+		assert.Contains(t, says, c.says, c.text)
 	}
 	inElections, err := ParseThreshold("ttr < 2 elections")
 	require.NoError(t, err)
-	if got, says := inElections.Apply(o, 0); got != check.Unknown || !strings.Contains(says, "election timeout is not known") {
-		t.Errorf("without an election timeout: %v, %q", got, says)
-	}
+	got, says := inElections.Apply(o, 0)
+	assert.Equal(t, check.Unknown, got, "without an election timeout")
+	assert.Contains(t, says, "election timeout is not known", "without an election timeout")
 	for text, want := range map[string]string{
 		"": "want a measure", "ttr": "want a measure", "ttr = 2s": "= only works for counts", "speed < 2": `unknown measure "speed"`, "ttr < 2": "a length such as 2s",
 		"ttr < 2 parsecs": "a length such as 2s", "good during > 60": "needs its percent sign", "leader changes < 2s": "must be a number", "ttr < 1.2.3s": "is not a number", "outag < 1s": `did you mean "outage"`,
 	} {
-		if _, err := ParseThreshold(text); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%q: %v, want %q", text, err, want)
-		}
+		_, err := ParseThreshold(text)
+		assert.ErrorContains(t, err, want, "%q", text)
+		assert.NotContains(t, err.Error(), "\n", "%q", text)
 	}
 }
 
@@ -127,13 +128,12 @@ func TestMeasures(t *testing.T) {
 	seen := map[string]bool{}
 	for _, m := range All() {
 		for _, name := range []string{m.Name, m.Called()} {
-			if found, err := FindStored(strings.ToUpper(name)); err != nil || found.Name != m.Name {
-				t.Errorf("%s: %v, %v", name, found.Name, err)
-			}
+			found, err := FindStored(strings.ToUpper(name))
+			assert.NoError(t, err, name)
+			assert.Equal(t, m.Name, found.Name, name)
 		}
-		if seen[m.Name] || seen[m.Short] && m.Short != "" {
-			t.Errorf("%s is there twice", m.Name)
-		}
+		assert.False(t, seen[m.Name], "%s is there twice", m.Name)
+		assert.False(t, seen[m.Short] && m.Short != "", "%s is there twice", m.Name)
 		seen[m.Name] = true
 		seen[m.Short] = true
 		if v, _ := m.of(Outcome{}); !math.IsNaN(v) && m.Name != "leader changes" {

@@ -1,8 +1,9 @@
 package measure
 
 import (
-	"math"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 )
@@ -17,8 +18,8 @@ func TestThresholdsAcceptWhatIsPrinted(t *testing.T) {
 			unit, scale := m.Axis(value)
 			for _, printed := range []string{human.In(m.Unit, value), human.Number(value*scale) + " " + unit} {
 				got, err := ParseThreshold(m.Name + " < " + printed)
-				if err != nil || math.Abs(got.Limit/value-1) > 0.01 {
-					t.Errorf("%s < %s: got the limit %v and %v, want %v", m.Name, printed, got.Limit, err, value)
+				if assert.NoError(t, err, "%s < %s", m.Name, printed) {
+					assert.InDelta(t, 1.0, got.Limit/value, 0.01, "%s < %s", m.Name, printed)
 				}
 			}
 		}

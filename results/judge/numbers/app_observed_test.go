@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -27,9 +29,9 @@ func TestOnlyWhatTheRuleFoundIsALeak(t *testing.T) {
 		rounds := (second - 1) / 10
 		return apprecord.Usage{Watchers: 1 + rounds, Leases: 1 + min(rounds, 2)}
 	}, apprecord.NewProblem(apprecord.Problem{What: apprecord.LeakedWatchers}))
-	if o.Watchers != (results.AppCount{Before: 1, After: 4, Leaks: true}) || o.Leases.Leaks || o.Leases.After != 3 {
-		t.Errorf("watchers %+v, leases %+v", o.Watchers, o.Leases)
-	}
+	assert.Equal(t, results.AppCount{Before: 1, After: 4, Leaks: true}, o.Watchers)
+	assert.False(t, o.Leases.Leaks)
+	assert.Equal(t, 3, o.Leases.After)
 }
 
 func TestRequestStorm(t *testing.T) {
@@ -37,9 +39,9 @@ func TestRequestStorm(t *testing.T) {
 		o := observedFor40s(func(second int) apprecord.Usage {
 			return apprecord.Usage{Requests: 20*second + extra*min(max(0, second-15), 8)}
 		})
-		if o.UsualRate != 20 || o.PeakRate != float64(20+extra) || o.Storm != storm {
-			t.Errorf("%d more requests a second: %+v", extra, o)
-		}
+		assert.Equal(t, 20.0, o.UsualRate, "%d more requests a second", extra)
+		assert.Equal(t, float64(20+extra), o.PeakRate, "%d more requests a second", extra)
+		assert.Equal(t, storm, o.Storm, "%d more requests a second", extra)
 	}
 }
 
@@ -48,9 +50,8 @@ func TestRetriesWithoutALeaderAreNoStorm(t *testing.T) {
 		refused := 1000 * min(max(0, second-15), 8)
 		return apprecord.Usage{Requests: 20*second + refused, Leaderless: refused}
 	})
-	if o.PeakRate != 1020 || o.Storm {
-		t.Errorf("got a peak of %v and storm %v, want 1020 and no storm", o.PeakRate, o.Storm)
-	}
+	assert.Equal(t, 1020.0, o.PeakRate)
+	assert.False(t, o.Storm)
 }
 
 func TestUnregisteredTime(t *testing.T) {
@@ -60,7 +61,6 @@ func TestUnregisteredTime(t *testing.T) {
 		}
 		return u
 	})
-	if o.Unregistered != 5000 || !o.StillUnregistered {
-		t.Errorf("%+v", o)
-	}
+	assert.Equal(t, 5000.0, o.Unregistered)
+	assert.True(t, o.StillUnregistered)
 }

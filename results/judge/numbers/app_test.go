@@ -1,10 +1,11 @@
 package numbers
 
 import (
-	"math"
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/results"
@@ -41,12 +42,13 @@ func TestSlowProbesProveNoOverlapOfCleanHandOver(t *testing.T) {
 }
 
 func TestAppLeadership(t *testing.T) {
-	if l := handOver(1, time.Millisecond, 7, 5).Leadership; l.Several < 1800 || l.Several > 2000 || l.None != 0 {
-		t.Errorf("two leaders for 2 s: %+v", l)
-	}
-	if l := handOver(1, time.Millisecond, 4, 7).Leadership; math.Abs(l.None-3000) > 100 || l.Several != 0 {
-		t.Errorf("no leader for 3 s: %+v", l)
-	}
+	l := handOver(1, time.Millisecond, 7, 5).Leadership
+	assert.GreaterOrEqual(t, l.Several, 1800.0, "two leaders for 2 s")
+	assert.LessOrEqual(t, l.Several, 2000.0, "two leaders for 2 s")
+	assert.Zero(t, l.None, "two leaders for 2 s")
+	l = handOver(1, time.Millisecond, 4, 7).Leadership
+	assert.InDelta(t, 3000.0, l.None, 100, "no leader for 3 s")
+	assert.Zero(t, l.Several, "no leader for 3 s")
 }
 
 func TestAppOutageNeedsMostInstances(t *testing.T) {
@@ -56,10 +58,12 @@ func TestAppOutageNeedsMostInstances(t *testing.T) {
 	}
 	s := appService(&record{}, faultWindow{FaultFrom: time.Second}, "app",
 		[]*appProbes{down(2, 5), down(3, 11)})
-	if g := s.Longest; !g.Outage || g.Unfinished || math.Abs(g.Length-2000) > 110 {
-		t.Errorf("both are down for 2 s: %+v", g)
-	}
-	if g := s.Instances[1].Longest; !g.Outage || !g.Unfinished || g.At != 3 {
-		t.Errorf("the second is down from 3 s on: %+v", g)
-	}
+	g := s.Longest
+	assert.True(t, g.Outage, "both are down for 2 s")
+	assert.False(t, g.Unfinished, "both are down for 2 s")
+	assert.InDelta(t, 2000.0, g.Length, 110, "both are down for 2 s")
+	g = s.Instances[1].Longest
+	assert.True(t, g.Outage, "the second is down from 3 s on")
+	assert.True(t, g.Unfinished, "the second is down from 3 s on")
+	assert.Equal(t, 3.0, g.At, "the second is down from 3 s on")
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -43,9 +45,8 @@ func TestEachFileCountsOnce(t *testing.T) {
 		}
 		var k results.Kibishii
 		countDistinctFiles(&k, check.PassOutcomeOf(h))
-		if k.DamagedMore != c.paths || k.DamagedFiles() != c.damaged || k.Distinct != c.files {
-			t.Errorf("%s: %d paths, %d of %d files; want %d, %d of %d",
-				name, k.DamagedMore, k.DamagedFiles(), k.Distinct, c.paths, c.damaged, c.files)
-		}
+		assert.Equal(t, c.paths, k.DamagedMore, name)
+		assert.Equal(t, c.damaged, k.DamagedFiles(), name)
+		assert.Equal(t, c.files, k.Distinct, name)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -153,9 +155,9 @@ func TestSteadyWorkNeedsNoLateSample(t *testing.T) {
 		{"swapping", []step{{16, 250, with(cpuBurst, values{memoryPressure: 95})}}, "", true},
 	} {
 		all := DisturbanceOfLoad(DisturbanceFindSteadyWork(samples(tc.steps...), time.Second), 4)
-		if got, leavesTime := brief(all), DisturbanceLeaveTime(all, 4); got != tc.want || leavesTime != tc.leavesTime {
-			t.Errorf("%s: got %q and leaves time: %t, want %q and %t", tc.name, got, leavesTime, tc.want, tc.leavesTime)
-		}
+		got, leavesTime := brief(all), DisturbanceLeaveTime(all, 4)
+		assert.Equal(t, tc.want, got, tc.name)
+		assert.Equal(t, tc.leavesTime, leavesTime, tc.name)
 	}
 }
 
@@ -206,9 +208,9 @@ func TestOnlyTheLoadCounts(t *testing.T) {
 		{"a disk that is always busy", busyDisk, 0, 4, "", false},
 	} {
 		all := DisturbanceOfLoad(DisturbanceFind(samples(step{10, 300, tc.burst}), tc.loadStart, nil), tc.loadEnd)
-		if got, covered := brief(all), DisturbanceCover(all, history.SpanSeconds{To: tc.loadEnd}); got != tc.want || covered != tc.covered {
-			t.Errorf("%s: got %q and covered: %v, want %q and %v", tc.name, got, covered, tc.want, tc.covered)
-		}
+		got, covered := brief(all), DisturbanceCover(all, history.SpanSeconds{To: tc.loadEnd})
+		assert.Equal(t, tc.want, got, tc.name)
+		assert.Equal(t, tc.covered, covered, tc.name)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -36,7 +37,8 @@ func TestFastFsyncsDismissOnlyOtherWorksWrites(t *testing.T) {
 		}
 	}
 	got := NewReading(h, Info{Duration: 14 * time.Second}).AllDisturbances()
-	if len(got) != 1 || got[0].Cause == results.DisturbedByDisk || got[0].Span[0] < 6 {
-		t.Errorf("got %v, want only the burst from 6 s", got)
+	if assert.Len(t, got, 1, "want only the burst from 6 s") {
+		assert.NotEqual(t, results.DisturbedByDisk, got[0].Cause, "want only the burst from 6 s")
+		assert.GreaterOrEqual(t, got[0].Span[0], 6.0, "want only the burst from 6 s")
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -154,9 +156,9 @@ func TestImpairedLeader(t *testing.T) {
 	injections[0].ImpairedLeader = true
 	impaired, _ := causeOf(injections, 7.06, 500)
 	injections[1].TookLeader = true
-	if took, _ := causeOf(injections, 7.06, 500); impaired != 0 || took != 1 {
-		t.Errorf("faults %d and %d, want 0 and 1", impaired, took)
-	}
+	took, _ := causeOf(injections, 7.06, 500)
+	assert.Zero(t, impaired)
+	assert.Equal(t, 1, took)
 	injections = []results.Injection{at(1.21), at(1.51)}
 	injections[0].ImpairedLeader = true
 	injections[1].ImpairedLeader = true
@@ -166,9 +168,9 @@ func TestImpairedLeader(t *testing.T) {
 	injections = []results.Injection{at(2), at(7.055)}
 	injections[1].Clock = true
 	beside, _ := causeOf(injections, 7.06, 500)
-	if alone, _ := causeOf(injections[1:], 7.06, 500); beside != 0 || alone != 0 {
-		t.Errorf("faults %d and %d, want a clock to be the cause only where it is alone", beside, alone)
-	}
+	alone, _ := causeOf(injections[1:], 7.06, 500)
+	assert.Zero(t, beside, "want a clock to be the cause only where it is alone")
+	assert.Zero(t, alone, "want a clock to be the cause only where it is alone")
 }
 
 // The disks of n2 and n3 are full from 5 s on, and the second exits at 10 s. A cut of the leader just after that, and a second
@@ -198,8 +200,9 @@ func TestCutsThatCauseNothing(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	got := Downtimes(NewReading(h, Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers())
-	if len(got) != 2 || *got[0].Injection != 1 || *got[1].Injection != 2 {
-		t.Errorf("%+v, want an outage of the second full disk, and one of the first cut", got)
+	if assert.Len(t, got, 2, "want an outage of the second full disk, and one of the first cut") {
+		assert.Equal(t, 1, *got[0].Injection, "want an outage of the second full disk, and one of the first cut")
+		assert.Equal(t, 2, *got[1].Injection, "want an outage of the second full disk, and one of the first cut")
 	}
 }
 
@@ -246,9 +249,8 @@ func TestDeposedLeaderIsNoChange(t *testing.T) {
 		history.NewLeads("n3", 4).When(s), history.NewLeads("n1", 5).When(2*s), history.NewLeads("n3", 4).When(3*s),
 		history.NewLeads("n1", 6).When(4*s), history.NewSalvaged("n2", 9).When(5*s), history.NewLeads("n2", 2).When(6*s),
 	).Leaders
-	if got.Changes != 3 || got.Leading(3.5) != "" {
-		t.Errorf("%+v, want three changes, and no leader at 3.5 s", got)
-	}
+	assert.Equal(t, 3, got.Changes, "want three changes, and no leader at 3.5 s")
+	assert.Empty(t, got.Leading(3.5), "want three changes, and no leader at 3.5 s")
 }
 
 // n3 fails from 10 s to 12 s, and is asked again at 16 s.
@@ -262,8 +264,9 @@ func TestUnaskedMember(t *testing.T) {
 			o.Via = "n1"
 		}
 	}))
-	if len(got) != 1 || math.Abs(got[0].Length-6000) > 50 || math.Abs(got[0].Unasked-4000) > 50 {
-		t.Errorf("%+v, want 6 s, of which it was not asked for 4 s", got)
+	if assert.Len(t, got, 1, "want 6 s, of which it was not asked for 4 s") {
+		assert.InDelta(t, 6000.0, got[0].Length, 50, "want 6 s, of which it was not asked for 4 s")
+		assert.InDelta(t, 4000.0, got[0].Unasked, 50, "want 6 s, of which it was not asked for 4 s")
 	}
 }
 
@@ -285,12 +288,13 @@ func TestOutageOfARestart(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	s := NewReading(h, Info{Duration: end, ElectionTimeout: time.Second, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers()
-	if k := s.Injections[0]; k.Restarted != "n1" || !k.TookLeader {
-		t.Errorf("it ended the leader's process: %+v", k)
-	}
+	k := s.Injections[0]
+	assert.Equal(t, "n1", k.Restarted, "it ended the leader's process")
+	assert.True(t, k.TookLeader, "it ended the leader's process")
 	want := results.Downtime{Scope: results.OfAll, From: 10, Length: 1500, Injection: new(0), Restarted: "n1"}
-	if got := Downtimes(s); len(got) != 1 || !reflect.DeepEqual(got[0], want) {
-		t.Errorf("%+v, want %+v", got, want)
+	got := Downtimes(s)
+	if assert.Len(t, got, 1) {
+		assert.Equal(t, want, got[0])
 	}
 }
 
@@ -310,9 +314,11 @@ func TestBadBeginning(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	d := NewReading(h, Info{Duration: end, ElectionTimeout: time.Second, OpTimeout: 5 * time.Second}).Numbers().Degradation
-	if d.Limit != 1000 || d.Basis != "election timeout" || *d.Lowest != 1 || *d.Degraded != 2490 {
-		t.Errorf("good is within %v ms (%s); below %v, for %v ms", d.Limit, d.Basis, *d.Lowest, *d.Degraded)
-	}
+	assert.Equal(t, 1000.0, d.Limit)
+	assert.Equal(t, "election timeout", d.Basis)
+	assert.Equal(t, 1.0, *d.Lowest)
+	assert.Equal(t, 2490.0, *d.Degraded,
+		"good is within %v ms (%s); below %v, for %v ms", d.Limit, d.Basis, *d.Lowest, *d.Degraded)
 }
 
 // TestDeadMember: clients leave a member that was killed at 3.26 s, and a prober asks it from 4.4 s on. It answers again
@@ -335,9 +341,9 @@ func TestDeadMember(t *testing.T) {
 	ask(history.Probing, "n3", 8895*ms, 5*ms, history.OK)
 	h.Events = append(h.Events, history.NewDown("n3", fmt.Errorf("killed")).When(3260*ms), history.NewUp("n3").When(8700*ms))
 	s := NewReading(h, Info{Duration: end, ElectionTimeout: time.Second, Used: []string{"n1", "n3"}}).Numbers()
-	if n3 := s.Outages.Members[1]; n3.Name != "n3" || !reflect.DeepEqual(n3.Outages, [][2]float64{{2.99, 8.9}}) {
-		t.Errorf("%+v, want one outage of 5.9 s", n3)
-	}
+	n3 := s.Outages.Members[1]
+	assert.Equal(t, "n3", n3.Name, "want one outage of 5.9 s")
+	assert.Equal(t, [][2]float64{{2.99, 8.9}}, n3.Outages, "want one outage of 5.9 s")
 }
 
 // served returns a record of 30 s in which n1 always answers, and n3 does where the function leaves an operation alone.
@@ -378,8 +384,10 @@ func TestMemberAroundItsFault(t *testing.T) {
 			history.NewHeld(0, "n3", history.Dead).When(killed), history.NewInjected(history.Injection{Fault: "kill-n"}).When(killed),
 			history.NewReleased(0, "n3", history.Dead).When(restarted), history.NewHealed(0, "kill-n").When(restarted),
 		))
-		if len(got) != 1 || !got[0].Kept || !reflect.DeepEqual(got[0].Injection, c.injection) || math.Abs(got[0].After-c.after) > 50 {
-			t.Errorf("%s: %+v", name, got)
+		if assert.Len(t, got, 1, name) {
+			assert.True(t, got[0].Kept, name)
+			assert.Equal(t, c.injection, got[0].Injection, name)
+			assert.InDelta(t, c.after, got[0].After, 50, name)
 		}
 	}
 }
@@ -396,8 +404,10 @@ func TestImpairedNode(t *testing.T) {
 		history.NewHeld(1, "n1", "slow disk").When(12*s), history.NewInjected(history.Injection{Number: 1, Fault: "slow-disk"}).When(12*s),
 		history.NewHealed(0, "full-disk").When(20*s),
 	))
-	if len(got) != 1 || got[0].Injection == nil || *got[0].Injection != 0 {
-		t.Errorf("%+v, want one outage, of the full disk", got)
+	if assert.Len(t, got, 1, "want one outage, of the full disk") {
+		if assert.NotNil(t, got[0].Injection, "want one outage, of the full disk") {
+			assert.Zero(t, *got[0].Injection, "want one outage, of the full disk")
+		}
 	}
 }
 
@@ -412,9 +422,9 @@ func TestFailuresThatNameNoMember(t *testing.T) {
 			}
 		}
 	})
-	if n3 := s.Outages.Members[2]; math.Abs(n3.At[0]-10) > 0.05 || math.Abs(n3.At[1]-20) > 0.05 {
-		t.Errorf("down from %v to %v s, want from 10 to 20", n3.At[0], n3.At[1])
-	}
+	n3 := s.Outages.Members[2]
+	assert.InDelta(t, 10.0, n3.At[0], 0.05, "want from 10 to 20")
+	assert.InDelta(t, 20.0, n3.At[1], 0.05, "want from 10 to 20")
 }
 
 // TestOutageWithoutAMajority: n1 has been dead since 5 s when n2 is killed at 10 s, and returns at 15 s.
@@ -443,8 +453,11 @@ func TestOutageWithoutAMajority(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	got := Downtimes(NewReading(h, Info{Duration: end, Nodes: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}}).Numbers())
-	if len(got) != 1 || *got[0].Injection != 1 || len(got[0].Others) != 1 || got[0].NoMajority != 5000 || got[0].To() > 16.1 {
-		t.Errorf("%+v, want one outage until 16 s, with 5 s without a majority", got)
+	if assert.Len(t, got, 1, "want one outage until 16 s, with 5 s without a majority") {
+		assert.Equal(t, 1, *got[0].Injection, "want one outage until 16 s, with 5 s without a majority")
+		assert.Len(t, got[0].Others, 1, "want one outage until 16 s, with 5 s without a majority")
+		assert.Equal(t, 5000.0, got[0].NoMajority, "want one outage until 16 s, with 5 s without a majority")
+		assert.LessOrEqual(t, got[0].To(), 16.1, "want one outage until 16 s, with 5 s without a majority")
 	}
 }
 
@@ -505,8 +518,10 @@ func TestMemberThatExits(t *testing.T) {
 		history.NewHeld(1, "n3", "bit rot").When(at), history.NewInjected(history.Injection{Number: 1}).When(at),
 		history.NewExited("n3", errors.New("checksum mismatch")).When(at), history.NewHealed(1, "bit-rot").When(15*s),
 	))
-	if len(got) != 1 || got[0].Injection == nil || *got[0].Injection != 1 {
-		t.Errorf("%+v, want one outage, of the damaged disk", got)
+	if assert.Len(t, got, 1, "want one outage, of the damaged disk") {
+		if assert.NotNil(t, got[0].Injection, "want one outage, of the damaged disk") {
+			assert.Equal(t, 1, *got[0].Injection, "want one outage, of the damaged disk")
+		}
 	}
 }
 
@@ -524,8 +539,9 @@ func TestReturnCountsFromTheLastFault(t *testing.T) {
 			history.NewReleased(0, "n3", history.Dead).When(20*s), history.NewHealed(0, "").When(20*s),
 			history.NewReleased(1, disk, "stalled disk").When(25*s), history.NewHealed(1, "").When(25*s),
 		))
-		if len(got) != 1 || got[0].After < want || got[0].After > want+50 {
-			t.Errorf("the disk of %s: %+v, want it back after %v ms", disk, got, want)
+		if assert.Len(t, got, 1, "the disk of %s: want it back after %v ms", disk, want) {
+			assert.GreaterOrEqual(t, got[0].After, want, "the disk of %s: want it back after %v ms", disk, want)
+			assert.LessOrEqual(t, got[0].After, want+50, "the disk of %s: want it back after %v ms", disk, want)
 		}
 	}
 }

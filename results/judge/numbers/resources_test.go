@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -63,8 +65,9 @@ func TestLateHeartbeatsCountWholeAcrossRestarts(t *testing.T) {
 		sample := map[string]float64{metricStart: s.started, metricMemory: 1, metricLateHeartbeats: s.late}
 		h.Events = append(h.Events, history.NewMetrics(s.node, sample).When(duration(s.at)))
 	}
-	if got := count(); got == nil || *got != 7 {
-		t.Errorf("got %v, want 1 + 2 of n1 and 4 of n2", got)
+	got := count()
+	if assert.NotNil(t, got, "want 1 + 2 of n1 and 4 of n2") {
+		assert.Equal(t, 7.0, *got, "want 1 + 2 of n1 and 4 of n2")
 	}
 	h.Events = h.Events[:1]
 	for _, at := range []float64{3, 4} {

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -44,9 +46,8 @@ func TestOutageOfTheOnlyWriter(t *testing.T) {
 		if len(s.Findings.Outages) == 0 {
 			t.Errorf("%s: no outage is listed", c.name)
 		}
-		if listed != c.listed || !s.Outages.Writes.Outage() {
-			t.Errorf("%s: an outage of all writes is listed: %v, want %v; outages: %+v",
-				c.name, listed, c.listed, s.Findings.Outages)
-		}
+		assert.Equal(t, c.listed, listed, "%s: %+v", c.name, s.Findings.Outages)
+		assert.True(t, s.Outages.Writes.Outage(),
+			"%s: an outage of all writes is listed: %v, want %v; outages: %+v", c.name, listed, c.listed, s.Findings.Outages)
 	}
 }

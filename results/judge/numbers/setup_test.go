@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -47,9 +49,9 @@ func TestSetupNamesTheCongestionControlWhereItDecides(t *testing.T) {
 		info := Info{Links: link.Matrix{path: tc.planned}, HostRate: tc.hostRate, CongestionControl: "cubic"}
 		r := NewReading(&history.History{Events: []history.Event{degraded}}, info)
 		s := describeSetup(r.record, r.clusterState)
-		if named := s.Flags != nil; s.LossOrRateLimit != tc.want || named != tc.want {
-			t.Errorf("%s: got %+v, want the congestion control: %v", tc.name, s, tc.want)
-		}
+		named := s.Flags != nil
+		assert.Equal(t, tc.want, s.LossOrRateLimit, "%s: want the congestion control: %v", tc.name, tc.want)
+		assert.Equal(t, tc.want, named, "%s: want the congestion control: %v", tc.name, tc.want)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -15,8 +17,8 @@ func TestShortPhaseHasNoRate(t *testing.T) {
 		want    bool
 	}{{0.003, 0, false}, {0.003, 2, false}, {0.1, 0, true}, {0.1, 2, false}, {0.3, 2, true}} {
 		got := readingOf(Info{InFlight: c.callers}, ops, faultEvents(0, c.faultAt, 19.998)...).Numbers().Throughput
-		if (got.Before != nil) != c.want || (got.GoodputBefore != nil) != c.want || got.After != nil {
-			t.Errorf("%+v: got %+v", c, got)
-		}
+		assert.Equal(t, c.want, got.Before != nil, "%+v", c)
+		assert.Equal(t, c.want, got.GoodputBefore != nil, "%+v", c)
+		assert.Nil(t, got.After, "%+v", c)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
@@ -65,9 +67,11 @@ func TestMemberIsAskedOnlyAfterTheLoad(t *testing.T) {
 		ops = append(ops, o)
 	}
 	s := summarised(t, 26*time.Second, ops)
-	if n1 := s.Outages.Members[0]; n1.Name != "n1" || n1.At != [2]float64{20.995, 26} || !n1.Lasted || !n1.Outage() {
-		t.Errorf("%+v; want an outage from the last answer to the end of the load", n1)
-	}
+	n1 := s.Outages.Members[0]
+	assert.Equal(t, "n1", n1.Name, "want an outage from the last answer to the end of the load")
+	assert.Equal(t, [2]float64{20.995, 26}, n1.At, "want an outage from the last answer to the end of the load")
+	assert.True(t, n1.Lasted, "want an outage from the last answer to the end of the load")
+	assert.True(t, n1.Outage(), "%+v; want an outage from the last answer to the end of the load", n1)
 }
 
 // Where nothing is answered at all, the store is down from the first operation on, however short the load is.
@@ -79,9 +83,10 @@ func TestNothingIsAnsweredInAShortLoad(t *testing.T) {
 			continue
 		}
 		for of, g := range map[string]results.Gap{"all": s.Unavailability.Total(), "c1": s.Outages.Clients[0].Gap, "n1": s.Outages.Members[0].Gap, "reads": *s.Outages.Reads} {
-			if !g.Outage() || !g.Lasted || g.At != [2]float64{0, length.Seconds()} {
-				t.Errorf("%v, %s: %+v; want an outage of all of the load", length, of, g)
-			}
+			assert.True(t, g.Outage(), "%v, %s: %+v; want an outage of all of the load", length, of, g)
+			assert.True(t, g.Lasted, "%v, %s: want an outage of all of the load", length, of)
+			assert.Equal(t, [2]float64{0, length.Seconds()}, g.At,
+				"%v, %s: want an outage of all of the load", length, of)
 		}
 	}
 }
@@ -96,9 +101,11 @@ func TestRecoveryWithoutAnOutage(t *testing.T) {
 			}
 		}
 		u := summarised(t, 30*time.Second, ops, 10*time.Second).Unavailability
-		if back := u.Recoveries[0]; back.Kind != results.RecoveredNoOutage || *back.Took != 31 || *u.TTR[0] != 31 {
-			t.Errorf("a gap of 31 ms from %v on: %s, %v ms, time to recover %v ms", slow, back.Kind, *back.Took, *u.TTR[0])
-		}
+		back := u.Recoveries[0]
+		assert.Equal(t, results.RecoveredNoOutage, back.Kind, "a gap of 31 ms from %v on", slow)
+		assert.Equal(t, 31.0, *back.Took, "a gap of 31 ms from %v on", slow)
+		assert.Equal(t, 31.0, *u.TTR[0],
+			"a gap of 31 ms from %v on: %s, %v ms, time to recover %v ms", slow, back.Kind, *back.Took, *u.TTR[0])
 	}
 }
 
@@ -113,9 +120,10 @@ func TestRecoveryIsFromTheOutage(t *testing.T) {
 		}
 	}
 	u := summarised(t, 28*time.Second, ops, 10*time.Second, 10600*ms).Unavailability
-	if back := u.Recoveries[0]; len(u.Outages) != 1 || back.Kind != results.RecoveredInFault || *back.Took != 300 {
-		t.Errorf("%d outages, %s after %v ms; want one of 540 ms, which ends 300 ms after the fault", len(u.Outages), back.Kind, *back.Took)
-	}
+	back := u.Recoveries[0]
+	assert.Len(t, u.Outages, 1, "want one of 540 ms, which ends 300 ms after the fault")
+	assert.Equal(t, results.RecoveredInFault, back.Kind, "want one of 540 ms, which ends 300 ms after the fault")
+	assert.Equal(t, 300.0, *back.Took, "want one of 540 ms, which ends 300 ms after the fault")
 }
 
 // Answers are late where the store takes long, and not where clients wait for each other's locks.
@@ -131,8 +139,10 @@ func TestLateAnswers(t *testing.T) {
 			}
 		}
 		late := summarised(t, 30*time.Second, ops, 10*time.Second).Degradation.Late
-		if (late == nil) != (waited > 0) || late != nil && *late != 2005 {
-			t.Errorf("operations took 2.005 s, of which clients waited %v for locks: late by %v", waited, late)
+		if assert.Equal(t, waited > 0, late == nil,
+			"operations took 2.005 s, of which clients waited %v for locks", waited) {
+			assert.False(t, late != nil && *late != 2005,
+				"operations took 2.005 s, of which clients waited %v for locks: late by %v", waited, late)
 		}
 	}
 }
@@ -156,9 +166,10 @@ func TestSilenceOfMemberThatOnlyReadsAsk(t *testing.T) {
 	members := []string{"n1", "n2"}
 	info := summary.Info{Duration: 26 * time.Second, ElectionTimeout: time.Second, Clients: []string{"c1"}, Nodes: members, Used: members, LocalReads: true}
 	s := recounted(t, h, info)
-	if n1 := s.Outages.Members[0]; !n1.Outage() || n1.At[0] != 9.995 || n1.At[1] != 20.005 {
-		t.Errorf("%+v; want an outage from 10 to 20 s", n1)
-	}
+	n1 := s.Outages.Members[0]
+	assert.True(t, n1.Outage(), "%+v; want an outage from 10 to 20 s", n1)
+	assert.Equal(t, 9.995, n1.At[0], "want an outage from 10 to 20 s")
+	assert.Equal(t, 20.005, n1.At[1], "want an outage from 10 to 20 s")
 	silent := numbers.NewReading(h, info).Unanswered()["n1"]
 	if want := []numbers.Span{{From: 9995 * ms, To: 20005 * ms}}; !slices.Equal(silent, want) {
 		t.Errorf("n1 did not answer: %v, want %v", silent, want)
@@ -178,9 +189,10 @@ func TestOutageLongAfterTheHeal(t *testing.T) {
 			}
 		}
 		back := summarised(t, 30*time.Second, ops, 10*time.Second).Unavailability.Recoveries[0]
-		if back.Kind != results.RecoveredFromHeal || *back.Took != 2000 || *back.AfterHeal != 2000 {
-			t.Errorf("an outage from %v on: %s, took %v ms, %v ms after the heal", began, back.Kind, *back.Took, *back.AfterHeal)
-		}
+		assert.Equal(t, results.RecoveredFromHeal, back.Kind, "an outage from %v on", began)
+		assert.Equal(t, 2000.0, *back.Took, "an outage from %v on", began)
+		assert.Equal(t, 2000.0, *back.AfterHeal,
+			"an outage from %v on: %s, took %v ms, %v ms after the heal", began, back.Kind, *back.Took, *back.AfterHeal)
 	}
 }
 
@@ -192,9 +204,9 @@ func TestWaitAsTheLoadEnds(t *testing.T) {
 	} {
 		ops := append(load("c1", "n1", 0, 29820*ms, true), load("c1", "n1", 29820*ms, 30*time.Second, false)...)
 		s := summarised(t, 30*time.Second, ops, acted)
-		if u := s.Unavailability; u.Recoveries[0].Kind != want || u.Censored[0] != (want == results.NotRecovered) {
-			t.Errorf("a fault at %v: %s, censored: %v; want %s", acted, u.Recoveries[0].Kind, u.Censored[0], want)
-		}
+		u := s.Unavailability
+		assert.Equal(t, want, u.Recoveries[0].Kind, "a fault at %v", acted)
+		assert.Equal(t, want == results.NotRecovered, u.Censored[0], "a fault at %v", acted)
 		if got := scorecard.RecoveryText(s, 0); want == results.RecoveredNoOutage && !strings.HasPrefix(got, "180 ms, ") {
 			t.Error(got)
 		}

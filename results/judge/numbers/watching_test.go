@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -52,9 +53,13 @@ func TestDelays(t *testing.T) {
 		t.Errorf("delays (-want +got):\n%s", d)
 	}
 	w := watchDelays(r.record, r.faultWindow)
-	if w.Streams != 2 || w.Missing != 1 || w.Late.All.N != 7 || w.Late.All.Max != 40 || w.Late.All.P50 != 11 || w.Worst.Stream != "c1/2" || w.Worst.At != 0.049 {
-		t.Errorf("%+v, %+v", w, w.Late.All)
-	}
+	assert.Equal(t, 2, w.Streams)
+	assert.Equal(t, 1, w.Missing)
+	assert.Equal(t, 7, w.Late.All.N)
+	assert.Equal(t, 40.0, w.Late.All.Max)
+	assert.Equal(t, 11.0, w.Late.All.P50)
+	assert.Equal(t, "c1/2", w.Worst.Stream)
+	assert.Equal(t, 0.049, w.Worst.At)
 }
 
 // An event that never came as its stream ended a moment later is no quick one.
@@ -79,9 +84,9 @@ func TestMissingEventsAreTheLatest(t *testing.T) {
 	h.Notices = append(h.Notices, history.Notice{Stream: "c1/1", At: 1000 * ms, Kind: history.WatchClosed})
 	r := NewReading(h, Info{Duration: time.Second})
 	w := watchDelays(r.record, r.faultWindow)
-	if w.Missing != 1 || w.Late.All.N != 100 || w.Late.All.P99 != 9 {
-		t.Errorf("%+v, %+v; want a p99 of 9 ms", w, w.Late.All)
-	}
+	assert.Equal(t, 1, w.Missing, "want a p99 of 9 ms")
+	assert.Equal(t, 100, w.Late.All.N, "want a p99 of 9 ms")
+	assert.Equal(t, 9.0, w.Late.All.P99, "want a p99 of 9 ms")
 }
 
 // A stream hangs on n3, and n1 delivers at once when it is moved there.

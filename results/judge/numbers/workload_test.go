@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -82,9 +84,9 @@ func TestWorkloadValue(t *testing.T) {
 				info.ReadFullOps = func(func(*history.Op) bool) error { return tc.readErr }
 			}
 			got, err := json.Marshal(workloadValue(newRecord(h, info), tc.m, tc.answers))
-			if want := `{"name":"",` + tc.want + "}"; err != nil || string(got) != want {
-				t.Errorf("got %s and %v, want %s", got, err, want)
-			}
+			want := `{"name":"",` + tc.want + "}"
+			assert.NoError(t, err)
+			assert.Equal(t, want, string(got))
 		})
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -50,9 +52,9 @@ func TestPiecesOfAnOutageAreJoined(t *testing.T) {
 		var got []int
 		for _, o := range s.Outages {
 			got = append(got, int(o.Length()/(50*ms)))
-			if want := got[len(got)-1]; o.Due < want || o.Due > want+1 {
-				t.Errorf("%s: got %d operations due, want %d", name, o.Due, want)
-			}
+			want := got[len(got)-1]
+			assert.GreaterOrEqual(t, o.Due, want, name)
+			assert.LessOrEqual(t, o.Due, want+1, name)
 		}
 		if !slices.Equal(got, tc.want) {
 			t.Errorf("%s: got outages of %v operations, want %v", name, got, tc.want)

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -47,9 +49,8 @@ func TestAnUnevenSpreadNeitherMakesNorHidesAnOutage(t *testing.T) {
 					t.Errorf("%d ops/s, timeout %v, seed %d: down for %v, want no outage", rate, timeout, seed, got)
 				}
 				got := leastRequestService(seed, rate, timeout, withElection).Down().Seconds()
-				if got < 1.8 || got > 2.5 {
-					t.Errorf("%d ops/s, timeout %v, seed %d: down for %.2f s, want 2 s", rate, timeout, seed, got)
-				}
+				assert.GreaterOrEqual(t, got, 1.8, "%d ops/s, timeout %v, seed %d", rate, timeout, seed)
+				assert.LessOrEqual(t, got, 2.5, "%d ops/s, timeout %v, seed %d", rate, timeout, seed)
 			}
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -45,9 +47,9 @@ func TestKindsOfSilences(t *testing.T) {
 		times := timesOf(baseline, tc.requests, answeredAt(tc.next-1, 0, 1, tc.next))
 		w := Window{Begin: 10000 * ms, Fault: 12000 * ms, End: 40000 * ms}
 		s, _ := memberWith(times, tc.explained*ms, tc.down...).service(w)
-		if got := kindOfStretch(s.Longest); got != tc.want || s.Ten != time.Second {
-			t.Errorf("%s: got %s with ten in %v, want %s with ten in 1s", tc.name, got, s.Ten, tc.want)
-		}
+		got := kindOfStretch(s.Longest)
+		assert.Equal(t, tc.want, got, "%s: want %s with ten in 1s", tc.name, tc.want)
+		assert.Equal(t, time.Second, s.Ten, "%s: want %s with ten in 1s", tc.name, tc.want)
 	}
 }
 

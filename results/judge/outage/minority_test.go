@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -80,10 +82,10 @@ func TestClientsHaveNoOutageTogetherWhileMostMembersAnswer(t *testing.T) {
 	} {
 		p := pinnedLoad(tc.config, 29, tc.change) // each of them sends too little for an outage of its own
 		for _, group := range []Part{p.All, p.Regions[0]} {
-			if got := len(group.Writes.Outages) > 0; got != tc.want || (!tc.want && len(group.Outages) > 0) {
-				t.Errorf("%s: got the outages %v and of writes %v, want any: %t",
-					name, group.Outages, group.Writes.Outages, tc.want)
-			}
+			got := len(group.Writes.Outages) > 0
+			assert.Equal(t, tc.want, got, "%s: %v", name, group.Writes.Outages)
+			assert.False(t, !tc.want && len(group.Outages) > 0,
+				"%s: got the outages %v and of writes %v, want any: %t", name, group.Outages, group.Writes.Outages, tc.want)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -150,9 +151,9 @@ func TestRecordedRuns(t *testing.T) {
 		lines++
 		name := strings.TrimSpace(line[:15])
 		want := strings.TrimSpace(line[15:])
-		if s, ok := parts[name]; !ok || shown(s) != want {
-			t.Errorf("%s: %s, another program found %s", name, shown(s), want)
-		}
+		s, ok := parts[name]
+		assert.True(t, ok, name)
+		assert.Equal(t, want, shown(s), name)
 	}
 	if lines < 30 {
 		t.Errorf("only %d parts were compared", lines)
@@ -287,13 +288,13 @@ func TestService(t *testing.T) {
 				t.Errorf("%s: outages of %v s, want %v (floor %v)", c.what, got, c.want, s.Floor)
 			}
 		}
-		if got := p.All.Longest.Length(); len(c.want) > 0 && got.Seconds() < slices.Max(c.want)-0.03 || got < 5*time.Millisecond {
-			t.Errorf("%s: longest %v", c.what, got)
-		}
+		got := p.All.Longest.Length()
+		assert.False(t, len(c.want) > 0 && got.Seconds() < slices.Max(c.want)-0.03, "%s: longest %v", c.what, got)
+		assert.GreaterOrEqual(t, got, 5*time.Millisecond, c.what)
 	}
-	if p := NewLoad(Config{}).Parts(Window{End: time.Second}); p.All.Asked != 0 || p.All.Longest.Length() != 0 {
-		t.Errorf("nothing was asked: %+v", p)
-	}
+	p := NewLoad(Config{}).Parts(Window{End: time.Second})
+	assert.Zero(t, p.All.Asked, "nothing was asked")
+	assert.Zero(t, p.All.Longest.Length(), "nothing was asked")
 }
 
 // TestMember: clients ask n1 every 10 ms until it stops answering at 10 s, and leave it at 10.1 s. It is down from its
@@ -331,9 +332,9 @@ func TestMember(t *testing.T) {
 		}
 		p := load.Parts(Window{Fault: at(10), End: at(30)})
 		got := p.Members[0].Longest
-		if math.Abs(got.From.Seconds()-c.want[0]) > 0.02 || math.Abs(got.To.Seconds()-c.want[1]) > 0.02 || got.Open != (c.want[1] == 30) {
-			t.Errorf("%s: silent from %v to %v (open: %v), want %v", c.what, got.From, got.To, got.Open, c.want)
-		}
+		assert.InDelta(t, c.want[0], got.From.Seconds(), 0.02, c.what)
+		assert.InDelta(t, c.want[1], got.To.Seconds(), 0.02, c.what)
+		assert.Equal(t, c.want[1] == 30, got.Open, c.what)
 	}
 }
 
@@ -370,8 +371,15 @@ func TestCallersThatWait(t *testing.T) {
 			}
 		}
 		all := load.Parts(Window{Fault: from, End: end}).All
-		if len(all.Outages) != 1 || all.Outages[0].From < from-10*time.Millisecond || all.Outages[0].From > from || all.Outages[0].To < to || all.Outages[0].To > to+110*time.Millisecond {
-			t.Errorf("%d callers whose operations %s: outages %+v, want one from %v to %v", callers, name, all.Outages, from, to)
+		if assert.Len(t, all.Outages, 1, "%d callers whose operations %s: want one from %v to %v", callers, name, from, to) {
+			assert.GreaterOrEqual(t, all.Outages[0].From, from-10*time.Millisecond,
+				"%d callers whose operations %s: want one from %v to %v", callers, name, from, to)
+			assert.LessOrEqual(t, all.Outages[0].From, from,
+				"%d callers whose operations %s: want one from %v to %v", callers, name, from, to)
+			assert.GreaterOrEqual(t, all.Outages[0].To, to,
+				"%d callers whose operations %s: want one from %v to %v", callers, name, from, to)
+			assert.LessOrEqual(t, all.Outages[0].To, to+110*time.Millisecond,
+				"%d callers whose operations %s: want one from %v to %v", callers, name, from, to)
 		}
 	}
 }
@@ -419,9 +427,8 @@ func TestFewOperations(t *testing.T) {
 			add(due, 13*time.Second-due)
 		}
 		all := load.Parts(Window{Fault: 10 * time.Second, End: 20 * time.Second}).All
-		if len(all.Outages) != c.outages || len(all.Possible) != c.possible {
-			t.Errorf("%d operations wait (one is answered: %v): %d outages and %d possible ones, want %d and %d", c.waiting, c.answered, len(all.Outages), len(all.Possible), c.outages, c.possible)
-		}
+		assert.Len(t, all.Outages, c.outages, "%d operations wait (one is answered: %v)", c.waiting, c.answered)
+		assert.Len(t, all.Possible, c.possible, "%d operations wait (one is answered: %v)", c.waiting, c.answered)
 	}
 }
 
@@ -436,9 +443,10 @@ func TestOutageBeforeTheFault(t *testing.T) {
 		load.Add(&o)
 	}
 	all := load.Parts(Window{Fault: 4600 * time.Millisecond, End: 30 * time.Second}).All
-	if len(all.Outages) != 1 || all.Outages[0].From != 200*time.Millisecond || all.Outages[0].To != 6*time.Second || all.Floor != 2*time.Second {
-		t.Fatalf("outages %+v, floor %v", all.Outages, all.Floor)
-	}
+	require.Len(t, all.Outages, 1)
+	require.Equal(t, 200*time.Millisecond, all.Outages[0].From)
+	require.Equal(t, 6*time.Second, all.Outages[0].To)
+	require.Equal(t, 2*time.Second, all.Floor)
 	if c := CauseOf(all.Outages[0].From, []Fault{{Acted: 4600 * time.Millisecond, Healed: Never, Leader: true}}, all.Floor); c.Fault != -1 {
 		t.Errorf("it began before the fault, and belongs to %+v", c)
 	}
@@ -515,8 +523,8 @@ func TestUnaskedInTheMiddle(t *testing.T) {
 		}
 	}
 	got := load.Parts(Window{Fault: 10 * s, End: 30 * s}).Members[0].Outages
-	if len(got) != 1 || got[0].Unasked.Round(s/10) != 3*s {
-		t.Errorf("%+v, want one outage with 3 s in which nobody asked", got)
+	if assert.Len(t, got, 1, "want one outage with 3 s in which nobody asked") {
+		assert.Equal(t, 3*s, got[0].Unasked.Round(s/10), "want one outage with 3 s in which nobody asked")
 	}
 }
 
@@ -533,9 +541,8 @@ func TestMemberThatIsSeldomAsked(t *testing.T) {
 			load.Add(&o)
 		}
 		m := load.Parts(Window{Fault: 10 * s, End: 30 * s}).Members[0]
-		if len(m.Outages)+len(m.Possible) != 1 || (len(m.Outages) == 1) != certain {
-			t.Errorf("%d failures: outages %+v, possible ones %+v", failures, m.Outages, m.Possible)
-		}
+		assert.Equal(t, 1, len(m.Outages)+len(m.Possible), "%d failures", failures)
+		assert.Equal(t, certain, len(m.Outages) == 1, "%d failures", failures)
 	}
 }
 
@@ -549,7 +556,8 @@ func TestAnswerOnItsWay(t *testing.T) {
 		}
 	}
 	load.Down("n1", 12*s+30*ms, 15*s)
-	if got := load.Parts(Window{Fault: 12 * s, End: 30 * s}).Members[0].Outages; len(got) != 1 || got[0].From < 12*s {
-		t.Errorf("%+v, want one outage, from 12 s on", got)
+	got := load.Parts(Window{Fault: 12 * s, End: 30 * s}).Members[0].Outages
+	if assert.Len(t, got, 1, "want one outage, from 12 s on") {
+		assert.GreaterOrEqual(t, got[0].From, 12*s, "want one outage, from 12 s on")
 	}
 }

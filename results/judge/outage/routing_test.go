@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
@@ -108,9 +110,9 @@ func TestRoutingHidesNoOutage(t *testing.T) {
 	} {
 		for seed := range testenv.Sized[uint64](20, 3) {
 			writes := routedLoad{members: 3, failing: 1, rate: 200, change: c.change}.service(seed).Writes
-			if got := writes.Down().Seconds(); got < 0.9*c.seconds || got > 1.1*c.seconds {
-				t.Errorf("%s, seed %d: down for %.2f s, want %v s", name, seed, got, c.seconds)
-			}
+			got := writes.Down().Seconds()
+			assert.GreaterOrEqual(t, got, 0.9*c.seconds, "%s, seed %d", name, seed)
+			assert.LessOrEqual(t, got, 1.1*c.seconds, "%s, seed %d", name, seed)
 		}
 	}
 }

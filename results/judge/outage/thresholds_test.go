@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -113,9 +115,11 @@ func TestPausesOfTheLoad(t *testing.T) {
 	} {
 		s, _ := timesOf(tc.baseline, outage).service(Window{Fault: 9001 * ms, End: time.Minute},
 			Config{Closed: tc.closed}, nil, never)
-		if got := s.Longest; !got.Outage || got.Idle != tc.idle || got.Unseen != tc.unseen {
-			t.Errorf("%s: got %+v, want an outage with idle %v and unseen %v", tc.name, got, tc.idle, tc.unseen)
-		}
+		got := s.Longest
+		assert.True(t, got.Outage, "%s: want an outage with idle %v and unseen %v", tc.name, tc.idle, tc.unseen)
+		assert.Equal(t, tc.idle, got.Idle, "%s: want an outage with idle %v and unseen %v", tc.name, tc.idle, tc.unseen)
+		assert.Equal(t, tc.unseen, got.Unseen,
+			"%s: want an outage with idle %v and unseen %v", tc.name, tc.idle, tc.unseen)
 	}
 	if within, before := timesOf(outage).pauses(Stretch{From: 10000 * ms, To: 10900 * ms},
 		minIdle); within+before != 0 {
@@ -141,9 +145,8 @@ func TestFloorOfTheLoad(t *testing.T) {
 	} {
 		w := Window{Begin: 10000 * ms, Fault: tc.fault * ms, End: 40000 * ms}
 		floor, ten := timesOf(first, tc.requests).marks().floor(w)
-		if floor != tc.floor*ms || ten != tc.ten*ms {
-			t.Errorf("%s: got floor %v and ten in %v, want %v and %v", tc.name, floor, ten, tc.floor*ms, tc.ten*ms)
-		}
+		assert.Equal(t, tc.floor*ms, floor, "%s: %v, %v", tc.name, tc.floor*ms, tc.ten*ms)
+		assert.Equal(t, tc.ten*ms, ten, "%s: %v, %v", tc.name, tc.floor*ms, tc.ten*ms)
 	}
 }
 
@@ -216,9 +219,8 @@ func TestWaitsForLocksAreNoDowntime(t *testing.T) {
 			Due: 10000 * ms, Call: 10100 * ms, Return: (10000 + tc.took) * ms,
 		})
 		got := append(load.clients["c1"], request{})[0]
-		if got.due != tc.due*ms || got.end != tc.end*ms {
-			t.Errorf("%s: got %v to %v, want %v to %v", tc.name, got.due, got.end, tc.due*ms, tc.end*ms)
-		}
+		assert.Equal(t, tc.due*ms, got.due, "%s: %v, %v", tc.name, tc.due*ms, tc.end*ms)
+		assert.Equal(t, tc.end*ms, got.end, "%s: %v, %v", tc.name, tc.due*ms, tc.end*ms)
 	}
 }
 
@@ -285,10 +287,8 @@ func TestLocalReadsCountOnlyWithoutWrites(t *testing.T) {
 			load.Add(&o)
 		}
 		p := load.Parts(Window{End: time.Second})
-		if p.All.Asked != want || p.Members[0].Asked != want {
-			t.Errorf("%d writes: got %d operations of all and %d of the member, want %d",
-				writes, p.All.Asked, p.Members[0].Asked, want)
-		}
+		assert.Equal(t, want, p.All.Asked, "%d writes", writes)
+		assert.Equal(t, want, p.Members[0].Asked, "%d writes", writes)
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
@@ -197,9 +199,10 @@ func TestRepeatedWindowsArePooled(t *testing.T) {
 				fsyncMetric + "_count": count, fsyncMetric + "_sum": sum,
 			}).When(second(float64(s))))
 		}
-		if b := r.find(); !b.Link.Full || !b.Backlog.Full || b.Disk.Fsync != 200 {
-			t.Errorf("offset %v: got %v, %v and %v, want all full, and 200 ms", offset, b.Link, b.Backlog, b.Disk)
-		}
+		b := r.find()
+		assert.True(t, b.Link.Full, "offset %v: want all full, and 200 ms", offset)
+		assert.True(t, b.Backlog.Full, "offset %v: want all full, and 200 ms", offset)
+		assert.Equal(t, 200.0, b.Disk.Fsync, "offset %v: want all full, and 200 ms", offset)
 	}
 }
 

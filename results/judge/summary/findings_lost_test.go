@@ -1,9 +1,10 @@
 package summary
 
 import (
-	"slices"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -32,7 +33,6 @@ func TestWritesNewerThanTheirSnapshot(t *testing.T) {
 		injection(2.5, true), injection(5.2, false), {Fault: "leader", Acted: new(9.0)},
 		injection(12.5, true), injection(15.2, false), injection(17, true), injection(19, false),
 	}}, reading{numbers.NewReading(h, Info{})})
-	if !slices.Equal(l.Saved, []float64{2.5, 12.5}) || l.Newer != 6 {
-		t.Errorf("got snapshots at %v and %d newer writes, want 2.5 and 12.5 s, and 6", l.Saved, l.Newer)
-	}
+	assert.Equal(t, []float64{2.5, 12.5}, l.Saved)
+	assert.Equal(t, 6, l.Newer)
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
@@ -17,8 +19,9 @@ func TestOnlyKillsAfterAShortenedGraceAreNoted(t *testing.T) {
 		gone(0, "n1").AsKilled(), gone(1, "n2"), gone(2, "n3").AsKilled(), gone(3, "n1").AsKilled(),
 		gone(4, "n4").AsKilled(), // the plan lacks it
 	})
-	if len(notes) != 1 || !strings.HasPrefix(notes[0], "n1 got SIGKILL 500ms") ||
-		!strings.Contains(notes[0], "--duration") {
-		t.Errorf("the notes are %q, expected one about n1", notes)
+	if assert.Len(t, notes, 1, "expected one about n1") {
+		assert.True(t, strings.HasPrefix(notes[0], "n1 got SIGKILL 500ms"),
+			"the notes are %q, expected one about n1", notes)
+		assert.Contains(t, notes[0], "--duration", "expected one about n1")
 	}
 }

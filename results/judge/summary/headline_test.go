@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -280,9 +281,8 @@ func TestDegradedAfterTheHeal(t *testing.T) {
 	// Of the 999 operations after the heal, 149 fail in the outage, and then 283 or 150.
 	for until, perMille := range map[float64]float64{30: 568, 26: 701} {
 		d := run(until).Findings.Degraded
-		if math.Round(1e3**d.After) != perMille || d.Lasted != (until == 30) {
-			t.Errorf("failing until %v s: %v within SLO, %+v", until, *d.After, d)
-		}
+		assert.Equal(t, perMille, math.Round(1e3**d.After), "failing until %v s", until)
+		assert.Equal(t, until == 30, d.Lasted, "failing until %v s", until)
 	}
 	if brief := run(30).Findings.Brief(); brief != "degraded to the end" {
 		t.Errorf("in brief: %q", brief)
@@ -297,12 +297,10 @@ func TestDownBeforeTheFault(t *testing.T) {
 	s := scenario{length: at(14), from: at(4.6), to: at(9), every: 10 * ms, answered: except([2]float64{0.2, 7})}.run()
 	recounted(t, s)
 	shows(t, s, "outage: 6.80 s, all clients, from 0.2 s", "warning: down before any fault")
-	if s.Degradation.WithinSLO.Before == nil || scorecard.Degradation(s).WithinSLO.Before != nil {
-		t.Errorf("the share before is to be kept, and not shown: %+v", s.Degradation.WithinSLO)
-	}
-	if !slices.Contains(s.Findings.WarningKinds, results.WarnDownBeforeFault) || s.Findings.Measured() {
-		t.Errorf("the warnings are %q", s.Findings.WarningKinds)
-	}
+	assert.NotNil(t, s.Degradation.WithinSLO.Before, "the share before is to be kept, and not shown")
+	assert.Nil(t, scorecard.Degradation(s).WithinSLO.Before, "the share before is to be kept, and not shown")
+	assert.Contains(t, s.Findings.WarningKinds, results.WarnDownBeforeFault)
+	assert.False(t, s.Findings.Measured(), "the warnings are %q", s.Findings.WarningKinds)
 }
 
 // What a restore from a snapshot took with it is not held against the store, and is said first.
@@ -316,9 +314,8 @@ func TestLossThatViolatesNothing(t *testing.T) {
 	}.run()
 	shows(t, s, "Longest outage 11.8 s", "lost writes: 225 of 951, with the disks of a majority",
 		"stale reads: 113 of 700, up to 3.40 s old")
-	if s.Reads.Stale != 113 || s.Writes.Lost != 225 {
-		t.Errorf("%+v, %+v: %s", s.Reads, s.Writes, s.Answer)
-	}
+	assert.Equal(t, 113, s.Reads.Stale, s.Answer)
+	assert.Equal(t, 225, s.Writes.Lost, s.Answer)
 }
 
 // Lists have the outage that the answer has, and none where it has none.
@@ -350,8 +347,9 @@ func TestGapAcrossTheFault(t *testing.T) {
 		info = *i
 	}
 	s := c.run()
-	if took := s.Unavailability.Recoveries[0].Took; took == nil || *took < 1800 {
-		t.Errorf("%+v: %s", s.Unavailability.Recoveries, s.Answer)
+	took := s.Unavailability.Recoveries[0].Took
+	if assert.NotNil(t, took, "%+v: %s", s.Unavailability.Recoveries, s.Answer) {
+		assert.GreaterOrEqual(t, *took, 1800.0, "%+v: %s", s.Unavailability.Recoveries, s.Answer)
 	}
 	for _, wrong := range resultstest.Recount(h, info, s) {
 		t.Error(wrong)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -36,9 +37,8 @@ func TestInheritedSettingsAreNamedWhereTheyMatter(t *testing.T) {
 		require.NoError(t, err)
 		f := results.PlanFile{Backend: tc.backend, Machine: map[string]string{"congestion_control": "bbr", tc.key: tc.value}}
 		got := strings.Join(summary.InfoOfPlan(p, f, nil).Notes, "\n")
-		if !strings.Contains(got, tc.want) || (tc.want == "" && got != "") {
-			t.Errorf("%+v: got the notes %q", tc, got)
-		}
+		assert.Contains(t, got, tc.want, "%+v", tc)
+		assert.False(t, tc.want == "" && got != "", "%+v: got the notes %q", tc, got)
 	}
 }
 

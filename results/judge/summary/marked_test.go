@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 )
@@ -19,8 +21,8 @@ func TestStillDownAfterAMarkedEnd(t *testing.T) {
 		slices.SortStableFunc(h.Events, func(a, b history.Event) int { return cmp.Compare(a.At, b.At) })
 	}
 	s := scenario{length: at(30), every: 10 * ms, answered: except([2]float64{10, 12}), record: marked}.run()
-	if len(s.Injections) != 1 || !slices.Equal(s.Injections[0].StillDown, []string{"n2", "n3"}) {
-		t.Errorf("want n2 and n3 still down: %+v", s.Injections)
+	if assert.Len(t, s.Injections, 1, "want n2 and n3 still down: %+v", s.Injections) {
+		assert.Equal(t, []string{"n2", "n3"}, s.Injections[0].StillDown, "want n2 and n3 still down: %+v", s.Injections)
 	}
 }
 

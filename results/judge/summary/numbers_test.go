@@ -8,6 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -231,9 +234,9 @@ func partNamed(t *testing.T, parts []results.Part, name string) results.Part {
 
 func near(t *testing.T, what string, got, want float64) {
 	t.Helper()
-	if d := got - want; d < -100 || d > 100 {
-		t.Errorf("%s: %v, want %v", what, got, want)
-	}
+	d := got - want
+	assert.GreaterOrEqual(t, d, -100.0, "%s: %v, %v", what, got, want)
+	assert.LessOrEqual(t, d, 100.0, "%s: %v, %v", what, got, want)
 }
 
 func recounted(t *testing.T, s results.Summary) {
@@ -257,9 +260,8 @@ func TestOutageOfAPinnedClient(t *testing.T) {
 	}
 	near(t, "c1", partNamed(t, s.Outages.Clients, "c1").Length, 30)
 	near(t, "degraded", *s.Degradation.Degraded, 13760)
-	if *s.Unavailability.TTR[0] > 20 || s.Unavailability.Recoveries[0].Kind != results.RecoveredNoOutage {
-		t.Errorf("%+v", s.Unavailability)
-	}
+	assert.LessOrEqual(t, *s.Unavailability.TTR[0], 20.0)
+	assert.Equal(t, results.RecoveredNoOutage, s.Unavailability.Recoveries[0].Kind)
 	shows(t, s, "Outage 13.3 s for c2", "recovery: 14.0 ms")
 }
 
@@ -272,9 +274,10 @@ func TestOutageOfAMemberEndsAfterTheHeal(t *testing.T) {
 	p := partNamed(t, s.Outages.Members, "n2")
 	near(t, "n2", p.Length, 4430)
 	near(t, "end", 1e3*p.At[1], 7033)
-	if u := s.Unavailability; u.LongestGap > 70 || *u.TTR[0] > 70 || u.Recoveries[0].Kind != results.RecoveredNoOutage {
-		t.Errorf("total: %+v", u)
-	}
+	u := s.Unavailability
+	assert.LessOrEqual(t, u.LongestGap, 70.0, "total")
+	assert.LessOrEqual(t, *u.TTR[0], 70.0, "total")
+	assert.Equal(t, results.RecoveredNoOutage, u.Recoveries[0].Kind, "total")
 	shows(t, s, "No outage", "not answering: n2 4.4")
 }
 
@@ -288,9 +291,9 @@ func TestDegradationOfAPause(t *testing.T) {
 	near(t, "time to recover", *s.Unavailability.TTR[0], 1641)
 	near(t, "degraded", *s.Degradation.Degraded, 9480) // until half a window after the last miss
 	near(t, "lost", 1e3**s.Degradation.Lost, 1641+7359/3)
-	if r := s.Degradation.WithinSLO.During.Ratio; r < 0.53 || r > 0.56 {
-		t.Errorf("good during: %v", r)
-	}
+	r := s.Degradation.WithinSLO.During.Ratio
+	assert.GreaterOrEqual(t, r, 0.53, "good during")
+	assert.LessOrEqual(t, r, 0.56, "good during")
 	shows(t, s, "Longest outage 1.65 s", "not answering: n2 9.0")
 }
 
@@ -341,9 +344,11 @@ func TestGapsEndWithTheLoad(t *testing.T) {
 		return 4 * ms, o.Due < 27990*ms
 	}}.run()
 	recounted(t, s)
-	if g := s.Unavailability; g.LongestGap > 30 || g.Gap[1] > 28 || *g.TTR[0] > 30 || g.Recoveries[0].Kind != results.RecoveredNoOutage {
-		t.Errorf("%+v", g)
-	}
+	g := s.Unavailability
+	assert.LessOrEqual(t, g.LongestGap, 30.0)
+	assert.LessOrEqual(t, g.Gap[1], 28.0)
+	assert.LessOrEqual(t, *g.TTR[0], 30.0)
+	assert.Equal(t, results.RecoveredNoOutage, g.Recoveries[0].Kind)
 	shows(t, s, "outage: none, longest gap 10")
 }
 
@@ -355,9 +360,9 @@ func TestRecoveryAfterTheHeal(t *testing.T) {
 	}}.run()
 	recounted(t, s)
 	u := s.Unavailability
-	if u.TTR[0] == nil || u.Censored[0] || u.Recoveries[0].Kind != results.RecoveredAfterHeal {
-		t.Fatalf("%+v", u)
-	}
+	require.NotNil(t, u.TTR[0])
+	require.False(t, u.Censored[0], "%+v", u)
+	require.Equal(t, results.RecoveredAfterHeal, u.Recoveries[0].Kind)
 	near(t, "time to recover", *u.TTR[0], 11430)
 	near(t, "after the heal", *u.Recoveries[0].AfterHeal, 1430)
 	shows(t, s, "Longest outage 11.4 s", "recovery: 11.4 s, only after the heal")

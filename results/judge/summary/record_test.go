@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -90,9 +91,8 @@ func TestTheVerdictOfARecord(t *testing.T) {
 		r := readRecord(t, failoverRecord)
 		tc.edit(r)
 		s, _ := OfRecord(r, slices.Clone(tc.checks), nil)
-		if s.Verdict != tc.want || (len(s.Defects) > 0) != tc.hasDefects {
-			t.Errorf("%s: got %s with the defects %v, want %s", tc.name, s.Verdict, s.Defects, tc.want)
-		}
+		assert.Equal(t, tc.want, s.Verdict, tc.name)
+		assert.Equal(t, tc.hasDefects, len(s.Defects) > 0, tc.name)
 	}
 }
 
@@ -134,14 +134,15 @@ func TestAgainRecomputesNumbersOnlyFromAWholeRecord(t *testing.T) {
 	stale.Ops.OK = 1
 	require.NoError(t, r.Dir.WriteSummary(stale))
 	got, err := Again(r.Dir)
-	if diff := cmp.Diff(want.Ops, got.Ops); diff != "" || err != nil || got.Verdict != results.StatusInvalid {
-		t.Errorf("got %s and %v, want invalid (-want, +got):\n%s", got.Verdict, err, diff)
-	}
+	diff := cmp.Diff(want.Ops, got.Ops)
+	assert.Empty(t, diff)
+	assert.NoError(t, err)
+	assert.Equal(t, results.StatusInvalid, got.Verdict)
 
 	require.NoError(t, r.Dir.WriteFile(results.OpsFile, nil))
-	if got, err := Again(r.Dir); err == nil || got.Ops != stale.Ops {
-		t.Errorf("without operations: got %+v and %v, want the stored numbers and an error", got.Ops, err)
-	}
+	got, err = Again(r.Dir)
+	assert.Error(t, err, "without operations: want the stored numbers and an error")
+	assert.Equal(t, stale.Ops, got.Ops, "without operations: want the stored numbers and an error")
 	if _, _, err := Read(r.Dir); err == nil {
 		t.Error("Read accepts a record that has lost its operations")
 	}
@@ -153,10 +154,10 @@ func TestAgainKeepsOnlyAStarvedRunStarved(t *testing.T) {
 		stored, _ := OfRecord(r, violated, nil)
 		stored.Findings.WarningKinds = warnings
 		require.NoError(t, r.Dir.WriteSummary(stored))
-		if got, err := Again(r.Dir); err != nil || got.Findings.Starved() != (warnings != nil) {
-			t.Errorf("stored with %v: got %v and %v, want the same starvation",
-				warnings, got.Findings.WarningKinds, err)
-		}
+		got, err := Again(r.Dir)
+		assert.NoError(t, err, "stored with %v: %v; want the same starvation", warnings, got.Findings.WarningKinds)
+		assert.Equal(t, warnings != nil, got.Findings.Starved(),
+			"stored with %v: %v; want the same starvation", warnings, got.Findings.WarningKinds)
 	}
 }
 
@@ -211,13 +212,16 @@ func TestThePeakOfAClosedLoopIsThatOfAHealthyCluster(t *testing.T) {
 		t.Errorf("an open loop: got a peak of %v, want none", *peak)
 	}
 	in.InFlight = 4
-	if got := Of(h, in, passed).Throughput; got.Peak == nil || *got.Peak != *got.Before || *got.Peak <= got.OK {
-		t.Errorf("with a fault: got %+v, want the throughput before it", got)
+	got := Of(h, in, passed).Throughput
+	if assert.NotNil(t, got.Peak, "with a fault: want the throughput before it") {
+		assert.Equal(t, *got.Before, *got.Peak, "with a fault: want the throughput before it")
+		assert.Greater(t, *got.Peak, got.OK, "with a fault: want the throughput before it")
 	}
 	h, in, err = Read(readRecord(t, "bugs/etcd/none").Dir)
 	require.NoError(t, err)
 	in.InFlight = 4
-	if got := Of(h, in, passed).Throughput; got.Peak == nil || *got.Peak != got.OK {
-		t.Errorf("without a fault: got %+v, want the throughput of the whole load", got)
+	got = Of(h, in, passed).Throughput
+	if assert.NotNil(t, got.Peak, "without a fault: want the throughput of the whole load") {
+		assert.Equal(t, got.OK, *got.Peak, "without a fault: want the throughput of the whole load")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -58,8 +59,8 @@ func TestStoredDamageOverridesOnlyAViolationThatItOverrodeBefore(t *testing.T) {
 			Verdict: results.StatusInconclusive, Defects: encodeDefects([]validity.Defect{damage}),
 			Checks: []check.Result{{Name: "durable", Verdict: stored}},
 		})
-		if len(got) != 1 || got[0].Record != want {
-			t.Errorf("beside a check that was %s: got %+v, want damage: %t", stored, got, want)
+		if assert.Len(t, got, 1, "beside a check that was %s", stored) {
+			assert.Equal(t, want, got[0].Record, "beside a check that was %s", stored)
 		}
 	}
 }

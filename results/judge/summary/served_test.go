@@ -1,8 +1,9 @@
 package summary_test
 
 import (
-	"math"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -23,12 +24,14 @@ func TestServedAgainBeforeTheNextFault(t *testing.T) {
 	s := told()
 	s.Injections[0].Served = []results.ServedAgain{{Member: "n1", At: 21, After: 1}}
 	s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Outages: [][2]float64{{10, 21}, {21, 28}}}}}
-	if got := summary.ServedAgain(s, 0); len(got) != 1 || got[0].After != 8 {
-		t.Errorf("after a stray answer: %+v", got)
+	got := summary.ServedAgain(s, 0)
+	if assert.Len(t, got, 1, "after a stray answer") {
+		assert.Equal(t, 8.0, got[0].After, "after a stray answer")
 	}
 	s.Injections = append(s.Injections, results.Injection{Acted: new(21.05), InEffect: new(21.05)})
-	if got := summary.ServedAgain(s, 0); len(got) != 1 || got[0].After != 1 {
-		t.Errorf("before another fault: %+v", got)
+	got = summary.ServedAgain(s, 0)
+	if assert.Len(t, got, 1, "before another fault") {
+		assert.Equal(t, 1.0, got[0].After, "before another fault")
 	}
 }
 
@@ -39,8 +42,10 @@ func TestServedAgain(t *testing.T) {
 	s.Outages.Members = []results.Part{
 		{Name: "n1"}, {Name: "n2", Gap: results.Gap{Outages: [][2]float64{{10, 11.8}}}}, {Name: "n3", Gap: results.Gap{Outages: [][2]float64{{10, 21.5}}}},
 	}
-	if got := summary.ServedAgain(s, 0); len(got) != 2 || got[0].Member != "n1" || got[1].Member != "n3" {
-		t.Errorf("%+v, want n1, which was killed, and n3", got)
+	got := summary.ServedAgain(s, 0)
+	if assert.Len(t, got, 2, "want n1, which was killed, and n3") {
+		assert.Equal(t, "n1", got[0].Member, "want n1, which was killed, and n3")
+		assert.Equal(t, "n3", got[1].Member, "want n1, which was killed, and n3")
 	}
 }
 
@@ -49,8 +54,10 @@ func TestStrayAnswerIsNoService(t *testing.T) {
 	s := overlapping()
 	s.Injections[3].Served = []results.ServedAgain{{Member: "n3", At: 17.1, After: 0.1}}
 	s.Outages.Members = []results.Part{{Name: "n3", Gap: results.Gap{Outages: [][2]float64{{12, 17.1}, {17.1, 19.25}}}}}
-	if got := summary.ServedAgain(s, 3); len(got) != 1 || got[0].At != 19.25 || math.Abs(got[0].After-2.25) > 1e-9 {
-		t.Errorf("%+v, want n3 at 19.25 s, 2.25 s after the heal", got)
+	got := summary.ServedAgain(s, 3)
+	if assert.Len(t, got, 1, "want n3 at 19.25 s, 2.25 s after the heal") {
+		assert.Equal(t, 19.25, got[0].At, "want n3 at 19.25 s, 2.25 s after the heal")
+		assert.InDelta(t, 2.25, got[0].After, 1e-9, "want n3 at 19.25 s, 2.25 s after the heal")
 	}
 }
 
@@ -60,9 +67,10 @@ func TestStillHeld(t *testing.T) {
 	s.Injections[3].Action = s.Injections[2].Action
 	s.Injections[3].Healed = new(13.0)
 	s.Injections[3].Served = []results.ServedAgain{{Member: "n1", At: 20.5, After: 7.5}}
-	if by, held := summary.StillHeld(s, 3); !held || by != 2 || summary.ServedAgain(s, 3) != nil {
-		t.Errorf("held: %v, by injection %d; served again: %v", held, by, summary.ServedAgain(s, 3))
-	}
+	by, held := summary.StillHeld(s, 3)
+	assert.True(t, held, "held")
+	assert.Equal(t, 2, by, "held")
+	assert.Nil(t, summary.ServedAgain(s, 3), "held")
 	if _, held := summary.StillHeld(s, 2); held {
 		t.Error("the fault that ends last is said to restart nobody")
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -67,9 +68,8 @@ func TestSession(t *testing.T) {
 	if d := cmp.Diff([]fault{{"killed n1", 3, 6, true, "kill"}, {"cut n2>n3", 7, 8, false, "cut"}}, did); d != "" {
 		t.Errorf("faults (-want +got):\n%s", d)
 	}
-	if s.Duration != 9 || !strings.Contains(s.Answer, "Longest outage 1.20 s") {
-		t.Errorf("%v s: %s", s.Duration, s.Answer)
-	}
+	assert.Equal(t, 9.0, s.Duration, "%v s", s.Duration)
+	assert.Contains(t, s.Answer, "Longest outage 1.20 s", "%v s", s.Duration)
 
 	for name, c := range map[string]struct {
 		lie    func(h *history.History, in *summary.Info)
@@ -116,7 +116,10 @@ func TestCommandsOnHosts(t *testing.T) {
 	if d := cmp.Diff(want, s.Typed, cmpopts.EquateApprox(0, 1e-6)); d != "" {
 		t.Errorf("commands (-want +got):\n%s", d)
 	}
-	if d := s.Findings.LongestOutage(); d == nil || d.Typed == nil || s.Typed[*d.Typed].Host != "n1" {
-		t.Errorf("the outage does not follow the command on n1: %+v", d)
+	d := s.Findings.LongestOutage()
+	if assert.NotNil(t, d, "the outage does not follow the command on n1") {
+		if assert.NotNil(t, d.Typed, "the outage does not follow the command on n1") {
+			assert.Equal(t, "n1", s.Typed[*d.Typed].Host, "the outage does not follow the command on n1")
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -27,9 +28,8 @@ func TestStarvationExcusesOnlyLimitsOnSpeed(t *testing.T) {
 		}
 		excuseStarved(nil, &s)
 		isExcused := s.Thresholds[0].Verdict == check.Unknown
-		if s.Verdict != want || isExcused != (want == results.StatusInconclusive) {
-			t.Errorf("%s: got %s with %v, want %s", limit, s.Verdict, s.Thresholds, want)
-		}
+		assert.Equal(t, want, s.Verdict, "%s: %v", limit, s.Thresholds)
+		assert.Equal(t, want == results.StatusInconclusive, isExcused, "%s: %v", limit, s.Thresholds)
 	}
 }
 
@@ -60,9 +60,9 @@ func TestADisturbanceExcusesOnlyWhatTheRestOfTheRunMeets(t *testing.T) {
 		s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: tc.at, Excuses: tc.excuses}}
 		for range 2 { // a run may be judged again
 			excuseStarved(r.Dir, &s)
-			if got := verdictsOf(s.Thresholds); s.Verdict != tc.want || got != tc.wantHeld {
-				t.Errorf("%s: got %s with %s, want %s with %s", tc.name, s.Verdict, got, tc.want, tc.wantHeld)
-			}
+			got := verdictsOf(s.Thresholds)
+			assert.Equal(t, tc.want, s.Verdict, tc.name)
+			assert.Equal(t, tc.wantHeld, got, tc.name)
 		}
 	}
 }
@@ -75,9 +75,8 @@ func TestARecordThatCannotBeReadExcusesNothing(t *testing.T) {
 	require.NoError(t, r.Dir.WriteFile(results.OpsFile, nil))
 	for _, dir := range []*results.Dir{r.Dir, nil} {
 		excuseStarved(dir, &s)
-		if s.Verdict != results.StatusValid || s.Thresholds[0].Verdict != check.Invalid {
-			t.Errorf("got %s with %s, want a missed threshold", s.Verdict, verdictsOf(s.Thresholds))
-		}
+		assert.Equal(t, results.StatusValid, s.Verdict, "want a missed threshold")
+		assert.Equal(t, check.Invalid, s.Thresholds[0].Verdict, "want a missed threshold")
 	}
 }
 

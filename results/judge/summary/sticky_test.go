@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
@@ -22,8 +24,7 @@ func TestStickyClientsKnowOneMember(t *testing.T) {
 		t.Error(wrong)
 	}
 	for _, m := range s.Outages.Members {
-		if m.Outage() || m.Lasted {
-			t.Errorf("%s is down: %+v", m.Name, m)
-		}
+		assert.False(t, m.Outage(), "%s is down: %+v", m.Name, m)
+		assert.False(t, m.Lasted, "%s is down", m.Name)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -211,9 +212,8 @@ func TestControls(t *testing.T) {
 	}
 	checks[1].NotGuaranteed = true
 	s := Of(h, info, checks)
-	if s.Verdict != results.StatusValid || len(s.Findings.Violated) > 0 {
-		t.Errorf("%v: %s; %s", s.Verdict, s.Reason, s.Answer)
-	}
+	assert.Equal(t, results.StatusValid, s.Verdict, "s.Reason %s, s.Answer %s", s.Reason, s.Answer)
+	assert.Empty(t, s.Findings.Violated, "s.Reason %s, s.Answer %s", s.Reason, s.Answer)
 	for _, v := range []check.Verdict{check.Invalid, check.Unknown, check.Valid} {
 		checks[1].Verdict = v
 		if s := Of(h, info, checks); strings.Contains(s.Reason, "all checks passed") != (v == check.Valid) {

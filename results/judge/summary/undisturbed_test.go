@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -63,9 +65,8 @@ func TestTheRestOfARunHasAClockThatStoodStillInTheCuts(t *testing.T) {
 			t.Fatalf("seed %d: got the operations %v, want %v", seed, gotOps, wantOps)
 		}
 		for i, e := range rest.Events {
-			if e.At != wantEvents[i] || h.Events[i].At != at(i) {
-				t.Fatalf("seed %d: the event at %v is at %v, want %v", seed, h.Events[i].At, e.At, wantEvents[i])
-			}
+			require.Equal(t, wantEvents[i], e.At, "seed %d", seed)
+			require.Equal(t, at(i), h.Events[i].At, "seed %d", seed)
 		}
 
 		planned := Planned{From: 20 * time.Second, To: 40 * time.Second}

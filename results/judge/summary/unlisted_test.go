@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -18,10 +20,11 @@ func TestDroppedOutagesCountAsUnlisted(t *testing.T) {
 	possible.Possibly = true
 	listed := []results.Downtime{client, writes}
 	countDroppedOutages(listed, append(slices.Clone(listed), dropped, possible))
-	if got := listed[1]; got.Unlisted != 2 || got.UnlistedFor != 1065 {
-		t.Errorf("writes: %d unlisted outages of %v ms, want 2 of 1065 ms", got.Unlisted, got.UnlistedFor)
-	}
-	if got := listed[0]; got.Unlisted != 0 || got.UnlistedFor != 0 {
-		t.Errorf("c1 lost no outage, but has %d unlisted ones of %v ms", got.Unlisted, got.UnlistedFor)
-	}
+	got := listed[1]
+	assert.Equal(t, 2, got.Unlisted, "writes")
+	assert.Equal(t, 1065.0, got.UnlistedFor, "writes")
+	got = listed[0]
+	assert.Zero(t, got.Unlisted, "c1 lost no outage, but has %d unlisted ones of %v ms", got.Unlisted, got.UnlistedFor)
+	assert.Zero(t, got.UnlistedFor,
+		"c1 lost no outage, but has %d unlisted ones of %v ms", got.Unlisted, got.UnlistedFor)
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -29,10 +31,13 @@ func TestOutageBeforeTheFault(t *testing.T) {
 			t.Errorf("an outage in the warm-up counts: %+v", d)
 		}
 	}
-	if acknowledged, sent := measure.From(s).Acknowledged(); sent != 2500 || acknowledged != s.Ops.OK-200 {
-		t.Errorf("%d of %d operations count as acknowledged, with %+v in all", acknowledged, sent, s.Ops)
-	}
-	if share := s.Outages.Clients[0].WithinSLO.Before.Ratio; share != 1 || s.Answers.Before.Unanswered != 0 {
-		t.Errorf("before the fault, the client's share within SLO is %v, with %+v", share, s.Answers.Before)
-	}
+	acknowledged, sent := measure.From(s).Acknowledged()
+	assert.Equal(t, 2500, sent, "%d of %d operations count as acknowledged, with %+v in all", acknowledged, sent, s.Ops)
+	assert.Equal(t, s.Ops.OK-200, acknowledged,
+		"%d of %d operations count as acknowledged, with %+v in all", acknowledged, sent, s.Ops)
+	share := s.Outages.Clients[0].WithinSLO.Before.Ratio
+	assert.Equal(t, 1.0, share,
+		"before the fault, the client's share within SLO is %v, with %+v", share, s.Answers.Before)
+	assert.Zero(t, s.Answers.Before.Unanswered,
+		"before the fault, the client's share within SLO is %v, with %+v", share, s.Answers.Before)
 }

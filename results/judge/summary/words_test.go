@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -120,11 +122,13 @@ func TestAllowedLosses(t *testing.T) {
 		r := check.LostUpdate(h)
 		r.NotGuaranteed = true
 		s := summary.Of(h, info, []check.Result{r})
-		if s.Verdict != results.StatusValid || !strings.Contains(s.Answer, want) {
-			t.Errorf("%q is left: %s: %s, want %q", value, s.Verdict, s.Answer, want)
-		}
-		if lost := map[string]int{"a1": 2, "": 3}[value]; s.Writes == nil || s.Writes.Lost != lost || (lost > 0) != strings.HasPrefix(s.Reason, "Nothing that the store guarantees was violated") {
-			t.Errorf("%q is left: %+v: %s", value, s.Writes, s.Reason)
+		assert.Equal(t, results.StatusValid, s.Verdict, "%q is left", value)
+		assert.Contains(t, s.Answer, want, "%q is left", value)
+		lost := map[string]int{"a1": 2, "": 3}[value]
+		if assert.NotNil(t, s.Writes, "%q is left", value) {
+			assert.Equal(t, lost, s.Writes.Lost, "%q is left", value)
+			assert.Equal(t, strings.HasPrefix(s.Reason, "Nothing that the store guarantees was violated"), lost > 0,
+				"%q is left", value)
 		}
 		h.Ops = h.Ops[:was]
 	}
@@ -147,16 +151,16 @@ func TestInjectionsThatDidNothing(t *testing.T) {
 			}
 		}
 		s := summary.Of(h, info, []check.Result{{Name: "durable", Verdict: check.Valid}})
-		if s.Verdict != results.StatusValid || !strings.Contains(s.Reason, want) {
-			t.Errorf("%d did nothing: %s: %s", idle, s.Verdict, s.Reason)
-		}
+		assert.Equal(t, results.StatusValid, s.Verdict, "%d did nothing", idle)
+		assert.Contains(t, s.Reason, want, "%d did nothing", idle)
 		for i, ttr := range s.Unavailability.TTR {
 			if (ttr == nil) != (i < idle) {
 				t.Errorf("%d did nothing: the time to recover from injection %d is %v", idle, i+1, ttr)
 			}
 		}
-		if (s.FaultFrom == nil) != (idle == 7) || idle == 1 && *s.FaultFrom < 1.9 {
-			t.Errorf("%d did nothing: the first fault acted at %v", idle, s.FaultFrom)
+		if assert.Equal(t, idle == 7, s.FaultFrom == nil, "%d did nothing", idle) {
+			assert.False(t, idle == 1 && *s.FaultFrom < 1.9,
+				"%d did nothing: the first fault acted at %v", idle, s.FaultFrom)
 		}
 		for _, wrong := range resultstest.Recount(h, info, s) {
 			t.Errorf("%d did nothing: %s", idle, wrong)

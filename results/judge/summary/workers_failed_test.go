@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -46,9 +48,8 @@ func TestTheReasonSaysWhyNoPassSucceeded(t *testing.T) {
 		}
 		s := summary.Of(h, info, resultstest.Checks)
 		got := strings.Join(s.Inconclusive, "; ")
-		if s.Verdict != results.StatusInconclusive || !strings.Contains(got, tc.want) {
-			t.Errorf("got %s: %q, want inconclusive: %q", s.Verdict, got, tc.want)
-		}
+		assert.Equal(t, results.StatusInconclusive, s.Verdict)
+		assert.Contains(t, got, tc.want)
 		if s.Findings.WorkersFailed != tc.failed {
 			t.Errorf("%s: WorkersFailed is %v, want %v", got, !tc.failed, tc.failed)
 		}

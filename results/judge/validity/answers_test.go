@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
@@ -155,11 +157,14 @@ func TestAnsweredWithoutAMajority(t *testing.T) {
 			r.checkResponses()
 			return len(r.violations) > 0
 		}
-		if x.least == 0 && (!isInconclusive(time.Second, false) || isInconclusive(20*ms, true)) {
-			t.Errorf("%s: want only what the member may answer alone to pass", x.name)
+		if x.least == 0 {
+			assert.True(t, isInconclusive(time.Second, false),
+				"%s: want only what the member may answer alone to pass", x.name)
+			assert.False(t, isInconclusive(20*ms, true), "%s: want only what the member may answer alone to pass", x.name)
 		}
-		if x.least > 0 && (isInconclusive(x.least, false) || !isInconclusive(x.least-2*ms, false)) {
-			t.Errorf("%s: want %v to pass, and nothing quicker", x.name, x.least)
+		if x.least > 0 {
+			assert.False(t, isInconclusive(x.least, false), "%s: want %v to pass, and nothing quicker", x.name, x.least)
+			assert.True(t, isInconclusive(x.least-2*ms, false), "%s: want %v to pass, and nothing quicker", x.name, x.least)
 		}
 	}
 }

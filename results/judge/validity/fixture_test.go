@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -93,9 +95,8 @@ func expectDefects(t *testing.T, name string, r *validator, want string) {
 	missing := func(part string) bool {
 		return !slices.ContainsFunc(r.violations, func(d Defect) bool { return strings.Contains(d.String(), part) })
 	}
-	if len(r.violations) != len(parts) || slices.ContainsFunc(parts, missing) {
-		t.Errorf("%s: got %q, want %q", name, r.violations, parts)
-	}
+	assert.Len(t, r.violations, len(parts), name)
+	assert.False(t, slices.ContainsFunc(parts, missing), "%s: got %q, want %q", name, r.violations, parts)
 }
 
 // expectCheck runs the check on tr. See expectDefects for want.
@@ -151,9 +152,8 @@ func useClientProgram(x *testRun) { x.Options.ClientCmd = "client" }
 // expectPart checks that got contains want, and is empty if want is.
 func expectPart(t *testing.T, of any, got, want string) {
 	t.Helper()
-	if !strings.Contains(got, want) || (want == "" && got != "") {
-		t.Errorf("%+v: got %q, want %q", of, got, want)
-	}
+	assert.Contains(t, got, want, "%+v", of)
+	assert.False(t, want == "" && got != "", "%+v: got %q, want %q", of, got, want)
 }
 
 // frontServers is a workload whose load goes to servers in front of the members.

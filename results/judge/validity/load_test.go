@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -53,7 +54,7 @@ func TestCallersSendWhatIsPlanned(t *testing.T) {
 			t.Errorf("%s: %s", name, fmt.Sprint(r.violations))
 		}
 	}
-	if n := p.Setting.InFlight; n != 256 || p.Flags["rate"] != nil {
-		t.Errorf("%d callers, rate %v", n, p.Flags["rate"])
-	}
+	n := p.Setting.InFlight
+	assert.Equal(t, 256, n)
+	assert.Nil(t, p.Flags["rate"])
 }

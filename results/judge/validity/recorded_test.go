@@ -38,9 +38,8 @@ func read(tb testing.TB, path string) (*plan.Plan, *history.History) {
 func recorded(tb testing.TB) []string {
 	tb.Helper()
 	all, err := filepath.Glob("../testdata/recorded/*")
-	if err != nil || len(all) < 2 {
-		tb.Fatalf("recorded runs: %q, %v", all, err)
-	}
+	require.NoError(tb, err, "recorded runs")
+	require.GreaterOrEqual(tb, len(all), 2, "recorded runs")
 	more, err := filepath.Glob(filepath.Join(os.Getenv("RECKON_RECORDED"), results.PlanName))
 	require.NoError(tb, err)
 	for _, plan := range more {

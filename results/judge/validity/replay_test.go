@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -73,16 +74,17 @@ func TestModelRecordsCuts(t *testing.T) {
 		_, err := m.Cut(t.Context(), toN3, tc.mode)
 		require.NoError(t, err)
 		rightPaths := len(m.overlay) == tc.paths && m.overlay[toN3[1]].Cut
-		if !rightPaths || m.activeCut != tc.active || m.linkDown != tc.linkDown {
-			t.Errorf("got %+v, want %+v", m.modelEffects, tc)
-		}
+		assert.True(t, rightPaths, "%+v", tc)
+		assert.Equal(t, tc.active, m.activeCut, "%+v", tc)
+		assert.Equal(t, tc.linkDown, m.linkDown, "%+v", tc)
 	}
 }
 
 func TestModelRemembersAChangedMembership(t *testing.T) {
 	m := &model{checker: &modelRun().injectionChecker}
-	if _, err := m.Administer(t.Context(), m.Instance("n1"), admin.Replace); err != nil || !m.membershipChanged {
-		t.Errorf("got a changed membership %t and error %v, want true and none", m.membershipChanged, err)
+	_, err := m.Administer(t.Context(), m.Instance("n1"), admin.Replace)
+	if assert.NoError(t, err) {
+		assert.True(t, m.membershipChanged)
 	}
 }
 
@@ -94,9 +96,9 @@ func TestApplicationIsFoundAsOfTheInjection(t *testing.T) {
 	}
 	x.add(12, apprecord.New(apprecord.Ready, "lock", ""))
 	m := &model{checker: &x.validator().injectionChecker}
-	if node, err := m.AppNode(); node != "n2" || err != nil {
-		t.Errorf("node: got %q and error %v, want n2", node, err)
-	}
+	node, err := m.AppNode()
+	assert.Equal(t, "n2", node, "node")
+	assert.NoError(t, err, "node")
 	if got, want := m.InstanceHosts(apprecord.LockHolder), []string{"c1", "n2"}; !slices.Equal(got, want) {
 		t.Errorf("lock holders: got %q, want %q", got, want)
 	}
@@ -315,7 +317,6 @@ func TestReplayFindsTheViewOfAnInjection(t *testing.T) {
 
 func TestInterfaceGoesDownAtTheCommonHost(t *testing.T) {
 	overlay := (&model{checker: &modelRun().injectionChecker}).linkDownOverlay([]link.Path{{From: "n3", To: "n1"}, {From: "n3", To: "n2"}})
-	if !overlay[link.Path{From: "c1", To: "n3"}].Cut || overlay[n1ToN2].Cut {
-		t.Errorf("got %v, want all paths of n3 and no others", overlay)
-	}
+	assert.True(t, overlay[link.Path{From: "c1", To: "n3"}].Cut, "want all paths of n3 and no others")
+	assert.False(t, overlay[n1ToN2].Cut, "want all paths of n3 and no others")
 }

@@ -1,12 +1,13 @@
 package validity
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -198,9 +199,8 @@ func TestPassesUnderRandomFaultsRaiseNoAlarm(t *testing.T) {
 			others := slices.DeleteFunc(slices.Clone(alarms), func(a string) bool {
 				return tc.want != "" && strings.Contains(a, tc.want)
 			})
-			if len(others) > 0 || (tc.want != "" && len(alarms) != 1) {
-				t.Fatalf("seed %d: got %q, want %s", seed, alarms, cmp.Or(tc.want, "no alarm"))
-			}
+			require.Empty(t, others, "seed %d", seed)
+			require.False(t, tc.want != "" && len(alarms) != 1, "seed %d, %q", seed, alarms)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
@@ -54,8 +56,8 @@ func TestNetworkFaultThatLastedTooLongIsADefect(t *testing.T) {
 		}
 		got := reading{r}.injectionDefects(&results.Summary{Injections: []results.Injection{k}, LoadEnd: 10})
 		isWanted := func(d defect) bool { return d.tooBusy && strings.Contains(d.why, tc.want) }
-		if len(got) != min(1, len(tc.want)) || (tc.want != "" && !slices.ContainsFunc(got, isWanted)) {
-			t.Errorf("%s: got %+v, want %q", tc.name, got, tc.want)
-		}
+		assert.Len(t, got, min(1, len(tc.want)), tc.name)
+		assert.False(t, tc.want != "" && !slices.ContainsFunc(got, isWanted),
+			"%s: got %+v, want %q", tc.name, got, tc.want)
 	}
 }

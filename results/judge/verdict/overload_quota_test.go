@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
@@ -39,8 +41,10 @@ func TestAQuotaIsNotMistakenForOtherWork(t *testing.T) {
 		s.Disturbances = numbers.DisturbanceFind(late, 0, nil)
 		evidence := Overload(s)
 		quota := strings.Contains(evidence[results.WarnBusy], "CPU quota of 0.34 cores")
-		if starved := evidence[results.WarnStarved] != ""; quota != tc.wantQuota || starved != tc.wantStarved {
-			t.Errorf("%s: got %q, want quota %v and starved %v", tc.name, evidence, tc.wantQuota, tc.wantStarved)
-		}
+		starved := evidence[results.WarnStarved] != ""
+		assert.Equal(t, tc.wantQuota, quota,
+			"%s: %q; want quota %v and starved %v", tc.name, evidence, tc.wantQuota, tc.wantStarved)
+		assert.Equal(t, tc.wantStarved, starved,
+			"%s: %q; want quota %v and starved %v", tc.name, evidence, tc.wantQuota, tc.wantStarved)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -52,7 +54,6 @@ func TestStallWhileSettlingIsInconclusive(t *testing.T) {
 	var s results.Summary
 	decide(&s, history.NewPhase("settle"), history.NewNoise(nil).When(time.Second),
 		history.NewUnsettled(time.Minute, "no node leads").When(time.Minute))
-	if s.Verdict != results.StatusInconclusive || !s.TooBusy {
-		t.Errorf("%s, too busy: %v", s.Reason, s.TooBusy)
-	}
+	assert.Equal(t, results.StatusInconclusive, s.Verdict, "%s, too busy", s.Reason)
+	assert.True(t, s.TooBusy, "%s, too busy", s.Reason)
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -36,9 +38,9 @@ func TestTooBusyOnlyIfTimingIsTheOnlyDefect(t *testing.T) {
 
 func TestShutdownWithinTheLoadCountsAsFault(t *testing.T) {
 	k := results.Injection{Acted: new(9.0), InEffect: new(17.0), Healed: new(17.5)}
-	if terminated, other := faultLength(k, true, 15), faultLength(k, false, 15); terminated != 6.5 || other != 0.5 {
-		t.Errorf("a termination lasted %v s, and another fault %v s", terminated, other)
-	}
+	terminated, other := faultLength(k, true, 15), faultLength(k, false, 15)
+	assert.Equal(t, 6.5, terminated, "a termination lasted %v s, and another fault %v s", terminated, other)
+	assert.Equal(t, 0.5, other, "a termination lasted %v s, and another fault %v s", terminated, other)
 }
 
 func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
@@ -73,10 +75,10 @@ func TestStatusFollowsFromWhoCanCauseADefect(t *testing.T) {
 		s.Checks = []check.Result{{Name: "durable", Verdict: tc.check}}
 		Decide(&s, r)
 		listsAll := len(s.Inconclusive) == len(tc.defects) && len(s.StoreFindings) == tc.findings
-		if s.Verdict != tc.want || !strings.HasPrefix(s.Reason, tc.reason) || !listsAll {
-			t.Errorf("%v, %s: got %s, %q, %q; want %s, %q", tc.defects, tc.check, s.Verdict, s.Reason, s.Inconclusive,
-				tc.want, tc.reason)
-		}
+		assert.Equal(t, tc.want, s.Verdict, "%v, %s: %q", tc.defects, tc.check, s.Inconclusive)
+		assert.True(t, strings.HasPrefix(s.Reason, tc.reason),
+			"%v, %s: got %s, %q, %q; want %s, %q", tc.defects, tc.check, s.Verdict, s.Reason, s.Inconclusive, tc.want, tc.reason)
+		assert.True(t, listsAll, "%v, %s: %q", tc.defects, tc.check, s.Inconclusive)
 	}
 }
 
@@ -88,9 +90,8 @@ func TestAnInconclusiveRunSaysWhyItWasCutShort(t *testing.T) {
 	r := numbers.NewReading(h, numbers.Info{Duration: time.Second})
 	s := r.Numbers()
 	Decide(&s, r)
-	if s.Verdict != results.StatusInconclusive || !strings.Contains(strings.Join(s.Notes, "\n"), why) {
-		t.Errorf("got %s with the notes %q, want an inconclusive run that names the quota", s.Verdict, s.Notes)
-	}
+	assert.Equal(t, results.StatusInconclusive, s.Verdict, "want an inconclusive run that names the quota")
+	assert.Contains(t, strings.Join(s.Notes, "\n"), why, "want an inconclusive run that names the quota")
 }
 
 func TestPrecedenceOfEvidence(t *testing.T) {
@@ -118,9 +119,9 @@ func TestPrecedenceOfEvidence(t *testing.T) {
 		{"all checks passed", evidence{hasChecks: true}, basisChecksPassed, results.StatusValid},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if got := tc.evidence.basis(); got != tc.want || got.status() != tc.wantStatus {
-				t.Errorf("got basis %d and %s, want %d and %s", got, got.status(), tc.want, tc.wantStatus)
-			}
+			got := tc.evidence.basis()
+			assert.Equal(t, tc.want, got)
+			assert.Equal(t, tc.wantStatus, got.status())
 		})
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 )
@@ -22,9 +24,10 @@ func TestSentenceQuotesNothing(t *testing.T) {
 	const finding = "n1 does not serve: a read is not answered"
 	e := history.NewUnsettled(0, finding+"; it last printed:\n    raft: no leader; giving up").WithFinding(finding)
 	r := check.Recovers(&history.History{Events: []history.Event{e}})
-	if got := findingLine(r); !strings.HasSuffix(got, finding) || !strings.HasSuffix(r.Detail, "giving up") {
-		t.Errorf("got %q of %q, want the output only in the latter", got, r.Detail)
-	}
+	got := findingLine(r)
+	assert.True(t, strings.HasSuffix(got, finding), "got %q of %q, want the output only in the latter", got, r.Detail)
+	assert.True(t, strings.HasSuffix(r.Detail, "giving up"),
+		"got %q of %q, want the output only in the latter", got, r.Detail)
 }
 
 func TestMostDirectViolation(t *testing.T) {
@@ -50,8 +53,9 @@ func TestMostDirectViolation(t *testing.T) {
 		"watch":            {{Name: "replicas"}, failed("revisions"), failed("watch")},
 		"lease":            {failed("lease"), failed("lock")},
 	} {
-		if got := MostDirectViolation(checks); got == nil || got.Name != want {
-			t.Errorf("got %v, want %s", got, want)
+		got := MostDirectViolation(checks)
+		if assert.NotNil(t, got) {
+			assert.Equal(t, want, got.Name)
 		}
 	}
 	if got := MostDirectViolation([]check.Result{control}); got != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"gonum.org/v1/plot"
 )
 
@@ -18,9 +19,9 @@ func TestTextCannotBreakADrawing(t *testing.T) {
 		Faults: []Label{{From: 0, To: 1, Text: hostile}}, Leaders: []Label{{From: 0, To: 1, Text: hostile}},
 	}
 	for name, svg := range map[string]string{"SVG": string(f.SVG(Page)), "inline": f.Inline()} {
-		if strings.ContainsAny(svg, "\x1b\x00") || strings.Contains(svg, "<script") || !strings.Contains(svg, `n1\x1b[2J`) {
-			t.Errorf("%s: %s", name, svg)
-		}
+		assert.False(t, strings.ContainsAny(svg, "\x1b\x00"), "%s: %s", name, svg)
+		assert.NotContains(t, svg, "<script", name)
+		assert.Contains(t, svg, `n1\x1b[2J`, name)
 	}
 }
 
@@ -69,9 +70,9 @@ func TestLastTickIsNotClipped(t *testing.T) {
 		t.Fatalf("no tick 10000 in %s", svg)
 	}
 	left, err := strconv.ParseFloat(m[1], 64)
-	if right := left + Text(TextSize, Black).Width("10000").Points(); err != nil || right > PaperWidth {
-		t.Errorf("the label ends at %v (%v), want at most %v", right, err, PaperWidth)
-	}
+	right := left + Text(TextSize, Black).Width("10000").Points()
+	assert.NoError(t, err, "want at most %v", PaperWidth)
+	assert.LessOrEqual(t, right, PaperWidth, "want at most %v", PaperWidth)
 }
 
 func TestCloseTicksOnYLoseTheirLabels(t *testing.T) {

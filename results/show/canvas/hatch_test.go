@@ -4,6 +4,7 @@ import (
 	"math"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
@@ -24,8 +25,9 @@ func TestHatchingCoversOnlyThePolygon(t *testing.T) {
 			from := path[i].Pos
 			to := path[i+1].Pos
 			length += math.Hypot(float64(to.X-from.X), float64(to.Y-from.Y))
-			if at := Between(from, to, 0.5); at.X > 101 && at.X < 199 && at.Y > 101 {
-				t.Errorf("%v degrees: the line from %v to %v crosses the gap", degrees, from, to)
+			if at := Between(from, to, 0.5); at.X > 101 && at.X < 199 {
+				assert.LessOrEqual(t, at.Y, vg.Length(101),
+					"%v degrees: the line from %v to %v crosses the gap", degrees, from, to)
 			}
 		}
 		if got := length * hatchPitch; math.Abs(got/area-1) > 0.02 {

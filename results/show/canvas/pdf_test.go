@@ -55,9 +55,8 @@ func TestCharactersKeepTheirOutlines(t *testing.T) {
 	}
 	for _, r := range text + "g" {
 		g, err := sans.Face.GlyphIndex(nil, r)
-		if err != nil || g == 0 {
-			t.Fatalf("%c: glyph %d, %v", r, g, err)
-		}
+		require.NoError(t, err, "%c", r)
+		require.NotZero(t, g, "%c", r)
 		same := slices.Equal(outline(embedded, sfnt.GlyphIndex(binary.BigEndian.Uint16(glyphs[2*r:]))),
 			outline(sans.Face, g))
 		if want := r != 'g'; same != want {

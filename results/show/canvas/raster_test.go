@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/plotter"
 	"gonum.org/v1/plot/vg"
@@ -38,8 +39,7 @@ func TestPNGsEqualThoseOfGonum(t *testing.T) {
 		require.NoError(t, err)
 		got := decoded.(*image.RGBA)
 		want := plain.Image().(*image.RGBA)
-		if got.Rect != want.Rect || !bytes.Equal(got.Pix, want.Pix) {
-			t.Errorf("%v points: the pixels differ", size)
-		}
+		assert.Equal(t, want.Rect, got.Rect, "%v points", size)
+		assert.True(t, bytes.Equal(got.Pix, want.Pix), "%v points: the pixels differ", size)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -24,9 +25,8 @@ func TestSetType(t *testing.T) {
 		require.NoError(t, SetType(set))
 		b, err := Chart{Name: "type", Panels: []ChartPanel{{Plot: p, Height: 60}}}.Draw("svg")
 		m := size.FindStringSubmatch(string(b))
-		if err != nil || m == nil {
-			t.Fatalf("%v: %.300s", err, b)
-		}
+		require.NoError(t, err, "%.300s", b)
+		require.NotNil(t, m, "%.300s", b)
 		return m[1], m[2], string(b)
 	}
 	width, inner, svg := drawn(Type{})
@@ -34,9 +34,9 @@ func TestSetType(t *testing.T) {
 		t.Error("the usual font is another")
 	}
 	larger, narrower, svg := drawn(Type{Font: "serif", Size: 10})
-	if larger != width || narrower == inner || !strings.Contains(svg, "Liberation Serif") {
-		t.Errorf("width %s of %s, drawn as %s of %s", larger, width, narrower, inner)
-	}
+	assert.Equal(t, width, larger, "width %s of %s, drawn as %s of %s", larger, width, narrower, inner)
+	assert.NotEqual(t, inner, narrower, "width %s of %s, drawn as %s of %s", larger, width, narrower, inner)
+	assert.Contains(t, svg, "Liberation Serif", "width %s of %s, drawn as %s of %s", larger, width, narrower, inner)
 	for _, wrong := range []Type{{Font: "sans", Size: 7}, {Font: "sans", Size: 20}, {Font: "no-such-font", Size: 8}} {
 		if err := SetType(wrong); err == nil {
 			t.Errorf("%+v is taken", wrong)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/parquet-go/parquet-go"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -120,13 +121,13 @@ func TestJSONIsWhatItsReadersKnow(t *testing.T) {
 		"kind": "result", "t_submitted": 1700000002.2501, "t_result": 1700000002.253, "result": "Success", "op_kind": "read", "clientid": "c1",
 		"other": map[string]any{"target": "n2", "expected_start": 1700000002.25},
 	}
-	if d := cmp.Diff(want, all[0]); len(all) != 5 || d != "" {
-		t.Errorf("%d results; the first (-want +got):\n%s", len(all), d)
-	}
+	d := cmp.Diff(want, all[0])
+	assert.Len(t, all, 5)
+	assert.Empty(t, d)
 	var none []any
-	if err := json.Unmarshal(write(t, "reckon-json", runOf(nil)), &none); err != nil || len(none) != 0 {
-		t.Errorf("a run of nothing is %v, %v", none, err)
-	}
+	err := json.Unmarshal(write(t, "reckon-json", runOf(nil)), &none)
+	assert.NoError(t, err)
+	assert.Empty(t, none)
 }
 
 // Parquet holds what CSV holds, whatever the number of rows.
@@ -146,14 +147,14 @@ func TestParquetHoldsTheSame(t *testing.T) {
 		Revision *int64 `parquet:"revision,optional"`
 	}
 	seen, err := parquet.Read[observations](bytes.NewReader(b), int64(len(b)))
-	if err != nil || seen[0].Revision == nil || seen[2].Revision != nil {
-		t.Errorf("%v: a revision that was not observed is no null", err)
+	if assert.NoError(t, err, "%v: a revision that was not observed is no null", err) {
+		assert.NotNil(t, seen[0].Revision, "%v: a revision that was not observed is no null", err)
+		assert.Nil(t, seen[2].Revision, "%v: a revision that was not observed is no null", err)
 	}
 	lines, err := csv.NewReader(bytes.NewReader(write(t, "csv", r))).ReadAll()
 	require.NoError(t, err)
-	if len(rows) != len(ops) || len(lines) != len(ops)+1 {
-		t.Fatalf("%d rows and %d lines of %d operations", len(rows), len(lines), len(ops))
-	}
+	require.Len(t, rows, len(ops), "%d rows and %d lines of %d operations", len(rows), len(lines), len(ops))
+	require.Len(t, lines, len(ops)+1, "%d rows and %d lines of %d operations", len(rows), len(lines), len(ops))
 	for i, got := range rows {
 		text := []string{
 			got.Stage, got.Client, fmt.Sprint(got.Process), got.Kind, got.Key, got.Value, time.Unix(0, got.Due).UTC().Format(time.RFC3339Nano),
@@ -191,9 +192,11 @@ func TestHistoryIsWellFormed(t *testing.T) {
 		if field(":index") != fmt.Sprint(i) {
 			t.Errorf("line %d: %s", i, l)
 		}
-		if invoke := field(":type") == ":invoke"; invoke && open[process] != "" || !invoke && open[process] != key {
-			t.Errorf("line %d, process %s has %q open: %s", i, process, open[process], l)
-		}
+		invoke := field(":type") == ":invoke"
+		assert.False(t, invoke && open[process] != "",
+			"line %d, process %s has %q open: %s", i, process, open[process], l)
+		assert.False(t, !invoke && open[process] != key,
+			"line %d, process %s has %q open: %s", i, process, open[process], l)
 		if field(":type") == ":invoke" {
 			open[process] = key
 		} else {
@@ -204,10 +207,8 @@ func TestHistoryIsWellFormed(t *testing.T) {
 
 func TestUnknownFormatNamesTheNearest(t *testing.T) {
 	err := Write(io.Discard, "parkett", runOf(nil))
-	if err == nil || err.Error() != `unknown format "parkett", did you mean "parquet"?; known: `+
-		`reckon-json, csv, parquet, etcd-robustness, etcd-watches, edn, openmetrics` {
-		t.Errorf("error is %v", err)
-	}
+	assert.EqualError(t, err, `unknown format "parkett", did you mean "parquet"?; known: `+
+		`reckon-json, csv, parquet, etcd-robustness, etcd-watches, edn, openmetrics`)
 }
 
 type brokenPipe struct{}

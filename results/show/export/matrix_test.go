@@ -71,9 +71,8 @@ func TestMatrixParquetHoldsWhatCSVHolds(t *testing.T) {
 	}
 	rows, err := parquet.Read[matrixRow](bytes.NewReader(b.Bytes()), int64(b.Len()))
 	lines := matrixLines(t, twoCells())
-	if err != nil || len(rows) != len(lines)-1 {
-		t.Fatalf("got %d rows and error %v, want %d", len(rows), err, len(lines)-1)
-	}
+	require.NoError(t, err)
+	require.Len(t, rows, len(lines)-1)
 	for i, r := range rows {
 		line := lines[i+1]
 		got := fmt.Sprintln(r.Name, r.Flag == nil, r.Measured, r.Unanswered, r.Phase)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -39,9 +40,9 @@ func TestWriteAndRead(t *testing.T) {
 	text := written(t).String()
 	var h history.History
 	require.NoError(t, ReadRobustness(strings.NewReader(text), &h))
-	if r := check.Revisions(&h); r.Verdict != check.Valid || len(h.Ops) < 100 {
-		t.Errorf("%d operations: %v", len(h.Ops), r)
-	}
+	r := check.Revisions(&h)
+	assert.Equal(t, check.Valid, r.Verdict, "%d operations: %v", len(h.Ops), r)
+	assert.GreaterOrEqual(t, len(h.Ops), 100, "%d operations: %v", len(h.Ops), r)
 	lied := false
 	for i := range h.Ops {
 		o := &h.Ops[i]
@@ -50,9 +51,9 @@ func TestWriteAndRead(t *testing.T) {
 			lied = true
 		}
 	}
-	if r := check.Revisions(&h); !lied || r.Verdict != check.Invalid {
-		t.Errorf("with a wrong version: %v", r)
-	}
+	r = check.Revisions(&h)
+	assert.True(t, lied, "with a wrong version: %v", r)
+	assert.Equal(t, check.Invalid, r.Verdict, "with a wrong version: %v", r)
 }
 
 // Reports from before January 2025 have no versions of keys. They say nothing of those, and the rest counts.
@@ -60,9 +61,9 @@ func TestReportWithoutVersions(t *testing.T) {
 	text := regexp.MustCompile(`,\s*"Version":\s*\d+`).ReplaceAllString(written(t).String(), "")
 	var h history.History
 	require.NoError(t, ReadRobustness(strings.NewReader(text), &h))
-	if r := check.Revisions(&h); r.Verdict != check.Valid || strings.Contains(text, `"Version"`) {
-		t.Errorf("without versions: %v", r)
-	}
+	r := check.Revisions(&h)
+	assert.Equal(t, check.Valid, r.Verdict, "without versions: %v", r)
+	assert.NotContains(t, text, `"Version"`, "without versions: %v", r)
 	i := slices.IndexFunc(h.Ops, func(o history.Op) bool {
 		return o.Kind == history.Read && o.Txn.IsRange() && len(o.Txn.Answers[0].Keys) == 1
 	})
@@ -79,9 +80,8 @@ func TestReadErrors(t *testing.T) {
 		{`{"Input": {"Type": "range", "Range": {"Start": "a", "End": "x"}}, "Output": {"Range": {}}}`, "only those of a prefix"},
 		{`{"Input": {"Type": "range", "Range": {"Start": "a"}}, "Out`, "unexpected EOF"},
 	} {
-		if err := ReadRobustness(strings.NewReader(c.text), &history.History{}); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: got %v, want %s", c.text, err, c.want)
-		}
+		err := ReadRobustness(strings.NewReader(c.text), &history.History{})
+		assert.ErrorContains(t, err, c.want, c.text)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
 
@@ -32,9 +33,9 @@ func TestCurveEndsBelowTheUnansweredShare(t *testing.T) {
 		path := drawn.Actions[len(drawn.Actions)-1].(*recorder.Stroke).Path
 		end := path[len(path)-1].Pos
 		share := 1 - math.Pow(10, -end.Y.Points()/100)
-		if math.Abs(share-c.share) > 1e-6 || (end.X == 200) != (c.unanswered > 0) {
-			t.Errorf("%+v: the curve ends at %v ms and a share of %v", c, end.X, share)
-		}
+		assert.InDelta(t, c.share, share, 1e-6, "%+v: the curve ends at %v ms and a share of %v", c, end.X, share)
+		assert.Equal(t, c.unanswered > 0, end.X == 200,
+			"%+v: the curve ends at %v ms and a share of %v", c, end.X, share)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -35,9 +37,8 @@ func TestFailure(t *testing.T) {
 			t.Errorf("%q is not in it", want)
 		}
 	}
-	if strings.Contains(bare, "write") || !strings.Contains(bare, "term 2") {
-		t.Error("without evidence it has more than the nodes, or less")
-	}
+	assert.NotContains(t, bare, "write", "without evidence it has more than the nodes, or less")
+	assert.Contains(t, bare, "term 2", "without evidence it has more than the nodes, or less")
 	if f := Failure(&history.History{}, s, info, c); f != nil {
 		t.Error("a run without a load is drawn")
 	}

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/resultstest"
 	"github.com/reckon-bench/reckon/results/show/canvas"
@@ -147,8 +149,9 @@ func TestOverviewPanelsAlign(t *testing.T) {
 	if want := len(f.Panels) - 1; len(shades) != want {
 		t.Errorf("got %d shades of the outage at %v, want one in each of %d panels", len(shades), outage, want)
 	}
-	if bars := boxesIn(t, svg, "outages", canvas.Vermilion); len(bars) == 0 || !bars[0].covers(outage[0], outage[1]) {
-		t.Errorf("the outage at %v has the bars %.2f", outage, bars)
+	bars := boxesIn(t, svg, "outages", canvas.Vermilion)
+	if assert.NotEmpty(t, bars, "the outage at %v has the bars %.2f", outage, bars) {
+		assert.True(t, bars[0].covers(outage[0], outage[1]), "the outage at %v has the bars %.2f", outage, bars)
 	}
 	for i := 1; i < len(shades); i++ {
 		if above, below := shades[i-1], shades[i]; below.y+below.height/2 > above.y-above.height/2 {
@@ -156,8 +159,9 @@ func TestOverviewPanelsAlign(t *testing.T) {
 		}
 	}
 	dead := boxesIn(t, svg, "n2", canvas.Dark)
-	if len(dead) != 1 || math.Abs(dead[0].from-*fault.Acted) > 0.2 || math.Abs(dead[0].to-*fault.Healed) > 0.2 {
-		t.Errorf("n2 is drawn as dead at %.2f, want %v to %v s", dead, *fault.Acted, *fault.Healed)
+	if assert.Len(t, dead, 1) {
+		assert.InDelta(t, *fault.Acted, dead[0].from, 0.2)
+		assert.InDelta(t, *fault.Healed, dead[0].to, 0.2, "want %v to %v s", *fault.Acted, *fault.Healed)
 	}
 }
 
@@ -184,11 +188,12 @@ func TestOverviewShowsSlowAndDamagedWorkers(t *testing.T) {
 		{"c20", canvas.Green, 3, 1, 6}, {"c17", canvas.Green, 3, 1, 5.25}, {"others", canvas.Green, 3, 1, 3.25},
 		{"c4", canvas.Green, 1, 1, 2}, {"c4", canvas.Red, 2, 9, 10}, {"c4", canvas.Silver, 1, 17, 18},
 	} {
-		if got := boxesIn(t, svg, c.lane, c.color); len(got) != c.n || !got[0].covers(c.from, c.to) {
-			t.Errorf("got %.2f, want %+v", got, c)
+		got := boxesIn(t, svg, c.lane, c.color)
+		if assert.Len(t, got, c.n, "%+v", c) {
+			assert.True(t, got[0].covers(c.from, c.to), "got %.2f, want %+v", got, c)
 		}
 	}
-	if strings.Contains(svg, ">c16<") || !strings.Contains(string(v.passes().SVG(canvas.Page)), ">c16<") {
-		t.Error("c16 must have a lane in the figure of passes, and none in the overview")
-	}
+	assert.NotContains(t, svg, ">c16<", "c16 must have a lane in the figure of passes, and none in the overview")
+	assert.Contains(t, string(v.passes().SVG(canvas.Page)), ">c16<",
+		"c16 must have a lane in the figure of passes, and none in the overview")
 }

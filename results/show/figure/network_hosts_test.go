@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 )
@@ -31,10 +33,9 @@ func TestNodesOfEachSideAreDrawn(t *testing.T) {
 				for _, side := range [][]string{victims, others} {
 					isHidden := func(n string) bool { return !slices.Contains(drawn, n) }
 					got := slices.DeleteFunc(slices.Clone(side), isHidden)
-					if want := min(len(side), maxRingNodes/2); len(got) < want || !slices.Contains(drawn, leader) {
-						t.Fatalf("%d of %d nodes %s: got %v, want the leader and %d of %v",
-							split, size, fault, drawn, want, side)
-					}
+					want := min(len(side), maxRingNodes/2)
+					require.GreaterOrEqual(t, len(got), want, "%d of %d nodes %s: %v", split, size, fault, side)
+					require.Contains(t, drawn, leader, "%d of %d nodes %s: %v", split, size, fault, side)
 				}
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"gonum.org/v1/plot/vg"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -69,9 +70,9 @@ func TestNothingInADiagramOverlaps(t *testing.T) {
 		}
 		l := newNetworkLayout(networkOf(t, args), nil)
 		n := len(l.sites)
-		if got := len(l.delayLabels); (n > 5 && got > 0) || (n > 2 && n <= 5 && got != n*(n-1)/2) {
-			t.Errorf("%s: got %d labels for %d regions", args, got, n)
-		}
+		got := len(l.delayLabels)
+		assert.False(t, n > 5 && got > 0, "%s: got %d labels for %d regions", args, got, n)
+		assert.False(t, n > 2 && n <= 5 && got != n*(n-1)/2, "%s: got %d labels for %d regions", args, got, n)
 		var texts, areas []vg.Rectangle
 		for _, s := range l.sites {
 			texts = append(texts, s.name.box)
@@ -133,13 +134,14 @@ func TestNetworkHasAtMostFourPanels(t *testing.T) {
 		}
 		return strings.Count(string(f.SVG(canvas.Page)), ">"+text+"<")
 	}
-	if first, later := viewOf(scene.ManyFaults()).network(); count(first, "n1") != 4 || count(later, "n1") != 3 {
-		t.Errorf("six states: got %d and %d panels, want 4 and 3", count(first, "n1"), count(later, "n1"))
-	}
+	first, later := viewOf(scene.ManyFaults()).network()
+	assert.Equal(t, 4, count(first, "n1"), "six states")
+	assert.Equal(t, 3, count(later, "n1"), "six states")
 	v := viewOf(scene.None())
-	if first, later := v.network(); count(first, "n1") != 1 || count(first, "leads") != 1 || later != nil {
-		t.Errorf("no fault: got %d panels, want one with a leader", count(first, "n1"))
-	}
+	first, later = v.network()
+	assert.Equal(t, 1, count(first, "n1"), "no fault: want one with a leader")
+	assert.Equal(t, 1, count(first, "leads"), "no fault: want one with a leader")
+	assert.Nil(t, later, "no fault: want one with a leader")
 	v.Info.Leaderless = true
 	if first, _ := v.network(); count(first, "leads") > 0 {
 		t.Error("a leaderless system is drawn with a leader")

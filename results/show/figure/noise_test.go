@@ -5,6 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -20,9 +23,10 @@ func TestPastTheBoundForAWhile(t *testing.T) {
 		o.Return = o.Due + 3*info.LagBound
 	}
 	s := summary.Of(h, info, resultstest.Checks)
-	if s.Verdict != results.StatusValid || s.Load.Lag.Max <= s.Load.Bound {
-		t.Fatalf("%s, lag %+v, bound %v: %s", s.Verdict, s.Load.Lag, s.Load.Bound, s.Reason)
-	}
+	require.Equal(t, results.StatusValid, s.Verdict,
+		"%s, lag %+v, bound %v: %s", s.Verdict, s.Load.Lag, s.Load.Bound, s.Reason)
+	require.Greater(t, s.Load.Lag.Max, s.Load.Bound,
+		"%s, lag %+v, bound %v: %s", s.Verdict, s.Load.Lag, s.Load.Bound, s.Reason)
 	for _, c := range []struct {
 		want   string
 		change func(*results.Summary)
@@ -32,8 +36,8 @@ func TestPastTheBoundForAWhile(t *testing.T) {
 		{" links delivered over the whole load.", func(s *results.Summary) { s.Load.Bound = 0 }},
 	} {
 		c.change(&s)
-		if got := newView(numbers.NewReading(h, info), s).hostNoise().Caption; !strings.HasSuffix(got, c.want) || strings.Contains(got, "inconclusive") {
-			t.Errorf("the caption is %q, want it to end with %q", got, c.want)
-		}
+		got := newView(numbers.NewReading(h, info), s).hostNoise().Caption
+		assert.True(t, strings.HasSuffix(got, c.want), "the caption is %q, want it to end with %q", got, c.want)
+		assert.NotContains(t, got, "inconclusive", "want it to end with %q", c.want)
 	}
 }

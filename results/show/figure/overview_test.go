@@ -9,6 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
@@ -30,22 +33,21 @@ func TestOverviewHasOneTimeAxis(t *testing.T) {
 	v := viewOf(h, info)
 	v.s.Injections[0].Action = &results.Action{Kind: results.Killed, Hosts: []string{"n2"}}
 	f := v.overview()
-	if len(f.Panels) != 4 || len(f.Faults)+len(f.Leaders) > 0 {
-		t.Fatalf("%d panels, and labels above them: %v %v", len(f.Panels), f.Faults, f.Leaders)
-	}
+	require.Len(t, f.Panels, 4, "%d panels, and labels above them", len(f.Panels))
+	require.LessOrEqual(t, len(f.Faults)+len(f.Leaders), 0, "%d panels, and labels above them", len(f.Panels))
 	for i, p := range f.Panels {
-		if x := p.Plot.X; x.Min != 0 || x.Max != 30 {
-			t.Errorf("panel %d shows %v to %v s", i, x.Min, x.Max)
-		}
+		x := p.Plot.X
+		assert.Zero(t, x.Min, "panel %d shows %v to %v s", i, x.Min, x.Max)
+		assert.Equal(t, 30.0, x.Max, "panel %d shows %v to %v s", i, x.Min, x.Max)
 	}
 	svg := string(f.SVG(canvas.Page))
 	for _, text := range []string{
 		"time since the load started (s)", "faults", "n2 killed", "outages", "latency (ms)", "nodes", "dead",
 		"workers", "generated (2)", "damaged (2)", human.Length(v.s.Findings.LongestOutage().Length),
 	} {
-		if n := strings.Count(svg, ">"+text+"</text>"); n == 0 || (n > 1 && text != "dead") {
-			t.Errorf("%q is there %d times", text, n)
-		}
+		n := strings.Count(svg, ">"+text+"</text>")
+		assert.NotZero(t, n, "%q is there %d times", text, n)
+		assert.False(t, n > 1 && text != "dead", "%q is there %d times", text, n)
 	}
 }
 
@@ -57,11 +59,12 @@ func TestOverviewShowsDisturbancesOnItsTimeAxis(t *testing.T) {
 	}
 	v.s.Disturbances = []results.Disturbance{{Cause: results.DisturbedByCPU, Span: [2]float64{11.9, 17.7}}}
 	svg := string(v.overview().SVG(canvas.Page))
-	if !strings.Contains(svg, ">machine</text>") || !strings.Contains(svg, label) {
-		t.Errorf("the overview lacks the lane of the machine, or %s", label)
-	}
-	if bars := disturbanceIntervals(v.s); len(bars) != 1 || bars[0].from != 11.9 || bars[0].to != 17.7 {
-		t.Errorf("got the bars %v, want one from 11.9 to 17.7 s", bars)
+	assert.Contains(t, svg, ">machine</text>", "the overview lacks the lane of the machine, or %s", label)
+	assert.Contains(t, svg, label, "the overview lacks the lane of the machine, or %s", label)
+	bars := disturbanceIntervals(v.s)
+	if assert.Len(t, bars, 1, "want one from 11.9 to 17.7 s") {
+		assert.Equal(t, 11.9, bars[0].from, "want one from 11.9 to 17.7 s")
+		assert.Equal(t, 17.7, bars[0].to, "want one from 11.9 to 17.7 s")
 	}
 }
 
@@ -81,9 +84,8 @@ func TestFaultBarsMatchTheRecord(t *testing.T) {
 			t.Errorf("no bar of %s ends at %v s: %v", e.Subject, at, bars)
 		}
 	}
-	if heals < 5 || len(bars) != heals {
-		t.Errorf("%d bars for %d healed faults", len(bars), heals)
-	}
+	assert.GreaterOrEqual(t, heals, 5, "%d bars for %d healed faults", len(bars), heals)
+	assert.Len(t, bars, heals, "%d bars for %d healed faults", len(bars), heals)
 }
 
 // A pass that finds damage is red, also one after the load.
@@ -131,9 +133,9 @@ func TestPackRows(t *testing.T) {
 			}
 			shown += n
 		}
-		if len(rows) > maxBarRows+1 || shown != len(bars) {
-			t.Fatalf("got %d of %d bars in %d rows: %v", shown, len(bars), len(rows), rows)
-		}
+		require.LessOrEqual(t, len(rows), maxBarRows+1,
+			"got %d of %d bars in %d rows: %v", shown, len(bars), len(rows), rows)
+		require.Equal(t, len(bars), shown, "got %d of %d bars in %d rows: %v", shown, len(bars), len(rows), rows)
 		for _, row := range rows {
 			for i := 1; i < len(row); i++ {
 				if row[i].from < row[i-1].to {

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results/judge/numbers"
@@ -38,9 +40,8 @@ func TestHearings(t *testing.T) {
 	}
 	f, _ := newView(r, summary.Of(h, info, nil)).network()
 	png, err := f.PNG(canvas.Page)
-	if err != nil || len(png) < 10_000 {
-		t.Errorf("drawn: %d bytes, %v", len(png), err)
-	}
+	assert.NoError(t, err, "drawn")
+	assert.GreaterOrEqual(t, len(png), 10_000, "drawn")
 }
 
 // A state has the leader of its end, also if the next fault's effect is recorded before that fault.
@@ -53,8 +54,9 @@ func TestStateHasItsLastLeader(t *testing.T) {
 			history.NewHeld(1, "n2", history.Dead).When(5000 * ms), history.NewPhase("drain").When(9000 * ms),
 		}}
 		all := reachabilities(numbers.NewReading(h, summary.Info{Duration: 9000 * ms}))
-		if len(all) != 2 || all[0].leader != "n2" || all[1].leader != "" {
-			t.Errorf("lost at %v: got %+v, want n2 as the leader, and then none", lost, all)
+		if assert.Len(t, all, 2, "lost at %v: want n2 as the leader, and then none", lost) {
+			assert.Equal(t, "n2", all[0].leader, "lost at %v: want n2 as the leader, and then none", lost)
+			assert.Empty(t, all[1].leader, "lost at %v: want n2 as the leader, and then none", lost)
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -34,9 +36,10 @@ func TestLongWaitIsNotDrawnAsWork(t *testing.T) {
 			wantFrom += wait.Seconds()
 		}
 		parts, _ := v.passParts(check.PassOutcomeOf(h), []string{"c1", "c2"})
-		if got := parts[1].active().From; math.Abs(got-wantFrom) > 1e-6 || hasLongWait(parts[0]) {
-			t.Errorf("after %v: got the parts %+v, want the bar of c2 from %v s", wait, parts, wantFrom)
-		}
+		got := parts[1].active().From
+		assert.InDelta(t, wantFrom, got, 1e-6, "after %v: want the bar of c2 from %v s", wait, wantFrom)
+		assert.False(t, hasLongWait(parts[0]),
+			"after %v: got the parts %+v, want the bar of c2 from %v s", wait, parts, wantFrom)
 		if got := v.longestStall().From; math.Abs(got-5.1) > 1e-6 {
 			t.Errorf("after %v: got a stall from %v s, want from 5.1 s", wait, got)
 		}
@@ -66,8 +69,8 @@ func TestStallPastTheLoadIsOpen(t *testing.T) {
 		}}
 		v := viewOf(h, info)
 		labelled := strings.Contains(string(v.passes().SVG(canvas.Page)), ", past the load")
-		if open := v.longestStall().open; open != want || labelled != want {
-			t.Errorf("a stall of %v: got open=%v and labelled=%v, want %v", length, open, labelled, want)
-		}
+		open := v.longestStall().open
+		assert.Equal(t, want, open, "a stall of %v", length)
+		assert.Equal(t, want, labelled, "a stall of %v", length)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results/judge/replay"
 )
 
@@ -18,7 +20,6 @@ func TestEachLimitIsDrawnBesideItsBusiestLink(t *testing.T) {
 		got += fmt.Sprintln(l.Text, l.values)
 	}
 	want := "n1>n3 [90 90]\nlimit of n1>n3 [100 100]\nc1>n1 [70 5]\nlimit of c1>n1 [NaN 20]\n"
-	if got != want || top < 100 {
-		t.Errorf("got an axis up to %v, and\n%swant\n%s", top, got, want)
-	}
+	assert.Equal(t, want, got, "got an axis up to %v, and\n%swant\n%s", top, got, want)
+	assert.GreaterOrEqual(t, top, 100.0, "got an axis up to %v, and\n%swant\n%s", top, got, want)
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/judge/summary"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -42,9 +44,8 @@ func TestThePercentileRisesWithASecondFault(t *testing.T) {
 		v := viewOf(h, info)
 		before := p99At(t, v, v.Since(from)-0.01)
 		after := p99At(t, v, v.Since(from)+0.01)
-		if before > 500 || after < 2000 {
-			t.Errorf("fault at %d ms: got a p99 of %v ms before and %v ms after, want a rise to 2 s", at, before, after)
-		}
+		assert.LessOrEqual(t, before, 500.0, "fault at %d ms: want a rise to 2 s", at)
+		assert.GreaterOrEqual(t, after, 2000.0, "fault at %d ms: want a rise to 2 s", at)
 	}
 }
 
@@ -61,12 +62,16 @@ func TestADyingStoreNeverLooksFaster(t *testing.T) {
 		}
 	}
 	v := viewOf(h, info)
-	if slow, silent := p99At(t, v, 22), p99At(t, v, 28); !(slow > 900) || !math.IsNaN(silent) {
-		t.Errorf("got a p99 of %v ms with few slow answers, and %v ms with none; want only the first", slow, silent)
-	}
-	if healthy, dead := p99At(t, v, 5), p99At(t, v, 18); math.IsNaN(healthy) || !math.IsNaN(dead) {
-		t.Errorf("got a p99 of %v ms, and %v ms with nine in ten unanswered; want only the first", healthy, dead)
-	}
+	slow, silent := p99At(t, v, 22), p99At(t, v, 28)
+	assert.True(t, slow > 900,
+		"got a p99 of %v ms with few slow answers, and %v ms with none; want only the first", slow, silent)
+	assert.True(t, math.IsNaN(silent),
+		"got a p99 of %v ms with few slow answers, and %v ms with none; want only the first", slow, silent)
+	healthy, dead := p99At(t, v, 5), p99At(t, v, 18)
+	assert.False(t, math.IsNaN(healthy),
+		"got a p99 of %v ms, and %v ms with nine in ten unanswered; want only the first", healthy, dead)
+	assert.True(t, math.IsNaN(dead),
+		"got a p99 of %v ms, and %v ms with nine in ten unanswered; want only the first", healthy, dead)
 	svg := string(v.overview().SVG(canvas.Page))
 	for _, want := range []string{">≥15.0 s<", ">warm-up<"} {
 		if !strings.Contains(svg, want) {

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
@@ -18,9 +20,8 @@ func TestWrongBytesNameFilesAndOrigins(t *testing.T) {
 	}
 	svg := string(WrongBytes(files).SVG(canvas.Page))
 	for _, s := range sources {
-		if strings.Count(svg, ">"+string(s.source)+"<") != 1 || !strings.Contains(svg, "c1: "+string(s.source)+".txt, 1000 bytes") {
-			t.Errorf("%s is not named", s.source)
-		}
+		assert.Equal(t, 1, strings.Count(svg, ">"+string(s.source)+"<"))
+		assert.Contains(t, svg, "c1: "+string(s.source)+".txt, 1000 bytes")
 	}
 	one := string(WrongBytes(files[:1]).SVG(canvas.Page))
 	if strings.Contains(one, string(history.NoSource)) {

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
@@ -114,9 +116,10 @@ func TestCrashesWarn(t *testing.T) {
 		}) {
 			got += fmt.Sprint(p.Warning, p.Lines)
 		}
-		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) || strings.HasPrefix(got, "false") {
-			t.Errorf("%s after %q: got %q, want a warning only with %q", c.status, c.logged, got, c.want)
-		}
+		assert.Equal(t, c.want == "", got == "", "%s after %q: want a warning only with %q", c.status, c.logged, c.want)
+		assert.Contains(t, got, c.want, "%s after %q: want a warning only with %q", c.status, c.logged, c.want)
+		assert.False(t, strings.HasPrefix(got, "false"),
+			"%s after %q: got %q, want a warning only with %q", c.status, c.logged, got, c.want)
 	}
 }
 
@@ -131,8 +134,9 @@ func TestFailedProbeShowsItsBeginningAndNoGuess(t *testing.T) {
 	}
 	p := listAfterFault(nil, events...)[0]
 	want := AppProblemLine{At: 5 * time.Second, Text: "its probe began to fail: wrong"}
-	if len(p.Lines) != 3 || p.Lines[1] != want || p.Remedy+p.Rule.Remedy() != "" {
-		t.Errorf("got %v and the remedy %q, want %v in the middle and no remedy", p.Lines, p.Remedy, want)
+	if assert.Len(t, p.Lines, 3, "want %v in the middle and no remedy", want) {
+		assert.Equal(t, want, p.Lines[1], "want %v in the middle and no remedy", want)
+		assert.Empty(t, p.Remedy+p.Rule.Remedy(), "want %v in the middle and no remedy", want)
 	}
 	events[0] = apprecord.New(apprecord.Unprobed, c1, "")
 	if got := listAfterFault(nil, events...)[0].Lines; len(got) != 2 {

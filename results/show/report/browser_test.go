@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -94,9 +95,8 @@ func TestFirstScreenAndTables(t *testing.T) {
 	p := openUnfolded(t, b, d, pagetest.Window{Width: 1200})
 	for _, part := range []string{".word", ".answer", "#figure-overview svg.wide"} {
 		bottom := pagetest.Get[float64](p, fmt.Sprintf(`document.querySelector(%q).getBoundingClientRect().bottom`, part))
-		if bottom <= 0 || bottom > 800 {
-			t.Errorf("%s ends at %v pixels", part, bottom)
-		}
+		assert.Positive(t, bottom, "%s ends at %v pixels", part, bottom)
+		assert.LessOrEqual(t, bottom, 800.0, "%s ends at %v pixels", part, bottom)
 	}
 	const cutOff = `[...document.querySelectorAll(".scroll")].filter(s => s.scrollWidth > s.clientWidth)
 		.map(s => s.querySelector("table").ariaLabel)`
@@ -200,9 +200,9 @@ func TestPointingBesideTheSamples(t *testing.T) {
 	for instant, want := range map[float64]string{2: "", 8: "10 ms", 20: ""} {
 		x, y := at(p, "flushes", instant)
 		p.Do(chromedp.MouseEvent(chromedp.MouseMoved, x, y))
-		if said := tip(p, "flushes"); said["n1"] != "10 ms" || said["n2"] != want {
-			t.Errorf("at %v s: %v, want %q of n2", instant, said, want)
-		}
+		said := tip(p, "flushes")
+		assert.Equal(t, "10 ms", said["n1"], "at %v s", instant)
+		assert.Equal(t, want, said["n2"], "at %v s", instant)
 	}
 }
 
@@ -227,9 +227,10 @@ func near(t *testing.T, what, text, unit string, want float64) {
 		got = 1000 * got
 		u = unit
 	}
-	if err != nil || u != unit || math.Abs(got-want) > 0.005*want { // three digits
-		t.Errorf("%s is %q, counted again %.4g %s", what, text, want, unit)
-	}
+	// three digits
+	assert.NoError(t, err, "what %s, text %q", what, text)
+	assert.Equal(t, unit, u, "what %s, text %q", what, text)
+	assert.InDelta(t, want, got, 0.005*want, "what %s, text %q", what, text)
 }
 
 // Dragging over a part of the time shows that part in all figures, and an entry of the legend hides
@@ -254,8 +255,8 @@ func TestZoomingAndHiding(t *testing.T) {
 			t.Errorf("%s: the fault began at %.1f, and its shade begins at %.1f", figure, x, edge)
 		}
 		ticks := pagetest.Get[[]string](p, fmt.Sprintf(`[...document.querySelectorAll("#figure-%s svg.wide [data-tick] text")].map(t => t.textContent)`, figure))
-		if !slices.Equal(ticks, []string{"9", "10", "11", "12", "13"}) && !slices.Equal(ticks, []string{"10", "11", "12"}) && !slices.Equal(ticks, []string{"9", "10", "11", "12"}) && !slices.Equal(ticks, []string{"10", "11", "12", "13"}) {
-			t.Errorf("%s: the axis has %q", figure, ticks)
+		if !slices.Equal(ticks, []string{"9", "10", "11", "12", "13"}) && !slices.Equal(ticks, []string{"10", "11", "12"}) && !slices.Equal(ticks, []string{"9", "10", "11", "12"}) {
+			assert.Equal(t, []string{"10", "11", "12", "13"}, ticks, figure)
 		}
 	}
 	if *pictures != "" {

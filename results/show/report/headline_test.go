@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -53,9 +54,9 @@ func TestTheVerdictComesFirst(t *testing.T) {
 		top, _, _ := strings.Cut(string(page), `id="figure-overview"`)
 		const row = "<b>✗\u00a0outage &lt; 1s</b> 1.31 s</dd>"
 		inAll := strings.Count(string(page), "outage &lt; 1s</b>") + strings.Count(string(page), "outage &lt; 1s: ")
-		if want := len(c.thresholds); strings.Count(top, row) != want || inAll != want {
-			t.Errorf("%s: got %d thresholds, want %d, all above the overview", status, inAll, want)
-		}
+		want := len(c.thresholds)
+		assert.Equal(t, want, strings.Count(top, row), "%s: want %d, all above the overview", status, want)
+		assert.Equal(t, want, inAll, "%s: want %d, all above the overview", status, want)
 		if n := strings.Count(string(page), " open><summary><h2>"); n != c.unfolded {
 			t.Errorf("%s: %d details are unfolded, want %d", status, n, c.unfolded)
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -21,14 +22,19 @@ func TestPasses(t *testing.T) {
 	h.Passes = resultstest.Worked()
 	s := summary.Of(h, info, resultstest.Checks)
 	k := s.Kibishii
-	if k.Generate != (results.PassCount{OK: 2, Failed: 1, Unknown: 1}) || k.Verify != (results.PassCount{OK: 2, Failed: 2, Unknown: 0}) || k.Retries != 8 {
-		t.Errorf("%+v", k)
+	assert.Equal(t, results.PassCount{OK: 2, Failed: 1, Unknown: 1}, k.Generate)
+	assert.Equal(t, results.PassCount{OK: 2, Failed: 2, Unknown: 0}, k.Verify)
+	assert.Equal(t, 8, k.Retries)
+	assert.Equal(t, int64(6*40), k.Files)
+	assert.Equal(t, int64(6*1000), k.Bytes)
+	assert.Equal(t, int64(2), k.Corrupted)
+	if assert.Len(t, k.Damaged, 1) {
+		assert.Equal(t, "dir0/file3", k.Damaged[0].Path)
+		assert.Equal(t, "c1", k.Damaged[0].Node)
 	}
-	if k.Files != 6*40 || k.Bytes != 6*1000 || k.Corrupted != 2 || len(k.Damaged) != 1 || k.Damaged[0].Path != "dir0/file3" || k.Damaged[0].Node != "c1" {
-		t.Errorf("%+v", k)
-	}
-	if b := k.Time.Before; b == nil || *b != (results.PassTime{N: 3, P50: 300, Max: 400}) {
-		t.Errorf("before: %+v", b)
+	b := k.Time.Before
+	if assert.NotNil(t, b, "before") {
+		assert.Equal(t, results.PassTime{N: 3, P50: 300, Max: 400}, *b, "before")
 	}
 	if d := k.Time.During; d == nil || *d != (results.PassTime{N: 1, P50: 1500, Max: 1500}) || *k.Standstill.During != 4900 || *k.Standstill.All != 4900 {
 		t.Errorf("during: %+v, stood still %v", d, *k.Standstill.During)
@@ -49,15 +55,16 @@ func TestPasses(t *testing.T) {
 	if got := *summary.Of(&early, info, resultstest.Checks).Kibishii.StallFrom; got != 0 {
 		t.Errorf("a pass that is called just before the load: got a stall from %v s, want 0", got)
 	}
-	if k.Time.After != nil || *k.Standstill.After != 3000 {
-		t.Errorf("after: %+v", k.Time.After)
+	if assert.Nil(t, k.Time.After, "after") {
+		assert.Equal(t, 3000.0, *k.Standstill.After, "after")
 	}
 	if want := (results.PassOutcomes{Passed: 4, Incomplete: 1, Failed: 1, Damaged: 2}); k.Outcomes != want {
 		t.Errorf("outcomes %+v, want %+v", k.Outcomes, want)
 	}
-	if *k.Longest.Before != 450 || *k.Longest.During != 5050 || *k.Longest.After != 4050 { // the last two did not pass
-		t.Errorf("longest passes: %v, %v, %v", *k.Longest.Before, *k.Longest.During, *k.Longest.After)
-	}
+	// the last two did not pass
+	assert.Equal(t, 450.0, *k.Longest.Before, "longest passes")
+	assert.Equal(t, 5050.0, *k.Longest.During, "longest passes")
+	assert.Equal(t, 4050.0, *k.Longest.After, "longest passes")
 	d := render(t, pictureDir(t, "passes"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))
 	require.NoError(t, err)
@@ -72,8 +79,9 @@ func TestWorkerThatIsBehindHasNoDamage(t *testing.T) {
 	missed.Nodes = h.Passes[2].Nodes[1:]
 	missed.Outcome = history.OK
 	k := summary.Of(h, info, resultstest.Checks).Kibishii
-	if k.Outcomes != (results.PassOutcomes{Passed: 4, Incomplete: 2}) || len(k.Damaged) > 0 || k.Corrupted > 0 {
-		t.Errorf("%+v", k)
+	assert.Equal(t, results.PassOutcomes{Passed: 4, Incomplete: 2}, k.Outcomes)
+	if assert.Empty(t, k.Damaged) {
+		assert.LessOrEqual(t, k.Corrupted, int64(0))
 	}
 }
 
@@ -94,8 +102,13 @@ func TestPassesAlone(t *testing.T) {
 		return summary.Of(h, info, resultstest.Checks), h, info
 	}
 	s, h, info := alone(resultstest.Worked())
-	if s.Verdict != results.StatusValid || s.Unavailability.LongestGap != 0 || s.Unavailability.TTR[0] != nil || s.Unavailability.Censored[0] {
-		t.Errorf("%s %v, unavailability %+v", s.Verdict, s.Inconclusive, s.Unavailability)
+	assert.Equal(t, results.StatusValid, s.Verdict,
+		"%s %v, unavailability %+v", s.Verdict, s.Inconclusive, s.Unavailability)
+	assert.Zero(t, s.Unavailability.LongestGap,
+		"%s %v, unavailability %+v", s.Verdict, s.Inconclusive, s.Unavailability)
+	if assert.Nil(t, s.Unavailability.TTR[0], "%s %v, unavailability %+v", s.Verdict, s.Inconclusive, s.Unavailability) {
+		assert.False(t, s.Unavailability.Censored[0],
+			"%s %v, unavailability %+v", s.Verdict, s.Inconclusive, s.Unavailability)
 	}
 	d := render(t, pictureDir(t, "passes-alone"), h, info, resultstest.Checks)
 	page, err := os.ReadFile(d.Path(results.ReportFile))

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -125,9 +126,8 @@ func wellFormed(t *testing.T, page string) {
 				open = append(open, e.Name.Local)
 			}
 		case xml.EndElement:
-			if len(open) == 0 || open[len(open)-1] != e.Name.Local {
-				t.Fatalf("</%s> closes %v", e.Name.Local, open)
-			}
+			require.NotEmpty(t, open)
+			require.Equal(t, e.Name.Local, open[len(open)-1])
 			open = open[:len(open)-1]
 		}
 	}
@@ -187,9 +187,9 @@ func TestTablesSayWhatTheyLeaveOut(t *testing.T) {
 		if _, err := fmt.Sscanf(after, "<p>And %d more", &more); err != nil {
 			t.Errorf("%s: %v", table, err)
 		}
-		if listed := strings.Count(rows, "<tr>") - 1; listed+more != all || listed < 20 {
-			t.Errorf("%s: %d rows and %d more, want %d", table, listed, more, all)
-		}
+		listed := strings.Count(rows, "<tr>") - 1
+		assert.Equal(t, all, listed+more, table)
+		assert.GreaterOrEqual(t, listed, 20, table)
 	}
 }
 
@@ -254,8 +254,8 @@ func TestSlowestRecovery(t *testing.T) {
 		{"the second of three, of which one was not asked after", results.Unavailability{TTR: []*float64{ms(30), ms(550), nil}, Censored: make([]bool, 3)}, 1, 550},
 		{"censored", results.Unavailability{TTR: []*float64{ms(30), nil, ms(9)}, Censored: []bool{false, true, false}}, 1, math.Inf(1)},
 	} {
-		if injection, ms := c.u.Slowest(); injection != c.injection || ms != c.ms {
-			t.Errorf("%s: injection %d, %v ms; want injection %d, %v ms", c.name, injection, ms, c.injection, c.ms)
-		}
+		injection, ms := c.u.Slowest()
+		assert.Equal(t, c.injection, injection, "%s: want injection %d, %v ms", c.name, c.injection, c.ms)
+		assert.Equal(t, c.ms, ms, "%s: want injection %d, %v ms", c.name, c.injection, c.ms)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
@@ -36,9 +38,9 @@ func TestRowsThatOverlapADisturbanceAreMarked(t *testing.T) {
 				warnings++
 			}
 		}
-		if !slices.Equal(got, want) || warnings != 1 {
-			t.Errorf("a disturbance in %v: got marks on %q and %d warnings, want %q and 1", at, got, warnings, want)
-		}
+		assert.True(t, slices.Equal(got, want),
+			"a disturbance in %v: got marks on %q and %d warnings, want %q and 1", at, got, warnings, want)
+		assert.Equal(t, 1, warnings, "a disturbance in %v", at)
 	}
 }
 

@@ -3,6 +3,8 @@ package scorecard
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -18,8 +20,7 @@ func TestACheckThatCannotFailGetsNoTick(t *testing.T) {
 	} {
 		s := results.Summary{Checks: []check.Result{{Name: "set", Verdict: check.Valid}, tc.stale}}
 		rows := checkRows(run{Summary: &s, verbose: true})
-		if rows[0].Value != tc.marks || rows[2].Value != tc.value {
-			t.Errorf("%+v: got %+v, want %q and %q", tc.stale, rows, tc.marks, tc.value)
-		}
+		assert.Equal(t, tc.marks, rows[0].Value, "%+v", tc.stale)
+		assert.Equal(t, tc.value, rows[2].Value, "%+v", tc.stale)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -262,9 +263,8 @@ func TestThresholdsOnRealRecords(t *testing.T) {
 		got := r.hold(t, tc.threshold)
 		r.Thresholds = []check.Result{got}
 		warns := strings.Contains(r.terminal(), "only passes outside the load met "+tc.threshold)
-		if got.Verdict != tc.want || warns != tc.warns {
-			t.Errorf("%+v: got %+v, and a warning: %t", tc, got, warns)
-		}
+		assert.Equal(t, tc.want, got.Verdict, "%+v: got %+v, and a warning: %t", tc, got, warns)
+		assert.Equal(t, tc.warns, warns, "%+v: got %+v, and a warning: %t", tc, got, warns)
 	}
 }
 
@@ -281,8 +281,11 @@ func TestNodeThatHangsAroundACutOfItsClientIsBlamed(t *testing.T) {
 		}
 		slices.SortStableFunc(r.history.Ops, func(a, b history.Op) int { return cmp.Compare(a.Return, b.Return) })
 		s := summary.Of(r.history, r.info, nil)
-		if down := s.Findings.Members; len(down) != 1 || down[0].Member != "n2" || down[0].Length < 2000 {
-			t.Errorf("n2 hangs from %v to %v s: got %+v, want its downtime", hang[0], hang[1], down)
+		down := s.Findings.Members
+		if assert.Len(t, down, 1, "n2 hangs from %v to %v s: want its downtime", hang[0], hang[1]) {
+			assert.Equal(t, "n2", down[0].Member, "n2 hangs from %v to %v s: want its downtime", hang[0], hang[1])
+			assert.GreaterOrEqual(t, down[0].Length, 2000.0,
+				"n2 hangs from %v to %v s: want its downtime", hang[0], hang[1])
 		}
 		r.Summary = s
 		if text := r.terminal(); !regexp.MustCompile(`not answering +n2`).MatchString(text) {
@@ -297,7 +300,9 @@ func TestRejoinLeavesOutTheCutOfANodesOnlyClient(t *testing.T) {
 	cut := r.Injections[0]
 	pause := r.Injections[1]
 	want := 1e3 * (pause.Served[0].At - *cut.Healed)
-	if got := r.Rejoin; got == nil || got.Node != "n2" || math.Abs(got.Took-want) > 10 {
-		t.Errorf("got %+v, want the %.0f ms from the client's heal to n2's first answer", got, want)
+	got := r.Rejoin
+	if assert.NotNil(t, got, "want the %.0f ms from the client's heal to n2's first answer", want) {
+		assert.Equal(t, "n2", got.Node, "want the %.0f ms from the client's heal to n2's first answer", want)
+		assert.InDelta(t, want, got.Took, 10, "want the %.0f ms from the client's heal to n2's first answer", want)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -22,8 +23,9 @@ func TestOlderSummaryHasItsFirstLeader(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666))
 		require.NoError(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), []byte(summary), 0o666))
 		r, err := Read(dir)
-		if got := r.Conditions().FirstLeader; err != nil || got != want || r.Summary.Leaders.Changes != 1 {
-			t.Errorf("%s: got %q, %d changes and %v, want %q and 1", summary, got, r.Summary.Leaders.Changes, err, want)
-		}
+		got := r.Conditions().FirstLeader
+		assert.NoError(t, err, summary)
+		assert.Equal(t, want, got, summary)
+		assert.Equal(t, 1, r.Summary.Leaders.Changes, summary)
 	}
 }

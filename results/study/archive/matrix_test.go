@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -40,16 +41,15 @@ func TestCellsAgreeWithTheirMatrix(t *testing.T) {
 			expect := func(when string, x *Index) {
 				t.Helper()
 				r := x.Runs[0]
-				if r.Status() != want || cell.StatusLabel() != want || x.Matrices[0].Status() != want {
-					t.Errorf("%s: the run is %s, the cell %s and the matrix %s, want %s",
-						when, r.Status(), cell.StatusLabel(), x.Matrices[0].Status(), want)
-				}
+				assert.Equal(t, want, r.Status(), when)
+				assert.Equal(t, want, cell.StatusLabel(), when)
+				assert.Equal(t, want, x.Matrices[0].Status(), when)
 				if found := r.Shown().Found; strings.HasPrefix(found, "missed") != (want == "failed") {
 					t.Errorf("%s: found %q", when, found)
 				}
-				if r.Verdict != results.StatusValid || r.Found != "" {
-					t.Errorf("%s: the run's own results changed to %s, %q", when, r.Verdict, r.Found)
-				}
+				assert.Equal(t, results.StatusValid, r.Verdict,
+					"%s: the run's own results changed to %s, %q", when, r.Verdict, r.Found)
+				assert.Empty(t, r.Found, "%s: the run's own results changed to %s, %q", when, r.Verdict, r.Found)
 			}
 
 			writeRun(10)

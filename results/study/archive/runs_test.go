@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -67,8 +68,9 @@ func TestIndex(t *testing.T) {
 		t.Errorf("runs: %v", got)
 	}
 	for i, want := range []string{"broken: read summary.json", "cut: it has no summary.json", "huge: read summary.json: it is larger than 256 MB", "nothing: it is no run"} {
-		if i >= len(x.Left) || !strings.HasPrefix(x.Left[i].Path+": "+x.Left[i].Why, want) {
-			t.Errorf("left out: %v, want %q", x.Left, want)
+		if assert.Less(t, i, len(x.Left), "left out") {
+			assert.True(t, strings.HasPrefix(x.Left[i].Path+": "+x.Left[i].Why, want),
+				"left out: %v, want %q", x.Left, want)
 		}
 	}
 	if got := x.Runs[1].Value(measure.TimeToRecover); got != 1200 {
@@ -84,9 +86,9 @@ func TestIndex(t *testing.T) {
 	write("new", resultstest.ComparedRun{Started: day0.AddDate(0, 0, 2)})
 	next, err := again.Refresh()
 	require.NoError(t, err)
-	if got := paths(next.Runs); !slices.Equal(got, []string{"new", "one"}) || next.Runs[1].Value(measure.TimeToRecover) != 2345 {
-		t.Errorf("after changes: %v, %v", got, next.Runs[1].Value(measure.TimeToRecover))
-	}
+	got := paths(next.Runs)
+	assert.Equal(t, []string{"new", "one"}, got, "after changes")
+	assert.Equal(t, 2345.0, next.Runs[1].Value(measure.TimeToRecover), "after changes")
 	for path, want := range map[string]bool{"one": true, "one/logs/n1.log": true, "one/../file.txt": false, "file.txt": false, "nothing/notes.txt": false, "one/scratch/n1": false, "../x": false, "onefile": false} {
 		if next.Has(path) != want {
 			t.Errorf("Has(%q) = %v", path, !want)
@@ -109,17 +111,20 @@ func TestOlderSummariesAreComputedAgain(t *testing.T) {
 	require.NoError(t, os.Remove(filepath.Join(root, "pruned", results.OpsFile)))
 	for range 2 { // the second time by the cache
 		x := open(t, root)
-		if len(x.Runs) != 2 || len(x.Left) != 0 {
-			t.Fatalf("%d runs, left out: %v", len(x.Runs), x.Left)
-		}
+		require.Len(t, x.Runs, 2, "%d runs, left out", len(x.Runs))
+		require.Empty(t, x.Left, "%d runs, left out", len(x.Runs))
 		for _, r := range x.Runs {
 			got := r.Value(measure.Unavailability)
 			shown := r.Shown().Outage
-			if r.Path == "whole" && (got < 1000 || r.Outdated != "" || strings.Contains(shown, "*")) {
-				t.Errorf("%s: the longest outage is %v (%s), %s", r.Path, got, shown, r.Outdated)
+			if r.Path == "whole" {
+				assert.GreaterOrEqual(t, got, 1000.0)
+				assert.Empty(t, r.Outdated, r.Path)
+				assert.NotContains(t, shown, "*", r.Path)
 			}
-			if r.Path == "pruned" && (got != 41 || shown != "41.0 ms*" || !strings.Contains(r.Outdated, fmt.Sprintf("definitions %d,", results.DefinitionsVersion-1))) {
-				t.Errorf("%s: the longest outage is %v (%s), %s", r.Path, got, shown, r.Outdated)
+			if r.Path == "pruned" {
+				assert.Equal(t, 41.0, got)
+				assert.Equal(t, "41.0 ms*", shown)
+				assert.Contains(t, r.Outdated, fmt.Sprintf("definitions %d,", results.DefinitionsVersion-1), r.Path)
 			}
 		}
 	}
@@ -140,15 +145,16 @@ func TestNewerFormatsAreLeftOut(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(root, path), []byte(text), 0o666))
 	}
 	x := open(t, root)
-	if got := paths(x.Runs); !slices.Equal(got, []string{"old"}) || len(x.Matrices) != 0 {
-		t.Errorf("listed: %v and %d matrices", got, len(x.Matrices))
-	}
+	got := paths(x.Runs)
+	assert.Equal(t, []string{"old"}, got, "listed")
+	assert.Empty(t, x.Matrices, "listed")
 	for i, want := range [][]string{
 		{fmt.Sprintf("version %d", index.Version+1), fmt.Sprintf("reads version %d", index.Version)},
 		{fmt.Sprintf("its format is %d", results.CurrentFormat+1), fmt.Sprintf("reads formats up to %d", results.CurrentFormat)},
 	} {
-		if len(x.Left) != 2 || !strings.Contains(x.Left[i].Why, want[0]) || !strings.Contains(x.Left[i].Why, want[1]) {
-			t.Errorf("left out: %v, want %q", x.Left, want)
+		if assert.Len(t, x.Left, 2, "left out") {
+			assert.Contains(t, x.Left[i].Why, want[0], "left out")
+			assert.Contains(t, x.Left[i].Why, want[1], "left out")
 		}
 	}
 }
@@ -219,9 +225,8 @@ func TestQuery(t *testing.T) {
 		}
 	}
 	for field, value := range map[string]string{"verdict": "good", "since": "yesterday", "until": "2026-13-01", "sort": "speed"} {
-		if _, err := Parse(func(name string) string { return map[string]string{field: value}[name] }); err == nil || !strings.Contains(err.Error(), value) {
-			t.Errorf("%s=%s: %v", field, value, err)
-		}
+		_, err := Parse(func(name string) string { return map[string]string{field: value}[name] })
+		assert.ErrorContains(t, err, value, "%s=%s", field, value)
 	}
 	if got := Differences(x.Runs); !slices.Equal(got, []string{"balance=pinned, wan-regions=york,york,london", "rate=1000", ""}) {
 		t.Errorf("differences: %q", got)
@@ -246,12 +251,14 @@ func TestSeries(t *testing.T) {
 		all = append([]*Run{r}, all...)
 	}
 	series := SeriesOf(all, m)
-	if len(series) != 1 || len(series[0].Points) != 24 || len(series[0].Changes) != 1 {
-		t.Fatalf("%+v", series)
-	}
-	if c := series[0].Changes[0]; c.At != 12 || !c.Worse || c.Before.Value != 1001.5 || c.Versions != [2]string{"etcd 3.5.21", "etcd 3.5.22"} {
-		t.Errorf("%+v", c)
-	}
+	require.Len(t, series, 1)
+	require.Len(t, series[0].Points, 24)
+	require.Len(t, series[0].Changes, 1)
+	c := series[0].Changes[0]
+	assert.Equal(t, 12, c.At)
+	assert.True(t, c.Worse)
+	assert.Equal(t, 1001.5, c.Before.Value)
+	assert.Equal(t, [2]string{"etcd 3.5.21", "etcd 3.5.22"}, c.Versions)
 }
 
 // Times that the harness spoiled are no part of a series, though the run is invalid.
@@ -268,8 +275,11 @@ func TestSpoiledTimesAreInNoSeries(t *testing.T) {
 	m, err := measure.Find("ttr")
 	require.NoError(t, err)
 	for range 2 { // the second time by the cache
-		if s := SeriesOf(open(t, root).Runs, m); len(s) != 1 || len(s[0].Points) != 2 || s[0].Points[1].Runs[0].Path != "2" {
-			t.Errorf("%+v", s)
+		s := SeriesOf(open(t, root).Runs, m)
+		if assert.Len(t, s, 1) {
+			if assert.Len(t, s[0].Points, 2) {
+				assert.Equal(t, "2", s[0].Points[1].Runs[0].Path)
+			}
 		}
 	}
 }
@@ -284,8 +294,11 @@ func TestUndecidedRunsAreInTheirSeries(t *testing.T) {
 	}
 	m, err := measure.Find("ttr")
 	require.NoError(t, err)
-	if s := SeriesOf(open(t, root).Runs, m); len(s) != 1 || len(s[0].Points) != 2 || s[0].Points[1].Runs[0].Path != "1" {
-		t.Errorf("got %+v, want the valid and the undecided run", s)
+	s := SeriesOf(open(t, root).Runs, m)
+	if assert.Len(t, s, 1, "want the valid and the undecided run") {
+		if assert.Len(t, s[0].Points, 2, "want the valid and the undecided run") {
+			assert.Equal(t, "1", s[0].Points[1].Runs[0].Path, "want the valid and the undecided run")
+		}
 	}
 }
 
@@ -332,26 +345,26 @@ func TestFormerDefinitions(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, results.SummaryFile), b, 0o666))
 		outage := func(r Record) float64 { return r.Summary.Unavailability.LongestGap }
 		r, err := Read(dir)
-		if err != nil || r.Outdated != nil || r.Summary.Definitions != was.definitions || outage(r) < 1000 {
-			t.Errorf("%s: %v, %v, definitions %d, outage of %v ms", from, err, r.Outdated, r.Summary.Definitions, outage(r))
-		}
+		assert.NoError(t, err, from)
+		assert.NoError(t, r.Outdated, from)
+		assert.Equal(t, was.definitions, r.Summary.Definitions, from)
+		assert.GreaterOrEqual(t, outage(r), 1000.0, from)
 		require.NoError(t, os.Remove(filepath.Join(dir, results.OpsFile)))
-		if r, err = Read(dir); err != nil || r.Outdated == nil || outage(r) != was.outage {
-			t.Errorf("%s without operations: %v, %v, outage of %v ms, want %v", from, err, r.Outdated, outage(r), was.outage)
-		}
+		r, err = Read(dir)
+		assert.NoError(t, err, "%s without operations", from)
+		assert.Error(t, r.Outdated, "%s without operations", from)
+		assert.Equal(t, was.outage, outage(r), "%s without operations", from)
 	}
 }
 
 func TestWhyARunHasNoSummary(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, results.PlanName), []byte("{}"), 0o666))
-	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), "--debug session without load") {
-		t.Errorf("without a record: %v", err)
-	}
+	_, err := Read(dir)
+	assert.ErrorContains(t, err, "--debug session without load", "without a record")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, results.EventsFile), nil, 0o666))
-	if _, err := Read(dir); err == nil || !strings.Contains(err.Error(), "has not been checked") {
-		t.Errorf("with a record: %v", err)
-	}
+	_, err = Read(dir)
+	assert.ErrorContains(t, err, "has not been checked", "with a record")
 }
 
 func TestFlagsAreListedAndFoundAsTyped(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -59,8 +60,9 @@ func TestTrendsKeepOlderSummaries(t *testing.T) {
 	for name, want := range map[string]int{"p50 before": 4, "throughput": 2} {
 		m, err := measure.Find(name)
 		require.NoError(t, err)
-		if series := SeriesOf(open(t, root).Runs, m); len(series) != 1 || len(series[0].Points) != want {
-			t.Errorf("%s: got %+v, want one series of %d points", name, series, want)
+		series := SeriesOf(open(t, root).Runs, m)
+		if assert.Len(t, series, 1, "%s: want one series of %d points", name, want) {
+			assert.Len(t, series[0].Points, want, "%s: want one series of %d points", name, want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -59,10 +60,10 @@ func TestAnOldStallIsLeftOutOnlyIfItMayBeShort(t *testing.T) {
 			func(s *results.Summary) { s.Definitions = tc.definitions })
 		for _, record := range []string{"whole", "pruned"} {
 			r, err := Read(dir.Path())
-			if got := r.IsRedefined(stall); err != nil || got != tc.want || r.IsRedefined(p99) {
-				t.Errorf("%+v, %s: got the stall redefined=%v, the p99 redefined=%v, and %v",
-					tc, record, got, r.IsRedefined(p99), err)
-			}
+			got := r.IsRedefined(stall)
+			assert.NoError(t, err, "tc %+v, record %s", tc, record)
+			assert.Equal(t, tc.want, got, "tc %+v, record %s", tc, record)
+			assert.False(t, r.IsRedefined(p99), "tc %+v, record %s, got %v", tc, record, got)
 			require.NoError(t, os.RemoveAll(filepath.Join(dir.Path(), results.PassesFile)))
 		}
 	}
@@ -73,9 +74,11 @@ func TestRecomputingKeepsARunStarved(t *testing.T) {
 		s.Definitions = 14
 		s.Findings.WarningKinds = []results.WarningKind{results.WarnStarved}
 	})
-	if r, err := Read(dir.Path()); err != nil || r.Outdated != nil || !r.Summary.Findings.Starved() {
-		t.Errorf("got the warnings %q, %v and %v, want starved", r.Summary.Findings.WarningKinds, r.Outdated, err)
-	}
+	r, err := Read(dir.Path())
+	assert.NoError(t, err, "%q", r.Summary.Findings.WarningKinds)
+	assert.NoError(t, r.Outdated, "%q", r.Summary.Findings.WarningKinds)
+	assert.True(t, r.Summary.Findings.Starved(),
+		"got the warnings %q, %v and %v, want starved", r.Summary.Findings.WarningKinds, r.Outdated, err)
 }
 
 // A matrix that is continued reads an older run with summary.Again, and lists and comparisons with Read.
@@ -108,9 +111,8 @@ func TestEveryReaderGetsTheSameSummary(t *testing.T) {
 
 		s, err := summary.Again(dir)
 		require.NoError(t, err)
-		if s.Verdict != tc.wantVerdict || s.Thresholds[0].Verdict != tc.want {
-			t.Errorf("%s: got %s with %v, want %s with %s", name, s.Reason, s.Thresholds, tc.wantVerdict, tc.want)
-		}
+		assert.Equal(t, tc.wantVerdict, s.Verdict, "%s: %s", name, s.Reason)
+		assert.Equal(t, tc.want, s.Thresholds[0].Verdict, "%s: %s", name, s.Reason)
 		r, err := Read(dir.Path())
 		require.NoError(t, err)
 		got := []any{r.Summary.Verdict, r.Summary.Reason, r.Summary.Thresholds, r.Summary.Findings, r.Summary.Outcome}

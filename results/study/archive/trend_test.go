@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // Of many series in which nothing changes, no more have a change point than Level says.
@@ -55,9 +57,9 @@ func TestChangesAreFoundWhereTheyAre(t *testing.T) {
 		near := func(want int) bool {
 			return slices.ContainsFunc(found, func(at int) bool { return at >= want-2 && at <= want+2 })
 		}
-		if !near(20) || !near(45) || len(found) > 3 {
-			t.Errorf("found %v, want 20 and 45", found)
-		}
+		assert.True(t, near(20), "found %v, want 20 and 45", found)
+		assert.True(t, near(45), "found %v, want 20 and 45", found)
+		assert.LessOrEqual(t, len(found), 3)
 	}
 	for _, few := range [][]float64{nil, {1}, {1, 2}, {1, 1, 1, 9, 9, 9}} {
 		if found := changes(few, rng); found != nil {

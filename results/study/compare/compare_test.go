@@ -3,7 +3,6 @@ package compare
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -13,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -57,12 +57,14 @@ func TestADifferenceIsFound(t *testing.T) {
 	b := resultstest.ComparedSide(t, root, "b", 20, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd-no-pre-vote", 1500) })
 	c := compared(t, load(t, a), load(t, b))
 	r := c.Cells[0].Result(measure.TimeToRecover)
-	if !r.Differs || r.Difference < 1000 || r.Difference > 2000 || r.Interval[0] > r.Difference || r.Interval[1] < r.Difference {
-		t.Errorf("time to recover: %+v", r)
-	}
-	if r := c.Cells[0].Result("p50 before"); r.Differs || !r.Detectable.Finite() {
-		t.Errorf("p50 before: %+v", r)
-	}
+	assert.True(t, r.Differs, "time to recover")
+	assert.GreaterOrEqual(t, r.Difference, Number(1000), "time to recover")
+	assert.LessOrEqual(t, r.Difference, Number(2000), "time to recover")
+	assert.LessOrEqual(t, r.Interval[0], r.Difference, "time to recover")
+	assert.GreaterOrEqual(t, r.Interval[1], r.Difference, "time to recover")
+	r = c.Cells[0].Result("p50 before")
+	assert.False(t, r.Differs, "p50 before")
+	assert.True(t, r.Detectable.Finite(), "p50 before: %+v", r)
 	wantText(t, textOf(c), "A and B differ in: system: etcd and etcd-no-pre-vote",
 		"* time to recover: differs: in etcd-no-pre-vote the median is", " s longer (",
 		"p50 before: no difference shown", "would have been found in four of five such comparisons",
@@ -97,9 +99,10 @@ func TestWhatIsLeftOut(t *testing.T) {
 	require.NoError(t, os.Symlink("005", filepath.Join(b, "latest")))
 	resultstest.ComparedSide(t, b, "aside/cell", 2, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 9000) })
 	c := compared(t, load(t, a), load(t, b))
-	if c.A.Runs != 3 || c.B.Runs != 6 || len(c.A.Left) != 3 || len(c.A.Invalid) != 1 {
-		t.Errorf("A is %+v, B is %+v", c.A, c.B)
-	}
+	assert.Equal(t, 3, c.A.Runs)
+	assert.Equal(t, 6, c.B.Runs)
+	assert.Len(t, c.A.Left, 3)
+	assert.Len(t, c.A.Invalid, 1)
 	wantText(t, textOf(c), "A and B have the same plan", "001: inconclusive: the generator lagged",
 		"002: it was interrupted", "004: it has no summary.json",
 		"invalid, but included", "too few repeats for an interval: 3 and 6", "3 and 6 runs cannot show any difference, however large, in 11 tests.", "To test every measure, use at least 6 runs on each side; 4 with a single primary measure")
@@ -108,9 +111,9 @@ func TestWhatIsLeftOut(t *testing.T) {
 	}
 	inconclusive := resultstest.ComparedSide(t, root, "none", 2, func(int) resultstest.ComparedRun { return resultstest.ComparedRun{Verdict: results.StatusInconclusive} })
 	var none ErrNoResult
-	if _, err := Compare(load(t, inconclusive), load(t, b), false); !errors.As(err, &none) || len(none.Left) != 2 {
-		t.Errorf("error is %v", err)
-	}
+	_, err := Compare(load(t, inconclusive), load(t, b), false)
+	assert.ErrorAs(t, err, &none)
+	assert.Len(t, none.Left, 2)
 }
 
 func TestOtherPlansAreRefused(t *testing.T) {
@@ -126,33 +129,29 @@ func TestOtherPlansAreRefused(t *testing.T) {
 	a := load(t, resultstest.ComparedSide(t, root, "a", 6, rated("etcd", "100")))
 	b := load(t, resultstest.ComparedSide(t, root, "b", 6, rated("memory", "200")))
 	_, err := Compare(a, b, false)
-	if err == nil || !strings.Contains(err.Error(), "system is etcd in A and memory in B; --rate is 100 in A and 200 in B (--force") {
-		t.Errorf("error is %v", err)
-	}
+	assert.ErrorContains(t, err, "system is etcd in A and memory in B; --rate is 100 in A and 200 in B (--force")
 	if _, err := Compare(a, b, true); err != nil {
 		t.Errorf("forced: %v", err)
 	}
 	mixed := load(t, filepath.Join(root, "a"), resultstest.ComparedSide(t, root, "c", 3, rated("etcd", "300")))
-	if _, err := Compare(mixed, b, false); err == nil || !strings.Contains(err.Error(), "--rate is 100, 300 in A and 200 in B") {
-		t.Errorf("error is %v", err)
-	}
+	_, err = Compare(mixed, b, false)
+	assert.ErrorContains(t, err, "--rate is 100, 300 in A and 200 in B")
 	c, err := Compare(mixed, load(t, resultstest.ComparedSide(t, root, "d", 6, rated("memory", "100"))), true)
 	require.NoError(t, err)
 	wantText(t, textOf(c), "only one side has runs of rate 300: left out")
-	if len(c.Cells) != 1 || len(c.Cells[0].Runs[0]) != 6 {
-		t.Errorf("%d cells", len(c.Cells))
+	if assert.Len(t, c.Cells, 1) {
+		assert.Len(t, c.Cells[0].Runs[0], 6)
 	}
-	if _, err := Compare(a, a, false); err == nil || !strings.Contains(err.Error(), "is on both sides") {
-		t.Errorf("error is %v", err)
-	}
-	if _, err := Load([]string{t.TempDir()}); err == nil || !strings.Contains(err.Error(), "no run") {
-		t.Errorf("error is %v", err)
-	}
+	_, err = Compare(a, a, false)
+	assert.ErrorContains(t, err, "is on both sides")
+	_, err = Load([]string{t.TempDir()})
+	assert.ErrorContains(t, err, "no run")
 	// One flag is what is compared; a flag that only one system understands, and nobody gave, is
 	// none.
 	one := compared(t, a, load(t, resultstest.ComparedSide(t, root, "d", 6, rated("etcd", "200"))))
-	if len(one.Differ) != 1 || one.Differ[0].Name != "--rate" || one.B.Label != "rate 200" {
-		t.Errorf("differ in %v, B is %s", one.Differ, one.B.Label)
+	if assert.Len(t, one.Differ, 1, "differ in %v, B is %s", one.Differ, one.B.Label) {
+		assert.Equal(t, "--rate", one.Differ[0].Name, "differ in %v, B is %s", one.Differ, one.B.Label)
+		assert.Equal(t, "rate 200", one.B.Label, "differ in %v, B is %s", one.Differ, one.B.Label)
 	}
 }
 
@@ -170,9 +169,9 @@ func TestCensoredRecoveries(t *testing.T) {
 	})
 	c := compared(t, load(t, a), load(t, b))
 	r := c.Cells[0].Result(measure.TimeToRecover)
-	if r.B.Never != 8 || !r.Differs || !math.IsInf(float64(r.B.Median), 1) {
-		t.Errorf("%+v", r)
-	}
+	assert.Equal(t, 8, r.B.Never)
+	assert.True(t, r.Differs)
+	assert.True(t, math.IsInf(float64(r.B.Median), 1), "%+v", r)
 	wantText(t, textOf(c), "in etcd-no-pre-vote at least half of the values are unbounded",
 		"Unbounded, and ranked above all other values: 0 of 10 in A, 8 of 10 in B")
 	if b, err := json.Marshal(c); err != nil || !json.Valid(b) {
@@ -213,9 +212,8 @@ func TestVersionsAreSaid(t *testing.T) {
 func TestMatricesAreComparedCellByCell(t *testing.T) {
 	root := t.TempDir()
 	c := compared(t, load(t, resultstest.ComparedMatrix(t, root, "a", "etcd", 0)...), load(t, resultstest.ComparedMatrix(t, root, "b", "etcd-no-pre-vote", 3000)...))
-	if len(c.Cells) != 9 || strings.Join(c.Axes, " ") != "fault --link-latency" {
-		t.Fatalf("%d cells on %q", len(c.Cells), c.Axes)
-	}
+	require.Len(t, c.Cells, 9)
+	require.Equal(t, "fault --link-latency", strings.Join(c.Axes, " "))
 	for _, cell := range c.Cells {
 		r := cell.Result(measure.TimeToRecover)
 		if want := cell.Values[0] == "partial-partition"; r.Differs != want {
@@ -223,8 +221,8 @@ func TestMatricesAreComparedCellByCell(t *testing.T) {
 		}
 	}
 	head, rows := c.runRows()
-	if len(rows) != 270 || len(head) != len(rows[0]) {
-		t.Errorf("%d rows of runs", len(rows))
+	if assert.Len(t, rows, 270) {
+		assert.Len(t, head, len(rows[0]))
 	}
 }
 
@@ -291,9 +289,9 @@ func TestWhatARunMeasures(t *testing.T) {
 		{"a wait at the end that is no outage", measure.Unavailability, toTheEnd(800), []float64{700}, 700, 0},
 	} {
 		got, few := of(c.measure, c.edit, c.ttr...)
-		if few != c.few || got != c.want && !(math.IsNaN(got) && math.IsNaN(c.want)) && math.Abs(got-c.want) > 1e-9 {
-			t.Errorf("%s: %s is %v, wanting %d; want %v, wanting %d", c.name, c.measure, got, few, c.want, c.few)
-		}
+		assert.Equal(t, c.few, few, "%s: %s", c.name, c.measure)
+		assert.False(t, got != c.want && !(math.IsNaN(got) && math.IsNaN(c.want)) && math.Abs(got-c.want) > 1e-9,
+			"%s: %s is %v, wanting %d; want %v, wanting %d", c.name, c.measure, got, few, c.want, c.few)
 	}
 	root := t.TempDir()
 	few := func(int) resultstest.ComparedRun {
@@ -310,9 +308,9 @@ func TestInvalidRunsOfABrokenHarnessAreLeftOut(t *testing.T) {
 		s.Reason = "The system broke a promise: linearizable."
 		s.Inconclusive = []string{"the generator lagged"}
 	}}.Write(t, dir)
-	if _, why := read(dir); !strings.Contains(why, "linearizable") || !strings.Contains(why, "the generator lagged") {
-		t.Errorf("left out because %q", why)
-	}
+	_, why := read(dir)
+	assert.Contains(t, why, "linearizable", "left out because %q", why)
+	assert.Contains(t, why, "the generator lagged", "left out because %q", why)
 }
 
 // The median of B is the larger, and yet its values are mostly the smaller: the sentence says both.
@@ -335,15 +333,16 @@ func TestMediansAndRanksMayDisagree(t *testing.T) {
 		}
 	}
 	r := compared(t, values("a", a...), values("b", b...)).Cells[0].Results[0]
-	if !r.Differs || r.Difference < 0 || r.side > 0 {
-		t.Fatalf("%s (%v, %d)", r.Sentence, r.Difference, r.side)
-	}
+	require.True(t, r.Differs, r.Sentence)
+	require.GreaterOrEqual(t, r.Difference, Number(0), r.Sentence)
+	require.LessOrEqual(t, r.side, 0, r.Sentence)
 	wantText(t, r.Sentence, "ms longer; but run against run, b is more often shorter, which is what the test compares")
 	inf := math.Inf(1)
 	r = compared(t, values("a", 1, 2, 3, 4, 5, 6, 7, inf, inf, inf), values("b", 11, 12, 13, 14, 15, 16, 17, 18, 19, inf)).Cells[0].Results[0]
-	if out, err := json.Marshal(r); err != nil || !strings.Contains(string(out), `"interval_95":[null,`) || !strings.Contains(string(out), `"interval_infinite":["-inf",""]`) {
-		t.Errorf("%s, %v", out, err)
-	}
+	out, err := json.Marshal(r)
+	assert.NoError(t, err)
+	assert.Contains(t, string(out), `"interval_95":[null,`)
+	assert.Contains(t, string(out), `"interval_infinite":["-inf",""]`)
 }
 
 // A cell's name leaves out the flags that its arguments do not have.
@@ -367,9 +366,9 @@ func TestRepeatsFor(t *testing.T) {
 	}
 	for _, tests := range []int{1, 10, 13, 117, 1000} {
 		level := 0.05 / float64(tests)
-		if n := Repeats(tests); apart(n) > level || apart(n-1) <= level {
-			t.Errorf("for %d tests: %d runs, with which P is at least %v, and %v with one fewer", tests, n, apart(n), apart(n-1))
-		}
+		n := Repeats(tests)
+		assert.LessOrEqual(t, apart(n), level, "for %d tests", tests)
+		assert.Greater(t, apart(n-1), level, "for %d tests", tests)
 	}
 }
 
@@ -394,9 +393,8 @@ func TestCopiesAreRefused(t *testing.T) {
 	}
 	load(t, side)
 	require.NoError(t, os.CopyFS(filepath.Join(root, "a", "once-more"), os.DirFS(runs[0])))
-	if _, err := Load([]string{side}); err == nil || !strings.Contains(err.Error(), "is a copy of") {
-		t.Errorf("a copy counts as a repeat: %v", err)
-	}
+	_, err = Load([]string{side})
+	assert.ErrorContains(t, err, "is a copy of", "a copy counts as a repeat")
 }
 
 // A comparison shows the findings and warnings of its runs.

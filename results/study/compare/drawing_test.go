@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
@@ -46,9 +47,9 @@ func TestFiguresAreWritten(t *testing.T) {
 			t.Errorf("%s is not among %q", name, c.Figures)
 		}
 		for _, kind := range []string{"svg", "pdf", "png", "csv"} {
-			if b, err := os.ReadFile(filepath.Join(out, name+"."+kind)); err != nil || len(b) < 100 {
-				t.Errorf("%s.%s: %d bytes, %v", name, kind, len(b), err)
-			}
+			b, err := os.ReadFile(filepath.Join(out, name+"."+kind))
+			assert.NoError(t, err, "%s.%s", name, kind)
+			assert.GreaterOrEqual(t, len(b), 100, "%s.%s", name, kind)
 		}
 	}
 	if err := WriteFigures(c, filepath.Join(out, "nowhere")); err == nil {
@@ -76,14 +77,12 @@ func TestWideHeatMap(t *testing.T) {
 	}
 	c := comparisonOf(t, of("a", "etcd"), of("b", "memory"))
 	d, ok := drawHeatMap(c, measure.TimeToRecover)
-	if !ok || len(d.rows) != 12 {
-		t.Fatalf("%d rows", len(d.rows))
-	}
+	require.True(t, ok)
+	require.Len(t, d.rows, 12)
 	for _, kind := range []string{"svg", "pdf", "png"} {
 		b, err := d.chart.Draw(kind)
-		if err != nil || len(b) == 0 {
-			t.Errorf("%s: %v", kind, err)
-		}
+		assert.NoError(t, err, kind)
+		assert.NotEmpty(t, b, kind)
 		if out := os.Getenv("RECKON_FIGURES"); out != "" {
 			if err := os.WriteFile(filepath.Join(out, "wide-heat."+kind), b, 0o666); err != nil {
 				t.Error(err)
@@ -106,22 +105,28 @@ func TestBoxesShowTheTable(t *testing.T) {
 			}
 			values = append(values, v)
 		}
-		if b, ok := boxOf(values); !ok || b.median != stats.Median(values) || b.low > b.q1 || b.q1 > b.median || b.median > b.q3 || b.q3 > b.high {
-			t.Errorf("box of %v is %+v, and their median %v", values, b, stats.Median(values))
-		}
+		b, ok := boxOf(values)
+		assert.True(t, ok)
+		assert.Equal(t, stats.Median(values), b.median)
+		assert.LessOrEqual(t, b.low, b.q1)
+		assert.LessOrEqual(t, b.q1, b.median)
+		assert.LessOrEqual(t, b.median, b.q3)
+		assert.LessOrEqual(t, b.q3, b.high)
 	}
-	if b, _ := boxOf([]float64{1, 2, 3, inf, inf, inf, inf}); b.q1 != 2.5 || b.median != inf || b.high != inf || b.low != 1 {
-		t.Errorf("mostly never: %+v", b)
-	}
+	b, _ := boxOf([]float64{1, 2, 3, inf, inf, inf, inf})
+	assert.Equal(t, 2.5, b.q1, "mostly never")
+	assert.Equal(t, inf, b.median, "mostly never")
+	assert.Equal(t, inf, b.high, "mostly never")
+	assert.Equal(t, 1.0, b.low, "mostly never")
 	root := t.TempDir()
 	c := comparisonOf(t, loadSide(t, resultstest.ComparedSide(t, root, "a", 6, func(int) resultstest.ComparedRun { return resultstest.ComparedLikeEtcd(rng, "etcd", 0) })),
 		loadSide(t, resultstest.ComparedSide(t, root, "b", 6, func(int) resultstest.ComparedRun {
 			return resultstest.ComparedRun{System: "memory", TTR: []float64{math.NaN()}}
 		})))
 	d := boxes(c, measure.TimeToRecover)[0]
-	if got := strings.Join(d.rows[len(d.rows)-1], ","); len(d.rows) != 2 || got != "B,memory,6,6,inf,inf,inf,inf,inf" {
-		t.Errorf("the side that never recovered is %q", got)
-	}
+	got := strings.Join(d.rows[len(d.rows)-1], ",")
+	assert.Len(t, d.rows, 2, "the side that never recovered is %q", got)
+	assert.Equal(t, "B,memory,6,6,inf,inf,inf,inf,inf", got, "the side that never recovered is %q", got)
 	if _, err := d.chart.Draw("svg"); err != nil {
 		t.Error(err)
 	}
@@ -146,9 +151,10 @@ func TestBoxesHaveRoom(t *testing.T) {
 		t.Errorf("long labels take %v", p.head())
 	}
 	long := strings.Repeat("quite long ", 20)
-	if cut := fit(long, 100); canvas.TextStyle(canvas.Dark).Width(cut) > 100 || !strings.HasSuffix(cut, "…") || fit("short", 100) != "short" {
-		t.Errorf("cut to %q", cut)
-	}
+	cut := fit(long, 100)
+	assert.False(t, canvas.TextStyle(canvas.Dark).Width(cut) > 100, "cut to %q", cut)
+	assert.True(t, strings.HasSuffix(cut, "…"), "cut to %q", cut)
+	assert.Equal(t, "short", fit("short", 100))
 	c := &Comparison{A: RunCounts{Label: long}, B: RunCounts{Label: "b"}}
 	for i := range 40 {
 		r := &Result{Measure: measure.TimeToRecover, Values: [2][]float64{{1, 2, float64(i)}, {4, math.Inf(1)}}}
@@ -163,9 +169,8 @@ func TestBoxesHaveRoom(t *testing.T) {
 			t.Errorf("%s is %v points high", d.chart.Name, h)
 		}
 	}
-	if rows != 80 || len(names) != 3 {
-		t.Errorf("%d rows in %v", rows, names)
-	}
+	assert.Equal(t, 80, rows)
+	assert.Len(t, names, 3)
 }
 
 func TestMissingCharactersAreNamedOnce(t *testing.T) {

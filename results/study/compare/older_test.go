@@ -2,11 +2,11 @@ package compare
 
 import (
 	"encoding/json"
-	"math"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -37,13 +37,14 @@ func TestOlderDefinitionsAreComputedAgain(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "summary.json"), b, 0o666))
 	}
 	says(results.DefinitionsVersion)
-	if r, why := read(dir); why != "" || r.Values[measure.Unavailability] != 41 {
-		t.Errorf("of today's definitions: %v, %q", r.Values, why)
-	}
+	r, why := read(dir)
+	assert.Empty(t, why, "of today's definitions")
+	assert.Equal(t, 41.0, r.Values[measure.Unavailability], "of today's definitions")
 	says(results.DefinitionsVersion - 1)
-	if r, why := read(dir); why != "" || math.Abs(r.Values[measure.Unavailability]-1140.1) > 0.1 { // from ops.jsonl, by the definition
-		t.Errorf("of older ones: %v, %q", r.Values, why)
-	}
+	r, why = read(dir)
+	// from ops.jsonl, by the definition
+	assert.Empty(t, why, "of older ones")
+	assert.InDelta(t, 1140.1, r.Values[measure.Unavailability], 0.1, "of older ones")
 }
 
 // The SLO's limit follows from what is usual in a run. Both sides are judged by the strictest, however slow
@@ -72,12 +73,12 @@ func TestBothSidesHaveOneLimit(t *testing.T) {
 	}
 	a := c.Runs[0][0].Values[measure.WithinSLODuring]
 	b := c.Runs[1][0].Values[measure.WithinSLODuring]
-	if a != 100 || b >= 100 || b <= 0 {
-		t.Errorf("good within 200 ms: %v %% as its summary says, and %v %% by its record", a, b)
-	}
+	assert.Equal(t, 100.0, a, "good within 200 ms: %v %% as its summary says, and %v %% by its record", a, b)
+	assert.Less(t, b, 100.0, "good within 200 ms: %v %% as its summary says, and %v %% by its record", a, b)
+	assert.Positive(t, b, "good within 200 ms: %v %% as its summary says, and %v %% by its record", a, b)
 	require.NoError(t, os.Remove(filepath.Join(sides[1].Runs[0].Dir, results.OpsFile)))
 	c.Runs[1] = sides[1].Runs // these still have their own limit
-	if _, note := c.applyCommonLimit(); note == "" || c.Runs[1][0].Values[measure.WithinSLODuring] != 0 {
-		t.Errorf("%q, %v", note, c.Runs[1][0].Values)
-	}
+	_, note := c.applyCommonLimit()
+	assert.NotEmpty(t, note)
+	assert.Zero(t, c.Runs[1][0].Values[measure.WithinSLODuring])
 }

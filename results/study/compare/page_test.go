@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -20,7 +21,7 @@ func TestOneChangeIsDrawnOnce(t *testing.T) {
 	c, err := Compare(side(1000, 90), side(3000, 70), false)
 	require.NoError(t, err)
 	page, err := PageRender(c, [2]PageSide{}, "")
-	if n := bytes.Count(page, []byte("<figure>")); err != nil || n != 2 {
-		t.Errorf("%d figures, want one of the outage and one of the throughput; %v", n, err)
-	}
+	n := bytes.Count(page, []byte("<figure>"))
+	assert.NoError(t, err, "want one of the outage and one of the throughput; %v", err)
+	assert.Equal(t, 2, n, "want one of the outage and one of the throughput; %v", err)
 }

@@ -2,13 +2,13 @@ package compare
 
 import (
 	"bytes"
-	"errors"
 	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
@@ -52,17 +52,15 @@ func TestRegressions(t *testing.T) {
 				got = append(got, r.Measure)
 			}
 		}
-		if strings.Join(got, ", ") != c.regressed || result.Regression != c.all {
-			t.Errorf("%s: %q, in all %v", c.name, got, result.Regression)
-		}
+		assert.Equal(t, c.regressed, strings.Join(got, ", "), c.name)
+		assert.Equal(t, c.all, result.Regression, c.name)
 		if n := result.Families[Primary]; len(c.primary) > 0 && n != 1 {
 			t.Errorf("%s: %d primary tests", c.name, n)
 		}
 		var table bytes.Buffer
 		result.Table(&table)
-		if strings.Contains(table.String(), "worse") != (c.regressed != "") || strings.Count(table.String(), "Medians;") != 1 {
-			t.Errorf("%s:\n%s", c.name, &table)
-		}
+		assert.Equal(t, c.regressed != "", strings.Contains(table.String(), "worse"), c.name)
+		assert.Equal(t, 1, strings.Count(table.String(), "Medians;"), c.name)
 	}
 }
 
@@ -101,9 +99,9 @@ func TestTheTableSaysWhatWouldBeFound(t *testing.T) {
 	var table bytes.Buffer
 	c.Table(&table)
 	r := c.Cells[0].Result(measure.TimeToRecover)
-	if c.Regression || c.ExplainTooFewRuns(ttr) != "" || r.Detectable < 800 {
-		t.Fatalf("regression %v, %+v", c.Regression, r)
-	}
+	require.False(t, c.Regression)
+	require.Empty(t, c.ExplainTooFewRuns(ttr))
+	require.GreaterOrEqual(t, r.Detectable, Number(800))
 	wantText(t, table.String(), "Differences that four of five such comparisons would find: time to recover "+human.In(r.Unit, float64(r.Detectable)))
 }
 
@@ -125,9 +123,10 @@ func TestNeverBackAfterTheHealIsARegression(t *testing.T) {
 	}
 	c, err := Compare(side(20), side(10), false, heal)
 	require.NoError(t, err)
-	if r := c.Cells[0].Result(heal.Name); !c.Regression || r.B.Never != 10 || r.B.Missing != 0 {
-		t.Errorf("regression %v: %+v", c.Regression, r)
-	}
+	r := c.Cells[0].Result(heal.Name)
+	assert.True(t, c.Regression, "regression %v", c.Regression)
+	assert.Equal(t, 10, r.B.Never, "regression %v", c.Regression)
+	assert.Zero(t, r.B.Missing, "regression %v", c.Regression)
 }
 
 // A side that violates guarantees is worse, however fast it is; where the other does so too, only if it does so less.
@@ -190,9 +189,8 @@ func TestNothingButViolations(t *testing.T) {
 	}{{valid, lost, true}, {invalid, lost, false}, {lost, valid, false}, {lost, lost, false}} {
 		_, err := Compare(c.a, c.b, false)
 		var none ErrNoResult
-		if !errors.As(err, &none) || none.Violates != c.want {
-			t.Errorf("%v: want violations: %v", err, c.want)
-		}
+		assert.ErrorAs(t, err, &none)
+		assert.Equal(t, c.want, none.Violates)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -44,12 +45,13 @@ func TestTheStatedRunsSufficeAndOneFewerDoesNot(t *testing.T) {
 			if got := result(1).RunsNeeded; got != want {
 				t.Errorf("%d tests of single runs: got %d runs needed, want %d", tests, got, want)
 			}
-			if r := result(want - 1); r.Differs || r.RunsNeeded != want {
-				t.Errorf("%d tests, %d runs: got %q, want that it needs %d", tests, want-1, r.Sentence, want)
-			}
-			if r := result(want); !r.Regression || r.RunsNeeded != 0 {
-				t.Errorf("%d tests, %d runs: got %q, want a regression", tests, want, r.Sentence)
-			}
+			r := result(want - 1)
+			assert.False(t, r.Differs, "%d tests, %d runs: %q; want that it needs %d", tests, want-1, r.Sentence, want)
+			assert.Equal(t, want, r.RunsNeeded,
+				"%d tests, %d runs: %q; want that it needs %d", tests, want-1, r.Sentence, want)
+			r = result(want)
+			assert.True(t, r.Regression, "%d tests, %d runs: %q", tests, want, r.Sentence)
+			assert.Zero(t, r.RunsNeeded, "%d tests, %d runs: %q", tests, want, r.Sentence)
 		}
 	}
 }
@@ -58,9 +60,10 @@ func TestManyRunsOfOneSideMakeUpForTheOther(t *testing.T) {
 	for b, want := range map[int]int{7: 4, 8: 0} { // 2 / C(10, 2) is 0.044
 		c := apartCells(t, 1, 2, b, false)
 		r := c.Cells[0].Results[0]
-		if r.RunsNeeded != want || r.Differs != (want == 0) || (c.repeatsNeededText() == "") != r.Differs {
-			t.Errorf("2 and %d runs: got %q and %q, want %d runs needed", b, r.Sentence, c.repeatsNeededText(), want)
-		}
+		assert.Equal(t, want, r.RunsNeeded, "2 and %d runs: %q; want %d runs needed", b, r.Sentence, want)
+		assert.Equal(t, want == 0, r.Differs, "2 and %d runs: %q; want %d runs needed", b, r.Sentence, want)
+		assert.Equal(t, r.Differs, c.repeatsNeededText() == "",
+			"2 and %d runs: %q; want %d runs needed", b, r.Sentence, want)
 	}
 }
 
@@ -100,8 +103,8 @@ func TestEveryOutputSaysTooFewRuns(t *testing.T) {
 	page, err := PageRender(c, [2]PageSide{}, "")
 	require.NoError(t, err)
 	wantText(t, string(page), "looks worse; too few runs (needs 7)", "There are too few runs for ", advice)
-	if len(c.WarningKinds) > 0 || c.ExplainTooFewRuns(primary) != "" {
-		t.Errorf("got the warnings %q and %q, want none for secondary measures", c.WarningKinds, c.ExplainTooFewRuns(primary))
+	if assert.Empty(t, c.WarningKinds, "want none for secondary measures") {
+		assert.Empty(t, c.ExplainTooFewRuns(primary), "want none for secondary measures")
 	}
 
 	dir := t.TempDir()
@@ -119,9 +122,10 @@ func TestEveryOutputSaysTooFewRuns(t *testing.T) {
 	for _, row := range rows {
 		needed[row[slices.Index(rows[0], "measure")]] = row[slices.Index(rows[0], "runs_needed")]
 	}
-	if needed[measure.TimeToRecover] != "7" || needed[primary.Name] != "" {
-		t.Errorf("runs_needed: got %q, want 7 for the time to recover, and nothing for the primary measure", needed)
-	}
+	assert.Equal(t, "7", needed[measure.TimeToRecover],
+		"runs_needed: want 7 for the time to recover, and nothing for the primary measure")
+	assert.Empty(t, needed[primary.Name],
+		"runs_needed: want 7 for the time to recover, and nothing for the primary measure")
 
 	all := drawings(c)
 	heat := all[len(all)-1]

@@ -2,11 +2,11 @@ package compare
 
 import (
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
@@ -60,13 +60,14 @@ func TestTheDesignChoosesTheTest(t *testing.T) {
 		c := CompareCells(cells)
 		r := cells[0].Results[0]
 		isPaired := tc.want == alignedRanks
-		if r.Test != tc.want || c.Regression != isPaired || (r.Detectable < 100) != isPaired {
-			t.Errorf("%s: got %+v, want %s, and that only pairs show the regression", tc.name, r, tc.want)
-		}
+		assert.Equal(t, tc.want, r.Test, "%s: want %s, and that only pairs show the regression", tc.name, tc.want)
+		assert.Equal(t, isPaired, c.Regression,
+			"%s: want %s, and that only pairs show the regression", tc.name, tc.want)
+		assert.Equal(t, isPaired, r.Detectable < 100,
+			"%s: want %s, and that only pairs show the regression", tc.name, tc.want)
 		p := Number(stats.MannWhitney(r.Values[0], r.Values[1]).P)
-		if r.P != p || r.Corrected != min(1, p*Number(tc.tests)) {
-			t.Errorf("%s: got p %v and p_holm %v, want them from the unpaired %v", tc.name, r.P, r.Corrected, p)
-		}
+		assert.Equal(t, p, r.P, "%s: want them from the unpaired %v", tc.name, p)
+		assert.Equal(t, min(1, p*Number(tc.tests)), r.Corrected, "%s: want them from the unpaired %v", tc.name, p)
 	}
 }
 
@@ -93,9 +94,8 @@ func TestFewPlaceboComparisonsDiffer(t *testing.T) {
 			}
 		}
 		t.Logf("%s nodes: %d of 5000 differ", nodes, differing)
-		if differing < 100 || differing > 300 {
-			t.Error("want 100 to 300")
-		}
+		assert.GreaterOrEqual(t, differing, 100)
+		assert.LessOrEqual(t, differing, 300)
 	}
 }
 
@@ -135,9 +135,8 @@ func TestTheSmallerPDecides(t *testing.T) {
 			}
 		}
 		r := testedCell(cell, tc.level)
-		if r.Test != tc.test || math.Abs(float64(r.TestP)-tc.p) > 1e-12 {
-			t.Errorf("%s: got %s with p %v, want %s with %v", tc.name, r.Test, r.TestP, tc.test, tc.p)
-		}
+		assert.Equal(t, tc.test, r.Test, tc.name)
+		assert.InDelta(t, tc.p, float64(r.TestP), 1e-12, tc.name)
 	}
 }
 
@@ -149,9 +148,11 @@ func TestTheShiftAgreesWithTheVerdict(t *testing.T) {
 	})
 	c := CompareCells([]*Cell{cell})
 	r := cell.Results[0]
-	if !r.Regression || r.Difference != -0.25 || r.Shift != 1999.875 || r.ShiftInterval[0] <= 0 {
-		t.Fatalf("got %+v, want a regression with a difference of -0.25 and a shift of 1999.875", r)
-	}
+	require.True(t, r.Regression, "want a regression with a difference of -0.25 and a shift of 1999.875")
+	require.Equal(t, Number(-0.25), r.Difference,
+		"want a regression with a difference of -0.25 and a shift of 1999.875")
+	require.Equal(t, Number(1999.875), r.Shift, "want a regression with a difference of -0.25 and a shift of 1999.875")
+	require.Positive(t, r.ShiftInterval[0], "want a regression with a difference of -0.25 and a shift of 1999.875")
 	var table strings.Builder
 	c.Table(&table)
 	for _, text := range []string{table.String(), textOf(c), r.Sentence, fmt.Sprint(r.ShiftText())} {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -110,9 +111,10 @@ func TestSplitKeepsTheViolationsOfExcludedRuns(t *testing.T) {
 		return resultstest.ComparedRun{System: "memory", Verdict: results.StatusInvalid, Interrupted: true}
 	}))
 	a, b, err := split(all, nil, "system")
-	if err != nil || a.CountInvalid() != 0 || b.CountInvalid() != 1 || len(b.excluded) != 1 {
-		t.Errorf("got %s, %s and %v, want an invalid run in B", a.names(), b.names(), err)
-	}
+	assert.NoError(t, err, "want an invalid run in B")
+	assert.Zero(t, a.CountInvalid(), "want an invalid run in B")
+	assert.Equal(t, 1, b.CountInvalid(), "want an invalid run in B")
+	assert.Len(t, b.excluded, 1, "want an invalid run in B")
 }
 
 func FuzzParseBy(f *testing.F) {
@@ -121,8 +123,9 @@ func FuzzParseBy(f *testing.F) {
 	f.Fuzz(func(t *testing.T, lines string) {
 		by, err := ParseBy(strings.Split(lines, "\n"))
 		hasSides := by.values == nil || len(by.values) == 2
-		if err == nil && (by.name == "" || !hasSides) {
-			t.Errorf("got %+v, want a name and no or two values", by)
+		if err == nil {
+			assert.NotEmpty(t, by.name, "want a name and no or two values")
+			assert.True(t, hasSides, "want a name and no or two values")
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -43,8 +44,7 @@ func TestServingAllIsNeverWorseInThroughput(t *testing.T) {
 		result, err := Compare(side(c.a, c.arrivals), side(c.b, c.arrivals), false, m)
 		require.NoError(t, err)
 		got := result.Conclusion(result.Cells[0].Result(m.Name))
-		if !strings.HasPrefix(got, c.want) || result.Regression != (c.want == "worse") {
-			t.Errorf("%s: %s, want %s", c.name, got, c.want)
-		}
+		assert.True(t, strings.HasPrefix(got, c.want), "%s: %s, want %s", c.name, got, c.want)
+		assert.Equal(t, c.want == "worse", result.Regression, c.name)
 	}
 }

@@ -3,6 +3,7 @@ package compare
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -40,9 +41,8 @@ func TestAnUncertainZeroPassesNoGate(t *testing.T) {
 		require.NoError(t, err)
 		blind := c.ExplainTooFewRuns(m) != ""
 		differs := c.Cells[0].Result(m.Name).Differs
-		if blind != tc.blind || differs != tc.differs {
-			t.Errorf("%s: got blind %t and differs %t, want %t and %t", name, blind, differs, tc.blind, tc.differs)
-		}
+		assert.Equal(t, tc.blind, blind, name)
+		assert.Equal(t, tc.differs, differs, name)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/judge/measure"
@@ -94,9 +95,9 @@ func TestUsualUnclearGapsPassAComparisonThatDoesNotNameThem(t *testing.T) {
 	cell := outageCell(make([]float64, 6), make([]float64, 6))
 	cell.Only = []measure.Measure{m}
 	(&Comparison{Cells: []*Cell{cell}}).computeResults(nil)
-	if r := cell.Results[0]; r.Unknown || r.NotComparable == "" {
-		t.Errorf("got unknown=%t and the reason %q, want only a reason", r.Unknown, r.NotComparable)
-	}
+	r := cell.Results[0]
+	assert.False(t, r.Unknown, "want only a reason")
+	assert.NotEmpty(t, r.NotComparable, "want only a reason")
 }
 
 // Such a result must wait for more runs, which a gate does only with comparable ones.
@@ -135,9 +136,8 @@ func TestTwelveEqualCellsAreSeldomUnknown(t *testing.T) {
 		}
 	}
 	t.Logf("%d of %d comparisons are unknown, and %d without the correction", len(unknown), trials, len(uncorrected))
-	if len(unknown) > trials/100 || len(uncorrected) < trials/10 {
-		t.Error("want at most 1 %, and at least 10 %")
-	}
+	assert.LessOrEqual(t, len(unknown), trials/100, "want at most 1 %, and at least 10 %")
+	assert.GreaterOrEqual(t, len(uncorrected), trials/10, "want at most 1 %, and at least 10 %")
 }
 
 // At a low rate, a run that ends without a majority has a finite outage, which is a lower bound.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -87,9 +88,8 @@ func TestGateOnUndecidedRunsAndChecks(t *testing.T) {
 		{"A does not say which", inRuns(1, unnamed), inRuns(2, fails("durable")), 0, ""},
 	} {
 		got, text := gateStatus(t, tc.a.load(t), tc.b.load(t), "ttr")
-		if got != tc.want || !strings.Contains(text, tc.says) {
-			t.Errorf("%s: got the status %d, want %d, and %q in\n%s", tc.name, got, tc.want, tc.says, text)
-		}
+		assert.Equal(t, tc.want, got, tc.name)
+		assert.Contains(t, text, tc.says, tc.name)
 	}
 }
 
@@ -154,7 +154,7 @@ func TestRecoveryBeforeTheHealRanksAsZero(t *testing.T) {
 		}
 	}
 	c, err := Compare(before.load(t), before.load(t), false)
-	if err != nil || c.Cells[0].Result(measure.AfterHeal) != nil {
-		t.Errorf("without --measure: got %v, or a test of nothing but zeros", err)
+	if assert.NoError(t, err, "without --measure") {
+		assert.Nil(t, c.Cells[0].Result(measure.AfterHeal), "without --measure")
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -43,8 +44,7 @@ func TestWorkersAloneAreComparedByTheirStall(t *testing.T) {
 		require.NoError(t, err)
 		var text strings.Builder
 		c.Text(&text)
-		if c.Regression != tc.want || !strings.Contains(text.String(), tc.says) {
-			t.Errorf("%s: got regression=%t, want %t, and %q in\n%s", name, c.Regression, tc.want, tc.says, &text)
-		}
+		assert.Equal(t, tc.want, c.Regression, name)
+		assert.Contains(t, text.String(), tc.says, name)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -62,9 +63,9 @@ func TestARegressionIsDisturbedOnlyIfItsOtherRunsAreUsual(t *testing.T) {
 			cell.Runs[1][i].disturbances = []results.Disturbance{{Span: [2]float64{0, tc.seconds}, Excuses: true}}
 		}
 		CompareCells([]*Cell{cell})
-		if r := cell.Results[0]; !r.Regression || r.Disturbed != tc.want {
-			t.Errorf("%+v: got regression=%t and disturbed=%t", tc, r.Regression, r.Disturbed)
-		}
+		r := cell.Results[0]
+		assert.True(t, r.Regression, "%+v", tc)
+		assert.Equal(t, tc.want, r.Disturbed, "%+v", tc)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
@@ -47,9 +49,10 @@ func TestErrorRatesWithUnequalNodes(t *testing.T) {
 		slower.count(w.next(func(n int, s *settings) { unequalLeaders(n, s); s.timeout = 1.5 }).Baseline.Fails())
 	}
 	t.Logf("placebos: %+v; 50 %% slower: %+v", placebo, slower)
-	if placebo.failed > most || slower.percent() < 95 {
-		t.Errorf("want at most %d placebos to fail, and at least 95 %% of the slower nights", most)
-	}
+	assert.LessOrEqual(t, placebo.failed, most,
+		"want at most %d placebos to fail, and at least 95 %% of the slower nights", most)
+	assert.GreaterOrEqual(t, slower.percent(), 95.0,
+		"want at most %d placebos to fail, and at least 95 %% of the slower nights", most)
 }
 
 func BenchmarkNightlyGateWithUnequalNodes(b *testing.B) {
@@ -79,9 +82,9 @@ func TestHitsOnTheLeaderHaveTheirOwnBaseline(t *testing.T) {
 			})
 			b := x.Baseline
 			isNew := strings.Contains(fmt.Sprint(b.Notes), "the baseline has no hit on the leader")
-			if b.Fails() != (tc.timeout > 1) || isNew != tc.isNew || (b.Fails() && b.Changes[0].Difference[0] != '+') {
-				t.Errorf("night %d, %+v: got\n%s", w.count, tc, describe(x))
-			}
+			assert.Equal(t, tc.timeout > 1, b.Fails(), "%+v", tc)
+			assert.Equal(t, tc.isNew, isNew, "%+v", tc)
+			assert.False(t, b.Fails() && b.Changes[0].Difference[0] != '+', "%+v", tc)
 		}
 	}
 }

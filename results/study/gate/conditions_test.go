@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
@@ -98,8 +100,9 @@ func TestOtherWatchStreamsRestartOnlyTheirMeasures(t *testing.T) {
 			}))
 		}
 		hasNote := strings.Contains(says, "New baseline, as the watch streams")
-		if !strings.Contains(says, tc.want) || hasNote != (tc.clients > 1) {
-			t.Errorf("%d clients: want %q, and a note on any new baseline; got\n%s", tc.clients, tc.want, says)
-		}
+		assert.Contains(t, says, tc.want,
+			"%d clients: want %q, and a note on any new baseline; got\n%s", tc.clients, tc.want, says)
+		assert.Equal(t, tc.clients > 1, hasNote,
+			"%d clients: want %q, and a note on any new baseline; got\n%s", tc.clients, tc.want, says)
 	}
 }

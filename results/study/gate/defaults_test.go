@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -422,7 +424,8 @@ func TestUnknownChangesComeBeforeAdvisoryOnes(t *testing.T) {
 		s.repeats = 5
 		together(always, leaveStoreDown(5), errorsAt(2.9))(s)
 	})
-	if changes := x.Baseline.Changes; !changes[0].Unknown || !slices.ContainsFunc(changes, index.Change.IsWorse) {
-		t.Errorf("got %+v, want the unknown change, and then one that is worse", changes)
-	}
+	changes := x.Baseline.Changes
+	assert.True(t, changes[0].Unknown, "want the unknown change, and then one that is worse")
+	assert.True(t, slices.ContainsFunc(changes, index.Change.IsWorse),
+		"got %+v, want the unknown change, and then one that is worse", changes)
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -151,9 +153,9 @@ func TestErrorRates(t *testing.T) {
 	good, doubled := errorRates(t, seeds, noisyNights)
 	t.Logf("%.1f %% of %d good nights fail, and %.1f %% of %d with a doubling",
 		good.percent(), good.of, doubled.percent(), doubled.of)
-	if good.percent() > 3 || doubled.percent() < 95 || 2*doubled.of < 5*seeds {
-		t.Errorf("want at most 3 %%, and at least 95 %% of at least %d", 5*seeds/2)
-	}
+	assert.LessOrEqual(t, good.percent(), 3.0, "want at most 3 %%, and at least 95 %% of at least %d", 5*seeds/2)
+	assert.GreaterOrEqual(t, doubled.percent(), 95.0, "want at most 3 %%, and at least 95 %% of at least %d", 5*seeds/2)
+	assert.GreaterOrEqual(t, 2*doubled.of, 5*seeds, "want at most 3 %%, and at least 95 %% of at least %d", 5*seeds/2)
 }
 
 // withoutFault makes the target a cell without a fault, in a matrix without thresholds.
@@ -169,10 +171,9 @@ func TestErrorRatesOfTheDefaultGate(t *testing.T) {
 	t.Parallel()
 	for _, loop := range loops {
 		good, doubled := errorRates(t, 4, withoutFault(loop))
-		if good.percent() > 3 || doubled.percent() < 95 || doubled.of < 10 {
-			t.Errorf("%s: %+v good nights fail, and %+v with a doubling; want at most 3 %%, and 95 %% of at least 10",
-				loop, good, doubled)
-		}
+		assert.LessOrEqual(t, good.percent(), 3.0, "%s: want at most 3 %%, and 95 %% of at least 10", loop)
+		assert.GreaterOrEqual(t, doubled.percent(), 95.0, "%s: want at most 3 %%, and 95 %% of at least 10", loop)
+		assert.GreaterOrEqual(t, doubled.of, 10, "%s: want at most 3 %%, and 95 %% of at least 10", loop)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -208,9 +210,8 @@ func TestOneNoteSaysWhatTheGateCanFind(t *testing.T) {
 		}
 		w.next(night)
 		notes := w.next(night).Baseline.Notes
-		if len(notes) != min(1, len(want)) || !strings.Contains(strings.Join(notes, ""), want) {
-			t.Errorf("%d repeats: got the notes %q, want only %q", repeats, notes, want)
-		}
+		assert.Len(t, notes, min(1, len(want)), "%d repeats", repeats)
+		assert.Contains(t, strings.Join(notes, ""), want, "%d repeats", repeats)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
 
@@ -27,8 +29,7 @@ func TestSteadyLeasesRestartOnlyTheirConfigurations(t *testing.T) {
 				}
 			}))
 		}
-		if !strings.Contains(says, want) || strings.Contains(says, "Worse") == strings.Contains(says, "New baseline") {
-			t.Errorf("%s: want only %q, got\n%s", workload, want, says)
-		}
+		assert.Contains(t, says, want, workload)
+		assert.NotEqual(t, strings.Contains(says, "New baseline"), strings.Contains(says, "Worse"), workload)
 	}
 }

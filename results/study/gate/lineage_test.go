@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results/study/archive"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -103,9 +105,14 @@ func TestShardsPairTheVersionsOfTheirWholeFile(t *testing.T) {
 			if len(x.Baseline.Changes) > 0 {
 				got = x.Baseline.Changes[0]
 			}
-			if len(x.Cells) != 1 || got.Runs[0] != want || got.Waiting || x.Worst().Exit() != 0 {
-				t.Errorf("%s, then shard %d of %s: got %+v, want %d similar earlier runs", tc.before, i+1, tc.now, got, want)
-			}
+			assert.Len(t, x.Cells, 1,
+				"%s, then shard %d of %s: want %d similar earlier runs", tc.before, i+1, tc.now, want)
+			assert.Equal(t, want, got.Runs[0],
+				"%s, then shard %d of %s: want %d similar earlier runs", tc.before, i+1, tc.now, want)
+			assert.False(t, got.Waiting,
+				"%s, then shard %d of %s: want %d similar earlier runs", tc.before, i+1, tc.now, want)
+			assert.Zero(t, x.Worst().Exit(),
+				"%s, then shard %d of %s: want %d similar earlier runs", tc.before, i+1, tc.now, want)
 		}
 	}
 }
@@ -122,7 +129,8 @@ func TestVersionsThatTakeTurnsStayApart(t *testing.T) {
 			versions(name)(s)
 		})
 	}
-	if changes := x.Baseline.Changes; len(changes) == 0 || changes[0].Runs[0] != 2 {
-		t.Errorf("got %+v, want a comparison with the 2 earlier runs of etcd@a", changes)
+	changes := x.Baseline.Changes
+	if assert.NotEmpty(t, changes, "want a comparison with the 2 earlier runs of etcd@a") {
+		assert.Equal(t, 2, changes[0].Runs[0], "want a comparison with the 2 earlier runs of etcd@a")
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -49,8 +51,8 @@ func TestDefaultGate(t *testing.T) {
 				says += "\n" + c.Summary()
 			}
 		}
-		if got := x.Worst(); got != tc.want || !strings.Contains(says, tc.says) {
-			t.Errorf("%s: got %s, want %s and %q in\n%s", tc.name, got, tc.want, tc.says, says)
-		}
+		got := x.Worst()
+		assert.Equal(t, tc.want, got, tc.name)
+		assert.Contains(t, says, tc.says, tc.name)
 	}
 }

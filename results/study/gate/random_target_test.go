@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -157,9 +158,10 @@ func TestKillsOfThePinnedNodeHideNoLongerFailover(t *testing.T) {
 			}
 		}
 	}
-	if alarms > 1 || caught < seeds-1 {
-		t.Errorf("got %d alarms in %d good nights, and %d of %d tripled timeouts caught", alarms, 5*seeds, caught, seeds)
-	}
+	assert.LessOrEqual(t, alarms, 1,
+		"got %d alarms in %d good nights, and %d of %d tripled timeouts caught", alarms, 5*seeds, caught, seeds)
+	assert.GreaterOrEqual(t, caught, seeds-1,
+		"got %d alarms in %d good nights, and %d of %d tripled timeouts caught", alarms, 5*seeds, caught, seeds)
 }
 
 func TestFewPlaceboNightsFail(t *testing.T) {

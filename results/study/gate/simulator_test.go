@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
@@ -33,8 +35,8 @@ func TestSingleKeepAlivesRestartOnlyTheirConfigurations(t *testing.T) {
 				}
 			}))
 		}
-		if !strings.Contains(says, tc.want) || strings.Contains(says, "Worse") == strings.Contains(says, "New baseline") {
-			t.Errorf("%s after version %s: want only %q, got\n%s", tc.workload, tc.earlier, tc.want, says)
-		}
+		assert.Contains(t, says, tc.want, "%s after version %s", tc.workload, tc.earlier)
+		assert.NotEqual(t, strings.Contains(says, "New baseline"), strings.Contains(says, "Worse"),
+			"%s after version %s", tc.workload, tc.earlier)
 	}
 }

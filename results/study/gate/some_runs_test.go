@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -129,9 +131,8 @@ func TestANightWithSomeFarWorseRunsStaysOut(t *testing.T) {
 		}
 		x := next(nothing)
 		stayedOut := slices.ContainsFunc(x.Baseline.Changes, func(c index.Change) bool { return c.Runs[0] == 25 })
-		if stayedOut != (tc.want != 0) || x.Worst().Exit() != 0 {
-			t.Errorf("%s: the bad nights stayed out: %t; the next one says\n%s", tc.name, stayedOut, describe(x))
-		}
+		assert.Equal(t, tc.want != 0, stayedOut, tc.name)
+		assert.Zero(t, x.Worst().Exit(), tc.name)
 	}
 }
 

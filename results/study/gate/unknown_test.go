@@ -2,8 +2,9 @@ package gate
 
 import (
 	"fmt"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -128,8 +129,7 @@ func TestAGateThatCannotCompareDoesNotPass(t *testing.T) {
 				said += "  " + c.Summary() + "\n"
 			}
 		}
-		if got != tc.want || !strings.Contains(said, tc.says) {
-			t.Errorf("%s: got the statuses %s, want %s, and %q in\n%s", tc.name, got, tc.want, tc.says, said)
-		}
+		assert.Equal(t, tc.want, got, tc.name)
+		assert.Contains(t, said, tc.says, tc.name)
 	}
 }

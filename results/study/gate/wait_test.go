@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -137,9 +139,9 @@ func TestWaitingNights(t *testing.T) {
 		change := leaderHitsOf(x)
 		says := describe(x) + "\n" + change.Summary()
 		waitsUnasked := tc.says == passes && change.Waiting
-		if change.Runs != tc.runs || !strings.Contains(says, tc.says) || waitsUnasked {
-			t.Errorf("%s: got %v runs, want %v and %q in\n%s", tc.name, change.Runs, tc.runs, tc.says, says)
-		}
+		assert.Equal(t, tc.runs, change.Runs, tc.name)
+		assert.Contains(t, says, tc.says, tc.name)
+		assert.False(t, waitsUnasked, tc.name)
 	}
 }
 
@@ -164,7 +166,6 @@ func TestMissingRunsGetNoAdviceOnRepeats(t *testing.T) {
 		s.unfinishedRuns = 3
 	})
 	says := describe(x)
-	if strings.Contains(says, "repeats") || !strings.Contains(says, "some are unfinished") {
-		t.Errorf("got\n%s\nwant a note on unfinished runs, and no advice", says)
-	}
+	assert.NotContains(t, says, "repeats", "got\n%s\nwant a note on unfinished runs, and no advice", says)
+	assert.Contains(t, says, "some are unfinished", "got\n%s\nwant a note on unfinished runs, and no advice", says)
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
@@ -44,8 +46,7 @@ func TestOtherNodesOfWorkersRestartOnlyTheirMeasures(t *testing.T) {
 			want = "1 regressions"
 		}
 		hasNote := strings.Contains(says, "New baseline, as the workers")
-		if !strings.Contains(says, want) || hasNote != tc.restarts {
-			t.Errorf("%+v: want %q, and a note on any new baseline; got\n%s", tc, want, says)
-		}
+		assert.Contains(t, says, want, "%+v: want %q, and a note on any new baseline; got\n%s", tc, want, says)
+		assert.Equal(t, tc.restarts, hasNote, "%+v: want %q, and a note on any new baseline; got\n%s", tc, want, says)
 	}
 }

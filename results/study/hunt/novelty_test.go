@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -88,9 +89,8 @@ func TestPicker(t *testing.T) {
 	varied := map[uint64]int{}
 	for i, try := range all {
 		if !try.Varied() {
-			if try.Seed != uint64(i+1) || len(try.Flags()) != 1 {
-				t.Errorf("run %d is %v", i+1, try)
-			}
+			assert.Equal(t, uint64(i+1), try.Seed, "run %d is %v", i+1, try)
+			assert.Len(t, try.Flags(), 1, "run %d is %v", i+1, try)
 			continue
 		}
 		varied[try.Seed]++
@@ -98,9 +98,11 @@ func TestPicker(t *testing.T) {
 			t.Errorf("%v: the faults are not within the load", try.Flags())
 		}
 	}
-	if n := varied[1] + varied[rare]; n < 10 || n > 30 || len(varied) != 2 || varied[rare] < 5 {
-		t.Errorf("varied by seed: %v", varied)
-	}
+	n := varied[1] + varied[rare]
+	assert.GreaterOrEqual(t, n, 10, "varied by seed")
+	assert.LessOrEqual(t, n, 30, "varied by seed")
+	assert.Len(t, varied, 2, "varied by seed")
+	assert.GreaterOrEqual(t, varied[rare], 5, "varied by seed")
 	if !slices.Equal(all, pick()) {
 		t.Error("the same hunt picks other runs")
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -81,14 +82,16 @@ func TestRunsFitTheirArea(t *testing.T) {
 	for _, try := range play(t, parsed(t, nil), 300, newIn("pause")) {
 		area := in.Areas[slices.IndexFunc(in.Areas, func(a matrix.Area) bool { return a.Name == try.Area })]
 		own := len(try.Faults) - len(area.Always)
-		if _, err := try.Plan(); err != nil || !(drawing{Area: area}).has(try) || own < 1 || own > area.Most {
-			t.Errorf("%v: %v", try.Arguments(), err)
-		}
+		_, err := try.Plan()
+		assert.NoError(t, err)
+		assert.True(t, (drawing{Area: area}).has(try))
+		assert.GreaterOrEqual(t, own, 1)
+		assert.LessOrEqual(t, own, area.Most)
 		for _, f := range try.Faults {
 			with[faultName(f.Entry)]++
-			if f.At < time.Second || f.At+f.For > 9*time.Second || strings.Count(f.String(), "target=") > 1 {
-				t.Errorf("%v: fault %v", try.Arguments(), f)
-			}
+			assert.GreaterOrEqual(t, f.At, time.Second)
+			assert.LessOrEqual(t, f.At+f.For, 9*time.Second)
+			assert.LessOrEqual(t, strings.Count(f.String(), "target="), 1)
 		}
 	}
 	if with["ring"] < 30 { // which needs five nodes
@@ -102,9 +105,10 @@ func TestTheCommandOfARunWithAHiddenFaultIsAccepted(t *testing.T) {
 		try.Faults = []Fault{
 			{Entry: "leader", At: time.Second, For: 2 * time.Second}, {Entry: "pause", At: at, For: time.Second},
 		}
-		if _, err := try.Plan(); err != nil || slices.Contains(try.Arguments(), "--allow-overlap=true") != want {
-			t.Errorf("got the arguments %q and %v, want --allow-overlap: %t", try.Arguments(), err, want)
-		}
+		_, err := try.Plan()
+		assert.NoError(t, err, "want --allow-overlap: %t", want)
+		assert.Equal(t, want, slices.Contains(try.Arguments(), "--allow-overlap=true"),
+			"want --allow-overlap: %t", want)
 	}
 }
 
@@ -140,9 +144,11 @@ func TestPrefersWhatShowedSomethingNew(t *testing.T) {
 	}
 	inB := func(t Try) bool { return t.Area == "b" }
 	paused := func(t Try) bool { return slices.Contains(t.faultNames(), "pause") }
-	if blind, led := share(newIn(""), inB), share(newIn("compact"), inB); blind > 0.6 || led < 0.7 {
-		t.Errorf("area b has %.2f of the runs where nothing is new, and %.2f where all of its own is", blind, led)
-	}
+	blind, led := share(newIn(""), inB), share(newIn("compact"), inB)
+	assert.LessOrEqual(t, blind, 0.6,
+		"area b has %.2f of the runs where nothing is new, and %.2f where all of its own is", blind, led)
+	assert.GreaterOrEqual(t, led, 0.7,
+		"area b has %.2f of the runs where nothing is new, and %.2f where all of its own is", blind, led)
 	if blind, led := share(newIn(""), paused), share(newIn("pause"), paused); led < blind+0.08 {
 		t.Errorf("pause is in %.2f of the runs where nothing is new, and in %.2f where all of its own is", blind, led)
 	}
@@ -215,9 +221,8 @@ func TestEveryValueMustFit(t *testing.T) {
 	for from, to := range map[string]string{"watch]": "wach]", "system: etcd": "system: [etcd, ectd]", `["", 2s]`: `["", banana]`, "[3, 5]": "3"} {
 		s, err := matrix.ParseSpace("test", []byte(strings.Replace(twoAreas, from, to, 1)))
 		require.NoError(t, err)
-		if _, err := Samples(s.Areas[0]); err == nil || !strings.Contains(err.Error(), "fits none") {
-			t.Errorf("%s: %v", to, err)
-		}
+		_, err = Samples(s.Areas[0])
+		assert.ErrorContains(t, err, "fits none", to)
 	}
 }
 
@@ -260,8 +265,8 @@ func TestClock(t *testing.T) {
 		}
 	}
 	want := fmt.Sprintf("Real runs: 450, in %.2f hours by the clock; their lengths add up to 2.50 hours. Simulated runs: 50.", float64(len(busy))/3600)
-	if s.Clock != time.Duration(len(busy))*time.Second || s.Hours() != want {
-		t.Errorf("%v, want %d s\n got %s\nwant %s", s.Clock, len(busy), s.Hours(), want)
+	if assert.Equal(t, time.Duration(len(busy))*time.Second, s.Clock) {
+		assert.Equal(t, want, s.Hours())
 	}
 }
 
@@ -279,8 +284,8 @@ func TestProjectFiles(t *testing.T) {
 		}
 	}
 	text, err := os.ReadFile("scripts/studies/search/search.state.yaml")
-	if err != nil || parsed(t, text).Runs == 0 {
-		t.Errorf("the state has no runs: %v", err)
+	if assert.NoError(t, err, "the state has no runs") {
+		assert.NotZero(t, parsed(t, text).Runs, "the state has no runs")
 	}
 }
 

@@ -3,9 +3,9 @@ package matrix
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -58,26 +58,24 @@ func TestStoredMatrixKeepsItsCells(t *testing.T) {
 			want = whole
 		}
 		isSame := func(a, b *Cell) bool { return a.Same(b) && a.Name == b.Name && len(a.Limits()) == 1 }
-		if err != nil || !slices.EqualFunc(got, want, isSame) {
-			t.Errorf("%s: got %d cells and %v, want the %d stored ones with their threshold",
-				tc.name, len(got), err, len(want))
-		}
+		assert.NoError(t, err, "%s: want the %d stored ones with their threshold", tc.name, len(want))
+		assert.True(t, slices.EqualFunc(got, want, isSame),
+			"%s: got %d cells and %v, want the %d stored ones with their threshold", tc.name, len(got), err, len(want))
 	}
 }
 
 func TestOnlyAStoredFileHasTheFormerNameOfAFlag(t *testing.T) {
 	const text = basisHead + "fault: none\nflags: {endpoints: pinned}"
-	if _, err := Parse("m.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), `now called "balance"`) {
-		t.Errorf("a new file: got %v, want a refusal with the flag's name", err)
-	}
+	_, err := Parse("m.yaml", []byte(text))
+	assert.ErrorContains(t, err, `now called "balance"`, "a new file: want a refusal with the flag's name")
 	f, err := ParseStored("m.yaml", []byte(text))
 	require.NoError(t, err)
 	cells, err := f.Cells()
 	require.NoError(t, err)
 	require.NoError(t, f.Plan(cells))
-	if args := cells[0].Arguments(); !cells[0].Plan().Setting.Pinned || !slices.Contains(args, "--balance=pinned") {
-		t.Errorf("a stored file: got %q, want pinned clients", args)
-	}
+	args := cells[0].Arguments()
+	assert.True(t, cells[0].Plan().Setting.Pinned, "a stored file: want pinned clients")
+	assert.Contains(t, args, "--balance=pinned", "a stored file: want pinned clients")
 }
 
 func TestEditedIndexIsRefused(t *testing.T) {

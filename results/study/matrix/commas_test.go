@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
@@ -28,8 +29,8 @@ func TestListsWithMixedCommasAreRefusedUnlessStored(t *testing.T) {
 	} {
 		text := "{system: etcd, topology: wan, workload: uniform, fault: none,\n flags: {" + flags + "}}"
 		_, err := matrix.Parse("m.yaml", []byte(text))
-		if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
-			t.Errorf("%s: got %v, want %q", flags, err, want)
+		if assert.Equal(t, want == "", err == nil, flags) {
+			assert.False(t, err != nil && !strings.Contains(err.Error(), want), "%s: got %v, want %q", flags, err, want)
 		}
 		if _, err := matrix.ParseStored("m.yaml", []byte(text)); err != nil {
 			t.Errorf("%s, as stored: %v", flags, err)
@@ -44,14 +45,14 @@ func TestOnlyAStoredFileMayHaveAFormerEncoding(t *testing.T) {
 		unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
 	} {
 		content, _ := e.NewEncoder().Bytes([]byte(text))
-		if _, err := matrix.Parse("m.yaml", content); err == nil || !strings.Contains(err.Error(), "save it as UTF-8") {
-			t.Errorf("%v: got %v, want a refusal", e, err)
-		}
+		_, err := matrix.Parse("m.yaml", content)
+		assert.ErrorContains(t, err, "save it as UTF-8", "%v", e)
 		f, err := matrix.ParseStored("m.yaml", content)
 		require.NoError(t, err, "%v, as stored", e)
 		cells, err := f.Cells()
-		if err != nil || cells[0].Flags["client-regions"][0] != "zürich" || string(f.Text) != string(content) {
-			t.Errorf("%v, as stored: got %v, %v and the text %q", e, cells, err, f.Text)
+		if assert.NoError(t, err, "%v, as stored", e) {
+			assert.Equal(t, "zürich", cells[0].Flags["client-regions"][0], "%v, as stored", e)
+			assert.Equal(t, string(content), string(f.Text), "%v, as stored", e)
 		}
 	}
 }

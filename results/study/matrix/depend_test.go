@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -20,9 +21,10 @@ thresholds: ["ttr < 9s", {where: {kill-n: 2}, limits: [ttr < 2 elections, good d
 	for _, c := range cells {
 		nodes, _ := c.Value("number-nodes")
 		kill, _ := c.Value("kill-n")
-		if target, _ := c.Value("fault-target"); target != "majority" || kill != map[string]string{"3": "1", "5": "2", "7": "3"}[nodes] {
-			t.Errorf("%s of %s nodes are killed, target %s", kill, nodes, target)
-		}
+		target, _ := c.Value("fault-target")
+		assert.Equal(t, "majority", target, "%s of %s nodes are killed, target %s", kill, nodes, target)
+		assert.Equal(t, map[string]string{"3": "1", "5": "2", "7": "3"}[nodes], kill,
+			"%s of %s nodes are killed, target %s", kill, nodes, target)
 		var limits []string
 		for _, l := range c.Limits() {
 			limits = append(limits, l.Text)
@@ -38,16 +40,16 @@ thresholds: ["ttr < 9s", {where: {kill-n: 2}, limits: [ttr < 2 elections, good d
 	}
 	all := map[uint64]bool{}
 	for what, of := range seeds {
-		if len(of) != 2 || of[0] != of[1] || all[of[0]] {
-			t.Errorf("%s: seeds %v", what, of)
+		if assert.Len(t, of, 2, what) {
+			assert.Equal(t, of[1], of[0], what)
+			assert.False(t, all[of[0]], "%s: seeds %v", what, of)
 		}
 		all[of[0]] = true
 	}
 	for text, want := range map[string]string{"pair: fault-at": "sets no fault-at", `thresholds: ["ttr > "]`: "want a measure", "thresholds: [{limits: speed < 1}]": `unknown measure "speed"`} {
 		_, err := Parse("m.yaml", []byte("system: etcd\ntopology: simple\nworkload: uniform\nfault: none\n"+text+"\n"))
-		if err == nil || !strings.Contains(err.Error(), want) || !strings.HasPrefix(err.Error(), "m.yaml:5: ") {
-			t.Errorf("%s: %v", text, err)
-		}
+		assert.ErrorContains(t, err, want, text)
+		assert.True(t, strings.HasPrefix(err.Error(), "m.yaml:5: "), "%s: %v", text, err)
 	}
 	if !slices.Contains(f.names(), "kill-n") {
 		t.Error("kill-n is no name of the file")

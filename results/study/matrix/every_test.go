@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -54,9 +55,9 @@ func TestAllFaults(t *testing.T) {
 			want = append(want, w.Name)
 		}
 	}
-	if got := faultsOf(cells); len(want) < 10 || !slices.Equal(got, want) {
-		t.Errorf("all is %q, and a plan is made of %q", got, want)
-	}
+	got := faultsOf(cells)
+	assert.GreaterOrEqual(t, len(want), 10, "all is %q, and a plan is made of %q", got, want)
+	assert.True(t, slices.Equal(got, want), "all is %q, and a plan is made of %q", got, want)
 	if got := f.Notes(); len(left) < 3 || !slices.Equal(got, left) {
 		t.Errorf("notes\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(left, "\n"))
 	}
@@ -96,14 +97,13 @@ func TestAllHidesNoMistake(t *testing.T) {
 		require.NoError(t, err)
 		all, err := f.Cells()
 		require.NoError(t, err)
-		if err := f.Plan(all); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s gave %v", text, err)
-		}
+		err = f.Plan(all)
+		assert.ErrorContains(t, err, want, "%s gave %v", text, err)
 	}
 	_, cells := parsed(t, nodes+", exclude: [{fault: [no-quorum-leader, constrained], number-nodes: 7}]}")
-	if got := faultsOf(cells); got[0] != "leader" || len(cells) != 2*len(got)-2 {
-		t.Errorf("%d cells of %q", len(cells), got)
-	}
+	got := faultsOf(cells)
+	assert.Equal(t, "leader", got[0])
+	assert.Len(t, cells, 2*len(got)-2)
 }
 
 func TestAllLeavesTheSpikeOutOfCellsThatRefuseIt(t *testing.T) {
@@ -114,9 +114,9 @@ func TestAllLeavesTheSpikeOutOfCellsThatRefuseIt(t *testing.T) {
 	} {
 		f, cells := parsed(t, "{system: etcd, topology: simple, fault: all, repeats: 2, "+axes+"}")
 		cells = slices.DeleteFunc(cells, func(c *Cell) bool { return c.Args.Fault != "load-spike" })
-		if err := f.Plan(cells); err != nil || len(cells) != want {
-			t.Errorf("%s: got %d cells with a spike (%v), want %d", axes, len(cells), err, want)
-		}
+		err := f.Plan(cells)
+		assert.NoError(t, err, axes)
+		assert.Len(t, cells, want, axes)
 		if notes := strings.Join(f.Notes(), "\n"); !strings.Contains(notes, "leaves out load-spike") {
 			t.Errorf("%s: got the notes %q, want one on load-spike", axes, notes)
 		}
@@ -162,8 +162,10 @@ expect: {invalid: [{fault: new-fault}]}
 `)
 	for _, c := range cells {
 		w := c.Args.Fault
-		if w == "corrupt-data" || w == "leader" || (len(c.Limits()) == 1) != (w == "pause") || c.MustFail != (w == newFault) {
-			t.Errorf("%s: limits %v, must fail %t", c.Name, c.Limits(), c.MustFail)
+		assert.NotEqual(t, "corrupt-data", w)
+		assert.NotEqual(t, "leader", w)
+		if assert.Equal(t, w == "pause", len(c.Limits()) == 1, c.Name) {
+			assert.Equal(t, w == newFault, c.MustFail, c.Name)
 		}
 	}
 }
@@ -200,17 +202,18 @@ include:
 		trial := w.New(pflag.NewFlagSet("", pflag.ContinueOnError)).(reckon.Trialer).Trial()
 		want := plan.Flags{"number-nodes": {"3"}, "failure-timeout": {"500ms"}, "duration": {"9s"}}
 		maps.Copy(want, trial.Flags)
-		if load := cmp.Or(trial.Workload, "uniform"); c.Args.Workload != load || !maps.EqualFunc(c.Flags, want, slices.Equal) || c.MustFail != trial.Invalid {
-			t.Errorf("%s under %s with %v, must fail %t; want %s, %v, %t", c.Args.Fault, c.Args.Workload, c.Flags, c.MustFail, load, want, trial.Invalid)
-		}
+		load := cmp.Or(trial.Workload, "uniform")
+		assert.Equal(t, load, c.Args.Workload, c.Args.Fault)
+		assert.True(t, maps.EqualFunc(c.Flags, want, slices.Equal),
+			"%s under %s with %v, must fail %t; want %s, %v, %t", c.Args.Fault, c.Args.Workload, c.Flags, c.MustFail, load, want, trial.Invalid)
+		assert.Equal(t, trial.Invalid, c.MustFail, c.Args.Fault)
 	}
 	want := map[string]int{"add-learner": 2, "change-keys": 2, "churn": 2, "constrained": 2, "corrupt-data": 2, "cut": 2, "cut-region": 2, "downgrade": 2, "drop-replies": 2, "drop-requests": 2, "expire-certificate": 2, "kill-worker": 2, "lose-quorum": 2, "lose-region": 2, "no-quorum-leader": 2, "quorum-loss": 2, "reconfigure": 2, "replace-member": 2, "revoke-leases": 2, "rewrite-keys": 2, "ring": 2, "rotate-ca": 2, "shape": 2, "timeline": 1, "upgrade": 2, "watch-gap": 2}
 	if !maps.Equal(tried, want) {
 		t.Errorf("tried are %v, want %v", tried, want)
 	}
-	if _, err := Parse("m.yaml", []byte(strings.Replace(text, "true", "maybe", 1))); err == nil || err.Error() != "m.yaml:7: trials maybe: want true or false" {
-		t.Errorf("trials: maybe gave %v", err)
-	}
+	_, err := Parse("m.yaml", []byte(strings.Replace(text, "true", "maybe", 1)))
+	assert.EqualError(t, err, "m.yaml:7: trials maybe: want true or false", "trials")
 }
 
 func TestAllIsRefused(t *testing.T) {
@@ -226,8 +229,8 @@ func TestAllIsRefused(t *testing.T) {
 		if err == nil {
 			_, err = f.Cells()
 		}
-		if err == nil || !strings.HasPrefix(err.Error(), tc.want) {
-			t.Errorf("%s\ngave %v\nwant %s", tc.text, err, tc.want)
+		if assert.Error(t, err, "%s\ngave %v\nwant %s", tc.text, err, tc.want) {
+			assert.True(t, strings.HasPrefix(err.Error(), tc.want), "%s\ngave %v\nwant %s", tc.text, err, tc.want)
 		}
 	}
 	for _, name := range []string{allFaults, otherFaults} {
@@ -263,9 +266,10 @@ func checkTakesNewFault(t *testing.T, file string, want ...string) {
 		}
 		return all
 	}
-	if a, b := arguments(with), arguments(without); len(b) < 50 || !slices.Equal(a, b) {
-		t.Errorf("%d cells of named faults, and %d where no others are asked for", len(a), len(b))
-	}
+	a, b := arguments(with), arguments(without)
+	assert.GreaterOrEqual(t, len(b), 50,
+		"%d cells of named faults, and %d where no others are asked for", len(a), len(b))
+	assert.True(t, slices.Equal(a, b), "%d cells of named faults, and %d where no others are asked for", len(a), len(b))
 	var got []string
 	for _, c := range with {
 		if c.Args.Fault == newFault {
@@ -286,9 +290,9 @@ func TestAllHasTheFaultsThatTakeItsFlags(t *testing.T) {
 		"{cut: link-down}": "intermittent-full",
 	} {
 		_, cells := parsed(t, "system: etcd\ntopology: simple\nworkload: uniform\nfault: all\nflags: "+flags)
-		if got := faultsOf(cells); !slices.Contains(got, fault) || !slices.Contains(got, "none") {
-			t.Errorf("with %s: got %q, want %s and none among them", flags, got, fault)
-		}
+		got := faultsOf(cells)
+		assert.Contains(t, got, fault, "with %s: want %s and none among them", flags, fault)
+		assert.Contains(t, got, "none", "with %s: want %s and none among them", flags, fault)
 	}
 }
 
@@ -298,8 +302,8 @@ func TestShapeTakesATargetOnlyWithoutEnds(t *testing.T) {
 	for ends, want := range map[string]int{
 		"": 4, `, fault-between: "n1,n3"`: 3, ", fault-from: n1": 3, ", fault-to: n1": 3,
 	} {
-		if _, cells, err := planText(t, head+ends+"}"); err != nil || len(cells) != want {
-			t.Errorf("with %q: got %d cells (%v), want %d", ends, len(cells), err, want)
-		}
+		_, cells, err := planText(t, head+ends+"}")
+		assert.NoError(t, err, "with %q", ends)
+		assert.Len(t, cells, want, "with %q", ends)
 	}
 }

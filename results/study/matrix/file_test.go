@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -67,9 +68,9 @@ func TestShardsPartition(t *testing.T) {
 					n++
 				}
 			}
-			if fair := len(cells) / of; n < fair || n > fair+1 {
-				t.Errorf("shard %d/%d has %d of %d cells", i, of, n, len(cells))
-			}
+			fair := len(cells) / of
+			assert.GreaterOrEqual(t, n, fair, "shard %d/%d has %d of %d cells", i, of, n, len(cells))
+			assert.LessOrEqual(t, n, fair+1, "shard %d/%d has %d of %d cells", i, of, n, len(cells))
 		}
 		for _, c := range cells {
 			if in[c.Name] != 1 {
@@ -141,9 +142,11 @@ func TestArraysOfJobs(t *testing.T) {
 		if err != nil {
 			got = "error: " + err.Error()
 		}
-		if !strings.HasPrefix(got, tc.want) || !strings.Contains(said.String(), tc.said) || tc.said == "" && said.Len() > 0 {
-			t.Errorf("--shard %q with %s: %s, and %q; want %s, and %q", tc.given, tc.env, got, said.String(), tc.want, tc.said)
-		}
+		assert.True(t, strings.HasPrefix(got, tc.want),
+			"--shard %q with %s, %s, %s, %q", tc.given, tc.env, got, tc.want, tc.said)
+		assert.Contains(t, said.String(), tc.said, "--shard %q with %s", tc.given, tc.env)
+		assert.False(t, tc.said == "" && said.Len() > 0,
+			"--shard %q with %s, %s, %s, %q", tc.given, tc.env, got, tc.want, tc.said)
 	}
 }
 
@@ -195,17 +198,16 @@ func TestYAMLThatIsRefused(t *testing.T) {
 		{strings.Replace(small, "duration:", "result-location:", 1), `m.yaml:6: flags: "result-location" cannot be set by a matrix file`},
 	} {
 		_, err := Parse("m.yaml", []byte(tc.text))
-		if err == nil || !strings.HasPrefix(err.Error(), tc.want) {
-			t.Errorf("%q gave\n%v, want\n%s", tc.text, err, tc.want)
+		if assert.Error(t, err, "%q gave\n%v, want\n%s", tc.text, err, tc.want) {
+			assert.True(t, strings.HasPrefix(err.Error(), tc.want), "%q gave\n%v, want\n%s", tc.text, err, tc.want)
 		}
 	}
 	_, err := Parse("m.yaml", []byte(strings.NewReplacer("[1, 3]", "[1, 3, 5, 7, 9, 11]", "repeats: 2", "repeats: 10000").Replace(small)))
 	require.NoError(t, err)
 	f, err := Parse("m.yaml", []byte(strings.NewReplacer("[1, 3]", "[1, 2, 3, 4, 5, 6]", "repeats: 2", "repeats: 10000").Replace(small)))
 	require.NoError(t, err)
-	if _, err := f.Cells(); err == nil || !strings.Contains(err.Error(), "more than 100000 cells") {
-		t.Errorf("120000 cells gave %v", err)
-	}
+	_, err = f.Cells()
+	assert.ErrorContains(t, err, "more than 100000 cells")
 }
 
 func FuzzParse(f *testing.F) {
@@ -243,8 +245,10 @@ thresholds:
 		if c.Args.System == "memory" {
 			want = map[string]float64{"1": 200, "3": 50}[c.Flags["number-nodes"][0]]
 		}
-		if got := c.Limits(); len(got) != 2 || got[1].Limit != want || got[0].Limit != 90 {
-			t.Errorf("%s: %v", c.Name, got)
+		got := c.Limits()
+		if assert.Len(t, got, 2) {
+			assert.Equal(t, want, got[1].Limit)
+			assert.Equal(t, 90.0, got[0].Limit)
 		}
 	}
 }
@@ -259,10 +263,13 @@ fault: [none, kill-n]
 flags: {duration: 5s, pcap: yes, wan-regions: "tokyo,london,madrid,dallas,sydney", kill-n: majority}
 exclude: {fault: none}
 `)
-	if len(cells) != 1 || cells[0].Args.Fault != "kill-n" {
-		t.Fatalf("%d cells, want the one that is not excluded", len(cells))
-	}
-	if p := cells[0].Plan(); !p.Options.Pcap || len(p.Members) != 5 || p.Flags["kill-n"][0] != "3" {
-		t.Errorf("packets are recorded %v, %d members, %v of them killed", p.Options.Pcap, len(p.Members), p.Flags["kill-n"])
-	}
+	require.Len(t, cells, 1, "want the one that is not excluded")
+	require.Equal(t, "kill-n", cells[0].Args.Fault, "want the one that is not excluded")
+	p := cells[0].Plan()
+	assert.True(t, p.Options.Pcap,
+		"packets are recorded %v, %d members, %v of them killed", p.Options.Pcap, len(p.Members), p.Flags["kill-n"])
+	assert.Len(t, p.Members, 5,
+		"packets are recorded %v, %d members, %v of them killed", p.Options.Pcap, len(p.Members), p.Flags["kill-n"])
+	assert.Equal(t, "3", p.Flags["kill-n"][0],
+		"packets are recorded %v, %d members, %v of them killed", p.Options.Pcap, len(p.Members), p.Flags["kill-n"])
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -43,9 +44,9 @@ func TestRepeatsTakeTheLeadersInTurn(t *testing.T) {
 		farFirst + "[10ms, 160ms]}\nrepeats: 3":              "n2,n3,n2,n2,n3,n2",
 	} {
 		_, cells, err := planText(t, wanHead+text)
-		if got := firstLeaders(cells); err != nil || got != want {
-			t.Errorf("%s: got %s (%v), want %s", text, got, err, want)
-		}
+		got := firstLeaders(cells)
+		assert.NoError(t, err, text)
+		assert.Equal(t, want, got, text)
 		for _, c := range cells {
 			if has := slices.Contains(c.Arguments(), "--prefer-leader="+c.FirstLeader); has != (c.FirstLeader != "") {
 				t.Errorf("%s: got the arguments %v for the leader %q", text, c.Arguments(), c.FirstLeader)
@@ -136,9 +137,10 @@ func TestOnlyNewMatricesWithoutAGateHaveBlocksByDefault(t *testing.T) {
 			again, err := f.Cells()
 			require.NoError(t, err)
 			require.NoError(t, f.Plan(again))
-			if c := again[0]; (c.Block != "") != had || c.Seed != cells[0].Seed || c.Name != cells[0].Name {
-				t.Errorf("%q, begun with blocks: %v: got %+v, want that, and the same seed and name", text, had, c)
-			}
+			c := again[0]
+			assert.Equal(t, had, c.Block != "", "%q, begun with blocks: want that, and the same seed and name", text)
+			assert.Equal(t, cells[0].Seed, c.Seed, "%q, begun with blocks: want that, and the same seed and name", text)
+			assert.Equal(t, cells[0].Name, c.Name, "%q, begun with blocks: want that, and the same seed and name", text)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package matrix
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -11,7 +12,10 @@ func TestLooseYAMLIsRead(t *testing.T) {
 	const text = "system: etcd\ntopology: simple\nworkload: uniform\nfault: \"leader\"# a comment\n"
 	f, err := Parse("m.yaml", []byte(text))
 	require.NoError(t, err)
-	if cells, err := f.Cells(); err != nil || len(cells) != 1 || cells[0].Args.Fault != "leader" {
-		t.Errorf("got %v and %v, want one cell with the fault leader", cells, err)
+	cells, err := f.Cells()
+	if assert.NoError(t, err, "want one cell with the fault leader") {
+		if assert.Len(t, cells, 1, "want one cell with the fault leader") {
+			assert.Equal(t, "leader", cells[0].Args.Fault, "want one cell with the fault leader")
+		}
 	}
 }

@@ -3,6 +3,7 @@ package matrix
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -46,7 +47,8 @@ func BenchmarkPlan(b *testing.B) {
 }
 
 func TestShardAll(t *testing.T) {
-	if s, err := ParseShard("all"); err != nil || s != (Shard{}) || !s.Has(&Cell{Order: 3}) {
-		t.Errorf("%v, %v", s, err)
-	}
+	s, err := ParseShard("all")
+	assert.NoError(t, err)
+	assert.Equal(t, Shard{}, s)
+	assert.True(t, s.Has(&Cell{Order: 3}), "s %v, err %v", s, err)
 }

@@ -1,9 +1,9 @@
 package matrix
 
 import (
-	"regexp"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestMistakesInAFile(t *testing.T) {
@@ -36,8 +36,9 @@ func TestMistakesInAFile(t *testing.T) {
 		if err == nil {
 			_, err = f.Cells()
 		}
-		if err == nil || strings.Contains(err.Error(), "\n") || !regexp.MustCompile(c.pattern).MatchString(err.Error()) {
-			t.Errorf("%q: got %v, want one line with %s", c.text, err, c.pattern)
+		if assert.Error(t, err, "%q: want one line with %s", c.text, c.pattern) {
+			assert.NotContains(t, err.Error(), "\n", "%q: want one line with %s", c.text, c.pattern)
+			assert.Regexp(t, c.pattern, err.Error(), "%q: want one line with %s", c.text, c.pattern)
 		}
 	}
 }

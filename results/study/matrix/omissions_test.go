@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -49,9 +50,9 @@ func TestEntriesApplyAFlagOnlyToCellsThatTakeIt(t *testing.T) {
 		for _, c := range cells {
 			faults = append(faults, c.Args.Fault)
 		}
-		if got := strings.Join(faults, " "); got != tc.want || len(f.Notes()) > 0 {
-			t.Errorf("%s: got %q and the notes %q, want %q and none", tc.keys, got, f.Notes(), tc.want)
-		}
+		got := strings.Join(faults, " ")
+		assert.Equal(t, tc.want, got, tc.keys)
+		assert.Empty(t, f.Notes(), tc.keys)
 	}
 }
 
@@ -68,9 +69,7 @@ func TestEntriesWithoutEffectAreRefused(t *testing.T) {
 		if err == nil {
 			_, err = f.Cells()
 		}
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want %q", keys, err, want)
-		}
+		assert.ErrorContains(t, err, want, keys)
 	}
 }
 
@@ -107,10 +106,10 @@ func TestStoredMatrixKeepsItsCellsUnderOtherRules(t *testing.T) {
 		f.Simulated = true
 		got, err := f.Restore(former.Basis(), stored, len(stored))
 		notes := strings.Join(f.Notes(), "\n")
-		if err != nil || !slices.Equal(got, stored) || !strings.Contains(notes, "keeps the cells with which it began") {
-			t.Errorf("%s: got %d cells, %v and the notes %.200q, want the stored ones and a note",
-				text, len(got), err, notes)
-		}
+		assert.NoError(t, err, "%s: want the stored ones and a note", text)
+		assert.True(t, slices.Equal(got, stored),
+			"%s: got %d cells, %v and the notes %.200q, want the stored ones and a note", text, len(got), err, notes)
+		assert.Contains(t, notes, "keeps the cells with which it began", "%s: want the stored ones and a note", text)
 	}
 }
 
@@ -150,9 +149,8 @@ func TestACellBesideACorrectedOneKeepsItsNameAndSeed(t *testing.T) {
 	const keys = "topology: [star, wan], fault: kill-n, flags: {wan-regions: 'a,b,c,d,e', link-latency: 5ms, kill-n: "
 	_, got := plannedFile(t, keys+"minority}")
 	_, want := plannedFile(t, keys+"2}") // as earlier releases read it
-	if got[1].Name != want[1].Name || got[1].Seed != want[1].Seed {
-		t.Errorf("got %s with seed %d, want %s with %d", got[1].Name, got[1].Seed, want[1].Name, want[1].Seed)
-	}
+	assert.Equal(t, want[1].Name, got[1].Name)
+	assert.Equal(t, want[1].Seed, got[1].Seed)
 }
 
 func TestAFileMayNameTheCellThatCountedOtherRegions(t *testing.T) {

@@ -2,8 +2,9 @@ package matrix
 
 import (
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestErrorsOfAFileHaveNoSecrets(t *testing.T) {
@@ -20,9 +21,9 @@ func TestErrorsOfAFileHaveNoSecrets(t *testing.T) {
 			t.Fatalf("%s: got no error", rest)
 		}
 		got := err.Error()
-		if strings.Contains(got, "Q7Q") || strings.Contains(got, "made up") || !strings.Contains(got, "=REDACTED") {
-			t.Errorf("%s: got %s, want the commands masked", rest, got)
-		}
+		assert.NotContains(t, got, "Q7Q", "%s: want the commands masked", rest)
+		assert.NotContains(t, got, "made up", "%s: want the commands masked", rest)
+		assert.Contains(t, got, "=REDACTED", "%s: want the commands masked", rest)
 	}
 }
 

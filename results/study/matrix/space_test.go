@@ -1,10 +1,10 @@
 package matrix
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -40,9 +40,8 @@ var wrongSpaces = map[string]string{
 
 func TestWrongSpaces(t *testing.T) {
 	for text, want := range wrongSpaces {
-		if _, err := ParseSpace("f", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s\n got %v\nwant %s", text, err, want)
-		}
+		_, err := ParseSpace("f", []byte(text))
+		assert.ErrorContains(t, err, want, text)
 	}
 }
 

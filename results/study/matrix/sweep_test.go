@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -100,8 +101,9 @@ func checkControl(t *testing.T, zero, sized *plan.Plan) {
 	}
 	got := zero.Injections[0]
 	want := sized.Injections[0]
-	if len(sized.Injections) == 1 && (got.From != want.From || got.To != want.To) {
-		t.Errorf("%v: the control lasts from %v to %v, want %v to %v", zero.Given, got.From, got.To, want.From, want.To)
+	if len(sized.Injections) == 1 {
+		assert.Equal(t, want.From, got.From)
+		assert.Equal(t, want.To, got.To)
 	}
 }
 
@@ -118,9 +120,8 @@ func TestSweepsThatAreRefused(t *testing.T) {
 		"fault: [none, rolling], flags: {fault-target: follower}":            "takes no target",
 		"fault: [none, \"leader,rolling\"], flags: {fault-target: follower}": "takes no target",
 	} {
-		if _, err := planFile("workload: uniform, "+keys, false); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want an error with %q", keys, err, want)
-		}
+		_, err := planFile("workload: uniform, "+keys, false)
+		assert.ErrorContains(t, err, want, keys)
 	}
 }
 
@@ -133,8 +134,8 @@ func TestSweepsThatArePlanned(t *testing.T) {
 		"workload: uniform, fault: [none, kill-n], flags: {number-nodes: [1, 3], kill-n: minority}, " +
 			"exclude: [{fault: kill-n, number-nodes: 1}]": 3,
 	} {
-		if cells, err := planFile(keys, false); err != nil || len(cells) != want {
-			t.Errorf("%s: got %d cells and %v, want %d", keys, len(cells), err, want)
-		}
+		cells, err := planFile(keys, false)
+		assert.NoError(t, err, keys)
+		assert.Len(t, cells, want, keys)
 	}
 }

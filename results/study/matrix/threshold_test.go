@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -77,9 +78,8 @@ func TestLimitsThatCheckNothingAreRefused(t *testing.T) {
 	} {
 		f := fileWithThresholds(t, thresholds)
 		got := limitsOfLeaderKill(f)
-		if strings.HasPrefix(got, "refused") != (want != "") || !strings.Contains(got, want) {
-			t.Errorf("%s: got %q, want the refusal %q", thresholds, got, want)
-		}
+		assert.Equal(t, want != "", strings.HasPrefix(got, "refused"), thresholds)
+		assert.Contains(t, got, want, thresholds)
 		f.Continue(&matrix.Basis{})
 		if got := limitsOfLeaderKill(f); strings.HasPrefix(got, "refused") {
 			t.Errorf("%s in a matrix of an earlier release: got %q, want it planned", thresholds, got)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -104,9 +105,7 @@ func TestLineFileAndMatrixGiveTheSamePlan(t *testing.T) {
 
 func TestEndlessTimelineIsRefused(t *testing.T) {
 	_, err := Parse("m.yaml", []byte(timelineMatrix+"&a [{fault: pause, with: *a}]"))
-	if err == nil || !strings.Contains(err.Error(), "nested too deeply") {
-		t.Errorf("got %v, want an error about the nesting", err)
-	}
+	assert.ErrorContains(t, err, "nested too deeply", "want an error about the nesting")
 }
 
 func TestFaultAliasesNameTheSameCell(t *testing.T) {
@@ -147,8 +146,9 @@ func TestPlanWarningsComeOnce(t *testing.T) {
 	} {
 		f, cells := parsed(t, timelineMatrix+tc.value+"\n  rate: [10, 20]\nrepeats: 3")
 		require.NoError(t, f.Plan(cells))
-		if got := f.PlanWarnings(); len(got) != 1 || !strings.Contains(got[0], tc.want) {
-			t.Errorf("%s: got %q, want one warning with %q", tc.value, got, tc.want)
+		got := f.PlanWarnings()
+		if assert.Len(t, got, 1, "%s: want one warning with %q", tc.value, tc.want) {
+			assert.Contains(t, got[0], tc.want, "%s: want one warning with %q", tc.value, tc.want)
 		}
 	}
 }
@@ -157,9 +157,8 @@ func TestOurMatricesHaveNoPlanWarnings(t *testing.T) {
 	t.Chdir(testenv.Path())
 	examples, _ := filepath.Glob("examples/*.yaml")
 	nightly, _ := filepath.Glob("scripts/nightly*.yaml")
-	if len(examples) == 0 || len(nightly) == 0 {
-		t.Fatalf("got the files %v and %v, want some of each", examples, nightly)
-	}
+	require.NotEmpty(t, examples, "want some of each")
+	require.NotEmpty(t, nightly, "want some of each")
 	for _, path := range append(examples, nightly...) {
 		if slices.Contains([]string{"gossip.yaml", "search.yaml", "timeline.yaml"}, filepath.Base(path)) {
 			continue // these are not matrices

@@ -1,9 +1,9 @@
 package matrix
 
 import (
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -19,8 +19,7 @@ func TestNamedCombinations(t *testing.T) {
 		}
 	}
 	for _, include := range []string{"{fault: leader, name: calm}", "{fault: [leader, pause], name: two}"} {
-		if _, err := Parse("m.yaml", []byte(top+include+"}")); err == nil || !strings.Contains(err.Error(), "several") {
-			t.Errorf("%s: %v", include, err)
-		}
+		_, err := Parse("m.yaml", []byte(top+include+"}"))
+		assert.ErrorContains(t, err, "several", include)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/study/compare"
@@ -36,12 +37,11 @@ func TestBandOfACDFCoversTheRunsAndNoMore(t *testing.T) {
 				}
 				percents = append(percents, 100*float64(n)/float64(len(s.values)+s.unanswered))
 			}
-			if step.lowest != slices.Min(percents) || step.highest != slices.Max(percents) {
-				t.Fatalf("seed %d: got %+v, want the range of %v", seed, step, percents)
-			}
-			if y := points[i].Y; y < step.lowest-1e-9 || y > step.highest+1e-9 {
-				t.Fatalf("seed %d: the curve is at %v, outside %+v", seed, y, step)
-			}
+			require.Equal(t, slices.Min(percents), step.lowest, "seed %d", seed)
+			require.Equal(t, slices.Max(percents), step.highest, "seed %d", seed)
+			y := points[i].Y
+			require.GreaterOrEqual(t, y, step.lowest-1e-9, "seed %d", seed)
+			require.LessOrEqual(t, y, step.highest+1e-9, "seed %d", seed)
 		}
 	}
 }
@@ -50,9 +50,9 @@ func TestBandIncludesTheCurveAtEqualValues(t *testing.T) {
 	samples := []sample{{values: []float64{1, 1, 1}}, {values: []float64{1, 1, 2}}}
 	points := cdfPoints(poolSamples(samples), false)
 	for i, step := range rangeOfSamples(samples, points) {
-		if y := points[i].Y; y < step.lowest || y > step.highest {
-			t.Errorf("the curve is at %v, outside %+v", y, step)
-		}
+		y := points[i].Y
+		assert.GreaterOrEqual(t, y, step.lowest, "the curve is at %v, outside %+v", y, step)
+		assert.LessOrEqual(t, y, step.highest, "the curve is at %v, outside %+v", y, step)
 	}
 }
 
@@ -87,9 +87,9 @@ func TestCDFHasTheUsersColours(t *testing.T) {
 			legend = append(legend, k.Text)
 		}
 		head := strings.Join(s.tables[""][0][:2], " ")
-		if got := strings.Join(legend, ", "); got != tc.wantLegend || head != tc.wantHead {
-			t.Errorf("%+v: got the legend %q and the columns %q", tc, got, head)
-		}
+		got := strings.Join(legend, ", ")
+		assert.Equal(t, tc.wantLegend, got, "%+v", tc)
+		assert.Equal(t, tc.wantHead, head, "%+v", tc)
 	}
 }
 
@@ -122,12 +122,13 @@ func TestTailHasTheShareOfSlowerOperations(t *testing.T) {
 			}
 		}
 		last := latencies[len(latencies)-3:]
-		if want := []string{"49998", "49999", "50000"}; !slices.Equal(last, want) || len(latencies) > 2000 {
-			t.Errorf("%d unanswered: got %d points that end with %v, want %v", unanswered, len(latencies), last, want)
-		}
+		want := []string{"49998", "49999", "50000"}
+		assert.True(t, slices.Equal(last, want),
+			"%d unanswered: got %d points that end with %v, want %v", unanswered, len(latencies), last, want)
+		assert.LessOrEqual(t, len(latencies), 2000, "%d unanswered", unanswered)
 		y := s.chart.Panels[0].Plot.Y
-		if floor := 100 * float64(max(1, unanswered)) / total; y.Min >= floor || y.Min < floor/10 {
-			t.Errorf("%d unanswered: the axis begins at %v, want just below %v", unanswered, y.Min, floor)
-		}
+		floor := 100 * float64(max(1, unanswered)) / total
+		assert.Less(t, y.Min, floor, "%d unanswered: want just below %v", unanswered, floor)
+		assert.GreaterOrEqual(t, y.Min, floor/10, "%d unanswered: want just below %v", unanswered, floor)
 	}
 }

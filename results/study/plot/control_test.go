@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -128,8 +129,10 @@ func TestNamedCellsGetOneFigure(t *testing.T) {
 		{Dir: "1", Name: "none"}, {Dir: "2", Name: "z", Named: true}, {Dir: "3", Name: "a", Named: true},
 	}
 	drawn, err := DrawFigures(runs, []plotspec.Spec{spec}, t.TempDir())
-	if err != nil || len(drawn.Paths) != 1 || filepath.Base(drawn.Paths[0]) != "p99-by-name.svg" {
-		t.Errorf("got %v and %v, want only p99-by-name", drawn.Paths, err)
+	if assert.NoError(t, err, "want only p99-by-name") {
+		if assert.Len(t, drawn.Paths, 1, "want only p99-by-name") {
+			assert.Equal(t, "p99-by-name.svg", filepath.Base(drawn.Paths[0]), "want only p99-by-name")
+		}
 	}
 	spec.X = plotspec.NameAxis
 	if got, want := describeSheets(t, runs, spec), "p99-by-name: 1 2 3"; got != want {
@@ -201,7 +204,11 @@ func TestFiguresWithOneNameGetTwoFiles(t *testing.T) {
 	named := plotspec.Spec{Name: "f", X: "rate"}
 	specs := []plotspec.Spec{specOf(t, named, "p50,p99"), specOf(t, named, "p99")}
 	drawn, err := DrawFigures(sweepRuns("a --rate=1", "a --rate=2"), specs, t.TempDir())
-	if p := drawn.Paths; err != nil || len(p) != 2 || p[0] == p[1] || filepath.Base(p[1]) != "f.svg" {
-		t.Errorf("got %v and %v, want another file and then f.svg", p, err)
+	p := drawn.Paths
+	if assert.NoError(t, err, "want another file and then f.svg") {
+		if assert.Len(t, p, 2, "want another file and then f.svg") {
+			assert.NotEqual(t, p[1], p[0], "want another file and then f.svg")
+			assert.Equal(t, "f.svg", filepath.Base(p[1]), "want another file and then f.svg")
+		}
 	}
 }

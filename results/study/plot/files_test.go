@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -67,9 +68,8 @@ func TestOnlyAnOwnTableIsReplaced(t *testing.T) {
 		drawn, err := DrawFigures(sweepRuns("a", "b"), []plotspec.Spec{spec}, dir)
 		require.NoError(t, err)
 		got, err := os.ReadFile(path)
-		if !strings.Contains(string(got), tc.want) || (err != nil) != (tc.want == "") {
-			t.Errorf("%+v: got %q, %v", tc, got, err)
-		}
+		assert.Contains(t, string(got), tc.want, "%+v", tc)
+		assert.Equal(t, tc.want == "", err != nil, "%+v", tc)
 		if slices.ContainsFunc(drawn.Warnings, func(w string) bool { return strings.Contains(w, path) }) != tc.warning {
 			t.Errorf("%+v: got the warnings %q", tc, drawn.Warnings)
 		}

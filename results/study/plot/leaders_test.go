@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
@@ -47,8 +49,8 @@ func TestLeadersHaveAPanelOnlyAfterAnElection(t *testing.T) {
 			traces: map[string]trace{runs[0].Dir: {leaders: []leaderSpan{{node: "n1", elected: elected}}}},
 		}
 		s.addLeaders()
-		if got := len(s.chart.Panels); got != want || s.tables["-leaders"] == nil {
-			t.Errorf("elected %v: got %d panels and %v, want %d and a table", elected, got, s.tables, want)
-		}
+		got := len(s.chart.Panels)
+		assert.Equal(t, want, got, "elected %v", elected)
+		assert.NotNil(t, s.tables["-leaders"], "elected %v", elected)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
@@ -151,9 +152,8 @@ func realRuns(t *testing.T, releases ...string) []compare.Run {
 		dirs = append(dirs, testenv.Path("cmd/reckon/command/testdata/recorded", release, "leader"))
 	}
 	side, err := compare.Load(dirs)
-	if err != nil || len(side.Runs) != len(releases) {
-		t.Fatalf("got %d runs and %v, want %d", len(side.Runs), err, len(releases))
-	}
+	require.NoError(t, err)
+	require.Len(t, side.Runs, len(releases))
 	return side.Runs
 }
 
@@ -256,12 +256,12 @@ func TestNodesWithoutClientsHaveARole(t *testing.T) {
 	require.NoError(t, err)
 	bare := []compare.Run{{Dir: runs[0].Dir, Axes: runs[0].Axes}} // it has no slices
 	split, leaders, err := splitByEveryNode(bare)
-	if err != nil || len(split) != 3 || len(withSlices) != 3 {
-		t.Fatalf("got %d and %d nodes, and %v, want 3 each", len(withSlices), len(split), err)
-	}
-	if got, want := leaders[runs[0].Dir], leaderInSlices(runs[0]); got != want || got == "" {
-		t.Errorf("got the leader %q, want %q", got, want)
-	}
+	require.NoError(t, err)
+	require.Len(t, split, 3)
+	require.Len(t, withSlices, 3)
+	got, want := leaders[runs[0].Dir], leaderInSlices(runs[0])
+	assert.Equal(t, want, got)
+	assert.NotEmpty(t, got)
 }
 
 func TestLabelsTakeValuesAsTheyWereTyped(t *testing.T) {
@@ -281,7 +281,7 @@ func TestLabelsTakeValuesAsTheyWereTyped(t *testing.T) {
 	warnings := l.resolveLabels()
 	got := fmt.Sprint(l.seriesLabel("system", "etcd@"+program), " ", l.seriesLabel("system", "etcd"), " ",
 		l.seriesLabel("duration", "1m0s"))
-	if want := "mine theirs long"; got != want || len(warnings) != 1 {
-		t.Errorf("got %q and %q, want %q and one warning", got, warnings, want)
-	}
+	want := "mine theirs long"
+	assert.Equal(t, want, got, "want %q and one warning", want)
+	assert.Len(t, warnings, 1, "want %q and one warning", want)
 }

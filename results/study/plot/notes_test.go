@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -21,8 +23,7 @@ func TestNotesGoToTheTerminal(t *testing.T) {
 	}
 	drawn, err := DrawFigures(runs, []plotspec.Spec{spec}, t.TempDir())
 	for _, want := range []string{"figure f: disturbed: 1 of 3 runs", "figure f: invalid: 1 of 3 runs"} {
-		if err != nil || !slices.Contains(drawn.Warnings, want) {
-			t.Errorf("got %q and %v, want %q", drawn.Warnings, err, want)
-		}
+		assert.NoError(t, err)
+		assert.Contains(t, drawn.Warnings, want)
 	}
 }

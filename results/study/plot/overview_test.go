@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -41,9 +42,8 @@ func TestOverviewHasEveryRow(t *testing.T) {
 			c.Outcome = index.Judge(c, s)
 		}
 		paths, err := DrawOverview(report.NewTable(x, nil, ""), nil, t.TempDir(), false)
-		if err != nil || len(paths) != parts {
-			t.Fatalf("%d rows: got %q and %v, want %d parts", rows, paths, err, parts)
-		}
+		require.NoError(t, err, "%d rows", rows)
+		require.Len(t, paths, parts, "%d rows", rows)
 		if parts == 0 {
 			continue
 		}
@@ -51,9 +51,8 @@ func TestOverviewHasEveryRow(t *testing.T) {
 		for _, path := range paths {
 			svg, err := os.ReadFile(path)
 			drawn = append(drawn, svg...)
-			if err != nil || !plotspec.IsOverview(path) {
-				t.Fatalf("%s is no overview: %v", path, err)
-			}
+			require.NoError(t, err, "%s is no overview", path)
+			require.True(t, plotspec.IsOverview(path), "%s is no overview: %v", path, err)
 		}
 		for text, want := range map[string]int{
 			">=&lt;row ": rows, "row 1&gt; (1 invalid)<": 1, "invalid)<": 1, ">7 of 8 passes<": 1, ">0 of 1 runs<": 2,
@@ -111,9 +110,8 @@ func TestOverviewHasTheStallAndAHiddenOutageOfAll(t *testing.T) {
 	plain, lines := draw(false)
 	full, got := draw(true)
 	for _, heading := range []string{">stall (s)<", ">all clients (s)<"} {
-		if bytes.Contains(plain, []byte(heading)) || !bytes.Contains(full, []byte(heading)) {
-			t.Errorf("want %q only if the runs have it", heading)
-		}
+		assert.False(t, bytes.Contains(plain, []byte(heading)), "want %q only if the runs have it", heading)
+		assert.True(t, bytes.Contains(full, []byte(heading)), "want %q only if the runs have it", heading)
 	}
 	if want := lines + 2*2; got != want { // two rows gain two columns
 		t.Errorf("got %d lines of CSV, want %d", got, want)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/compare"
@@ -90,9 +92,9 @@ func TestAPanelHasTheSameNumbersAloneAndBesideOthers(t *testing.T) {
 		"-measures": sheetWith(t, runs, "--columns=rate", "--panel=ttr").tables[""],
 		"-passes":   sheetWith(t, runs, "--columns=rate", "--panel=verification").tables["-passes"],
 	} {
-		if got := mixed.tables[suffix]; len(alone) < 2 || !slices.EqualFunc(got, alone, slices.Equal) {
-			t.Errorf("table %q: got %.5v, want %.5v", suffix, got, alone)
-		}
+		got := mixed.tables[suffix]
+		assert.GreaterOrEqual(t, len(alone), 2, "table %q", suffix)
+		assert.True(t, slices.EqualFunc(got, alone, slices.Equal), "table %q: got %.5v, want %.5v", suffix, got, alone)
 	}
 }
 
@@ -124,8 +126,10 @@ func TestSlicesKeepTheUsersColours(t *testing.T) {
 		l := &layout{Spec: specFrom(t, "--color=client", "--panel=p50")}
 		l.varying = map[string][]string{"client": strings.Fields(clients)}
 		l.chooseAxes([]string{"client"})
-		if err := l.checkAxes(); err != nil || l.X != "client" || l.Color != want {
-			t.Errorf("%s: got x %q, the colours %q and %v; want client and %q", clients, l.X, l.Color, err, want)
+		err := l.checkAxes()
+		if assert.NoError(t, err, clients) {
+			assert.Equal(t, "client", l.X, clients)
+			assert.Equal(t, want, l.Color, clients)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -59,16 +60,18 @@ func TestFigures(t *testing.T) {
 	}
 	ttr, _ := measure.Find("ttr")
 	paths, err := drawEach(all, plotspec.Spec{}, []measure.Measure{ttr}, out)
-	if err != nil || len(paths) != 1 || filepath.Base(paths[0]) != "ttr-by-failure-timeout.svg" {
-		t.Fatalf("%v, %v", paths, err)
-	}
+	require.NoError(t, err)
+	require.Len(t, paths, 1)
+	require.Equal(t, "ttr-by-failure-timeout.svg", filepath.Base(paths[0]))
 	f, err := os.Open(strings.TrimSuffix(paths[0], "svg") + "csv")
 	require.NoError(t, err)
 	defer f.Close()
 	rows, err := csv.NewReader(f).ReadAll()
-	if err != nil || len(rows) != 7 || !slices.Equal(rows[0][:2], []string{"failure-timeout", "system"}) || rows[1][0] != "250ms" || rows[3][0] != "1s" {
-		t.Fatalf("%v, %v", rows, err)
-	}
+	require.NoError(t, err)
+	require.Len(t, rows, 7)
+	require.Equal(t, []string{"failure-timeout", "system"}, rows[0][:2])
+	require.Equal(t, "250ms", rows[1][0])
+	require.Equal(t, "1s", rows[3][0])
 	for _, row := range rows[1:] {
 		var values []float64
 		for _, r := range all {
@@ -87,9 +90,8 @@ func TestFigures(t *testing.T) {
 		}
 	}
 	for axes, want := range map[*plotspec.Spec]string{{X: "rate"}: `the runs do not vary in "rate"; they do in failure-timeout, system`, {Color: "sistem"}: `did you mean "system"`, {X: "system", Color: "system"}: "is both"} {
-		if _, err := drawEach(all, *axes, []measure.Measure{ttr}, out); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v", axes, err)
-		}
+		_, err := drawEach(all, *axes, []measure.Measure{ttr}, out)
+		assert.ErrorContains(t, err, want, "%+v", axes)
 	}
 	if _, err := drawEach(all[:1], plotspec.Spec{}, []measure.Measure{ttr}, out); !errors.Is(err, ErrNothing) {
 		t.Errorf("one run: %v", err)
@@ -119,16 +121,14 @@ func TestVersionsAreNotMixed(t *testing.T) {
 		s, err := compare.Load(dirs)
 		require.NoError(t, err)
 		paths, err := drawEach(s.Runs, plotspec.Spec{X: "failure-timeout", Color: "rate"}, []measure.Measure{ttr}, t.TempDir())
-		if err != nil || len(paths) != figures {
-			t.Fatalf("%d figures, want %d: %q, %v", len(paths), figures, paths, err)
-		}
+		require.NoError(t, err, "%d figures, want %d", len(paths), figures)
+		require.Len(t, paths, figures, "%d figures, want %d", len(paths), figures)
 		for _, path := range paths {
 			text, err := os.ReadFile(strings.TrimSuffix(path, "svg") + "csv")
 			require.NoError(t, err)
 			rows, err := csv.NewReader(strings.NewReader(string(text))).ReadAll()
-			if err != nil || len(rows) != 5 {
-				t.Fatalf("%s: %v, %v", path, rows, err)
-			}
+			require.NoError(t, err, path)
+			require.Len(t, rows, 5, path)
 			for _, row := range rows[1:] {
 				if n, median := row[4], row[6]; n != "3" || strings.Contains(median, ".") { // all runs of a version took as long
 					t.Errorf("%s mixes versions: %v", filepath.Base(path), row)

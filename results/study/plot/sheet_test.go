@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot"
 
@@ -120,9 +121,9 @@ func TestGapsAreMarked(t *testing.T) {
 			t.Errorf("the axis has %q at %v", tick.Label, tick.Value)
 		}
 	}
-	if !slices.ContainsFunc(s.chart.Keys, isRing) || y.Max < 100 {
-		t.Errorf("got the keys %v and an axis up to %v, want a mark for gaps of 100 ms", s.chart.Keys, y.Max)
-	}
+	assert.True(t, slices.ContainsFunc(s.chart.Keys, isRing),
+		"got the keys %v and an axis up to %v, want a mark for gaps of 100 ms", s.chart.Keys, y.Max)
+	assert.GreaterOrEqual(t, y.Max, 100.0, "want a mark for gaps of 100 ms")
 }
 
 func TestOneLineStandsForTheNotes(t *testing.T) {
@@ -212,9 +213,8 @@ func TestControlsStandApartAndCountTheirRuns(t *testing.T) {
 	}
 	all := []compare.Run{run("a", 3), run("a", 1), run("b", 2), run("b", 0), run("c", 0), run("d", 1)}
 	x := sheetOf(t, all, "verification").xScale(all)
-	if !slices.Equal(x.values, []string{"b", "c", "a", "d"}) || x.firstInvalid != 2 {
-		t.Errorf("x has %v, divided at %d", x.values, x.firstInvalid)
-	}
+	assert.Equal(t, []string{"b", "c", "a", "d"}, x.values, "x has %v, divided at %d", x.values, x.firstInvalid)
+	assert.Equal(t, 2, x.firstInvalid, "x has %v, divided at %d", x.values, x.firstInvalid)
 	labels := map[string]string{"a": "in 2 of\n2 runs", "b": "in 1 of\n2 runs", "c": "", "d": "in 1 run"}
 	for fault, want := range labels {
 		if got := damageLabel(runsWith(all, "fault", fault)); got != want {
@@ -270,10 +270,10 @@ func TestSettingsStayWithTheirPanelIfAnotherIsMissing(t *testing.T) {
 		"--columns=system", "--y-label=A", "--y-label=B", "--y-label=C", "--y-limits=", "--y-limits=",
 		"--y-limits=600:900", "--no-legend")
 	p := s.chart.Panels[len(s.chart.Panels)-1]
-	if p.Y != "C" || p.Plot.Y.Max != 900 || !slices.Contains(s.explanations, belowAxisNote) || len(s.chart.Keys) > 0 {
-		t.Errorf("got %q up to %v with the notes %q and %d keys, want C up to 900 with a note and no keys",
-			p.Y, p.Plot.Y.Max, s.explanations, len(s.chart.Keys))
-	}
+	assert.Equal(t, "C", p.Y, "want C up to 900 with a note and no keys")
+	assert.Equal(t, 900.0, p.Plot.Y.Max, "want C up to 900 with a note and no keys")
+	assert.Contains(t, s.explanations, belowAxisNote, "want C up to 900 with a note and no keys")
+	assert.Empty(t, s.chart.Keys, "want C up to 900 with a note and no keys")
 }
 
 func TestTableHasTheRangeAndTheRuns(t *testing.T) {
@@ -310,10 +310,10 @@ func TestCaptionHasTheCommonSetup(t *testing.T) {
 	})})
 	require.NoError(t, err)
 	got := sheetOf(t, side.Runs, "ttr").caption()
-	if !strings.Contains(got, "20.0 ms one way, loss 1%") || !strings.Contains(got, "number-nodes 3, 5") ||
-		strings.Contains(got, "3 nodes") {
-		t.Errorf("got %q, want the links in the setup, and the nodes among the arguments", got)
-	}
+	assert.Contains(t, got, "20.0 ms one way, loss 1%",
+		"want the links in the setup, and the nodes among the arguments")
+	assert.Contains(t, got, "number-nodes 3, 5", "want the links in the setup, and the nodes among the arguments")
+	assert.NotContains(t, got, "3 nodes", "want the links in the setup, and the nodes among the arguments")
 	for part, want := range map[string]bool{
 		"write-ratio 0.05": true, "congestion-control bbr, cubic": true, "clients use all nodes": true, "leader in": false,
 	} {

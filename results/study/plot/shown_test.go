@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -115,23 +116,22 @@ func TestHitsAreDrawnApart(t *testing.T) {
 		if got := shownNames(s); got != tc.want {
 			t.Errorf("%s: got %q, want %q", tc.name, got, tc.want)
 		}
-		if got := s.caption(); !strings.Contains(got, tc.sentence) || strings.Count(got, "the leader") != 1 {
-			t.Errorf("%s: got the caption %q, want only %q about the leader", tc.name, got, tc.sentence)
-		}
+		got := s.caption()
+		assert.Contains(t, got, tc.sentence, "%s: want only %q about the leader", tc.name, tc.sentence)
+		assert.Equal(t, 1, strings.Count(got, "the leader"), "%s: want only %q about the leader", tc.name, tc.sentence)
 		table := s.tables[""]
 		isSplit := slices.Contains(table[0], "hit")
-		if len(s.tables) != 1 || isSplit != (tc.sentence == apart) {
-			t.Fatalf("%s: got the tables %v, want one, with hits if they are drawn apart", tc.name, s.tables)
-		}
+		require.Len(t, s.tables, 1, "%s: want one, with hits if they are drawn apart", tc.name)
+		require.Equal(t, tc.sentence == apart, isSplit, "%s: want one, with hits if they are drawn apart", tc.name)
 		want := map[string]string{"": "100 500 900", "leader": "900", "follower": "100 500"}
 		for i, numbers := range cells(table, "numbers") {
 			hit := ""
 			if isSplit {
 				hit = cells(table, "hit")[i]
 			}
-			if numbers != want[hit] || (isSplit && (cells(table, "fault")[i] == "slow-disk") != (hit != "")) {
-				t.Errorf("%s: got the row %q, want the runs %s", tc.name, table[i+1], want[hit])
-			}
+			assert.Equal(t, want[hit], numbers, tc.name)
+			assert.False(t, isSplit && (cells(table, "fault")[i] == "slow-disk") != (hit != ""),
+				"tc.name %s, want[hit] %s", tc.name, want[hit])
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package plot
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -33,9 +32,8 @@ func TestSheetWithoutOperationsKeepsItsSLO(t *testing.T) {
 	for i, want := range []string{"1000", "3000"} {
 		s, err := l.newSheet(l.groups[i])
 		require.NoError(t, err)
-		if s.tables[""] == nil || !slices.Contains(cells(s.tables[""], "median"), want) {
-			t.Fatalf("sheet %d: got the table %q, want an SLO of %s ms", i, s.tables[""], want)
-		}
+		require.NotNil(t, s.tables[""], "sheet %d: want an SLO of %s ms", i, want)
+		require.Contains(t, cells(s.tables[""], "median"), want, "sheet %d: want an SLO of %s ms", i, want)
 		keepsOwn := i == 1
 		if got := strings.Join(s.notes, " "); strings.Contains(got, "have 1.00 s") != keepsOwn {
 			t.Errorf("sheet %d: got the notes %q, want the other sheet's SLO in them: %t", i, got, keepsOwn)

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"unicode"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
@@ -62,9 +64,8 @@ func TestTableMarksTheRowOfAnInvalidRun(t *testing.T) {
 			marked = append(marked, label)
 		}
 	}
-	if fmt.Sprint(marked) != "[b]" || !strings.Contains(table, "Has an invalid run.") {
-		t.Errorf("got marks in the rows %q, want one in b, and its footnote:\n%s", marked, table)
-	}
+	assert.Equal(t, "[b]", fmt.Sprint(marked), "want one in b, and its footnote:\n%s", table)
+	assert.Contains(t, table, "Has an invalid run.", "want one in b, and its footnote:\n%s", table)
 }
 
 func TestTableHasARowForEachPoint(t *testing.T) {
@@ -110,8 +111,7 @@ func FuzzEscapeLaTeX(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		rest := written.ReplaceAllString(escapeLaTeX(text), "")
 		isUnprintable := func(r rune) bool { return r < ' ' || r >= unicode.MaxASCII }
-		if strings.ContainsAny(rest, `\{}$&#%_^~`) || strings.ContainsFunc(rest, isUnprintable) {
-			t.Errorf("%q: %q is left", text, rest)
-		}
+		assert.False(t, strings.ContainsAny(rest, `\{}$&#%_^~`), "%q: %q is left", text, rest)
+		assert.False(t, strings.ContainsFunc(rest, isUnprintable), "%q: %q is left", text, rest)
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/vg"
 
@@ -230,8 +231,8 @@ func TestWhatCannotBeDrawnIsNamed(t *testing.T) {
 		`no room for ["late"]`:                   {"--x-limits=0:100000", "--label=250ms=soon", "--label=1s=late"},
 	} {
 		got := sheetWith(t, all, append(args, "--panel=ttr")...).chart.Warnings()
-		if len(got) != 1 || !strings.Contains(got[0], want) {
-			t.Errorf("%q: got %q, want %q", args, got, want)
+		if assert.Len(t, got, 1, "%q", args) {
+			assert.Contains(t, got[0], want, "%q", args)
 		}
 	}
 }

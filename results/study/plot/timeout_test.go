@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 )
@@ -46,9 +48,8 @@ func TestLatencyAxisMarksTheTimeout(t *testing.T) {
 			}
 		}
 		hasKey := slices.ContainsFunc(s.chart.Keys, func(k canvas.Key) bool { return k.Text == "operation timeout" })
-		if got != tc.want || hasKey != (tc.want != "") {
-			t.Errorf("%+v: got a line across %q, and a key: %t", tc, got, hasKey)
-		}
+		assert.Equal(t, tc.want, got, "%+v", tc)
+		assert.Equal(t, tc.want != "", hasKey, "%+v", tc)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/study/compare"
@@ -43,9 +44,8 @@ func TestUnitOfX(t *testing.T) {
 		for _, tick := range x.Tick.Marker.Ticks(x.Min, x.Max) {
 			got += " " + tick.Label
 		}
-		if got != tc.want || s.LogX != tc.isLog {
-			t.Errorf("%+v: got %q, logarithmic: %t", tc, got, s.LogX)
-		}
+		assert.Equal(t, tc.want, got, "%+v", tc)
+		assert.Equal(t, tc.isLog, s.LogX, "%+v", tc)
 		hasValue := func(row []string, value string) bool { return row[0] == value }
 		if rows := s.tables[""][1:]; !slices.EqualFunc(rows, strings.Fields(tc.values), hasValue) {
 			t.Errorf("got the rows %q, want them for %s", rows, tc.values)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -45,9 +46,8 @@ func TestPassesOfInconclusiveRunsAreDrawn(t *testing.T) {
 			spec.Cells = append(spec.Cells, plotspec.Cell{Dir: l.Dir, Name: filepath.Base(l.Dir), Why: "inconclusive"})
 		}
 		drawn, err := DrawFigures(side.Runs, []plotspec.Spec{spec}, t.TempDir())
-		if err != nil || len(drawn.Paths) != 1 {
-			t.Fatalf("%s: got %v, %v; want one figure", panels, drawn.Paths, err)
-		}
+		require.NoError(t, err, "%s: want one figure", panels)
+		require.Len(t, drawn.Paths, 1, "%s: want one figure", panels)
 		svg, err := os.ReadFile(drawn.Paths[0])
 		// The notes themselves are only in the description.
 		for _, want := range append(wanted, " in the caption.</text>") {
@@ -94,9 +94,9 @@ func TestBarsShowPassesPerRun(t *testing.T) {
 	if got := extentsOf(s, canvas.Black, true); !slices.Contains(got, canvas.Span{From: 7, To: 30}) {
 		t.Errorf("got the lines %v, want one from 7 to 30", got)
 	}
-	if top := s.chart.Panels[0].Plot.Y.Max; top < 30 || top > 40 {
-		t.Errorf("the axis ends at %v, want just above the best run's 30", top)
-	}
+	top := s.chart.Panels[0].Plot.Y.Max
+	assert.GreaterOrEqual(t, top, 30.0, "want just above the best run's 30")
+	assert.LessOrEqual(t, top, 40.0, "want just above the best run's 30")
 }
 
 func TestOneDamagedPassStaysVisible(t *testing.T) {
@@ -106,8 +106,9 @@ func TestOneDamagedPassStaysVisible(t *testing.T) {
 	), "verification")
 	top := s.chart.Panels[0].Plot.Y.Max
 	got := extentsOf(s, canvas.Red, false)
-	if len(got) != 1 || got[0].To-got[0].From < 0.02*top || got[0].To > top {
-		t.Errorf("got the red parts %v, want one of at least 2%% of the axis up to %v", got, top)
+	if assert.Len(t, got, 1, "want one of at least 2%% of the axis up to %v", top) {
+		assert.GreaterOrEqual(t, got[0].To-got[0].From, 0.02*top, "want one of at least 2%% of the axis up to %v", top)
+		assert.LessOrEqual(t, got[0].To, top, "want one of at least 2%% of the axis up to %v", top)
 	}
 	if got := s.caption(); !strings.Contains(got, "A rare outcome is drawn higher") {
 		t.Errorf("the caption does not say that the part is enlarged: %s", got)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestWhatCanBeDrawnOverTime(t *testing.T) {
@@ -40,8 +42,7 @@ func TestWhatCanBeDrawnOverTime(t *testing.T) {
 		if err == nil {
 			err = s.Check()
 		}
-		if (err != nil) != (tc.refusal != "") || !strings.Contains(fmt.Sprint(err), tc.refusal) {
-			t.Errorf("%+v: got %v", tc, err)
-		}
+		assert.Equal(t, tc.refusal != "", err != nil, "%+v", tc)
+		assert.Contains(t, fmt.Sprint(err), tc.refusal, "%+v", tc)
 	}
 }

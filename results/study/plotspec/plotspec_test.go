@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 )
 
 // Whatever a flag accepts is within its stated limits, and reads back from its own text.
@@ -17,24 +18,29 @@ func FuzzFlags(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		var limits, again Limits
-		if limits.Set(text) == nil && (!limits.Given() || again.Set(limits.String()) != nil || again != limits) {
-			t.Errorf("limits %q: %v, then %v", text, limits, again)
+		if limits.Set(text) == nil {
+			assert.True(t, limits.Given(), "limits %q: %v, then %v", text, limits, again)
+			assert.NoError(t, again.Set(limits.String()), "limits %q", text)
+			assert.Equal(t, limits, again, "limits %q", text)
 		}
 		var w Width
 		if w.Set(text) == nil && !(w >= 144 && w <= 1440) {
 			t.Errorf("width %q: %v", text, w)
 		}
 		var where, whereAgain Where
-		if where.Set(text) == nil && (len(where) != 1 || whereAgain.Set("--"+where.String()) != nil) {
-			t.Errorf("where %q: %v, then %v", text, where, whereAgain)
+		if where.Set(text) == nil {
+			assert.Len(t, where, 1, "where %q", text)
+			assert.NoError(t, whereAgain.Set("--"+where.String()), "where %q", text)
 		}
 		var y YAxes
 		if y.setLog(text) == nil && strings.Count(text, ",") == 0 && slices.Contains(y.log[1:], true) && y.log[0] {
 			t.Errorf("log-y %q: got %v, want one panel", text, y.log)
 		}
 		var p Panels
-		if p.Set(text) == nil && (len(p) != 1 || (p[0].Kind == Measures) != (len(p[0].Measures) > 0)) {
-			t.Errorf("panel %q: %v", text, p)
+		if p.Set(text) == nil {
+			if assert.Len(t, p, 1, "panel %q", text) {
+				assert.Equal(t, len(p[0].Measures) > 0, p[0].Kind == Measures, "panel %q", text)
+			}
 		}
 	})
 }

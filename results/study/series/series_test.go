@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/assert"
 	"go.uber.org/goleak"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -106,17 +107,17 @@ func TestOnlyWhatIsMissingIsMade(t *testing.T) {
 	for call, want := range []string{"map[always:3 below/crashed:2 busy:2 invalid:1 valid:1]", "map[always:6 below/crashed:2 busy:2 invalid:1 valid:1]"} {
 		came := map[string]results.Status{}
 		if err := All(t.Context(), s, slices.All(plans), func(i int, r Run, err error) error {
-			if r.Name != plans[i].Name || r.New != (call == 0 || r.Name == "always") {
-				t.Errorf("call %d: plan %d came to %s, new: %t", call, i, r.Name, r.New)
-			}
+			assert.Equal(t, plans[i].Name, r.Name, "call %d", call)
+			assert.Equal(t, call == 0 || r.Name == "always", r.New, "call %d", call)
 			came[r.Name] = r.Summary.Verdict
 			return err
 		}); err != nil {
 			t.Error(err)
 		}
-		if got := fmt.Sprint(f.tried); got != want || fmt.Sprint(came) != "map[always:harness below/crashed:valid busy:valid invalid:invalid valid:valid]" {
-			t.Errorf("call %d: made %s, want %s; came to %v", call, got, want, came)
-		}
+		got := fmt.Sprint(f.tried)
+		assert.Equal(t, want, got, "call %d: want %s; came to %v", call, want, came)
+		assert.Equal(t, "map[always:harness below/crashed:valid busy:valid invalid:invalid valid:valid]", fmt.Sprint(came),
+			"call %d: want %s; came to %v", call, want, came)
 	}
 	slices.Sort(again)
 	want := []string{ // the next call sets aside/always/3 aside before it begins
@@ -151,9 +152,9 @@ func TestSeriesEndsEarly(t *testing.T) {
 			}
 			return err
 		})
-		if handed != 2 || len(f.tried) != 3 || (err == nil) != (why == ErrEnough) {
-			t.Errorf("%d runs, %d handed out after the first: %v", len(f.tried), handed, err)
-		}
+		assert.Equal(t, 2, handed, "handed %d", handed)
+		assert.Len(t, f.tried, 3, "%d runs, %d handed out after the first", len(f.tried), handed)
+		assert.Equal(t, why == ErrEnough, err == nil, "%d runs, %d handed out after the first", len(f.tried), handed)
 	}
 }
 
@@ -177,14 +178,14 @@ func TestInterrupted(t *testing.T) {
 		made := 0
 		err := All(ctx, s, slices.All([]Plan{waits, {Name: "next"}}), func(_ int, r Run, err error) error {
 			made++
-			if kept := err == nil; kept != (verdict == results.StatusInvalid) || !r.Summary.Interrupted {
-				t.Errorf("%s: %v, interrupted: %t", verdict, err, r.Summary.Interrupted)
-			}
+			kept := err == nil
+			assert.Equal(t, verdict == results.StatusInvalid, kept,
+				"%s: %v, interrupted: %t", verdict, err, r.Summary.Interrupted)
+			assert.True(t, r.Summary.Interrupted, "%s: %v, interrupted: %t", verdict, err, r.Summary.Interrupted)
 			return err
 		})
-		if !errors.Is(err, ErrInterrupted) || made != 1 {
-			t.Errorf("%s: %v after %d runs", verdict, err, made)
-		}
+		assert.ErrorIs(t, err, ErrInterrupted, "%s", verdict)
+		assert.Equal(t, 1, made, "%s", verdict)
 		if _, there := s.CompletedRun(waits); there != (verdict == results.StatusInvalid) {
 			t.Errorf("%s: need not be made again: %t", verdict, there)
 		}
@@ -194,13 +195,16 @@ func TestInterrupted(t *testing.T) {
 // Reckon makes the runs; why it refuses one is the error.
 func TestReckonMakesTheRuns(t *testing.T) {
 	s := &Series{Location: t.TempDir()}
-	if r, err := s.One(t.Context(), Plan{Name: "a", Args: []string{"invalid"}}); err != nil || r.Summary.Verdict != results.StatusInvalid || !r.New {
-		t.Errorf("%+v, %v", r.Summary.Verdict, err)
-	}
-	_, err := s.One(t.Context(), Plan{Name: "b", Args: []string{"refused"}})
+	r, err := s.One(t.Context(), Plan{Name: "a", Args: []string{"invalid"}})
+	assert.NoError(t, err)
+	assert.Equal(t, results.StatusInvalid, r.Summary.Verdict)
+	assert.True(t, r.New)
+	_, err = s.One(t.Context(), Plan{Name: "b", Args: []string{"refused"}})
 	var none *Error
-	if !errors.As(err, &none) || none.Status != 2 || !strings.HasSuffix(err.Error(), "b: it left no summary: exit status 2, after: unknown flag") {
-		t.Errorf("refused: %v", err)
+	if assert.ErrorAs(t, err, &none, "refused") {
+		assert.Equal(t, 2, none.Status, "refused")
+		assert.True(t, strings.HasSuffix(err.Error(), "b: it left no summary: exit status 2, after: unknown flag"),
+			"refused: %v", err)
 	}
 }
 
@@ -222,8 +226,7 @@ func TestARunWithACompleteRecordIsNotRepeated(t *testing.T) {
 			}
 			return Exit{Status: 3, Why: "no space left on device"}
 		}})
-		if !errors.As(err, new(*Error)) || starts != want {
-			t.Errorf("a record of the phases %s: got %d runs and %v, want %d and no result", phases, starts, err, want)
-		}
+		assert.ErrorAs(t, err, new(*Error), "a record of the phases %s", phases)
+		assert.Equal(t, want, starts, "a record of the phases %s", phases)
 	}
 }

@@ -29,9 +29,9 @@ func TestAttemptsThatFoundSomethingAreNamed(t *testing.T) {
 			dir, err := results.Create(path)
 			require.NoError(t, err)
 			err = errors.Join(dir.WritePlan(results.PlanFile{}), dir.WriteSummary(summary))
-			if _, asideErr := s.SetAside(layout.name); err != nil || asideErr != nil {
-				t.Fatal(err, asideErr)
-			}
+			_, asideErr := s.SetAside(layout.name)
+			require.NoError(t, err)
+			require.NoError(t, asideErr)
 		}
 		aside := filepath.Join(s.Location, AsideDir, layout.name)
 		want := []string{

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -97,9 +98,9 @@ func TestTheFirstPageHasTheTitlesOfTheTrendPages(t *testing.T) {
 func TestABannerCountsTheRowsThatItLeavesOut(t *testing.T) {
 	worse := index.Change{Cell: "a1", MeasureName: "p50", Regression: true}
 	page := firstPage(t, twoNights(t, slices.Repeat([]index.Change{worse}, bannerRows+2)...))
-	if got := strings.Count(page, `<li><a href="run/`); got != bannerRows || !strings.Contains(page, "and 2 more") {
-		t.Errorf("got %d rows, want %d and a count of the other two", got, bannerRows)
-	}
+	got := strings.Count(page, `<li><a href="run/`)
+	assert.Equal(t, bannerRows, got, "want %d and a count of the other two", bannerRows)
+	assert.Contains(t, page, "and 2 more", "want %d and a count of the other two", bannerRows)
 }
 
 func TestShortNamesOfSeveralFilesBeginWithTheFile(t *testing.T) {

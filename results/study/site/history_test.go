@@ -3,6 +3,8 @@ package site
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/archive"
@@ -19,8 +21,9 @@ func TestATrendNamesAReplacedVersion(t *testing.T) {
 		one.Points = append(one.Points, archive.Point{Runs: []*archive.Run{run}})
 	}
 	const want = "etcd@a, then etcd@b"
-	if got := h.edits(one); len(got) != 1 || got[0].Text != want {
-		t.Errorf("got %+v, want only %q", got, want)
+	got := h.edits(one)
+	if assert.Len(t, got, 1) {
+		assert.Equal(t, want, got[0].Text)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -102,9 +103,9 @@ func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
 	listed := get("").Body.String() + get("logs/").Body.String()
 	for name, want := range published {
 		got := get(name).Code
-		if (got == http.StatusOK) != want || strings.Contains(listed, filepath.Base(name)) != want {
-			t.Errorf("%s: got status %d and the lists %s, want it served and listed: %v", name, got, listed, want)
-		}
+		assert.Equal(t, want, got == http.StatusOK, "%s: want it served and listed: %v", name, want)
+		assert.Equal(t, want, strings.Contains(listed, filepath.Base(name)),
+			"%s: want it served and listed: %v", name, want)
 	}
 	if got, want := get(results.EventsFile).Body.String(), `{"detail":"exit status 1"}`; got != want {
 		t.Errorf("the server: got the events %s, want %s", got, want)
@@ -121,9 +122,9 @@ func TestSiteHasNoPrivateFileAndKeepsItsKeys(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(copied, results.SummaryFile))
 	require.NoError(t, err)
 	require.NoError(t, json.Unmarshal(text, &summary))
-	if _, ok := summary["findings"]; !ok || strings.Contains(string(text), "REDACTED") {
-		t.Errorf("got the summary %s, want all its keys", text)
-	}
+	_, ok := summary["findings"]
+	assert.True(t, ok, "want all its keys")
+	assert.NotContains(t, string(text), "REDACTED", "want all its keys")
 	if text, err := os.ReadFile(filepath.Join(copied, results.PlanName)); !strings.Contains(string(text), "=REDACTED") {
 		t.Errorf("got the plan %s and %v, want the password masked", text, err)
 	}

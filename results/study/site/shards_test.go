@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/archive"
 )
@@ -13,8 +15,9 @@ func TestMergedShardsAreOneMatrix(t *testing.T) {
 	for i, matrix := range []string{"shard", "all", "all"} {
 		x.Runs = append(x.Runs, &archive.Run{Matrix: matrix, Started: time.Unix(1, 0), Seed: uint64(i / 2)})
 	}
-	if got := wholeMatrices(x); len(got) != 2 || got[0].Path != "all" {
-		t.Errorf("got %d matrices, the first %+v; want the merged one, and that without runs", len(got), got[0])
+	got := wholeMatrices(x)
+	if assert.Len(t, got, 2, "want the merged one, and that without runs") {
+		assert.Equal(t, "all", got[0].Path, "want the merged one, and that without runs")
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -90,20 +91,26 @@ func TestStrangersGetNothing(t *testing.T) {
 		"/run/secret", "/run/../secret", "/run/..%2fsecret", "/run/00-leader/../secret", "/run/00-leader/..%2f..%2f..%2fetc%2fpasswd", "/run/%2e%2e/%2e%2e/etc/passwd",
 		"/run/00-leader/passwd", "/run//etc/passwd", "/run/00-leader/scratch/n1/secret", "/run/", "/run/00-leader%00/report.html", "/etc/passwd",
 	} {
-		if status, text, _ := get(path); status < 300 || strings.Contains(text, "root:") || strings.Contains(text, "mine") || strings.Contains(text, "data\n") {
-			t.Errorf("%s: %d %s", path, status, text)
-		}
+		status, text, _ := get(path)
+		assert.GreaterOrEqual(t, status, 300, path)
+		assert.NotContains(t, text, "root:", path)
+		assert.NotContains(t, text, "mine", path)
+		assert.NotContains(t, text, "data\n", path)
 	}
-	if status, text, h := get("/run/00-leader/report.html"); status != 200 || !strings.Contains(text, "a run") || !strings.HasPrefix(h.Get("Content-Security-Policy"), "sandbox") {
-		t.Errorf("the report: %d %s %v", status, text, h)
-	}
-	if _, _, h := get("/run/00-leader/logs/n1.log"); h.Get("Content-Type") != "text/plain; charset=utf-8" || h.Get("X-Content-Type-Options") != "nosniff" {
-		t.Errorf("a log: %v", h)
-	}
+	status, text, h := get("/run/00-leader/report.html")
+	assert.Equal(t, 200, status, "the report")
+	assert.Contains(t, text, "a run", "the report")
+	assert.True(t, strings.HasPrefix(h.Get("Content-Security-Policy"), "sandbox"),
+		"the report: %d %s %v", status, text, h)
+	_, _, h = get("/run/00-leader/logs/n1.log")
+	assert.Equal(t, "text/plain; charset=utf-8", h.Get("Content-Type"), "a log")
+	assert.Equal(t, "nosniff", h.Get("X-Content-Type-Options"), "a log")
 	for _, path := range []string{"/", "/trends", "/compare?run=evil&run=00-leader", "/?word=" + url.QueryEscape(hostile), "/?verdict=" + url.QueryEscape(hostile)} {
-		if _, text, h := get(path); strings.Contains(text, "<script") || strings.Contains(text, "<img") || !strings.Contains(h.Get("Content-Security-Policy"), "default-src 'none'") {
-			t.Errorf("%s has what a record says as markup", path)
-		}
+		_, text, h := get(path)
+		assert.NotContains(t, text, "<script", "%s has what a record says as markup", path)
+		assert.NotContains(t, text, "<img", "%s has what a record says as markup", path)
+		assert.Contains(t, h.Get("Content-Security-Policy"), "default-src 'none'",
+			"%s has what a record says as markup", path)
 	}
 	for path, want := range map[string]int{"/compare?run=evil": 400, "/compare?run=evil&run=nowhere": 404, "/?since=x": 400, "/trends?measure=x": 400, "/nowhere": 404} {
 		if status, _, _ := get(path); status != want {
@@ -178,9 +185,9 @@ func TestPagesInABrowser(t *testing.T) {
 	}
 	p := b.Open(t, server.URL+"/trends", pagetest.Window{Width: 1280})
 	first := pagetest.Get[string](p, `document.querySelector(".panel").textContent`)
-	if !strings.Contains(first, "leader") || !strings.Contains(first, "Changed on 21 November 2026") || !strings.Contains(first, "worse; etcd 3.7.2, then etcd 3.7.3") {
-		t.Errorf("the change is not shown first: %s", first)
-	}
+	assert.Contains(t, first, "leader", "the change is not shown first")
+	assert.Contains(t, first, "Changed on 21 November 2026", "the change is not shown first")
+	assert.Contains(t, first, "worse; etcd 3.7.2, then etcd 3.7.3", "the change is not shown first")
 }
 
 // The page calls worse what reckon compare does: by the ranks, also where both medians are equal or unbounded.
@@ -279,9 +286,9 @@ func TestTrendLineEndsAtNever(t *testing.T) {
 		for i, v := range values {
 			one.Points = append(one.Points, archive.Point{Runs: []*archive.Run{{}}, Started: time.Date(2026, 1, 1+i, 0, 0, 0, 0, time.UTC), Median: exact(v), Verdict: results.StatusValid})
 		}
-		if svg := string(s.panel(one).SVG); joined.MatchString(svg) != want || !strings.Contains(svg, "var(--sky)") {
-			t.Errorf("%v: results are joined: %v, want %v", values, !want, want)
-		}
+		svg := string(s.panel(one).SVG)
+		assert.Equal(t, want, joined.MatchString(svg), "%v: %v", values, !want)
+		assert.Contains(t, svg, "var(--sky)", "%v: %v", values, !want)
 	}
 }
 
@@ -318,9 +325,9 @@ func TestChangesByRank(t *testing.T) {
 			continue
 		}
 		s := sheet{Measure: m}
-		if got := s.change(series[0], series[0].Changes[0]); got.Text != c.want || got.Worse != strings.HasSuffix(c.want, "worse") {
-			t.Errorf("%s, %v then %v: %q, want %q", c.measure, c.early, c.late, got.Text, c.want)
-		}
+		got := s.change(series[0], series[0].Changes[0])
+		assert.Equal(t, c.want, got.Text, "%s, %v then %v", c.measure, c.early, c.late)
+		assert.Equal(t, strings.HasSuffix(c.want, "worse"), got.Worse, "%s, %v then %v", c.measure, c.early, c.late)
 	}
 }
 

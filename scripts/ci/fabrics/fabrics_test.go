@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -46,9 +47,8 @@ func runInLab(t *testing.T, fabric, command string, more ...string) (s results.S
 // expectVerified expects a valid run under netem, in which each of the faults was injected and verified.
 func expectVerified(t *testing.T, s results.Summary, faults []string) {
 	t.Helper()
-	if s.Verdict != results.StatusValid || s.Links.Backend != "netem" {
-		t.Errorf("got %s under %s (%s), want valid under netem", s.Verdict, s.Links.Backend, s.Reason)
-	}
+	assert.Equal(t, results.StatusValid, s.Verdict, "%s; want valid under netem", s.Reason)
+	assert.Equal(t, "netem", s.Links.Backend, "%s; want valid under netem", s.Reason)
 	for _, name := range faultNames(faults) {
 		if !slices.ContainsFunc(s.Injections, func(k results.Injection) bool { return k.Fault == name && k.Verified }) {
 			t.Errorf("got no verified injection of %s, want one", name)
@@ -93,9 +93,9 @@ func TestNetemMainJob(t *testing.T) {
 	s := runInLab(t, "netem", "etcd simple uniform,kibishii --number-clients 2 --duration 8s --rate 50",
 		"--faults", strings.Join(mainJob, "; "))
 	expectVerified(t, s, mainJob)
-	if s.Kibishii == nil || s.Kibishii.Verify.OK == 0 || s.Leaders.Changes == 0 {
-		t.Errorf("got workers %+v and %d leader changes, want a verified pass and a new leader",
-			s.Kibishii, s.Leaders.Changes)
+	if assert.NotNil(t, s.Kibishii, "want a verified pass and a new leader") {
+		assert.NotZero(t, s.Kibishii.Verify.OK, "want a verified pass and a new leader")
+		assert.NotZero(t, s.Leaders.Changes, "want a verified pass and a new leader")
 	}
 }
 

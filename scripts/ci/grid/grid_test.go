@@ -21,8 +21,8 @@ func reckon(t *testing.T, dir, line string, more ...string) (passed bool, output
 	cmd.Env = append(os.Environ(), "RECKON_TEST_FIGURES=svg")
 	out, err := cmd.CombinedOutput()
 	status := cmd.ProcessState.ExitCode()
-	if status != 0 && status != 1 && status != 4 {
-		t.Fatalf("%s: %v\n%s", cmd, err, out)
+	if status != 0 && status != 1 {
+		require.Equal(t, 4, status, "%s: %v, %s", cmd, err, out)
 	}
 	return status == 0, string(out)
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -182,8 +183,10 @@ func TestThresholdsFollowTheFaults(t *testing.T) {
 				}
 				for _, text := range broken {
 					name := l.name + ": " + s.faults + ": " + text
-					if r, ok := held[text]; !ok || (r.Verdict == check.Valid && !allowedPasses.MatchString(name)) {
-						t.Errorf("%s: got %v, want it missed or unknown", name, r)
+					r, ok := held[text]
+					if assert.True(t, ok, "%v; want it missed or unknown", r) {
+						assert.False(t, r.Verdict == check.Valid && !allowedPasses.MatchString(name),
+							"%s: got %v, want it missed or unknown", name, r)
 					}
 				}
 				for _, text := range s.thresholdsToMeet(l) {

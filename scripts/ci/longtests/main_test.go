@@ -8,6 +8,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -67,9 +68,8 @@ func TestNoLongTestIsLeftOut(t *testing.T) {
 	for _, d := range longTests(all) {
 		strayRun := realRuns.MatchString(d.name) && d.dir != "cmd/reckon/e2e"
 		straySurface := strings.HasPrefix(d.name, "TestSurface") && d.dir != "cmd/reckon/command"
-		if strayRun || straySurface {
-			t.Errorf("no tier runs %s of %s in full; want another name", d.name, d.dir)
-		}
+		assert.False(t, strayRun, "%s, %s; want another name", d.name, d.dir)
+		assert.False(t, straySurface, "%s, %s; want another name", d.name, d.dir)
 	}
 }
 

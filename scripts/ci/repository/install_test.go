@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/zip"
@@ -48,9 +49,9 @@ func TestMakeInstallNeedsNeitherGoNorGit(t *testing.T) {
 	cmd := exec.Command("make", "--dry-run", "install", "GO=unwanted-go")
 	cmd.Env = []string{"PATH=" + tools + ":" + os.Getenv("PATH")}
 	out, err := cmd.CombinedOutput()
-	if err != nil || strings.Contains(string(out), "unwanted") || !strings.Contains(string(out), "scripts/install") {
-		t.Errorf("%v: %s", err, out)
-	}
+	assert.NoError(t, err)
+	assert.NotContains(t, string(out), "unwanted")
+	assert.Contains(t, string(out), "scripts/install")
 }
 
 // TestDocsInstallReckonToRunIt: go run turns the exit statuses 3 and 4 into 1, so no page has people use it; the README

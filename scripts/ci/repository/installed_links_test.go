@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -41,7 +42,6 @@ func TestInstalledManualHasNoDeadLinks(t *testing.T) {
 		}
 		return err
 	})
-	if err != nil || rewritten == 0 {
-		t.Errorf("got %v and %d links to the repository, want some", err, rewritten)
-	}
+	assert.NoError(t, err)
+	assert.NotZero(t, rewritten)
 }

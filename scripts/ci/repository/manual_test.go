@@ -3,9 +3,9 @@ package repository_test
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -65,8 +65,8 @@ done; exit 3`)
 			"PATH=" + tools + ":" + os.Getenv("PATH"), "RECKON=" + filepath.Join(tools, "reckon"), "TMPDIR=" + dir,
 		}
 		out, _ := cmd.CombinedOutput() // its status is below
-		if got := cmd.ProcessState.ExitCode(); got != c.status || !strings.Contains(string(out), c.output) {
-			t.Errorf("%s: exit status %d, expected %d and %q:\n%s", name, got, c.status, c.output, out)
-		}
+		got := cmd.ProcessState.ExitCode()
+		assert.Equal(t, c.status, got, name)
+		assert.Contains(t, string(out), c.output, name)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -23,9 +24,9 @@ func nightlyTargets(t *testing.T, variable string) []string {
 	t.Helper()
 	out, status := runNightly(t, variable, "--dry-run")
 	targets := strings.Fields(out)
-	if status != 0 || len(targets) < 2 || targets[0] != "test-matrix" {
-		t.Fatalf("%s: got status %d and %q, want 0, and test-matrix before other targets", variable, status, out)
-	}
+	require.Zero(t, status, "%s: %q; want 0, and test-matrix before other targets", variable, out)
+	require.GreaterOrEqual(t, len(targets), 2, "%s: %q; want 0, and test-matrix before other targets", variable, out)
+	require.Equal(t, "test-matrix", targets[0], "%s: %q; want 0, and test-matrix before other targets", variable, out)
 	return targets
 }
 
@@ -51,17 +52,16 @@ func TestNightlyGoesOnAfterAFailure(t *testing.T) {
 	out, status := runNightly(t, "ALL=1")
 	passed := strings.Count(out, " passed; it printed")
 	want := len(nightlyTargets(t, "ALL=1")) - 1
-	if status != 1 || passed != want {
-		t.Errorf("got status %d and %d passed targets, want 1 and %d:\n%s", status, passed, want, out)
-	}
+	assert.Equal(t, 1, status, out)
+	assert.Equal(t, want, passed, out)
 }
 
 func TestNightlyRefusesBadInput(t *testing.T) {
 	t.Parallel()
 	for _, call := range [][]string{{"DAY=Monday"}, {"ALL=yes"}, {"DAY=Mon", "--shard", "1/2"}} {
-		if out, status := runNightly(t, call[0], call[1:]...); status != 2 || strings.Count(out, "\n") != 1 {
-			t.Errorf("%s: got status %d and %q, want 2 and one line", call, status, out)
-		}
+		out, status := runNightly(t, call[0], call[1:]...)
+		assert.Equal(t, 2, status, "%s: want 2 and one line", call)
+		assert.Equal(t, 1, strings.Count(out, "\n"), "%s: want 2 and one line", call)
 	}
 }
 

@@ -24,9 +24,8 @@ func readStudy(t *testing.T, path string) (s study) {
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
 	records, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
-	if err != nil || len(records) < 2 {
-		t.Fatalf("%s: got %d lines and the error %v, want a header and runs", path, len(records), err)
-	}
+	require.NoError(t, err, "%s: want a header and runs", path)
+	require.GreaterOrEqual(t, len(records), 2, "%s: want a header and runs", path)
 	for _, record := range records[1:] {
 		row := map[string]string{}
 		for i, name := range records[0] {

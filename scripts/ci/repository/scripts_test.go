@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -45,9 +46,9 @@ func TestScriptsSkipNothingInCI(t *testing.T) {
 			cmd := script(t, "ci/"+name)
 			cmd.Env = []string{"PATH=" + tools, "CI=" + ci, "DOCKER=" + filepath.Join(tools, "docker")}
 			out, _ := cmd.CombinedOutput() // its status is below
-			if got := cmd.ProcessState.ExitCode(); got != want || !strings.Contains(string(out), missing) {
-				t.Errorf("%s with CI=%s: exit status %d, want %d: %s", name, ci, got, want, out)
-			}
+			got := cmd.ProcessState.ExitCode()
+			assert.Equal(t, want, got, "%s with CI=%s", name, ci)
+			assert.Contains(t, string(out), missing, "%s with CI=%s", name, ci)
 		}
 	}
 }
@@ -76,16 +77,15 @@ func TestRunPassesItsEnvironmentThroughSudo(t *testing.T) {
 	cmd := script(t, "run", filepath.Join(tools, "reckon"), "two words", "")
 	cmd.Env = []string{"PATH=" + path, "USER=ann", "TOKEN=" + secret, "TMPDIR=" + temporary}
 	want := strings.Join([]string{"yes", "root", secret, path, temporary, "two words", "", ""}, "|")
-	if out, err := cmd.CombinedOutput(); err != nil || string(out) != want {
-		t.Errorf("got %q (%v), want %q", out, err, want)
-	}
+	out, err := cmd.CombinedOutput()
+	assert.NoError(t, err)
+	assert.Equal(t, want, string(out))
 	log, err := os.ReadFile(filepath.Join(tools, "sudo.log"))
-	if err != nil || strings.Contains(string(log), "secret") {
-		t.Errorf("arguments of sudo: got %q (%v), want no value of a variable", log, err)
-	}
-	if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
-		t.Errorf("temporary files: got %v (%v), want none", left, err)
-	}
+	assert.NoError(t, err, "arguments of sudo: want no value of a variable")
+	assert.NotContains(t, string(log), "secret", "arguments of sudo: want no value of a variable")
+	left, err := os.ReadDir(temporary)
+	assert.NoError(t, err, "temporary files")
+	assert.Empty(t, left, "temporary files")
 }
 
 // Where /bin/sh is bash, it cannot assign some variables that users export, as they do for Compose.
@@ -97,9 +97,9 @@ func TestRunLeavesOutReadOnlyVariables(t *testing.T) {
 	for _, name := range []string{"UID", "EUID", "PPID"} {
 		cmd := script(t, "run", filepath.Join(tools, "reckon"), "leader")
 		cmd.Env = []string{"PATH=" + tools + ":" + os.Getenv("PATH"), name + "=1000"}
-		if out, err := cmd.CombinedOutput(); err != nil || string(out) != "ran\n" {
-			t.Errorf("with %s: got %q (%v), want that reckon runs", name, out, err)
-		}
+		out, err := cmd.CombinedOutput()
+		assert.NoError(t, err, "with %s: want that reckon runs", name)
+		assert.Equal(t, "ran\n", string(out), "with %s: want that reckon runs", name)
 	}
 }
 
@@ -121,9 +121,9 @@ echo "$*${ROOT:+ as root}"`
 	} {
 		cmd := script(t, "run", filepath.Join(tools, "reckon"), c.fault)
 		cmd.Env = []string{"PATH=" + tools + ":" + os.Getenv("PATH"), c.environment}
-		if out, err := cmd.CombinedOutput(); err != nil || string(out) != c.want {
-			t.Errorf("%s %s: %v: %s, want %s", c.environment, c.fault, err, out, c.want)
-		}
+		out, err := cmd.CombinedOutput()
+		assert.NoError(t, err, "c.environment %s, c.fault %s", c.environment, c.fault)
+		assert.Equal(t, c.want, string(out), "c.environment %s, c.fault %s", c.environment, c.fault)
 	}
 }
 
@@ -135,9 +135,9 @@ func TestFuzzWantsTargets(t *testing.T) {
 	} {
 		cmd := script(t, "ci/fuzz", "FuzzRecrd")
 		cmd.Env = []string{"PATH=" + stubs(t, map[string]string{"sort": "cat >/dev/null; " + c.sorted}) + ":" + os.Getenv("PATH"), "GO=true"}
-		if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 1 || string(out) != c.want {
-			t.Errorf("%s: %v: %s, want %s", name, err, out, c.want)
-		}
+		out, err := cmd.CombinedOutput()
+		assert.Equal(t, 1, cmd.ProcessState.ExitCode(), "%s: %v", name, err)
+		assert.Equal(t, c.want, string(out), "%s: %v", name, err)
 	}
 }
 
@@ -155,16 +155,15 @@ func TestFuzzFitsTheNight(t *testing.T) {
 		}
 		total += each
 	}
-	if total < 2*time.Hour || total > 3*time.Hour {
-		t.Errorf("the targets take %v, want nearly three hours", total)
-	}
+	assert.GreaterOrEqual(t, total, 2*time.Hour, "want nearly three hours")
+	assert.LessOrEqual(t, total, 3*time.Hour, "want nearly three hours")
 }
 
 // The manual of a release offered this path.
 func TestLabKeepsItsPath(t *testing.T) {
-	if out, err := script(t, "lab", "-h").CombinedOutput(); err != nil || !strings.Contains(string(out), "--seed N") {
-		t.Errorf("%v: %s", err, out)
-	}
+	out, err := script(t, "lab", "-h").CombinedOutput()
+	assert.NoError(t, err)
+	assert.Contains(t, string(out), "--seed N")
 }
 
 // make test-real finds its tests in Go files, so no tier would run what a script itself skips with -short.
@@ -173,8 +172,10 @@ func TestNoScriptAsksForShort(t *testing.T) {
 		if !strings.HasSuffix(name, ".txtar") {
 			continue
 		}
-		if text, err := os.ReadFile(name); err != nil || strings.Contains(string(text), "short]") {
-			t.Errorf("%s has the condition short, or cannot be read (%v); move the slow part to a long test", name, err)
-		}
+		text, err := os.ReadFile(name)
+		assert.NoError(t, err,
+			"%s has the condition short, or cannot be read (%v); move the slow part to a long test", name, err)
+		assert.NotContains(t, string(text), "short]",
+			"%s has the condition short, or cannot be read (%v); move the slow part to a long test", name, err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -36,9 +37,8 @@ func TestWorkflowsRunEveryTier(t *testing.T) {
 	tiers := tiersIn(t, ".ci/run", `(?m)^\ttiers\+?=\(([a-z].*|--.*)\)$`)
 	jobs := tiersIn(t, ".github/workflows/ci.yml", `(?m)\.ci/run (.*)$`)
 	jobs = slices.DeleteFunc(jobs, func(tier string) bool { return tier == "test-kubernetes" }) // compiling Kubernetes takes too long for the one machine
-	if !slices.Equal(tiers, jobs) || len(tiers) < 10 {
-		t.Errorf(".ci/run runs\n%s, and ci.yml\n%s", tiers, jobs)
-	}
+	assert.True(t, slices.Equal(tiers, jobs), ".ci/run runs\n%s, and ci.yml\n%s", tiers, jobs)
+	assert.GreaterOrEqual(t, len(tiers), 10, ".ci/run runs\n%s, and ci.yml\n%s", tiers, jobs)
 	help, err := exec.Command("make", "help-all").Output()
 	require.NoError(t, err)
 	for _, tier := range tiers {
@@ -58,9 +58,8 @@ func TestEveryTestTargetIsScheduled(t *testing.T) {
 		[]string{"test-zoo"}, // run by hand
 	)
 	files, err := filepath.Glob("scripts/make/*.mk")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("got the files %v and %v, want those of make", files, err)
-	}
+	require.NoError(t, err, "want those of make")
+	require.NotEmpty(t, files, "want those of make")
 	for _, file := range append(files, "Makefile") {
 		for _, target := range tiersIn(t, file, `(?m)^(test-\S+):.*## `) {
 			if !slices.Contains(scheduled, target) {
@@ -94,14 +93,16 @@ esac`})
 		cmd.Env = append(os.Environ(), "PATH="+tools+":"+os.Getenv("PATH"), "LIMIT="+c.limit, "LEFT_OUT=")
 		out, _ := cmd.CombinedOutput() // its status is below
 		text := strings.TrimSpace(string(out))
-		if got := cmd.ProcessState.ExitCode(); got != c.status || !strings.HasSuffix(text, "\n"+c.last) {
-			t.Errorf("%s: exit status %d, want %d, and %q as the last line:\n%s", c.tiers, got, c.status, c.last, text)
-		}
+		got := cmd.ProcessState.ExitCode()
+		assert.Equal(t, c.status, got, "%s: want %d, and %q as the last line:\n%s", c.tiers, c.status, c.last, text)
+		assert.True(t, strings.HasSuffix(text, "\n"+c.last),
+			"%s: exit status %d, want %d, and %q as the last line:\n%s", c.tiers, got, c.status, c.last, text)
 		for _, row := range c.rows {
 			tier, _, _ := strings.Cut(row, " ")
-			if !regexp.MustCompile(`(?m)^`+row).MatchString(text) || !strings.Contains(text, "this is "+tier) {
-				t.Errorf("%s: there is no row %q, or not what the tier printed:\n%s", c.tiers, row, text)
-			}
+			assert.Regexp(t, `(?m)^`+row, text,
+				"%s: there is no row %q, or not what the tier printed:\n%s", c.tiers, row, text)
+			assert.Contains(t, text, "this is "+tier,
+				"%s: there is no row %q, or not what the tier printed:\n%s", c.tiers, row, text)
 			repeated := strings.Contains(text, "The last lines of "+tier+":\nthis is "+tier)
 			if want := tier == "bad"; repeated != want {
 				t.Errorf("%s: the last lines of %s are repeated: %t, want %t:\n%s", c.tiers, tier, repeated, want, text)

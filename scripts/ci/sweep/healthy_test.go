@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -108,10 +109,10 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 				touching++
 			}
 		}
-		if got := math.Round(*rate * (to - from)); got < within || got > touching || to-from < 0.02 {
-			t.Errorf("%s: got %v ops/s from %v to %v s, want a longer phase or %v to %v operations",
-				name, *rate, from, to, within, touching)
-		}
+		got := math.Round(*rate * (to - from))
+		assert.GreaterOrEqual(t, got, within, name)
+		assert.LessOrEqual(t, got, touching, name)
+		assert.GreaterOrEqual(t, to-from, 0.02, name)
 	}
 	injectedAt := s.LoadEnd
 	healed := s.LoadEnd
@@ -129,9 +130,12 @@ func expectHealthy(t *testing.T, h *history.History, s results.Summary) {
 func expectOnlyRecoveryUnknown(t *testing.T, s results.Summary) {
 	t.Helper()
 	isOpen := func(c check.Result) bool { return c.Verdict != check.Valid && c.Name != "recovers" }
-	if s.Verdict != results.StatusUnknown || slices.ContainsFunc(s.Checks, isOpen) || len(s.Inconclusive) > 0 {
-		t.Errorf("got %s\n%q\n%v\nwant that only recovers is unknown", s.Answer, s.Inconclusive, s.Checks)
-	}
+	assert.Equal(t, results.StatusUnknown, s.Verdict,
+		"got %s\n%q\n%v\nwant that only recovers is unknown", s.Answer, s.Inconclusive, s.Checks)
+	assert.False(t, slices.ContainsFunc(s.Checks, isOpen),
+		"got %s\n%q\n%v\nwant that only recovers is unknown", s.Answer, s.Inconclusive, s.Checks)
+	assert.Empty(t, s.Inconclusive,
+		"got %s\n%q\n%v\nwant that only recovers is unknown", s.Answer, s.Inconclusive, s.Checks)
 }
 
 const behindMTU = "uniform detach-follower simple --link-mtu=1400 --balance=pinned --number-clients=2 --max-key=9 " +

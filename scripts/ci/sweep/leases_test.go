@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -18,16 +20,21 @@ func TestLosingFollowersLosesNoLease(t *testing.T) {
 	} {
 		s := simulatedSummary(t, "lease "+fault+" simple --duration=30s")
 		l := s.Findings.Leases
-		if s.Verdict != results.StatusValid || l == nil || l.N > 0 {
-			t.Errorf("%s: got %s %q and the leases %+v, want a valid run that loses none", fault, s.Answer, s.Inconclusive, l)
+		assert.Equal(t, results.StatusValid, s.Verdict,
+			"%s: %s, %q; want a valid run that loses none", fault, s.Answer, s.Inconclusive)
+		if assert.NotNil(t, l, "%s: %s, %q; want a valid run that loses none", fault, s.Answer, s.Inconclusive) {
+			assert.LessOrEqual(t, l.N, 0,
+				"%s: %s, %q; want a valid run that loses none", fault, s.Answer, s.Inconclusive)
 		}
 	}
 }
 
 func TestClientThatIsCutOffLosesItsLeases(t *testing.T) {
 	s := simulatedSummary(t, "lease cut simple --fault-between=c1,nodes --duration=30s")
-	if l := s.Findings.Leases; s.Verdict != results.StatusValid || l == nil || l.N == 0 {
-		t.Errorf("got %s and the leases %+v, want a valid run that loses some", s.Answer, l)
+	l := s.Findings.Leases
+	assert.Equal(t, results.StatusValid, s.Verdict, "%s; want a valid run that loses some", s.Answer)
+	if assert.NotNil(t, l, "%s; want a valid run that loses some", s.Answer) {
+		assert.NotZero(t, l.N, "%s; want a valid run that loses some", s.Answer)
 	}
 }
 
@@ -41,9 +48,8 @@ func TestOnlyUnansweredKeepAlivesAreRepeated(t *testing.T) {
 			failedAtN2++
 		}
 	}
-	if failedAtN2 == 0 || retries < failedAtN2 {
-		t.Errorf("got %d retries and %d keep-alives that failed at n2, want a retry for each", retries, failedAtN2)
-	}
+	assert.NotZero(t, failedAtN2, "want a retry for each")
+	assert.GreaterOrEqual(t, retries, failedAtN2, "want a retry for each")
 	if got, want := summarise(t, p, h).Ops.Offered, simulatedSummary(t, "lease none simple").Ops.Offered; got != want {
 		t.Errorf("got %d operations of the load, want %d as without a fault", got, want)
 	}

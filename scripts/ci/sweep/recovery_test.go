@@ -5,10 +5,10 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -53,11 +53,12 @@ func TestDataIsCheckedOnTheNodeThatReturnsOnLiftedLinks(t *testing.T) {
 			t.Errorf("got the unchecked nodes %v, want none", s.Unsettled.NotChecked)
 		}
 		reason := "Not decided: recovers; " + node + " did not serve within 5s: raise --settle-timeout."
-		if !strings.Contains(s.Answer, reason) || !strings.Contains(s.Answer, " 0 of ") {
-			t.Errorf("got the headline %q, want %q and the lost writes", s.Answer, reason)
-		}
-		if s.Rejoin == nil || s.Rejoin.Node != node || !s.Rejoin.Censored || s.Rejoin.Took < 9000 {
-			t.Errorf("got rejoin %+v, want at least 9 s for %s", s.Rejoin, node)
+		assert.Contains(t, s.Answer, reason, "want %q and the lost writes", reason)
+		assert.Contains(t, s.Answer, " 0 of ", "want %q and the lost writes", reason)
+		if assert.NotNil(t, s.Rejoin, "want at least 9 s for %s", node) {
+			assert.Equal(t, node, s.Rejoin.Node, "want at least 9 s for %s", node)
+			assert.True(t, s.Rejoin.Censored, "want at least 9 s for %s", node)
+			assert.GreaterOrEqual(t, s.Rejoin.Took, 9000.0, "want at least 9 s for %s", node)
 		}
 		expectLossesFound(t, p, h)
 	}
@@ -72,13 +73,13 @@ func TestNodeThatDoesNotReturnOnLiftedLinksIsInvalid(t *testing.T) {
 		})
 		s := summarise(t, p, h)
 		u := s.Unsettled
-		if s.Verdict != results.StatusInvalid || u == nil || !strings.Contains(s.Answer, node+" did not serve") {
-			t.Fatalf("got %s, want an invalid run in which %s did not serve", s.Answer, node)
-		}
+		require.Equal(t, results.StatusInvalid, s.Verdict, "want an invalid run in which %s did not serve", node)
+		require.NotNil(t, u, "want an invalid run in which %s did not serve", node)
+		require.Contains(t, s.Answer, node+" did not serve", "want an invalid run in which %s did not serve", node)
 		waited := p.SettleTimeout().Seconds()
-		if u.Timeout != waited || !slices.Equal(u.NotChecked, []string{node}) || len(s.Inconclusive) > 0 {
-			t.Errorf("got %+v and %q, want %v s and only %s unchecked", u, s.Inconclusive, waited, node)
-		}
+		assert.Equal(t, waited, u.Timeout, "want %v s and only %s unchecked", waited, node)
+		assert.Equal(t, []string{node}, u.NotChecked, "want %v s and only %s unchecked", waited, node)
+		assert.Empty(t, s.Inconclusive, "want %v s and only %s unchecked", waited, node)
 		expectLossesFound(t, p, h)
 	}
 }
@@ -90,8 +91,9 @@ func expectLossesFound(t *testing.T, p *plan.Plan, h *history.History) {
 		damaged := cloneRecord(h)
 		lose(damaged)
 		s := summarise(t, p, damaged)
-		if s.Verdict != results.StatusInvalid || s.Writes == nil || s.Writes.Lost == 0 {
-			t.Errorf("the store loses %s: got %s", name, s.Answer)
+		assert.Equal(t, results.StatusInvalid, s.Verdict, "the store loses %s: %s", name, s.Answer)
+		if assert.NotNil(t, s.Writes, "the store loses %s: %s", name, s.Answer) {
+			assert.NotZero(t, s.Writes.Lost, "the store loses %s: %s", name, s.Answer)
 		}
 	}
 }
@@ -167,9 +169,8 @@ func TestUnfinishedCollectionAccusesNobody(t *testing.T) {
 				}
 				h.Events = append(h.Events, history.NewDone(history.Counts{Changes: len(h.Changes)}).When(at))
 				for _, c := range sim.Judge(t.Context(), p, h) {
-					if (c.Verdict == check.Invalid && c.Name != "recovers") || c.Missing != nil {
-						t.Fatalf("cut %d, with %d of %d changes: %v", n, len(h.Changes), len(whole.Changes), c)
-					}
+					require.False(t, c.Verdict == check.Invalid && c.Name != "recovers", "n %d, c %v", n, c)
+					require.Nil(t, c.Missing, "n %d, c %v", n, c)
 				}
 			}
 		})
@@ -195,8 +196,11 @@ func TestRejoinOfOrdinaryFaults(t *testing.T) {
 			if want := slices.Max(slices.Collect(maps.Values(recorded))); s.Rejoin.Took < want-0.01 {
 				t.Errorf("%s: got rejoin %+v, and the nodes served after %v ms", line, s.Rejoin, recorded)
 			}
-			if s.Settle == nil || 1e3**s.Settle < s.Rejoin.Took-0.01 || 1e3**s.Settle > longest {
-				t.Errorf("%s: settled %v s after the heal, want from the rejoin to %d ms", line, *s.Settle, longest)
+			if assert.NotNil(t, s.Settle, "%s: want from the rejoin to %d ms", line, longest) {
+				assert.GreaterOrEqual(t, 1e3**s.Settle, s.Rejoin.Took-0.01,
+					"%s: want from the rejoin to %d ms", line, longest)
+				assert.LessOrEqual(t, 1e3**s.Settle, float64(longest),
+					"%s: want from the rejoin to %d ms", line, longest)
 			}
 		}
 	}
@@ -215,8 +219,10 @@ func TestEveryShortCutHasARejoin(t *testing.T) {
 	for _, fault := range []string{"intermittent-partial", "intermittent-full"} {
 		for seed := range 5 {
 			line := fmt.Sprintf("uniform %s simple --max-key=9 --rate=30 --duration=12s --seed=%d", fault, seed+1)
-			if j := simulatedSummary(t, line).Rejoin; j == nil || j.Censored || j.Took > 3000 {
-				t.Errorf("%s: got rejoin %+v, want at most 3 s", line, j)
+			j := simulatedSummary(t, line).Rejoin
+			if assert.NotNil(t, j, "%s: want at most 3 s", line) {
+				assert.False(t, j.Censored, "%s: want at most 3 s", line)
+				assert.LessOrEqual(t, j.Took, 3000.0, "%s: want at most 3 s", line)
 			}
 		}
 	}
@@ -226,8 +232,10 @@ func TestOneEarlyAnswerIsNoRejoin(t *testing.T) {
 	for _, timeout := range []string{"1s", "5s", "60s"} {
 		line := "uniform leader simple --link-rate=2mbit --payload-size=1000 --rate=50 --max-key=9 " +
 			"--op-timeout=" + timeout
-		if j := simulatedSummary(t, line).Rejoin; j == nil || j.Censored || j.Took < 8000 {
-			t.Errorf("%s: got rejoin %+v, want the 8 s or more that the flood lasts", line, j)
+		j := simulatedSummary(t, line).Rejoin
+		if assert.NotNil(t, j, "%s: want the 8 s or more that the flood lasts", line) {
+			assert.False(t, j.Censored, "%s: want the 8 s or more that the flood lasts", line)
+			assert.GreaterOrEqual(t, j.Took, 8000.0, "%s: want the 8 s or more that the flood lasts", line)
 		}
 	}
 }

@@ -2,8 +2,9 @@ package sweep
 
 import (
 	"fmt"
-	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/sim"
@@ -36,9 +37,9 @@ func TestASimulatedClientLeavesASilentNodeAsItsKeepaliveSays(t *testing.T) {
 	} {
 		line := fmt.Sprintf("uniform %s simple --duration=40s --fault-at=5s --fault-for=30s --rate=30 --max-key=9 "+
 			"--write-ratio=1 %s", tc.fault, tc.flags)
-		if got := 3 * 40 * unansweredShare(t, line); got < tc.low || got > tc.high {
-			t.Errorf("%s %s: the node was used for %.1f s, want %v to %v", tc.fault, tc.flags, got, tc.low, tc.high)
-		}
+		got := 3 * 40 * unansweredShare(t, line)
+		assert.GreaterOrEqual(t, got, tc.low, "tc.fault %s, tc.flags %s", tc.fault, tc.flags)
+		assert.LessOrEqual(t, got, tc.high, "tc.fault %s, tc.flags %s", tc.fault, tc.flags)
 	}
 }
 
@@ -52,7 +53,5 @@ func TestALockHoldersPauseTimesNoWriteOut(t *testing.T) {
 
 func TestTheSimulatorRefusesDefragmentation(t *testing.T) {
 	_, err := sim.New(simulatedPlan(t, row{"uniform none simple --defrag-every=3s"}))
-	if err == nil || !strings.Contains(err.Error(), "--defrag-every") {
-		t.Errorf("got %v, want a refusal of --defrag-every", err)
-	}
+	assert.ErrorContains(t, err, "--defrag-every", "want a refusal of --defrag-every")
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -85,8 +86,11 @@ func TestDeadlockOnLossyLinksIsInvalid(t *testing.T) {
 				_, isDraining := h.PhaseStart("drain")
 				return isDraining
 			}))
-			if got.Verdict != results.StatusInvalid || got.Unsettled == nil || !slices.Contains(got.Unsettled.NotServing, "n2") {
-				t.Errorf("%s: got %s, want an invalid run in which n2 did not serve", line, got.Answer)
+			assert.Equal(t, results.StatusInvalid, got.Verdict,
+				"%s: %s; want an invalid run in which n2 did not serve", line, got.Answer)
+			if assert.NotNil(t, got.Unsettled, "%s: %s; want an invalid run in which n2 did not serve", line, got.Answer) {
+				assert.Contains(t, got.Unsettled.NotServing, "n2",
+					"%s: %s; want an invalid run in which n2 did not serve", line, got.Answer)
 			}
 		}
 	}
@@ -118,9 +122,9 @@ func TestNodeThatCatchesUpIsUnknown(t *testing.T) {
 	p, h := simulateLine(t, line)
 	s := summarise(t, p, h)
 	expectFlood(t, p, h, s)
-	if !strings.Contains(s.Reason, "raise --settle-timeout") || s.Latency.All == nil {
-		t.Errorf("got %s, want the advice to wait longer, and the run's numbers", s.Answer)
-	}
+	assert.Contains(t, s.Reason, "raise --settle-timeout",
+		"%s; want the advice to wait longer, and the run's numbers", s.Answer)
+	assert.NotNil(t, s.Latency.All, "%s; want the advice to wait longer, and the run's numbers", s.Answer)
 	if got := simulatedSummary(t, line+" --settle-timeout=1h"); got.Verdict != results.StatusValid {
 		t.Errorf("with a longer wait: got %s, want a valid run", got.Answer)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
@@ -43,9 +44,8 @@ func TestKindsAndLocks(t *testing.T) {
 	} {
 		kind := describeRequest(c.request).Kind
 		locks := lockEntries(c.request, c.response)
-		if kind != c.kind || len(locks) != c.locks {
-			t.Errorf("row %d: %q with the locks %v", i, kind, locks)
-		}
+		assert.Equal(t, c.kind, kind, "row %d", i)
+		assert.Len(t, locks, c.locks, "row %d", i)
 	}
 }
 
@@ -82,9 +82,9 @@ func TestInterceptorDoesOnlyWhatEtcdCan(t *testing.T) {
 				applied = true
 				return c.response, nil
 			})
-			if time.Since(start) != c.held || applied != c.applied || errors.Is(err, rpctypes.ErrGRPCTimeout) != (c.held > 0) {
-				t.Errorf("%s: %v after %v; applied: %v", name, err, time.Since(start), applied)
-			}
+			assert.Equal(t, c.held, time.Since(start), name)
+			assert.Equal(t, c.applied, applied, name)
+			assert.Equal(t, c.held > 0, errors.Is(err, rpctypes.ErrGRPCTimeout), name)
 		})
 	}
 }

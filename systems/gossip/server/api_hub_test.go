@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 
@@ -45,8 +46,9 @@ func TestHub(t *testing.T) {
 			at = c.Entry.Mod
 		}
 	}
-	if len(got) != 20 || got[0] != 22 || got[19] != 60 {
-		t.Errorf("%v", got)
+	if assert.Len(t, got, 20) {
+		assert.Equal(t, int64(22), got[0])
+		assert.Equal(t, int64(60), got[19])
 	}
 	big := strings.Repeat("x", 1<<20)
 	for seq := int64(100); seq < 200; seq++ {
@@ -55,8 +57,11 @@ func TestHub(t *testing.T) {
 	if _, _, known := h.Since(60, 5); known || h.Missed() < 100 {
 		t.Errorf("100 MiB are kept; missed up to %d", h.Missed())
 	}
-	if changes, _, known := h.Since(h.Missed(), 1000); !known || len(changes) == 0 || changes[0].Entry.Mod != h.Missed()+1 {
-		t.Error("what is kept is not told whole")
+	changes, _, known := h.Since(h.Missed(), 1000)
+	if assert.True(t, known, "what is kept is not told whole") {
+		if assert.NotEmpty(t, changes, "what is kept is not told whole") {
+			assert.Equal(t, h.Missed()+1, changes[0].Entry.Mod, "what is kept is not told whole")
+		}
 	}
 }
 
@@ -69,12 +74,12 @@ func TestRevisions(t *testing.T) {
 			if r <= APIRevision(seq-1, core.MaxIndex)-1<<8 {
 				t.Errorf("revision %d of %d at %d does not rise", r, seq, index)
 			}
-			if s, ours := parseRevision(r, index); s != seq || !ours {
-				t.Errorf("%d at %d: read as %d, %v", seq, index, s, ours)
-			}
-			if s, ours := parseRevision(r+1, index); s != seq+1 || !ours {
-				t.Errorf("after %d at %d: read as %d, %v", seq, index, s, ours)
-			}
+			s, ours := parseRevision(r, index)
+			assert.Equal(t, seq, s, "%d at %d", seq, index)
+			assert.True(t, ours, "%d at %d", seq, index)
+			s, ours = parseRevision(r+1, index)
+			assert.Equal(t, seq+1, s, "after %d at %d", seq, index)
+			assert.True(t, ours, "after %d at %d", seq, index)
 			if _, ours := parseRevision(r, index%core.MaxIndex+1); ours {
 				t.Errorf("%d of member %d was taken for another's", r, index)
 			}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/lease"
@@ -57,9 +58,10 @@ func TestSnapshot(t *testing.T) {
 	for _, p := range sent.all[:len(sent.all)-1] {
 		file = append(file, p.Blob...)
 	}
-	if sum := sha256.Sum256(file); !bytes.Equal(sum[:], last.Blob) || len(file)%512 != 0 || len(file) > 1<<20 {
-		t.Errorf("%d bytes have another checksum", len(file))
-	}
+	sum := sha256.Sum256(file)
+	assert.True(t, bytes.Equal(sum[:], last.Blob), "%d bytes have another checksum", len(file))
+	assert.Zero(t, len(file)%512, "%d bytes have another checksum", len(file))
+	assert.LessOrEqual(t, len(file), 1<<20, "%d bytes have another checksum", len(file))
 	path := filepath.Join(t.TempDir(), "db")
 	require.NoError(t, os.WriteFile(path, file, 0o600))
 	db := backend.NewDefaultBackend(zap.NewNop(), path)
@@ -67,7 +69,9 @@ func TestSnapshot(t *testing.T) {
 	store := mvcc.New(zap.NewNop(), db, &lease.FakeLessor{}, mvcc.StoreConfig{})
 	defer store.Close()
 	r, err := store.Range(context.Background(), []byte("k"), []byte("l"), mvcc.RangeOptions{})
-	if err != nil || len(r.KVs) != keys-1 || string(r.KVs[0].Value) != "v0" {
-		t.Errorf("%d keys, %v", len(r.KVs), err)
+	if assert.NoError(t, err) {
+		if assert.Len(t, r.KVs, keys-1) {
+			assert.Equal(t, "v0", string(r.KVs[0].Value))
+		}
 	}
 }

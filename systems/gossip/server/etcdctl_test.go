@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -33,9 +34,9 @@ func TestEtcdctl(t *testing.T) {
 		run("put", "early", "bird")
 		select {
 		case line := <-told:
-			if line != "PUT" || <-told != "early" || <-told != "bird" {
-				t.Errorf("watch began with %q", line)
-			}
+			assert.Equal(t, "PUT", line)
+			assert.Equal(t, "early", <-told)
+			assert.Equal(t, "bird", <-told)
 			return nil
 		default:
 			return errors.New("nothing yet")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -151,13 +152,14 @@ func TestDemonstration(t *testing.T) {
 	c.agree()
 	for i, k := range keys {
 		r := get(c.client((i+1)%3).Get(ctx(t), k))
-		if len(r.Kvs) != 1 || string(r.Kvs[0].Value) != "value of "+k || r.Kvs[0].Version != 1 {
-			t.Errorf("%q: %v", k, r.Kvs)
+		if assert.Len(t, r.Kvs, 1, "%q", k) {
+			assert.Equal(t, "value of "+k, string(r.Kvs[0].Value), "%q", k)
+			assert.Equal(t, int64(1), r.Kvs[0].Version, "%q", k)
 		}
 	}
-	if d := del(c.client(2).Delete(ctx(t), "plain", clientv3.WithPrevKV())); d.Deleted != 1 || string(d.PrevKvs[0].Value) != "value of plain" {
-		t.Errorf("deleted %v", d)
-	}
+	d := del(c.client(2).Delete(ctx(t), "plain", clientv3.WithPrevKV()))
+	assert.Equal(t, int64(1), d.Deleted)
+	assert.Equal(t, "value of plain", string(d.PrevKvs[0].Value))
 	c.agree()
 	if r := get(c.client(0).Get(ctx(t), "plain")); len(r.Kvs) != 0 {
 		t.Errorf("deleted, and there: %v", r.Kvs)
@@ -168,12 +170,11 @@ func TestDemonstration(t *testing.T) {
 	c.run(1)
 	c.agree()
 	r := get(c.client(1).Get(ctx(t), "", clientv3.WithPrefix()))
-	if len(r.Kvs) != len(keys) || r.Count != int64(len(keys)) {
-		t.Errorf("%d keys, want %d", len(r.Kvs), len(keys))
-	}
-	if r := get(c.client(1).Get(ctx(t), "a+b")); string(r.Kvs[0].Value) != "newer" || r.Kvs[0].Version != 2 {
-		t.Errorf("%v", r.Kvs)
-	}
+	assert.Len(t, r.Kvs, len(keys))
+	assert.Equal(t, int64(len(keys)), r.Count)
+	r = get(c.client(1).Get(ctx(t), "a+b"))
+	assert.Equal(t, "newer", string(r.Kvs[0].Value))
+	assert.Equal(t, int64(2), r.Kvs[0].Version)
 }
 
 // TestAdvertised: a member says which of its addresses other machines cannot reach.
@@ -259,9 +260,9 @@ func TestRange(t *testing.T) {
 		for _, kv := range r.Kvs {
 			got = append(got, string(kv.Key))
 		}
-		if strings.Join(got, " ") != q.want || r.Count != q.count || r.More != q.more {
-			t.Errorf("%s: %v of %d, more %v; want %s of %d, %v", q.name, got, r.Count, r.More, q.want, q.count, q.more)
-		}
+		assert.Equal(t, q.want, strings.Join(got, " "), q.name)
+		assert.Equal(t, q.count, r.Count, q.name)
+		assert.Equal(t, q.more, r.More, q.name)
 	}
 	if r := must[*clientv3.GetResponse](t)(k.Get(ctx(t), "k0", clientv3.WithKeysOnly())); len(r.Kvs[0].Value) != 0 {
 		t.Error("a value came with keys only")
@@ -341,9 +342,9 @@ func TestWatch(t *testing.T) {
 	first := put(a.Put(ctx(t), "k1", "a"))
 	c.agree()
 	w := b.Watch(ctx(t), "k", clientv3.WithPrefix(), clientv3.WithPrevKV(), clientv3.WithCreatedNotify())
-	if r := <-w; !r.Created || r.Header.Revision == 0 {
-		t.Errorf("created %v", r)
-	}
+	r := <-w
+	assert.True(t, r.Created)
+	assert.NotZero(t, r.Header.Revision)
 	put(a.Put(ctx(t), "k1", "b"))
 	put(a.Put(ctx(t), "other", "x"))
 	c.agree()
@@ -360,7 +361,7 @@ func TestWatch(t *testing.T) {
 	if got := collect(t, a.Watch(ctx(t), "k1", clientv3.WithRev(first.Header.Revision+1)), 2); !slices.Equal(got, []string{"PUT k1=b", "DELETE k1="}) {
 		t.Errorf("from the next revision: %q", got)
 	}
-	r := <-b.Watch(ctx(t), "k1", clientv3.WithRev(first.Header.Revision+1))
+	r = <-b.Watch(ctx(t), "k1", clientv3.WithRev(first.Header.Revision+1))
 	if !errors.Is(r.Err(), rpctypes.ErrCompacted) {
 		t.Errorf("a revision of another member: %v", r.Err())
 	}

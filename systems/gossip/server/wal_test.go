@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -146,8 +147,11 @@ func TestKeeps(t *testing.T) {
 			s.close()
 		}
 		logs, snaps, err := listFiles(o.Dir)
-		if err != nil || len(snaps) != 1 || len(logs) > 2 || logs[0] < 2 {
-			t.Errorf("%s: segments %v and snapshots %v are left, %v", d, logs, snaps, err)
+		if assert.NoError(t, err, d) {
+			assert.Len(t, snaps, 1, d)
+			if assert.LessOrEqual(t, len(logs), 2, d) {
+				assert.GreaterOrEqual(t, logs[0], uint64(2), d)
+			}
 		}
 	}
 }
@@ -219,9 +223,9 @@ func TestSegmentsEndOnDisk(t *testing.T) {
 		if err := l.snapshot(walEvents{}); !errors.Is(err, errWALFatal) {
 			t.Errorf("%s: a segment that cannot be synced: %v", d, err)
 		}
-		if logs, _, err := listFiles(dir); err != nil || len(logs) != 1 {
-			t.Errorf("%s: segments %v, %v", d, logs, err)
-		}
+		logs, _, err := listFiles(dir)
+		assert.NoError(t, err, d)
+		assert.Len(t, logs, 1, d)
 	}
 }
 
@@ -237,9 +241,8 @@ func TestDamageIsAnError(t *testing.T) {
 	}
 	s.close()
 	_, snaps, err := listFiles(dir)
-	if err != nil || len(snaps) != 1 {
-		t.Fatal(snaps, err)
-	}
+	require.NoError(t, err)
+	require.Len(t, snaps, 1)
 	name := filepath.Join(dir, snapName(snaps[0]))
 	b, err := os.ReadFile(name)
 	require.NoError(t, err)
@@ -260,21 +263,18 @@ func TestDamageIsAnError(t *testing.T) {
 func TestRefuses(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, walOptions{Dir: dir, Cluster: 7})
-	if _, err := open(t, walOptions{Dir: dir, Cluster: 7}); err == nil || !strings.Contains(err.Error(), "another process uses it") {
-		t.Errorf("in use: %v", err)
-	}
+	_, err := open(t, walOptions{Dir: dir, Cluster: 7})
+	assert.ErrorContains(t, err, "another process uses it", "in use")
 	s.add("x")
 	s.wait()
 	s.close()
-	if _, err := open(t, walOptions{Dir: dir, Cluster: 8}); err == nil || !strings.Contains(err.Error(), "another cluster") {
-		t.Errorf("of another cluster: %v", err)
-	}
+	_, err = open(t, walOptions{Dir: dir, Cluster: 8})
+	assert.ErrorContains(t, err, "another cluster", "of another cluster")
 	name := filepath.Join(dir, logName(1))
 	for content, want := range map[string]string{"RKGOSSP\x02" + "12345678": "version 2", "something else entirely": "no log"} {
 		require.NoError(t, os.WriteFile(name, []byte(content), 0o600))
-		if _, err := open(t, walOptions{Dir: dir, Cluster: 7}); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v", content, err)
-		}
+		_, err := open(t, walOptions{Dir: dir, Cluster: 7})
+		assert.ErrorContains(t, err, want, "%q", content)
 	}
 }
 
@@ -294,9 +294,9 @@ func TestDiskFull(t *testing.T) {
 	s.wait()
 	require.NoError(t, syscall.Setrlimit(syscall.RLIMIT_FSIZE, &old))
 	s.add("after")
-	if got := s.wait(); !slices.Equal(got, []string{"before", "after"}) || s.failed != 1 {
-		t.Errorf("%q, failed %d times", got, s.failed)
-	}
+	got := s.wait()
+	assert.Equal(t, []string{"before", "after"}, got)
+	assert.Equal(t, 1, s.failed)
 	s.close()
 	if s = mustOpen(t, walOptions{Dir: dir, Cluster: 7}); !slices.Equal(s.wait(), []string{"before", "after"}) {
 		t.Errorf("after a restart %q", s.wait())
@@ -316,8 +316,9 @@ func FuzzFrames(f *testing.F) {
 			again = WALAppendFrame(again, r)
 			return nil
 		})
-		if err != nil && !errors.Is(err, ErrWALDamaged) || right != int64(len(again)) || string(again) != string(b[:right]) {
-			t.Errorf("%d bytes right of %d, %v", right, len(b), err)
+		assert.False(t, err != nil && !errors.Is(err, ErrWALDamaged), "%d bytes right of %d, %v", right, len(b), err)
+		if assert.Equal(t, int64(len(again)), right) {
+			assert.Equal(t, string(b[:right]), string(again))
 		}
 		if err == nil && right != int64(len(b)) {
 			t.Errorf("%d bytes of %d passed over in silence", len(b)-int(right), len(b))

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/rootfs"
@@ -95,8 +96,9 @@ func TestServicesAreMergedWithTheirImages(t *testing.T) {
 	if !reflect.DeepEqual(p.Services, want) {
 		t.Errorf("got\n%+v\nwant\n%+v", p.Services, want)
 	}
-	if len(p.Notes) != 2 || !strings.Contains(p.Notes[0], "RECKON_UNSET") || p.Notes[1] != "service web: ignored ports" {
-		t.Errorf("the notes are %q", p.Notes)
+	if assert.Len(t, p.Notes, 2) {
+		assert.Contains(t, p.Notes[0], "RECKON_UNSET")
+		assert.Equal(t, "service web: ignored ports", p.Notes[1])
 	}
 }
 
@@ -130,9 +132,7 @@ func TestAllRefusalsComeInOneMessage(t *testing.T) {
 		"b: the Docker socket, a mount of the machine's /sys/fs, image gone is missing (run docker compose pull); " +
 		"c: image shop-c is not built yet (run docker compose build); d: no command, and the image has none; " +
 		"etcd: its client URLs (the cluster serves http, without TLS)"
-	if err == nil || err.Error() != want {
-		t.Errorf("got  %v\nwant %s", err, want)
-	}
+	assert.EqualError(t, err, want)
 }
 
 func TestBadFilesGetOneLine(t *testing.T) {
@@ -148,9 +148,8 @@ func TestBadFilesGetOneLine(t *testing.T) {
 		withEtcd + "# " + strings.Repeat("x", maxFileBytes): "want a Compose file",
 	} {
 		_, _, err := load(t, text, nil)
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%.100q: got %v, want a line with %q", text, err, want)
-		}
+		assert.ErrorContains(t, err, want, "%.100q", text)
+		assert.NotContains(t, err.Error(), "\n", "%.100q", text)
 	}
 }
 
@@ -166,9 +165,8 @@ func TestEtcdIsFoundByItsImage(t *testing.T) {
 			t.Errorf("%s: got %t, %v", service, got, err)
 		}
 	}
-	if _, _, err := load(t, withEtcd, []string{"ectd"}); err == nil || !strings.Contains(err.Error(), "etcd") {
-		t.Errorf("a misspelt service: %v", err)
-	}
+	_, _, err := load(t, withEtcd, []string{"ectd"})
+	assert.ErrorContains(t, err, "etcd", "a misspelt service")
 }
 
 // resolve returns the hosts to which the first service's replica resolves the name.
@@ -219,9 +217,8 @@ func TestEachOfThreeEtcdServicesIsOneMember(t *testing.T) {
 			t.Errorf("%s resolves to %q, want %q", name, got, want)
 		}
 	}
-	if _, err := p.Place([]string{"n1"}, []string{"c1"}); err == nil || !strings.Contains(err.Error(), "--number-nodes 3") {
-		t.Errorf("with one member: %v", err)
-	}
+	_, err = p.Place([]string{"n1"}, []string{"c1"})
+	assert.ErrorContains(t, err, "--number-nodes 3", "with one member")
 }
 
 func TestStartTimeFollowsTheLongestChain(t *testing.T) {
@@ -267,8 +264,8 @@ func TestServiceThatMustBeHealthyMayNotFinish(t *testing.T) {
 	for condition, want := range map[string]bool{"service_healthy": false, "service_started": true} {
 		services := "  a: {image: web}\n  b: {image: web, depends_on: {a: {condition: " + condition + "}}}"
 		p, _, err := load(t, withEtcd+services, nil)
-		if err != nil || p.Services[0].MayFinish() != want {
-			t.Errorf("%s: got %+v, %v", condition, p, err)
+		if assert.NoError(t, err, condition) {
+			assert.Equal(t, want, p.Services[0].MayFinish(), condition)
 		}
 	}
 }
@@ -301,9 +298,8 @@ func FuzzLoad(f *testing.F) {
 		placed, err := p.Place(make([]string, len(p.Etcd)), make([]string, maxInstances))
 		require.NoError(t, err)
 		for _, s := range p.Services {
-			if len(s.Args) == 0 || len(placed.Hosts[s.Name]) == 0 {
-				t.Errorf("%+v has no command or no host", s)
-			}
+			assert.NotEmpty(t, s.Args, "%+v has no command or no host", s)
+			assert.NotEmpty(t, placed.Hosts[s.Name], "%+v has no command or no host", s)
 			placed.hostsFile(s, s.Replicas-1, nil)
 		}
 	})
@@ -314,8 +310,7 @@ func TestAPastedFileIsRefusedWithItsCause(t *testing.T) {
 		"services:\n\u00a0\u00a0etcd: {image: etcd}\n": "line 2: a no-break space, U+00A0",
 		"# Z\xFCrich\n" + withEtcd:                     "line 1 has the byte 0xFC",
 	} {
-		if _, _, err := load(t, text, nil); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want %s", text, err, want)
-		}
+		_, _, err := load(t, text, nil)
+		assert.ErrorContains(t, err, want, "%q", text)
 	}
 }

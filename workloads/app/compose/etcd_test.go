@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // Each service stands beside one that is certainly etcd.
@@ -20,8 +22,8 @@ func TestEtcdIsToldFromItsNeighbours(t *testing.T) {
 		"proxy: {image: bitnami/etcd, command: etcd grpc-proxy start}":                       false,
 	} {
 		p, _, err := load(t, "services:\n  web: {image: web}\n  store: {image: etcd}\n  "+service, nil)
-		if err != nil || (len(p.Etcd) == 2) != want {
-			t.Errorf("%s: got %+v, %v", service, p, err)
+		if assert.NoError(t, err, service) {
+			assert.Equal(t, want, len(p.Etcd) == 2, service)
 		}
 	}
 }
@@ -34,8 +36,8 @@ func TestClientPortsOfEtcd(t *testing.T) {
 		"$$URLS":                                            {2379},
 	} {
 		p, _, err := load(t, fmt.Sprintf(file, urls), nil)
-		if err != nil || !slices.Equal(p.Etcd[0].ClientPorts, want) {
-			t.Errorf("%s: got %+v, %v", urls, p, err)
+		if assert.NoError(t, err, urls) {
+			assert.True(t, slices.Equal(p.Etcd[0].ClientPorts, want), "%s: got %+v, %v", urls, p, err)
 		}
 	}
 }
@@ -43,9 +45,7 @@ func TestClientPortsOfEtcd(t *testing.T) {
 func TestEtcdWithTLSThatIsUsedIsRefused(t *testing.T) {
 	_, _, err := load(t, withEtcd+`  secure: {image: etcd, command: "--listen-client-urls=https://0.0.0.0:2378"}
   web: {image: web, environment: {URL: "https://secure:2378"}}`, nil)
-	if err == nil || !strings.Contains(err.Error(), "secure: its client URLs") {
-		t.Errorf("got %v", err)
-	}
+	assert.ErrorContains(t, err, "secure: its client URLs")
 }
 
 func TestWeakSignsOfEtcdMustAgree(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/flags"
 )
 
@@ -25,9 +27,8 @@ func TestMessagesShowTheTextBeforeInterpolation(t *testing.T) {
 			} else {
 				shown = p.Services[0].Healthcheck.Text
 			}
-			if strings.Contains(strings.ToLower(shown), "unter") || (secret == "Hunter2" && !strings.Contains(shown, "${PW}")) {
-				t.Errorf("%s: got %s", setting, shown)
-			}
+			assert.NotContains(t, strings.ToLower(shown), "unter", setting)
+			assert.False(t, secret == "Hunter2" && !strings.Contains(shown, "${PW}"), "%s: got %s", setting, shown)
 		}
 	}
 }
@@ -35,8 +36,9 @@ func TestMessagesShowTheTextBeforeInterpolation(t *testing.T) {
 func TestBrokenLineOfVariablesIsNotQuoted(t *testing.T) {
 	for _, line := range []string{`PW="hunter2`, `P!W=hunter2`, `PW=hunter2${`} {
 		_, _, err := load(t, withEtcd+"  web: {image: web}", nil, ".env", line)
-		if err == nil || strings.Contains(err.Error(), "hunter2") || !strings.Contains(err.Error(), ".env") {
-			t.Errorf("%s: got %v", line, err)
+		if assert.Error(t, err, line) {
+			assert.NotContains(t, err.Error(), "hunter2", line)
+			assert.ErrorContains(t, err, ".env", line)
 		}
 	}
 }
@@ -52,9 +54,8 @@ func TestRefusalsHaveTheirLine(t *testing.T) {
 		{"command: app", "A=1\n=== Database ===\n", ".env: line 2: "},
 	} {
 		text := withEtcd + "  web:\n    image: web\n    " + c.setting
-		if _, _, err := load(t, text, nil, ".env", c.variables); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%q: got %v, want an error with %q", c.setting, err, c.want)
-		}
+		_, _, err := load(t, text, nil, ".env", c.variables)
+		assert.ErrorContains(t, err, c.want, "%q", c.setting)
 	}
 }
 
@@ -87,8 +88,9 @@ func TestNamedFilesHaveTheSizeLimit(t *testing.T) {
 	} {
 		_, _, err := load(t, withEtcd+text, nil, "sub/a.yaml", "include: [b.yaml]", "sub/b.yaml", "services: {}",
 			large, strings.Repeat("#", maxFileBytes+1))
-		if err == nil || !strings.HasSuffix(err.Error(), "want a regular file of at most 1048576 bytes") {
-			t.Errorf("%s: got %v", text, err)
+		if assert.Error(t, err, text) {
+			assert.True(t, strings.HasSuffix(err.Error(), "want a regular file of at most 1048576 bytes"),
+				"%s: got %v", text, err)
 		}
 	}
 }
@@ -104,7 +106,6 @@ func TestFilesThatTheParserReadsAreListed(t *testing.T) {
 		got = append(got, filepath.Base(path))
 	}
 	want := []string{"compose.yaml", "a.yaml", "secret:", ".env", "c.txt", "s.txt", "web.env"}
-	if !slices.Equal(got, want) || err != nil {
-		t.Errorf("got %q and %v, want %q", got, err, want)
-	}
+	assert.True(t, slices.Equal(got, want), "got %q and %v, want %q", got, err, want)
+	assert.NoError(t, err)
 }

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -123,9 +123,10 @@ func TestStepsComeInOrder(t *testing.T) {
 			}
 		}
 		s := plans["standby-revoked"].Injections
-		if len(s) != 2 || !strings.HasSuffix(s[0].Name, "on c2") || !strings.HasSuffix(s[1].Name, "on c1") ||
-			s[1].Once.Kind != reckon.TriggerAppJudged {
-			t.Errorf("standby-revoked: %+v", s)
+		if assert.Len(t, s, 2, "standby-revoked") {
+			assert.True(t, strings.HasSuffix(s[0].Name, "on c2"), "standby-revoked: %+v", s)
+			assert.True(t, strings.HasSuffix(s[1].Name, "on c1"), "standby-revoked: %+v", s)
+			assert.Equal(t, reckon.TriggerAppJudged, s[1].Once.Kind, "standby-revoked")
 		}
 	}
 }
@@ -140,8 +141,9 @@ func TestTimeToRecoverGrowsWithTheOutage(t *testing.T) {
 			t.Errorf("TTL %d: %v to recover, want %v", ttl, got, want)
 		}
 		control, err := plan.New(d.Control.Args, d.Control.Flags)
-		if err != nil || control.Options.Duration < end || len(control.Injections) > 0 {
-			t.Errorf("TTL %d: the control %+v does not match a run of %v: %v", ttl, d.Control, end, err)
+		if assert.NoError(t, err, "TTL %d", ttl) {
+			assert.GreaterOrEqual(t, control.Options.Duration, end, "TTL %d", ttl)
+			assert.Empty(t, control.Injections, "TTL %d", ttl)
 		}
 	}
 }
@@ -170,9 +172,8 @@ func TestLoadHasAHostOfItsOwn(t *testing.T) {
 		}
 	}
 	app := p.Setting.Services["app"]
-	if !slices.Equal(app, []string{"c1", "c2"}) || !slices.Equal(loaded, []string{"c3"}) {
-		t.Errorf("instances on %v, load on %v", app, loaded)
-	}
+	assert.Equal(t, []string{"c1", "c2"}, app, "instances on %v, load on %v", app, loaded)
+	assert.Equal(t, []string{"c3"}, loaded, "instances on %v, load on %v", app, loaded)
 }
 
 func TestSecondInstanceIsSuggested(t *testing.T) {
@@ -186,17 +187,19 @@ func TestFormats(t *testing.T) {
 	d, _ := planDrill(t, Config{Flags: plan.Flags{}}, holding(10))
 	d.Matrix = nil
 	text, _ := json.Marshal(d)
-	if got, err := parse(text); err != nil || got.Format != 1 || !reflect.DeepEqual(got, d) {
-		t.Errorf("%s became %+v: %v", text, got, err)
+	got, err := parse(text)
+	if assert.NoError(t, err, "%s became %+v", text, got) {
+		assert.Equal(t, 1, got.Format, "%s became %+v", text, got)
+		assert.Equal(t, d, got, "%s became %+v", text, got)
 	}
 	if _, err := parse([]byte(`{"held": "other", "format": 2}`)); !errors.Is(err, ErrNewerFormat) {
 		t.Errorf("a newer format: %v", err)
 	}
 	old, err := parse([]byte(`{"command": "reckon drill", "holdings": "3 watches", "held": 3, "skipped": {}}`))
 	require.NoError(t, err)
-	if row := passedRow(old, "cut-off", holding(10)); row.Mark != warningMark || !strings.HasPrefix(row.Text, "less was") {
-		t.Errorf("2 of 3 holdings in a drill without expectations: %+v", row)
-	}
+	row := passedRow(old, "cut-off", holding(10))
+	assert.Equal(t, warningMark, row.Mark, "2 of 3 holdings in a drill without expectations")
+	assert.True(t, strings.HasPrefix(row.Text, "less was"), "2 of 3 holdings in a drill without expectations: %+v", row)
 }
 
 // passedRow returns the row of a scenario whose run was valid.
@@ -208,8 +211,9 @@ func passedRow(d *Drill, name string, app *results.App, events ...history.Event)
 func FuzzParse(f *testing.F) {
 	f.Add(`{"format": 1, "expected": "within 1s; 1 key a", "given_up": ["a"], "control": {}}`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if d, err := parse([]byte(text)); err == nil && (d.Format > format || len(d.Notes()) == 0) {
-			t.Errorf("%+v", d)
+		if d, err := parse([]byte(text)); err == nil {
+			assert.LessOrEqual(t, d.Format, format)
+			assert.NotEmpty(t, d.Notes())
 		}
 	})
 }
@@ -226,9 +230,9 @@ func TestOnlyLostHoldingsNeedTheControl(t *testing.T) {
 		{apprecord.NewFinding(apprecord.Updates.Judge(apprecord.Problem{What: ""})), false},
 	} {
 		events := []history.Event{c.event}
-		if (&Drill{Control: &Run{}}).NeedsControl(events) != c.want || new(Drill).NeedsControl(events) {
-			t.Errorf("%v: want %v, and never without a control", c.event, c.want)
-		}
+		assert.Equal(t, c.want, (&Drill{Control: &Run{}}).NeedsControl(events),
+			"%v: want %v, and never without a control", c.event, c.want)
+		assert.False(t, new(Drill).NeedsControl(events), "%v: want %v, and never without a control", c.event, c.want)
 	}
 }
 
@@ -288,18 +292,15 @@ func TestFaultsOutlastTheLeases(t *testing.T) {
 		}
 		p := plans["token-expired"]
 		command := strings.Join(p.System.Command(p.Members[0], p.Members).Args, " ")
-		if !strings.Contains(command, ",ttl=15s") || !strings.Contains(command, "--log-level=warn") {
-			t.Errorf("token-expired starts %s", command)
-		}
+		assert.Contains(t, command, ",ttl=15s", "token-expired starts %s", command)
+		assert.Contains(t, command, "--log-level=warn", "token-expired starts %s", command)
 	}
 }
 
 func TestRuleThatFailsWithoutAFaultIsRefused(t *testing.T) {
 	app := holding(10, results.AppRule{Name: "watches", Outcome: "broken", Detail: "it stopped"})
 	_, err := New(Config{}, nil, surveyOf(app))
-	if err == nil || !strings.Contains(err.Error(), "it stopped; if that is intended, add --app-ignore watches") {
-		t.Error(err)
-	}
+	assert.ErrorContains(t, err, "it stopped; if that is intended, add --app-ignore watches")
 }
 
 func TestApplicationThatCannotFailIsRefused(t *testing.T) {
@@ -309,9 +310,7 @@ func TestApplicationThatCannotFailIsRefused(t *testing.T) {
 	planDrill(t, Config{Flags: plan.Flags{}}, idle) // its probe can fail
 	idle.Services[0].Unprobed = true
 	_, err := New(Config{}, nil, Observation{App: idle})
-	if err == nil || !strings.Contains(err.Error(), "holds no leased key and no watch; if its log shows no error, add --app-probe") {
-		t.Error(err)
-	}
+	assert.ErrorContains(t, err, "holds no leased key and no watch; if its log shows no error, add --app-probe")
 }
 
 func TestSkippedScenariosAreReported(t *testing.T) {
@@ -343,9 +342,8 @@ func TestAnAllowedOverlapOfLeadersIsShown(t *testing.T) {
 	app := holding(10, results.AppRule{Name: "leader", Outcome: "kept"})
 	app.Services[0].Leadership = &results.AppLeadership{Overlaps: [][2]float64{{4, 5.5}}}
 	row := passedRow(new(Drill), "cut-off", app)
-	if row.Mark != passedMark || !strings.Contains(row.Text, "two leaders for 1.5") {
-		t.Errorf("got %s %s, want a pass and the overlap", row.Mark, row.Text)
-	}
+	assert.Equal(t, passedMark, row.Mark, "want a pass and the overlap")
+	assert.Contains(t, row.Text, "two leaders for 1.5", "want a pass and the overlap")
 }
 
 func TestLeasesWithoutKeysAreRevokedAndOutlasted(t *testing.T) {
@@ -365,9 +363,9 @@ func TestLeasesWithoutKeysAreRevokedAndOutlasted(t *testing.T) {
 			seen.App.Observed.Registrations = nil
 		}
 		d, plans := planObserved(t, Config{Flags: plan.Flags{}, Only: []string{"cut-off", "lease-revoked"}}, seen)
-		if cut := plans["cut-off"].Injections[0]; cut.To-cut.From != c.cut || d.Skipped["lease-revoked"] != c.skipped {
-			t.Errorf("%+v: got a cut of %v, and the skipped scenarios %q", c, cut.To-cut.From, d.Skipped)
-		}
+		cut := plans["cut-off"].Injections[0]
+		assert.Equal(t, c.cut, cut.To-cut.From, "%+v", c)
+		assert.Equal(t, c.skipped, d.Skipped["lease-revoked"], "%+v", c)
 	}
 }
 
@@ -405,9 +403,9 @@ func TestQuickChoosesFromTheSurvey(t *testing.T) {
 		}
 		whole, all := planObserved(t, Config{Flags: plan.Flags{}}, seen)
 		want := fmt.Sprintf("--only left out %d.", len(all)-len(plans))
-		if got := d.Report(nil).Headline; !strings.Contains(got, want) || whole.LeftOut != 0 {
-			t.Errorf("%s: got %q, and %d left out of the whole drill; want %q, and 0", name, got, whole.LeftOut, want)
-		}
+		got := d.Report(nil).Headline
+		assert.Contains(t, got, want, name)
+		assert.Zero(t, whole.LeftOut, name)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
@@ -23,8 +25,8 @@ func TestHeadlineWarnsOfABusyMachine(t *testing.T) {
 		c.State, c.Outcome = index.Finished, index.Judge(c, s)
 		x := &index.Index{Cells: []*index.Cell{c}, Verdict: results.StatusValid, FailOnWarning: true}
 		r := ReportOf(t.TempDir(), x)
-		if _, got, _ := strings.Cut(r.Headline, " Warning: "); got != want || r.Status() != "PASSED" {
-			t.Errorf("%s: got %s  %s, want PASSED with the warning %q", warning, r.Status(), r.Headline, want)
-		}
+		_, got, _ := strings.Cut(r.Headline, " Warning: ")
+		assert.Equal(t, want, got, "%s: want PASSED with the warning %q", warning, want)
+		assert.Equal(t, "PASSED", r.Status(), "%s: want PASSED with the warning %q", warning, want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -87,9 +88,10 @@ func TestDrillKeepsItsWarningsWithoutPrivateFiles(t *testing.T) {
 		os.Remove(filepath.Join(run, results.PrivateReportFile)))
 	require.NoError(t, err)
 	after := rendered(t, dir, x)
-	if got := after["terminal"]; !strings.HasPrefix(got, "invalid\nFAILED") || !strings.Contains(got, "c1 crashed") {
-		t.Errorf("got %s, want a drill that fails by the warning of a crash", got)
-	}
+	got := after["terminal"]
+	assert.True(t, strings.HasPrefix(got, "invalid\nFAILED"),
+		"got %s, want a drill that fails by the warning of a crash", got)
+	assert.Contains(t, got, "c1 crashed", "want a drill that fails by the warning of a crash")
 	for _, name := range []string{index.SummaryFile, index.JUnitFile} {
 		if after[name] != before[name] {
 			t.Errorf("%s: got %s, want %s", name, after[name], before[name])

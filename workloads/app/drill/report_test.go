@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/apprecord"
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -152,9 +154,9 @@ func TestWarningsFailOnlyOnRequest(t *testing.T) {
 		if r.Verdict != results.StatusValid {
 			t.Errorf("%v without the flag: got %s, want a pass", problems, r.Verdict)
 		}
-		if r.FailOnWarning(); r.Verdict != want || r.Rows[0].FailsByWarning != (problems != nil) {
-			t.Errorf("%v: got %s and the row %+v, want %s", problems, r.Verdict, r.Rows[0], want)
-		}
+		r.FailOnWarning()
+		assert.Equal(t, want, r.Verdict, "%v", problems)
+		assert.Equal(t, problems != nil, r.Rows[0].FailsByWarning, "%v", problems)
 	}
 }
 

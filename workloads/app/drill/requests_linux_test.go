@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/apprecord"
@@ -58,10 +59,9 @@ func scenarioFaults(t *testing.T, expected string, ttl time.Duration, kind appre
 
 func TestPollerGetsTimedFaultsAndDroppedReads(t *testing.T) {
 	got := scenarioFaults(t, "within 0s; 1 regular get cfg/; every 2s", 0, "get cfg/")
-	if got["request-dropped"] != "from the start: drop-requests" || got["cut-off"] != "cut compact" ||
-		got["reply-lost"] != "" {
-		t.Errorf("%q", got)
-	}
+	assert.Equal(t, "from the start: drop-requests", got["request-dropped"])
+	assert.Equal(t, "cut compact", got["cut-off"])
+	assert.Empty(t, got["reply-lost"])
 }
 
 func TestScenariosOfAProgramWithOnlyShortLocks(t *testing.T) {
@@ -70,8 +70,8 @@ func TestScenariosOfAProgramWithOnlyShortLocks(t *testing.T) {
 	} {
 		got := scenarioFaults(t, "within 0s; 1 regular put out; every 2s; "+
 			"up to 0 watchers and 1 leases, locks for 1s", ttl, "put a,b/* if absent")
-		if got["reply-lost"] != "from the start: "+want || got["cut-off"] != "cut compact" {
-			t.Errorf("TTL %v: got %q, want cut-off, and reply-lost with %s", ttl, got, want)
-		}
+		assert.Equal(t, "from the start: "+want, got["reply-lost"],
+			"TTL %v: want cut-off, and reply-lost with %s", ttl, want)
+		assert.Equal(t, "cut compact", got["cut-off"], "TTL %v: want cut-off, and reply-lost with %s", ttl, want)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -27,9 +28,9 @@ func checkPinned(t *testing.T, file string, compute func(c Codec, input float64)
 		require.NoError(t, err, "%q", line)
 		c, err := parseCodec(name)
 		require.NoError(t, err)
-		if got, err := compute(c, input); got != want || err != nil {
-			t.Errorf("%s: %v at %v: got %d, %v; want %d", file, c, input, got, err, want)
-		}
+		got, err := compute(c, input)
+		assert.Equal(t, want, got, "%s: %v, %v", file, c, input)
+		assert.NoError(t, err, "%s: %v, %v", file, c, input)
 	}
 }
 
@@ -55,19 +56,18 @@ func TestEncodersAreUnchanged(t *testing.T) {
 
 // The stored sizes must give the release's redundancies, and still fit today's encoder.
 func TestStoredSizesCalibrateLZ4(t *testing.T) {
-	if got, err := (Codec{"lz4", 1}).Calibrate(2); got != 1284179687 || err != nil {
-		t.Errorf("level 1, which has no stored sizes: got the redundancy %d, %v; want 1284179687", got, err)
-	}
+	got, err := (Codec{"lz4", 1}).Calibrate(2)
+	assert.Equal(t, stream.DrawRate(1284179687), got, "level 1, which has no stored sizes")
+	assert.NoError(t, err, "level 1, which has no stored sizes")
 	for level := 2; level <= 9; level++ {
 		c := Codec{"lz4", level}
 		for ratio, want := range map[float64]stream.DrawRate{2: 1184570312, 10: 1881835937} {
 			got, err := c.Calibrate(ratio)
-			if got != want || err != nil {
-				t.Errorf("%v at %v: got the redundancy %d, %v; want %d", c, ratio, got, err, want)
-			}
-			if reached, err := c.Measure(got); math.Abs(reached/ratio-1) > 0.02 || err != nil {
-				t.Errorf("%v: got the ratio %v, %v; want %v within 2 %%", c, reached, err, ratio)
-			}
+			assert.Equal(t, want, got, "%v at %v", c, ratio)
+			assert.NoError(t, err, "%v at %v", c, ratio)
+			reached, err := c.Measure(got)
+			assert.InDelta(t, 1.0, reached/ratio, 0.02, "%v", c)
+			assert.NoError(t, err, "%v", c)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -51,9 +52,8 @@ func TestStrongerCodecsFindMore(t *testing.T) {
 	last := 1.0
 	for _, c := range Reported {
 		r, err := c.Ratio(b)
-		if err != nil || r < last*1.05 {
-			t.Errorf("%v: %v after %v, %v", c, r, last, err)
-		}
+		assert.NoError(t, err, "%v", c)
+		assert.GreaterOrEqual(t, r, last*1.05, "%v", c)
 		last = r
 	}
 }
@@ -80,15 +80,16 @@ func TestRatioOfKnownBytes(t *testing.T) {
 		b    []byte
 		want float64
 	}{{bytes.Repeat([]byte{0, 1}, 1000), 8}, {bytes.Repeat([]byte{0, 1, 2, 3}, 1000), 4}, {[]byte{}, 1}} {
-		if got, err := entropy.Ratio(c.b); err != nil || math.Abs(got-c.want) > 1e-9 {
-			t.Errorf("entropy ratio %v, want %v, %v", got, c.want, err)
-		}
+		got, err := entropy.Ratio(c.b)
+		assert.NoError(t, err)
+		assert.InDelta(t, c.want, got, 1e-9)
 	}
 	random, _ := sampleBytes(0)
 	for _, c := range append(Reported, entropy) {
-		if got, err := c.Ratio(random); err != nil || got > 1.001 || got < 0.99 {
-			t.Errorf("%v: random bytes have ratio %v, %v", c, got, err)
-		}
+		got, err := c.Ratio(random)
+		assert.NoError(t, err, "%v", c)
+		assert.LessOrEqual(t, got, 1.001, "%v", c)
+		assert.GreaterOrEqual(t, got, 0.99, "%v", c)
 	}
 }
 
@@ -99,9 +100,9 @@ func TestRefuses(t *testing.T) {
 		}
 	}
 	for s, want := range map[string]Codec{"zstd": {"zstd", 3}, "gzip-9": {"gzip", 9}, "entropy": entropy} {
-		if c, err := parseCodec(s); err != nil || c != want {
-			t.Errorf("%q is %v, %v", s, c, err)
-		}
+		c, err := parseCodec(s)
+		assert.NoError(t, err, "%q", s)
+		assert.Equal(t, want, c, "%q", s)
 	}
 	for _, ratio := range []float64{0.5, math.NaN(), 1e6} {
 		if _, err := (Codec{"zstd", 3}).Calibrate(ratio); err == nil {

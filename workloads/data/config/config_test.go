@@ -2,10 +2,10 @@ package config
 
 import (
 	"os"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -19,9 +19,10 @@ func TestArticle(t *testing.T) {
 	f, err := Parse(text, nil)
 	require.NoError(t, err)
 	hosts := f.Hosts
-	if len(hosts) != 10 || hosts[0].Name != "host1" || hosts[9].Name != "host10" || hosts[9].Spec.Seed != 21 {
-		t.Fatalf("%d hosts, %+v", len(hosts), hosts)
-	}
+	require.Len(t, hosts, 10)
+	require.Equal(t, "host1", hosts[0].Name)
+	require.Equal(t, "host10", hosts[9].Name)
+	require.Equal(t, uint64(21), hosts[9].Spec.Seed)
 	want := tree.Spec{
 		Seed: 12, Size: 10737418240, Files: 1000, Directories: 100, Fanout: 40,
 		Symlinks: stream.DrawOne / 20, Holes: stream.DrawOne / 10, Change: stream.DrawOne / 20, Growth: stream.DrawOne / 100, Attributes: stream.DrawOne / 20,
@@ -33,8 +34,10 @@ func TestArticle(t *testing.T) {
 	}
 	f, err = Parse(text, []Setting{{"size", "1GiB"}, {"files", "10"}})
 	hosts = f.Hosts
-	if err != nil || hosts[3].Spec.Size != 1<<30 || hosts[3].Spec.Files != 10 || hosts[3].Spec.Directories != 100 {
-		t.Errorf("overridden: %+v, %v", hosts, err)
+	if assert.NoError(t, err, "overridden") {
+		assert.Equal(t, int64(1<<30), hosts[3].Spec.Size, "overridden")
+		assert.Equal(t, int64(10), hosts[3].Spec.Files, "overridden")
+		assert.Equal(t, int64(100), hosts[3].Spec.Directories, "overridden")
 	}
 }
 
@@ -53,8 +56,9 @@ func TestEveryParameterReachesTheTree(t *testing.T) {
 			settings = append(settings, Setting{"compression_ratio", "1.2"})
 		}
 		got, err := Default(settings)
-		if err != nil || got.Hosts[0].Spec == usual.Hosts[0].Spec {
-			t.Errorf("%s %s changes nothing: %v", p.Name, values[p.Name], err)
+		if assert.NoError(t, err, "%s %s changes nothing", p.Name, values[p.Name]) {
+			assert.True(t, got.Hosts[0].Spec != usual.Hosts[0].Spec,
+				"%s %s changes nothing: %v", p.Name, values[p.Name], err)
 		}
 	}
 	for name := range modules {
@@ -71,9 +75,10 @@ func TestEveryParameterReachesTheTree(t *testing.T) {
 func TestRatioIsReached(t *testing.T) {
 	hosts, err := Default([]Setting{{"compression_ratio", "1.8"}, {"compression_codec", "gzip-6"}})
 	require.NoError(t, err)
-	if got, err := (Codec{Name: "gzip", Level: 6}).Measure(hosts.Hosts[0].Spec.Redundancy); err != nil || got < 1.75 || got > 1.85 {
-		t.Errorf("ratio %v, %v", got, err)
-	}
+	got, err := (Codec{Name: "gzip", Level: 6}).Measure(hosts.Hosts[0].Spec.Redundancy)
+	assert.NoError(t, err)
+	assert.GreaterOrEqual(t, got, 1.75)
+	assert.LessOrEqual(t, got, 1.85)
 }
 
 // Each mistake gets one line that says where and what.
@@ -112,16 +117,18 @@ func TestMistakesAreNamed(t *testing.T) {
 		"hosts:\n - count: 1\n---\nhosts: []\n": "more than one document",
 	} {
 		hosts, err := Parse([]byte(text), nil)
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
-			t.Errorf("%q:\n%v\nwant\n%s (%d hosts)", text, err, want, len(hosts.Hosts))
-		}
+		assert.ErrorContains(t, err, want, "text %q, len(hosts.Hosts) %d", text, len(hosts.Hosts))
+		assert.NotContains(t, err.Error(), "\n", "text %q, len(hosts.Hosts) %d", text, len(hosts.Hosts))
 	}
 }
 
 func TestExpectations(t *testing.T) {
 	f, err := Parse([]byte("hosts:\n - count: 2\nexpectations:\n - {generation: 3, source_path: /docs, restore_path: /restore/two, host: host2}\n - {generation: 0, restore_path: whole}\n"), nil)
 	want := []Expectation{{"host2", 3, "docs", "restore/two"}, {"host1", 0, ".", "whole"}}
-	if err != nil || len(f.Expectations) != 2 || f.Expectations[0] != want[0] || f.Expectations[1] != want[1] {
-		t.Errorf("%+v, %v", f.Expectations, err)
+	if assert.NoError(t, err) {
+		if assert.Len(t, f.Expectations, 2) {
+			assert.Equal(t, want[0], f.Expectations[0])
+			assert.Equal(t, want[1], f.Expectations[1])
+		}
 	}
 }

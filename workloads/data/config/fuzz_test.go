@@ -19,9 +19,8 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if len(c.Hosts) == 0 || len(c.Hosts) > MaxHosts {
-			t.Fatalf("%q has %d hosts", text, len(c.Hosts))
-		}
+		require.NotEmpty(t, c.Hosts, "%q has %d hosts", text, len(c.Hosts))
+		require.LessOrEqual(t, len(c.Hosts), MaxHosts, "%q has %d hosts", text, len(c.Hosts))
 		for _, h := range c.Hosts {
 			err := h.Spec.Validate()
 			require.NoError(t, err, "%q makes %+v", text, h.Spec)

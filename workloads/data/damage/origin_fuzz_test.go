@@ -58,9 +58,8 @@ func FuzzScan(f *testing.F) {
 		b := append(before[:len(before):len(before)], piece...)
 		end := int64(0)
 		err = NewTracer(tr).Scan(bytes.NewReader(b), 0, int64(len(b)), func(f Found) bool {
-			if f.Off != end || f.Len <= 0 {
-				t.Fatalf("%+v after %d", f, end)
-			}
+			require.Equal(t, end, f.Off)
+			require.Positive(t, f.Len)
 			end += f.Len
 			switch f.Kind {
 			case Generated:
@@ -72,8 +71,7 @@ func FuzzScan(f *testing.F) {
 			}
 			return true
 		})
-		if err != nil || end != int64(len(b)) {
-			t.Fatalf("scanned %d of %d bytes: %v", end, len(b), err)
-		}
+		require.NoError(t, err, "scanned %d of %d bytes", end, len(b))
+		require.Equal(t, int64(len(b)), end, "scanned %d of %d bytes", end, len(b))
 	})
 }

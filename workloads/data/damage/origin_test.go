@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -82,16 +83,14 @@ func TestPastedBlocksNameTheirOrigin(t *testing.T) {
 			var found []Found
 			end := int64(0)
 			err := NewTracer(trees...).Scan(bytes.NewReader(b), 0, int64(len(b)), func(f Found) bool {
-				if f.Off != end || f.Len <= 0 {
-					t.Fatalf("%+v after %d", f, end)
-				}
+				require.Equal(t, end, f.Off)
+				require.Positive(t, f.Len)
 				end = f.Off + f.Len
 				found = append(found, f)
 				return true
 			})
-			if err != nil || end != int64(len(b)) {
-				t.Fatalf("scanned to %d of %d: %v", end, len(b), err)
-			}
+			require.NoError(t, err, "scanned to %d of %d", end, len(b))
+			require.Equal(t, int64(len(b)), end, "scanned to %d of %d", end, len(b))
 			for _, p := range all {
 				checkPasted(t, trees, b, p, found)
 			}
@@ -146,14 +145,17 @@ func checkOrigin(t *testing.T, trees []*tree.Tree, b []byte, f Found) {
 		v, err := trees[o.Tree].At(g)
 		require.NoError(t, err)
 		e, ok := v.Resolve(o.Path)
-		if g == o.Last && (!ok || uint32(e.Number) != o.Stream) {
-			t.Errorf("%v: there is no such file", o)
+		if g == o.Last {
+			assert.True(t, ok, "%v: there is no such file", o)
+			assert.Equal(t, o.Stream, uint32(e.Number), "%v: there is no such file", o)
 		}
 		held, err := trees[o.Tree].Stream(o.Stream)
 		require.NoError(t, err)
 		said := make([]byte, f.Len)
-		if _, err := held.At(uint16(g)).ReadAt(said, o.Offset); err != nil || !bytes.Equal(said, b[f.Off:f.Off+f.Len]) {
-			t.Errorf("%v: in generation %d it held something else, %v", o, g, err)
+		_, err = held.At(uint16(g)).ReadAt(said, o.Offset)
+		if assert.NoError(t, err, "%v: in generation %d it held something else, %v", o, g, err) {
+			assert.True(t, bytes.Equal(said, b[f.Off:f.Off+f.Len]),
+				"%v: in generation %d it held something else, %v", o, g, err)
 		}
 	}
 }
@@ -169,10 +171,12 @@ func TestForeignBytesHaveNoOrigin(t *testing.T) {
 	clear(b[1000:3000])
 	var got []Found
 	err = NewTracer(tr).Scan(bytes.NewReader(b), 0, int64(len(b)), func(f Found) bool { got = append(got, f); return true })
-	if err != nil || len(got) != 3 || got[0].Kind != Unknown || got[1].Kind != Zeros || got[2].Kind != Unknown {
-		t.Fatalf("%+v, %v", got, err)
-	}
-	if got[1].Off > 1000 || got[1].Off < 998 || got[1].Off+got[1].Len < 3000 {
-		t.Errorf("zeros are said to be %+v", got[1])
-	}
+	require.NoError(t, err)
+	require.Len(t, got, 3)
+	require.Equal(t, Unknown, got[0].Kind)
+	require.Equal(t, Zeros, got[1].Kind)
+	require.Equal(t, Unknown, got[2].Kind)
+	assert.LessOrEqual(t, got[1].Off, int64(1000), "zeros are said to be %+v", got[1])
+	assert.GreaterOrEqual(t, got[1].Off, int64(998), "zeros are said to be %+v", got[1])
+	assert.GreaterOrEqual(t, got[1].Off+got[1].Len, int64(3000), "zeros are said to be %+v", got[1])
 }

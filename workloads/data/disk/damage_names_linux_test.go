@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -282,8 +282,10 @@ func TestBytesOfAnotherTreeAreNamed(t *testing.T) {
 	b := o.bytes(from, 2, o.data(from, 9000), 9000)
 	s.silently(path, func(f *os.File) { s.write(f, b, at) })
 	r, err := Verify(context.Background(), s.dir, s.v, options(), foreign.Tree())
-	if err != nil || len(r.Damage) != 1 || !strings.Contains(r.Damage[0].What, fmt.Sprintf("bytes of another tree (number 1), %q", fromPath)) {
-		t.Errorf("%v, %v", r.Damage, err)
+	if assert.NoError(t, err) {
+		if assert.Len(t, r.Damage, 1) {
+			assert.Contains(t, r.Damage[0].What, fmt.Sprintf("bytes of another tree (number 1), %q", fromPath))
+		}
 	}
 }
 
@@ -298,7 +300,8 @@ func TestExtraNamesAreAllowed(t *testing.T) {
 	o.AllowExtra = true
 	r, err := Verify(t.Context(), s.dir, s.v, o)
 	require.NoError(t, err)
-	if len(r.Damage) != 1 || r.Damage[0].Path != want[0].Path || !slices.Contains(r.Skipped, "extra names") {
-		t.Errorf("%v, skipped %q; want %v", r.Damage, r.Skipped, want)
+	if assert.Len(t, r.Damage, 1) {
+		assert.Equal(t, want[0].Path, r.Damage[0].Path)
+		assert.Contains(t, r.Skipped, "extra names")
 	}
 }

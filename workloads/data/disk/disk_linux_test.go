@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -60,9 +61,11 @@ func right(t *testing.T, dir string, v *tree.View) {
 	t.Helper()
 	r := verify(t, dir, v)
 	want := v.Totals()
-	if !r.OK() || r.Files != want.Files || r.Directories != want.Directories || r.Bytes != want.Bytes {
-		t.Fatalf("generation %d: %d files, %d directories, %d bytes, want %+v; %v", r.Generation, r.Files, r.Directories, r.Bytes, want, r.Damage)
-	}
+	require.True(t, r.OK(),
+		"generation %d: %d files, %d directories, %d bytes, want %+v; %v", r.Generation, r.Files, r.Directories, r.Bytes, want, r.Damage)
+	require.Equal(t, want.Files, r.Files, "generation %d: %v", r.Generation, r.Damage)
+	require.Equal(t, want.Directories, r.Directories, "generation %d: %v", r.Generation, r.Damage)
+	require.Equal(t, want.Bytes, r.Bytes, "generation %d: %v", r.Generation, r.Damage)
 	var got tree.Totals
 	inodes := map[uint64]bool{}
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
@@ -90,9 +93,9 @@ func right(t *testing.T, dir string, v *tree.View) {
 			if err != nil {
 				return err
 			}
-			if said, err := fs.ReadFile(v.FS(), name); err != nil || !bytes.Equal(is, said) {
-				t.Errorf("%s: %d bytes, want %d, %v", name, len(is), len(said), err)
-			}
+			said, err := fs.ReadFile(v.FS(), name)
+			assert.NoError(t, err, name)
+			assert.True(t, bytes.Equal(is, said), "%s: %d bytes, want %d, %v", name, len(is), len(said), err)
 			if ino := info.Sys().(*syscall.Stat_t).Ino; !inodes[ino] {
 				inodes[ino] = true
 				got.Inodes++
@@ -102,9 +105,8 @@ func right(t *testing.T, dir string, v *tree.View) {
 		got.Files++
 		return nil
 	})
-	if err != nil || got != want {
-		t.Errorf("a walk finds %+v, want %+v, %v", got, want, err)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, want, got)
 }
 
 func TestGenerations(t *testing.T) {
@@ -128,9 +130,9 @@ func TestGenerations(t *testing.T) {
 			dir := generate(t, view(t, s, 0))
 			right(t, dir, view(t, s, 0))
 			for g := 1; g <= 3; g++ {
-				if got, err := Advance(context.Background(), dir, options()); err != nil || got != g {
-					t.Fatalf("advanced to %d, %v", got, err)
-				}
+				got, err := Advance(context.Background(), dir, options())
+				require.NoError(t, err)
+				require.Equal(t, g, got)
 				right(t, dir, view(t, s, g))
 			}
 			if r := verify(t, dir, view(t, s, 2)); r.OK() {
@@ -189,9 +191,8 @@ func TestAdvanceTouchesOnlyWhatChanges(t *testing.T) {
 			kept++
 		}
 	}
-	if kept < 30 || changed < 10 {
-		t.Errorf("%d kept, %d changed", kept, changed)
-	}
+	assert.GreaterOrEqual(t, kept, 30)
+	assert.GreaterOrEqual(t, changed, 10)
 }
 
 // A call that was cut short says so, and the same call goes on and does not begin again.
@@ -231,9 +232,8 @@ func TestInterruptedCallsGoOn(t *testing.T) {
 	if l, err := ReadLabel(dir); err != nil {
 		t.Fatal(err)
 	} else if l.Writing == 0 {
-		if _, err := Advance(context.Background(), dir, options()); err == nil || !strings.Contains(err.Error(), "is incomplete; run generate again") {
-			t.Errorf("advanced what is not complete: %v", err)
-		}
+		_, err := Advance(context.Background(), dir, options())
+		assert.ErrorContains(t, err, "is incomplete; run generate again", "advanced what is not complete")
 	}
 	require.NoError(t, Generate(context.Background(), dir, v, options()))
 	right(t, dir, v)
@@ -268,9 +268,8 @@ func TestRefusesOtherDirectories(t *testing.T) {
 		"somebody's files":   {full, v, `contains "mine" and is not a generated tree`},
 		"a file":             {filepath.Join(full, "mine"), v, "not a directory"},
 	} {
-		if err := Generate(context.Background(), c.dir, c.v, options()); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: %v, want %s", what, err, c.want)
-		}
+		err := Generate(context.Background(), c.dir, c.v, options())
+		assert.ErrorContains(t, err, c.want, what)
 	}
 	if _, err := Advance(context.Background(), full, options()); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("advance of a directory with no label: %v", err)
@@ -279,13 +278,11 @@ func TestRefusesOtherDirectories(t *testing.T) {
 	text, err := os.ReadFile(label)
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(label, bytes.Replace(text, []byte(`"format": 1`), []byte(`"format": 99`), 1), 0o644))
-	if _, err := ReadLabel(dir); err == nil || !strings.Contains(err.Error(), "format 99; this reckon has format 1") {
-		t.Errorf("another format: %v", err)
-	}
+	_, err = ReadLabel(dir)
+	assert.ErrorContains(t, err, "format 99; this reckon has format 1", "another format")
 	require.NoError(t, errors.Join(os.Remove(label), os.Symlink("/dev/zero", label)))
-	if _, err := ReadLabel(dir); err == nil || !strings.Contains(err.Error(), "longer than") {
-		t.Errorf("a label without an end: %v", err)
-	}
+	_, err = ReadLabel(dir)
+	assert.ErrorContains(t, err, "longer than", "a label without an end")
 	right(t, generate(t, v), v)
 }
 
@@ -306,9 +303,9 @@ func TestFullDiskGoesOn(t *testing.T) {
 	v := view(t, s, 0)
 	into := filepath.Join(dir, "tree")
 	err := Generate(context.Background(), into, v, options())
-	if !errors.Is(err, unix.ENOSPC) || !strings.Contains(err.Error(), "generation 0 is incomplete; run the same command again to resume") || strings.Contains(err.Error(), "\n") {
-		t.Fatalf("%v", err)
-	}
+	require.ErrorIs(t, err, unix.ENOSPC)
+	require.ErrorContains(t, err, "generation 0 is incomplete; run the same command again to resume")
+	require.NotContains(t, err.Error(), "\n")
 	if r := verify(t, into, v); r.OK() {
 		t.Error("what is there in part is said to be whole")
 	}
@@ -357,8 +354,12 @@ func TestExtremeTrees(t *testing.T) {
 				}
 				v := view(t, s, g)
 				r := verify(t, dir, v)
-				if want := v.Totals(); !r.OK() || r.Files != want.Files || r.Directories != want.Directories || r.Bytes != want.Bytes {
-					t.Errorf("generation %d: %d files, %d directories, %d bytes of %+v; %v", g, r.Files, r.Directories, r.Bytes, want, r.Damage)
+				want := v.Totals()
+				if assert.True(t, r.OK(),
+					"generation %d: %d files, %d directories, %d bytes of %+v; %v", g, r.Files, r.Directories, r.Bytes, want, r.Damage) {
+					assert.Equal(t, want.Files, r.Files, "generation %d: %v", g, r.Damage)
+					assert.Equal(t, want.Directories, r.Directories, "generation %d: %v", g, r.Damage)
+					assert.Equal(t, want.Bytes, r.Bytes, "generation %d: %v", g, r.Damage)
 				}
 			}
 		})

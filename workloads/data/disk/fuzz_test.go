@@ -28,8 +28,8 @@ func FuzzLabel(f *testing.F) {
 			return
 		}
 		require.NoError(t, l.write(dir))
-		if again, err := ReadLabel(dir); err != nil || again != l {
-			t.Fatalf("%q is %+v, and again %+v, %v", text, l, again, err)
-		}
+		again, err := ReadLabel(dir)
+		require.NoError(t, err, "%q", text)
+		require.True(t, again == l, "%q is %+v, and again %+v, %v", text, l, again, err)
 	})
 }

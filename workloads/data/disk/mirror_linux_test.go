@@ -12,6 +12,7 @@ import (
 
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -103,19 +104,26 @@ func TestHolesWhereNoneAreReported(t *testing.T) {
 	const unsaid = "holes (this file system reports none)"
 	want := s.v.Totals()
 	r := verify(t, (&mirror{noSeek: true}).show(t, s.dir), s.v)
-	if !r.OK() || r.Files != want.Files || !slices.Contains(r.Skipped, unsaid) {
-		t.Errorf("%d of %d files are right; skipped %q; %v", r.Files, want.Files, r.Skipped, r.Damage)
+	if assert.True(t, r.OK(), "%d of %d files are right; skipped %q; %v", r.Files, want.Files, r.Skipped, r.Damage) {
+		assert.Equal(t, want.Files, r.Files,
+			"%d of %d files are right; skipped %q; %v", r.Files, want.Files, r.Skipped, r.Damage)
+		assert.Contains(t, r.Skipped, unsaid,
+			"%d of %d files are right; skipped %q; %v", r.Files, want.Files, r.Skipped, r.Damage)
 	}
 	const cached = "contents on the device (the file system's server may have a cache of its own)"
 	r = verify(t, (&mirror{}).show(t, s.dir), s.v)
-	if !r.OK() || !slices.Equal(r.Skipped, append(skippedChecks(s.v.Tree(), options()), cached)) {
-		t.Errorf("skipped %q; %v", r.Skipped, r.Damage)
+	if assert.True(t, r.OK(), "skipped %q; %v", r.Skipped, r.Damage) {
+		assert.True(t, slices.Equal(r.Skipped, append(skippedChecks(s.v.Tree(), options()), cached)),
+			"skipped %q; %v", r.Skipped, r.Damage)
 	}
 	planted := plantHole(s)[0]
 	check := func(r *damage.Report) {
 		t.Helper()
-		if len(r.Damage) != 1 || r.Damage[0] != planted || r.Files != want.Files-1 || slices.Contains(r.Skipped, unsaid) {
-			t.Errorf("%d of %d files are right; skipped %q; %v, want %v", r.Files, want.Files, r.Skipped, r.Damage, planted)
+		if assert.Len(t, r.Damage, 1) {
+			assert.True(t, r.Damage[0] == planted,
+				"%d of %d files are right; skipped %q; %v, want %v", r.Files, want.Files, r.Skipped, r.Damage, planted)
+			assert.Equal(t, want.Files-1, r.Files)
+			assert.NotContains(t, r.Skipped, unsaid)
 		}
 	}
 	check(verify(t, s.dir, s.v))
@@ -125,8 +133,8 @@ func TestHolesWhereNoneAreReported(t *testing.T) {
 	require.NoError(t, err, "%s", out)
 	r = verify(t, full, s.v)
 	other := func(d damage.Damage) bool { return d.Kind != damage.Hole || !strings.Contains(d.What, "zeros") }
-	if len(r.Damage) < 5 || slices.ContainsFunc(r.Damage, other) {
-		t.Errorf("a copy without holes: %v", r.Damage)
+	if assert.GreaterOrEqual(t, len(r.Damage), 5, "a copy without holes") {
+		assert.False(t, slices.ContainsFunc(r.Damage, other), "a copy without holes: %v", r.Damage)
 	}
 }
 
@@ -157,7 +165,7 @@ func TestListingsAreVerified(t *testing.T) {
 	m = &mirror{fails: func(path string) bool { return path == dir }}
 	r = verify(t, m.show(t, s.dir), s.v)
 	want := damage.Damage{Path: dir, Kind: damage.Failed, What: "list: input/output error"}
-	if len(r.Damage) != 1 || r.Damage[0] != want {
-		t.Errorf("the listing of %s fails: %v", dir, r.Damage)
+	if assert.Len(t, r.Damage, 1, "the listing of %s fails", dir) {
+		assert.True(t, r.Damage[0] == want, "the listing of %s fails: %v", dir, r.Damage)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -50,9 +51,8 @@ func loseBytes(t *testing.T, dir string, v *tree.View, old int, lost func(e tree
 	l, read := ReadLabel(dir)
 	l.Generation, l.Writing = old, v.Generation()
 	require.NoError(t, errors.Join(err, read, l.write(dir)))
-	if files < 5 || verify(t, dir, v).OK() {
-		t.Fatalf("%d files have lost bytes", files)
-	}
+	require.GreaterOrEqual(t, files, 5, "%d files have lost bytes", files)
+	require.False(t, verify(t, dir, v).OK(), "%d files have lost bytes", files)
 }
 
 // What a call wrote before the power failed may have lost its bytes and kept its time; the repeated call writes
@@ -127,9 +127,9 @@ func TestCompleteTreesOutlastPowerFailures(t *testing.T) {
 		err = errors.Join(run("cp", "--sparse=always", "disk", image), run("mount", "-o", "loop", image, "left"))
 		require.NoError(t, err)
 		l, err := ReadLabel(filepath.Join(left, "tree"))
-		if err != nil || l.Generation != g || l.Writing != noGeneration {
-			t.Errorf("generation %d was complete before the power failed; its label: %+v, %v", g, l, err)
-		}
+		assert.NoError(t, err, "generation %d was complete before the power failed; its label", g)
+		assert.Equal(t, g, l.Generation, "generation %d was complete before the power failed; its label", g)
+		assert.Equal(t, noGeneration, l.Writing, "generation %d was complete before the power failed; its label", g)
 		if r, err := Verify(t.Context(), filepath.Join(left, "tree"), view(t, s, g), options()); err != nil || !r.OK() {
 			t.Errorf("generation %d: %v, %v", g, r.Damage[:min(3, len(r.Damage))], err)
 		}

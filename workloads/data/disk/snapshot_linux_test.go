@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -34,9 +35,11 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 	cut, err := ReadCut(dir)
 	require.NoError(t, err)
 	total := countChanges(first, at(t, tr, 1))
-	if cut.Generation != 1 || cut.Written != total/2 || len(cut.Writing) > 2*o.workers()+1 || cut.Begun < cut.Written || cut.Begun > total {
-		t.Errorf("%+v of %d changed files", cut, total)
-	}
+	assert.Equal(t, 1, cut.Generation)
+	assert.Equal(t, total/2, cut.Written)
+	assert.LessOrEqual(t, len(cut.Writing), 2*o.workers()+1)
+	assert.GreaterOrEqual(t, cut.Begun, cut.Written)
+	assert.LessOrEqual(t, cut.Begun, total)
 	verify := func() string {
 		r, err := VerifySnapshot(t.Context(), snapshot, tr, cut, o)
 		require.NoError(t, err)
@@ -48,9 +51,9 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 	if wrong := verify(); wrong != "" {
 		t.Fatal(wrong)
 	}
-	if r, err := Verify(t.Context(), dir, at(t, tr, 1), o); err != nil || !r.OK() {
-		t.Fatalf("the tree itself: %+v, %v", r, err)
-	}
+	r, err := Verify(t.Context(), dir, at(t, tr, 1), o)
+	require.NoError(t, err, "the tree itself")
+	require.True(t, r.OK(), "the tree itself: %+v, %v", r, err)
 	// A write that was acknowledged before the snapshot and is not in it: the first changed file is the old one.
 	before := at(t, tr, 0)
 	after := at(t, tr, 1)
@@ -64,9 +67,11 @@ func TestSnapshotInTheMiddleOfAnAdvance(t *testing.T) {
 	kept := filepath.Join(base, "kept")
 	move(t, filepath.Join(snapshot, path), kept)
 	move(t, filepath.Join(old, path), filepath.Join(snapshot, path))
-	if wrong := verify(); !strings.HasPrefix(wrong, path+": ") || !strings.Contains(wrong, "want") && !strings.Contains(wrong, "stale") {
-		t.Errorf("%s is as it was before its acknowledged write; found %q", path, wrong)
-	}
+	wrong := verify()
+	assert.True(t, strings.HasPrefix(wrong, path+": "),
+		"%s is as it was before its acknowledged write; found %q", path, wrong)
+	assert.False(t, !strings.Contains(wrong, "want") && !strings.Contains(wrong, "stale"),
+		"%s is as it was before its acknowledged write; found %q", path, wrong)
 	move(t, kept, filepath.Join(snapshot, path))
 	if wrong := verify(); wrong != "" {
 		t.Fatal(wrong)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -65,14 +66,12 @@ func TestSnapshotsOfStorage(t *testing.T) {
 			cut, err := ReadCut(live)
 			require.NoError(t, err)
 			r, err := VerifySnapshot(t.Context(), filepath.Join(dir, s.at), tr, cut, Options{})
-			if err != nil || !r.OK() {
-				t.Fatalf("%+v: %v, %v", cut, r.Damage, err)
-			}
+			require.NoError(t, err, "%+v", cut)
+			require.True(t, r.OK(), "%+v: %v, %v", cut, r.Damage, err)
 			// All but what was being written was verified: at least what had been written by then.
 			total := at(t, tr, 1).Totals().Files
-			if r.Files+cut.indeterminateFiles() != total || r.Files < total/3 {
-				t.Errorf("%+v: of %d files %d are right", cut, total, r.Files)
-			}
+			assert.Equal(t, total, r.Files+cut.indeterminateFiles())
+			assert.GreaterOrEqual(t, r.Files, total/3)
 		})
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -136,9 +137,11 @@ func (r *restorer) file(into *Node, e tree.Entry) *Node {
 		r.must(into.Rename(name, into, e.Name, false))
 	}
 	got := make([]byte, len(b))
-	if k, err := n.ReadAt(got, 0); k != len(b) || err != nil && err != io.EOF || !bytes.Equal(got, b) {
-		r.t.Fatalf("%s reads back otherwise: %d of %d bytes, %v", e.Name, k, len(b), err)
-	}
+	k, err := n.ReadAt(got, 0)
+	require.Equal(r.t, len(b), k, "%s reads back otherwise", e.Name)
+	require.False(r.t, err != nil && err != io.EOF,
+		"%s reads back otherwise: %d of %d bytes, %v", e.Name, k, len(b), err)
+	require.True(r.t, bytes.Equal(got, b), "%s reads back otherwise: %d of %d bytes, %v", e.Name, k, len(b), err)
 	r.attributes(n, e)
 	return n
 }
@@ -161,9 +164,11 @@ func TestRestoreOfEveryGeneration(t *testing.T) {
 		require.NoError(t, err) // a backup of a generated directory has it
 		report := r.Report()
 		want := x.v.Totals()
-		if !report.OK() || report.Files != want.Files || report.Directories != want.Directories || report.Bytes != want.Bytes {
-			t.Errorf("generation %d: %d files, %d directories, %d bytes of %+v; %v", g, report.Files, report.Directories, report.Bytes, want, report.Damage)
-		}
+		assert.True(t, report.OK(),
+			"generation %d: %d files, %d directories, %d bytes of %+v; %v", g, report.Files, report.Directories, report.Bytes, want, report.Damage)
+		assert.Equal(t, want.Files, report.Files, "generation %d: %v", g, report.Damage)
+		assert.Equal(t, want.Directories, report.Directories, "generation %d: %v", g, report.Damage)
+		assert.Equal(t, want.Bytes, report.Bytes, "generation %d: %v", g, report.Damage)
 	}
 }
 
@@ -207,27 +212,32 @@ func TestWrongWritesAreNamed(t *testing.T) {
 	foreign := x.content(other)
 	at := int64(777)
 	before := n.Attributes()
-	if _, err := n.WriteAt(foreign[333:5333], at); !errors.Is(err, ErrWrong) || !strings.Contains(err.Error(), fmt.Sprintf("bytes of another file, %q", otherPath)) {
-		t.Fatalf("%v", err)
-	}
+	_, err := n.WriteAt(foreign[333:5333], at)
+	require.ErrorIs(t, err, ErrWrong)
+	require.ErrorContains(t, err, fmt.Sprintf("bytes of another file, %q", otherPath))
 	got := make([]byte, 5000)
-	if _, err := n.ReadAt(got, at); err != nil || !bytes.Equal(got, foreign[333:5333]) {
-		t.Error("what was written wrongly does not read back")
+	_, err = n.ReadAt(got, at)
+	if assert.NoError(t, err, "what was written wrongly does not read back") {
+		assert.True(t, bytes.Equal(got, foreign[333:5333]), "what was written wrongly does not read back")
 	}
 	n.SetAttributes(func(a *Attributes) { *a = before })
-	if all := findings(r); strings.Count(all, "\n") != 1 || !strings.HasPrefix(all, path+": content: bytes 777 to") || !strings.Contains(all, fmt.Sprintf("bytes of another file, %q", otherPath)) {
-		t.Errorf("%s", all)
-	}
+	all := findings(r)
+	assert.Equal(t, 1, strings.Count(all, "\n"))
+	assert.True(t, strings.HasPrefix(all, path+": content: bytes 777 to"), all)
+	assert.Contains(t, all, fmt.Sprintf("bytes of another file, %q", otherPath))
 	if _, err := n.WriteAt(b[2000:2100], 2000); err != nil {
 		t.Errorf("a right write amid wrong bytes: %v", err)
 	}
 	half := int64(2000)
-	_, err := n.WriteAt(b[at:at+half], at)
+	_, err = n.WriteAt(b[at:at+half], at)
 	require.NoError(t, err)
 	n.SetAttributes(func(a *Attributes) { *a = before })
 	d := r.Report().Damage
-	if len(d) != 1 || d[0].Off != at+half || d[0].Origin == nil || d[0].Origin.Offset != 333+half {
-		t.Errorf("%v", d)
+	if assert.Len(t, d, 1) {
+		assert.Equal(t, at+half, d[0].Off)
+		if assert.NotNil(t, d[0].Origin) {
+			assert.Equal(t, 333+half, d[0].Origin.Offset)
+		}
 	}
 	_, err = n.WriteAt(b, 0)
 	require.NoError(t, err)
@@ -251,23 +261,22 @@ func TestEveryWrongPlaceCounts(t *testing.T) {
 		}
 	}
 	got := make([]byte, len(wrong))
-	if _, err := n.ReadAt(got, 0); err != nil || !bytes.Equal(got, wrong) {
-		t.Errorf("what was written wrongly does not read back: %v", err)
-	}
-	_, err := n.WriteAt(b[:damage.MaxDamage], 0)
+	_, err := n.ReadAt(got, 0)
+	assert.NoError(t, err, "what was written wrongly does not read back")
+	assert.True(t, bytes.Equal(got, wrong), "what was written wrongly does not read back: %v", err)
+	_, err = n.WriteAt(b[:damage.MaxDamage], 0)
 	require.NoError(t, err)
 	n.SetAttributes(func(a *Attributes) { *a = before })
-	if all := findings(r); strings.Count(all, "\n") != 1 || !strings.HasPrefix(all, path+": content: bytes 1000 to 1099: ") {
-		t.Errorf("%s", all)
-	}
+	all := findings(r)
+	assert.Equal(t, 1, strings.Count(all, "\n"))
+	assert.True(t, strings.HasPrefix(all, path+": content: bytes 1000 to 1099: "), all)
 }
 
 // Bytes that could not be kept until their name is known do not count as right under it.
 func TestWhatIsNotSpooledIsNotRight(t *testing.T) {
 	v := view(t, 2)
-	if _, err := New(v, ".", Options{Spool: filepath.Join(t.TempDir(), "absent")}); err == nil || !strings.Contains(err.Error(), "absent: must be an existing directory") {
-		t.Errorf("a spool that is not there: %v", err)
-	}
+	_, err := New(v, ".", Options{Spool: filepath.Join(t.TempDir(), "absent")})
+	assert.ErrorContains(t, err, "absent: must be an existing directory", "a spool that is not there")
 	x := &restorer{t: t, v: v}
 	var e tree.Entry
 	for c := range v.Entries(0) {
@@ -397,9 +406,9 @@ func TestEveryDamageIsReported(t *testing.T) {
 				n.SetAttributes(func(a *Attributes) { *a = before })
 			}
 			all := findings(r)
-			if !strings.Contains(all, c.want) || name != "renamed" && strings.Count(all, "\n") != 1 {
-				t.Errorf("want %q of %s:\n%s", c.want, e.Name, all)
-			}
+			assert.Contains(t, all, c.want, e.Name)
+			assert.False(t, name != "renamed" && strings.Count(all, "\n") != 1,
+				"want %q of %s:\n%s", c.want, e.Name, all)
 		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -34,9 +35,9 @@ func TestLinksAreWhatTheyShould(t *testing.T) {
 	}
 	x.must(in.Unlink(e.Name))
 	x.file(in, e)
-	if all := findings(r); strings.Count(all, "\n") != 1 || !strings.Contains(all, "link: is a file of its own") {
-		t.Errorf("%s", all)
-	}
+	all := findings(r)
+	assert.Equal(t, 1, strings.Count(all, "\n"))
+	assert.Contains(t, all, "link: is a file of its own")
 }
 
 // A file that also had the name of another is right again when that name is.
@@ -52,9 +53,10 @@ func TestWrongLinksArePutRight(t *testing.T) {
 		x.must(in.Rename(e.Name, in, "aside", false))
 		x.must(in.Link(e.Name, a))
 		want := fmt.Sprintf("%s: link: is the file of %q, want another\n", wrong, path)
-		if all := findings(r); strings.Count(all, "\n") != 2 || !strings.Contains(all, want) || !strings.Contains(all, "aside: extra: ") {
-			t.Fatalf("want %s and a file aside:\n%s", want, all)
-		}
+		all := findings(r)
+		require.Equal(t, 2, strings.Count(all, "\n"), "want %s and a file aside:\n%s", want, all)
+		require.Contains(t, all, want, "want %s and a file aside:\n%s", want, all)
+		require.Contains(t, all, "aside: extra: ", "want %s and a file aside:\n%s", want, all)
 		if i%2 == 0 {
 			x.must(in.Unlink(e.Name))
 		}
@@ -121,9 +123,10 @@ func TestReadsBackAsAFile(t *testing.T) {
 			}
 			got := make([]byte, len(model)+10)
 			k, err := file.ReadAt(got, 0)
-			if k != len(model) || err != io.EOF || !bytes.Equal(got[:k], model) || file.Size() != int64(len(model)) {
-				t.Fatalf("case %d: %d bytes of %d, %v", n, k, len(model), err)
-			}
+			require.Equal(t, len(model), k, "case %d", n)
+			require.True(t, err == io.EOF, "case %d: %d bytes of %d, %v", n, k, len(model), err)
+			require.True(t, bytes.Equal(got[:k], model), "case %d: %d bytes of %d, %v", n, k, len(model), err)
+			require.Equal(t, int64(len(model)), file.Size(), "case %d", n)
 		}
 		// What it says is wrong is what is wrong.
 		x.must(r.Root().Rename(name, r.Root(), e.Name, false))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/damage"
@@ -26,10 +27,9 @@ func TestDamagedFileCountsOnce(t *testing.T) {
 	require.NoError(t, err)
 	var r kibishii.Result
 	addDamage(&r, &report, view)
-	if r.ExtraFiles != files || len(r.Damage) != kibishii.MaxDamage || r.MoreDamage != 3 {
-		t.Errorf("%d files counted, %d listed and %d more; want %d, %d and 3",
-			r.ExtraFiles, len(r.Damage), r.MoreDamage, files, kibishii.MaxDamage)
-	}
+	assert.Equal(t, int64(files), r.ExtraFiles)
+	assert.Len(t, r.Damage, kibishii.MaxDamage)
+	assert.Equal(t, int64(3), r.MoreDamage)
 }
 
 // After a crash, a tree may be at the completed pass or anywhere after it, but not before.
@@ -48,9 +48,9 @@ func TestFileTreeAfterACrash(t *testing.T) {
 	for _, state := range []string{"at rest", "interrupted"} {
 		for completed := int32(1); completed <= 3; completed++ {
 			r, err := run(t.Context(), kibishii.CmdVerify, completed)
-			if err != nil || r.VerifiedFiles == 0 || (len(r.Damage) > 0) != (completed == 3) {
-				t.Errorf("%s, after pass %d was completed: %v, %v, %v", state, completed, r, r.Damage, err)
-			}
+			assert.NoError(t, err, "%s, after pass %d was completed", state, completed)
+			assert.NotZero(t, r.VerifiedFiles, "%s, after pass %d was completed", state, completed)
+			assert.Equal(t, completed == 3, len(r.Damage) > 0, "%s, after pass %d was completed", state, completed)
 		}
 		if _, err := run(cancelled, kibishii.CmdGenerate, 3); err == nil {
 			t.Fatal("the generate was not interrupted")

@@ -2,13 +2,12 @@ package filetree_test
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -143,9 +142,8 @@ func TestDamageIsWhatVerifyingFinds(t *testing.T) {
 						t.Errorf("%s: %s is damaged too (%s)", in.Detail, d.Path, d.What)
 					}
 				}
-				if len(paths) != want || w.seen == "" {
-					t.Errorf("seed %d: %s (seen: %s): found %v", number, in.Detail, w.seen, slices.Sorted(maps.Keys(paths)))
-				}
+				assert.Len(t, paths, want, "seed %d: %s", number, in.Detail)
+				assert.NotEmpty(t, w.seen, "seed %d: %s", number, in.Detail)
 				if err := in.Heal(t.Context()); err != nil {
 					t.Error(err)
 				}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -40,9 +41,9 @@ func TestVerifyReadsTheDevice(t *testing.T) {
 			require.NoError(t, err)
 			zeroFirstBlocks(t, v)
 			r, err := content(t.Context(), kibishii.CmdVerify, v.Dir(), spec, kibishii.Options{})
-			if err != nil || r.CorruptedFiles != files || r.FromMemory != "" {
-				t.Errorf("%v, %v; want %d corrupted files", r, err, files)
-			}
+			assert.NoError(t, err, "want %d corrupted files", files)
+			assert.Equal(t, int64(files), r.CorruptedFiles, "want %d corrupted files", files)
+			assert.Empty(t, r.FromMemory, "want %d corrupted files", files)
 		})
 	}
 }

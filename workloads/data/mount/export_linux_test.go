@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
@@ -60,14 +61,15 @@ func (h handle) opens(t *testing.T, dir string) {
 	f := os.NewFile(uintptr(fd), h.path)
 	defer f.Close()
 	if h.want == nil {
-		if names, err := f.Readdirnames(-1); err != nil || len(names) == 0 {
-			t.Errorf("%s has %d names, %v", h.path, len(names), err)
-		}
+		names, err := f.Readdirnames(-1)
+		assert.NoError(t, err, "%s has %d names, %v", h.path, len(names), err)
+		assert.NotEmpty(t, names, "%s has %d names, %v", h.path, len(names), err)
 		return
 	}
-	if got, err := io.ReadAll(f); err != nil || !bytes.Equal(got, h.want) {
-		t.Errorf("%s: %d bytes, which are others than the %d before; %v", h.path, len(got), len(h.want), err)
-	}
+	got, err := io.ReadAll(f)
+	assert.NoError(t, err, "%s: %d bytes, which are others than the %d before; %v", h.path, len(got), len(h.want), err)
+	assert.True(t, bytes.Equal(got, h.want),
+		"%s: %d bytes, which are others than the %d before; %v", h.path, len(got), len(h.want), err)
 }
 
 // A server of NFS keeps handles when the kernel has forgotten what they name, and when it is mounted

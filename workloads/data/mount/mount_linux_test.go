@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -97,9 +98,8 @@ func (s *scene) restoredAll(g int) {
 	for _, d := range r.Damage {
 		s.t.Errorf("generation %d: %v", g, d)
 	}
-	if r.Files != want.Files || r.Directories != want.Directories {
-		s.t.Errorf("generation %d: %d files and %d directories are right of %+v", g, r.Files, r.Directories, want)
-	}
+	assert.Equal(s.t, want.Files, r.Files, "generation %d", g)
+	assert.Equal(s.t, want.Directories, r.Directories, "generation %d", g)
 }
 
 // What is mounted passes the verify that files on a disk pass: bytes, holes, links, attributes.
@@ -108,8 +108,10 @@ func TestGenerationsAreFiles(t *testing.T) {
 	s := newScene(t, expect.Options{})
 	for g, v := range s.views {
 		r, err := disk.Verify(context.Background(), s.at("gen"+string(rune('0'+g))), v, disk.Options{})
-		if err != nil || !r.OK() || r.Files != v.Totals().Files {
-			t.Errorf("generation %d: %v, %v", g, r.Damage, err)
+		if assert.NoError(t, err, "generation %d", g) {
+			if assert.True(t, r.OK(), "generation %d: %v, %v", g, r.Damage, err) {
+				assert.Equal(t, v.Totals().Files, r.Files, "generation %d", g)
+			}
 		}
 	}
 	if err := os.WriteFile(s.at("gen0", "new"), nil, 0o644); err == nil {
@@ -194,8 +196,8 @@ func TestCopiesOutOfTheMountVerify(t *testing.T) {
 				s.run(s.at("gen"+string(rune('0'+g))), nil, "sh", "-c", script, to)
 				noXattrs := errors.Is(syscall.Setxattr(to, "user.probe", []byte("1"), 0), syscall.ENOTSUP)
 				r, err := disk.Verify(t.Context(), to, v, disk.Options{Cached: true, NoXattrs: noXattrs})
-				if err != nil || !r.OK() {
-					t.Errorf("generation %d: got %+v, %v; want no damage", g, r, err)
+				if assert.NoError(t, err, "generation %d", g) {
+					assert.True(t, r.OK(), "generation %d: got %+v, %v; want no damage", g, r, err)
 				}
 			}
 		})
@@ -257,9 +259,9 @@ func TestWrongRestoreFails(t *testing.T) {
 	s := newScene(t, expect.Options{})
 	cmd := exec.Command("cp", "-a", s.at("gen1")+"/.", s.at("restore2"))
 	cmd.Env = append(os.Environ(), "LC_ALL=C") // its message is compared
-	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), "Input/output error") {
-		t.Errorf("cp: %v, %s", err, out)
-	}
+	out, err := cmd.CombinedOutput()
+	assert.Error(t, err, "cp")
+	assert.Contains(t, string(out), "Input/output error", "cp")
 	var r damage.Report
 	text, err := os.ReadFile(s.at("restore2" + reportSuffix))
 	require.NoError(t, err)
@@ -272,9 +274,10 @@ func TestWrongRestoreFails(t *testing.T) {
 			stale++
 		}
 	}
-	if stale == 0 || kinds[damage.Missing] == 0 || kinds[damage.Extra] == 0 || kinds[damage.Time] == 0 {
-		t.Errorf("%d stale, %v", stale, kinds)
-	}
+	assert.NotZero(t, stale)
+	assert.NotZero(t, kinds[damage.Missing])
+	assert.NotZero(t, kinds[damage.Extra])
+	assert.NotZero(t, kinds[damage.Time])
 }
 
 func TestMountSaysWhatIsMissing(t *testing.T) {

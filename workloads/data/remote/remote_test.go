@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/apache/thrift/lib/go/thrift"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -211,9 +212,8 @@ func TestRestoreByCalls(t *testing.T) {
 			c := connect(t, s)
 			require.NoError(t, copyTree(c, "/gen2", "/restore2", map[uint64]string{}))
 			ok, wrong, err := c.report("/restore2")
-			if !ok || err != nil {
-				t.Fatalf("%v, %v", wrong, err)
-			}
+			require.True(t, ok, "%v", wrong)
+			require.NoError(t, err, "%v", wrong)
 			// A wrong write fails, and is reported with where its bytes come from.
 			var large string
 			for e := range v.Entries(0) {
@@ -222,24 +222,22 @@ func TestRestoreByCalls(t *testing.T) {
 				}
 			}
 			b, err := c.read("/gen2/"+large, 10_001, 5000)
-			if err != nil || len(b) != 5000 {
-				t.Fatal(len(b), err)
-			}
+			require.NoError(t, err)
+			require.Len(t, b, 5000)
 			if err := c.write("/restore2/"+large, 100, b); !c.wrong(err) {
 				t.Errorf("a wrong write is %v", err)
 			}
-			if ok, wrong, err := c.report("/restore2"); ok || err != nil || !strings.Contains(strings.Join(wrong, "\n"), "at offset 10001") {
-				t.Errorf("%v, %v, %v", ok, wrong, err)
-			}
-			if err := c.write("/gen2/"+large, 0, []byte("x")); err == nil || !strings.Contains(err.Error(), "only read") {
-				t.Errorf("a write to a generation is %v", err)
-			}
-			if _, err := c.read("/gen9/x", 0, 1); err == nil || !strings.Contains(err.Error(), "served are /gen2, /restore2") {
-				t.Errorf("a path that is not served is %v", err)
-			}
-			if b, err := c.read("/gen2/"+large, 1<<40, 10); err != nil || !bytes.Equal(b, nil) {
-				t.Errorf("behind the end are %d bytes, %v", len(b), err)
-			}
+			ok, wrong, err = c.report("/restore2")
+			assert.False(t, ok)
+			assert.NoError(t, err)
+			assert.Contains(t, strings.Join(wrong, "\n"), "at offset 10001")
+			err = c.write("/gen2/"+large, 0, []byte("x"))
+			assert.ErrorContains(t, err, "only read", "a write to a generation is %v", err)
+			_, err = c.read("/gen9/x", 0, 1)
+			assert.ErrorContains(t, err, "served are /gen2, /restore2", "a path that is not served is %v", err)
+			b, err = c.read("/gen2/"+large, 1<<40, 10)
+			assert.NoError(t, err, "behind the end are %d bytes, %v", len(b), err)
+			assert.True(t, bytes.Equal(b, nil), "behind the end are %d bytes, %v", len(b), err)
 		})
 	}
 }
@@ -273,9 +271,7 @@ func TestMistakesAreRefused(t *testing.T) {
 	}
 	calls := thriftData{s}
 	for _, err := range []error{calls.Create(t.Context(), nil), calls.SetAttributes(t.Context(), nil)} {
-		if err == nil || !strings.Contains(err.Error(), "does not exist") {
-			t.Errorf("a call without its entry: %v", err)
-		}
+		assert.ErrorContains(t, err, "does not exist", "a call without its entry")
 	}
 }
 
@@ -284,8 +280,12 @@ func TestListGoesOnAfterANameThatIsGone(t *testing.T) {
 	s := small(t)
 	require.NoError(t, s.Remove("/restore0/a"))
 	all, more, err := s.List("/restore0", "a", 0)
-	if err != nil || more || len(all) != 2 || all[0].Path != "/restore0/b" || all[1].Path != "/restore0/c" {
-		t.Errorf("after a are %v, %v, %v", all, more, err)
+	if assert.NoError(t, err) {
+		assert.False(t, more)
+		if assert.Len(t, all, 2) {
+			assert.Equal(t, "/restore0/b", all[0].Path)
+			assert.Equal(t, "/restore0/c", all[1].Path)
+		}
 	}
 	if _, _, err := s.List("/gen0", "a", 0); !errors.Is(err, expect.ErrNotExist) {
 		t.Errorf("after a name that a generation never had: %v", err)

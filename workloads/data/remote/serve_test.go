@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -56,20 +57,20 @@ func TestRangesAreTheFiles(t *testing.T) {
 			_, err = f.ReadAt(want, 0)
 			require.NoError(t, err)
 			path := fmt.Sprintf("/gen%d/%s", g, v.Path(e))
-			if code, got := get(path, ""); code != http.StatusOK || !bytes.Equal(got, want) {
-				t.Errorf("%s: %d, %d bytes of %d", path, code, len(got), len(want))
-			}
-			if code, got := get(path, "bytes=33-99"); code != http.StatusPartialContent || !bytes.Equal(got, want[33:100]) {
-				t.Errorf("%s: %d, %d bytes of 67", path, code, len(got))
-			}
+			code, got := get(path, "")
+			assert.Equal(t, http.StatusOK, code, path)
+			assert.True(t, bytes.Equal(got, want), "%s: %d, %d bytes of %d", path, code, len(got), len(want))
+			code, got = get(path, "bytes=33-99")
+			assert.Equal(t, http.StatusPartialContent, code, path)
+			assert.True(t, bytes.Equal(got, want[33:100]), "%s: %d, %d bytes of 67", path, code, len(got))
 		}
 		if files == 0 {
 			t.Errorf("generation %d has no file in the first directory", g)
 		}
 	}
-	if code, got := get("/", ""); code != http.StatusOK || strings.Count(string(got), "href") != 3 {
-		t.Errorf("%d %s", code, got)
-	}
+	code, got := get("/", "")
+	assert.Equal(t, http.StatusOK, code)
+	assert.Equal(t, 3, strings.Count(string(got), "href"))
 	if code, _ := get("/gen0/absent", ""); code != http.StatusNotFound {
 		t.Errorf("what is not there: %d", code)
 	}

@@ -4,6 +4,9 @@ import (
 	"math/big"
 	"testing"
 	"testing/quick"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func TestPermIsOneToOne(t *testing.T) {
@@ -12,9 +15,8 @@ func TestPermIsOneToOne(t *testing.T) {
 		seen := make([]bool, n)
 		for x := range n {
 			y := p.To(x)
-			if y >= n || seen[y] {
-				t.Fatalf("n %d: %d goes to %d, outside or a second time", n, x, y)
-			}
+			require.Less(t, y, n, "n %d: %d goes to %d, outside or a second time", n, x, y)
+			require.False(t, seen[y], "n %d: %d goes to %d, outside or a second time", n, x, y)
 			seen[y] = true
 			if back := p.From(y); back != x {
 				t.Fatalf("n %d: %d goes to %d and back to %d", n, x, y, back)
@@ -46,9 +48,9 @@ func TestPermDependsOnItsKey(t *testing.T) {
 			still++
 		}
 	}
-	if same > 20 || still > 20 { // 1 is expected of each
-		t.Errorf("%d of %d go to one place under both keys, %d stay", same, n, still)
-	}
+	// 1 is expected of each
+	assert.LessOrEqual(t, same, 20, "%d of %d go to one place under both keys, %d stay", same, n, still)
+	assert.LessOrEqual(t, still, 20, "%d of %d go to one place under both keys, %d stay", same, n, still)
 }
 
 func TestMulDivIsExact(t *testing.T) {
@@ -74,9 +76,10 @@ func TestRateHitsAsOften(t *testing.T) {
 				hits++
 			}
 		}
-		if got := float64(hits) / 100_000; got < share-0.01 || got > share+0.01 || share == 1 && hits != 100_000 {
-			t.Errorf("rate %v hits %v", share, got)
-		}
+		got := float64(hits) / 100_000
+		assert.GreaterOrEqual(t, got, share-0.01, "rate %v hits %v", share, got)
+		assert.LessOrEqual(t, got, share+0.01, "rate %v hits %v", share, got)
+		assert.False(t, share == 1 && hits != 100_000, "rate %v hits %v", share, got)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -21,9 +22,8 @@ func TestSourcesAreFoundAgain(t *testing.T) {
 		f.History.Pieces(last, 0, f.At(last).Size(), func(p Piece) bool {
 			for _, i := range []int64{0, p.Len / 2, p.Len - 1} {
 				off, ok := f.History.Find(p.Generation, p.From+i, last)
-				if !ok || off != at+i {
-					t.Fatalf("case %d: byte %d of generation %d stands at %d, found at %d, %v", n, p.From+i, p.Generation, at+i, off, ok)
-				}
+				require.True(t, ok, "case %d: %d, %d, %d", n, p.From+i, p.Generation, at+i)
+				require.Equal(t, at+i, off, "case %d: %d, %d, %d", n, p.From+i, p.Generation, at+i)
 			}
 			for i := range p.Len {
 				present[[2]int64{int64(p.Generation), p.From + i}] = true
@@ -117,9 +117,10 @@ func TestPoolRepeatsExactly(t *testing.T) {
 func TestExampleOfTheArticle(t *testing.T) {
 	s, err := NewStep(1, 1, 100<<20, Change{10 << 20, 2 << 20}, Usual)
 	require.NoError(t, err)
-	if s.Insert != 9<<20 || s.Overwrite != 1<<20 || s.Delete != 1<<20 || s.New != 108<<20 {
-		t.Errorf("%+v", s)
-	}
+	assert.Equal(t, int64(9<<20), s.Insert)
+	assert.Equal(t, int64(1<<20), s.Overwrite)
+	assert.Equal(t, int64(1<<20), s.Delete)
+	assert.Equal(t, int64(108<<20), s.New)
 	all := edits(&s)
 	where := make([]int, 10)
 	for _, e := range all {
@@ -214,9 +215,9 @@ func TestPlacesAreThoseOfEveryGeneration(t *testing.T) {
 			}
 			for g := range uint16(last + 1) {
 				off, ok := f.History.Find(written, from, g)
-				if said, is := at[g]; is != ok || said != off {
-					t.Fatalf("case %d: byte %d of generation %d in %d: at %d, %v; places say %d, %v", n, from, written, g, off, ok, said, is)
-				}
+				said, is := at[g]
+				require.Equal(t, ok, is, "case %d: %d, %d, %d", n, from, written, g)
+				require.Equal(t, off, said, "case %d: %d, %d, %d", n, from, written, g)
 			}
 		}
 	}

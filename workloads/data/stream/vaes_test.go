@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"crypto/cipher"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // FuzzVAES wants of the assembly what the standard library makes.
@@ -25,8 +28,8 @@ func FuzzVAES(f *testing.F) {
 		got := bytes.Repeat([]byte{guard}, int(n)+2*groupBytes)
 		r.fill(got[groupBytes:][:n], tagOwn, s) // by the best kernel; those below it follow
 		for i, b := range got {
-			if (i < groupBytes || i >= groupBytes+int(n)) && b != guard {
-				t.Fatalf("byte %d outside of %d was written", i-groupBytes, n)
+			if i < groupBytes || i >= groupBytes+int(n) {
+				require.Equal(t, byte(guard), b, "byte %d outside of %d was written", i-groupBytes, n)
 			}
 		}
 		c := newCounter(tagOwn, s)
@@ -52,7 +55,6 @@ func TestRoundKeys(t *testing.T) {
 	key := [cipherBlock]byte{0x2b, 0x7e, 0x15, 0x16, 0x28, 0xae, 0xd2, 0xa6, 0xab, 0xf7, 0x15, 0x88, 0x09, 0xcf, 0x4f, 0x3c}
 	k := expandKey(key)
 	want := [cipherBlock]byte{0xd0, 0x14, 0xf9, 0xa8, 0xc9, 0xee, 0x25, 0x89, 0xe1, 0x3f, 0x0c, 0xc8, 0xb6, 0x63, 0x0c, 0xa6}
-	if k[0] != key || k[10] != want {
-		t.Errorf("last round key %x, want %x", k[10], want)
-	}
+	assert.Equal(t, key, k[0])
+	assert.Equal(t, want, k[10])
 }

@@ -8,6 +8,7 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -52,9 +53,9 @@ func TestBlocksOfPoolsAreFoundAgain(t *testing.T) {
 	for block := range uint64(s.Size / s.DedupUnit) {
 		number, off, ok := tr.Holds(0, block)
 		want, is := holds[block]
-		if ok != is || ok && want != [2]int64{int64(number), off} {
-			t.Fatalf("block %d: stream %d at %d, %v; want %v, %v", block, number, off, ok, want, is)
-		}
+		require.Equal(t, is, ok, "block %d", block)
+		require.False(t, ok && want != [2]int64{int64(number), off},
+			"block %d: stream %d at %d, %v; want %v, %v", block, number, off, ok, want, is)
 		if ok {
 			found++
 		}
@@ -86,8 +87,8 @@ func TestIsAFileSystem(t *testing.T) {
 			return
 		}
 		got, err := fs.ReadLink(v.FS(), v.Path(e))
-		if err != nil || got != v.Target(e) {
-			t.Errorf("%s leads to %q, %v", v.Path(e), got, err)
+		if assert.NoError(t, err) {
+			assert.Equal(t, v.Target(e), got)
 		}
 		if f, err := v.FS().Open(v.Path(e)); err == nil {
 			links++

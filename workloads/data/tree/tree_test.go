@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -113,8 +114,10 @@ func TestTotalsAreExact(t *testing.T) {
 			if want := v.Totals(); got != want {
 				t.Fatalf("case %d, generation %d: %+v, totals say %+v", n, g, got, want)
 			}
-			if g == 0 && (got.Files != s.Files || got.Bytes != s.Size || got.Directories != s.Directories) {
-				t.Fatalf("case %d: %+v of %+v", n, got, s)
+			if g == 0 {
+				require.Equal(t, s.Files, got.Files, "case %d", n)
+				require.Equal(t, s.Size, got.Bytes, "case %d", n)
+				require.Equal(t, s.Directories, got.Directories, "case %d", n)
 			}
 		}
 	}
@@ -138,9 +141,9 @@ func checkFile(t *testing.T, v *View, e Entry, all []Entry) int64 {
 		}
 	}
 	said := slices.Collect(v.Names(uint32(e.Number)))
-	if first != 1 || len(said) != len(all) || !v.First(said[0]) {
-		t.Fatalf("%s: %d first names, %d names said, %d found", v.Path(e), first, len(said), len(all))
-	}
+	require.Equal(t, 1, first)
+	require.Len(t, said, len(all))
+	require.True(t, v.First(said[0]), "first %d, len(said) %d, len(all) %d", first, len(said), len(all))
 	for _, a := range said {
 		if !slices.Contains(all, a) {
 			t.Fatalf("%s is said to be a name, and is not", v.Path(a))
@@ -265,9 +268,9 @@ func TestBillionFiles(t *testing.T) {
 	if used := after.HeapAlloc - min(before.HeapAlloc, after.HeapAlloc); used > 64<<20 {
 		t.Errorf("%d bytes of memory", used)
 	}
-	if got := at(t, tr, 0).Totals(); got.Files != s.Files || got.Bytes != s.Size {
-		t.Errorf("%+v", got)
-	}
+	got := at(t, tr, 0).Totals()
+	assert.Equal(t, s.Files, got.Files)
+	assert.Equal(t, s.Size, got.Bytes)
 }
 
 // What an entry is, is found by its kind, its generation and its number alone.
@@ -279,8 +282,9 @@ func TestEntriesAreFoundByNumber(t *testing.T) {
 	for d := range uint64(v.Totals().Directories + 1) {
 		for e := range v.Entries(d) {
 			got, ok := v.Find(e.Kind, e.Birth(), e.Number)
-			if !ok || got.ID() != e.ID() || v.First(e) && got != e {
-				t.Errorf("%s is found as %s, %v", v.Path(e), v.Path(got), ok)
+			if assert.True(t, ok) {
+				assert.Equal(t, e.ID(), got.ID())
+				assert.False(t, v.First(e) && got != e, "%v", ok)
 			}
 		}
 	}

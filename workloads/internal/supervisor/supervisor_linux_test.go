@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
@@ -77,9 +78,9 @@ func TestExitsAreCountedUntilTheBackoffGivesUp(t *testing.T) {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	}
-	if finished := s.Finished(); !finished || len(s.started) != 3 {
-		t.Errorf("got finished = %v after %d starts, want true after 3", finished, len(s.started))
-	}
+	finished := s.Finished()
+	assert.True(t, finished)
+	assert.Len(t, s.started, 3)
 }
 
 func TestHurrySkipsTheBackoff(t *testing.T) {
@@ -121,8 +122,10 @@ func TestProcessRunsOnlyAfterTheLastHoldEnds(t *testing.T) {
 			if want := []bool{false, true}; !slices.Equal(running, want) || len(s.started) != tc.wantStarts {
 				t.Errorf("got running = %v and %d starts, want %v and %d", running, len(s.started), want, tc.wantStarts)
 			}
-			if s.Stop(); len(s.exits) != tc.wantStarts-1 || (len(s.exits) > 0 && !(<-s.exits).ByFault) {
-				t.Errorf("got other exits than %d by a fault", tc.wantStarts-1)
+			s.Stop()
+			if assert.Len(t, s.exits, tc.wantStarts-1, "got other exits than %d by a fault", tc.wantStarts-1) {
+				assert.False(t, len(s.exits) > 0 && !(<-s.exits).ByFault,
+					"got other exits than %d by a fault", tc.wantStarts-1)
 			}
 		})
 	}
@@ -131,15 +134,16 @@ func TestProcessRunsOnlyAfterTheLastHoldEnds(t *testing.T) {
 func TestCondemnGivesTheReasonAndSparesAPausedProcess(t *testing.T) {
 	s := supervise(t, forever, 0, 0)
 	p := <-s.started
-	if seen, err := s.Hold(reckon.Paused); err != nil || !strings.HasSuffix(seen, "is stopped") {
-		t.Fatalf("got %q, %v; want a stopped process", seen, err)
-	}
+	seen, err := s.Hold(reckon.Paused)
+	require.NoError(t, err, "want a stopped process")
+	require.True(t, strings.HasSuffix(seen, "is stopped"), "got %q, %v; want a stopped process", seen, err)
 	if s.TerminateFor(p, "too early", 0) {
 		t.Error("got a paused process condemned, want it spared")
 	}
-	if _, err := s.Release(reckon.Paused); err != nil || !s.TerminateFor(p, "its probe failed", time.Minute) {
-		t.Fatalf("got a running process spared (%v), want it condemned", err)
-	}
+	_, err = s.Release(reckon.Paused)
+	require.NoError(t, err, "want it condemned")
+	require.True(t, s.TerminateFor(p, "its probe failed", time.Minute),
+		"got a running process spared (%v), want it condemned", err)
 	if got, want := <-s.exits, (Exit{Reason: "its probe failed"}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

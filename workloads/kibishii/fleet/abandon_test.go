@@ -2,11 +2,11 @@ package fleet
 
 import (
 	"context"
-	"errors"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -25,9 +25,8 @@ func TestInterruptedCallerWithdrawsItsCommand(t *testing.T) {
 		}
 	}
 	op, err := caller.Do(ctx, Command{Cmd: kibishii.CmdGenerate, Spec: small})
-	if !errors.Is(err, context.Canceled) || !strings.Contains(op.Error, "was withdrawn") {
-		t.Errorf("got %v, want an interruption and a withdrawn command", err)
-	}
+	assert.ErrorIs(t, err, context.Canceled, "want an interruption and a withdrawn command")
+	assert.Contains(t, op.Error, "was withdrawn", "want an interruption and a withdrawn command")
 	c.workers(1)
 	op = c.do(c.caller(), Command{Cmd: kibishii.CmdVerify, Spec: small}, Failed)
 	if got := op.Nodes[0].Result.MissingFiles; got != small.Size().Files {
@@ -53,9 +52,8 @@ func TestWithdrawalLeavesOtherOperationsAlone(t *testing.T) {
 		}
 		err := (&Operation{OpID: id, record: "ours"}).withdraw(t.Context(), caller.store, context.Canceled)
 		got := c.value(opsPrefix + id)
-		if got != tc.want || strings.Contains(err.Error(), "was withdrawn") != (tc.want == withdrawn) {
-			t.Errorf("%s: got %q and the error %q, want %q", id, got, err, tc.want)
-		}
+		assert.Equal(t, tc.want, got, id)
+		assert.Equal(t, tc.want == withdrawn, strings.Contains(err.Error(), "was withdrawn"), id)
 	}
 }
 
@@ -129,7 +127,7 @@ func TestOverdueWorkerGivesNoResult(t *testing.T) {
 		c.put(controlKey, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small, Timeout: time.Second}.encode())
 	}
 	c.do(c.caller(), Command{Cmd: kibishii.CmdVerify, Spec: small}, Failed)
-	if got := c.value(resultsPrefix + "5/n1"); got != "" || w.generates.Load() > 1 {
-		t.Errorf("got the result %s after %d generates, want none after one", got, w.generates.Load())
-	}
+	got := c.value(resultsPrefix + "5/n1")
+	assert.Empty(t, got, "want none after one")
+	assert.LessOrEqual(t, w.generates.Load(), int64(1), "want none after one")
 }

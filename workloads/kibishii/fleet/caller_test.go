@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
@@ -18,9 +19,11 @@ func TestOpIDsAreNotThoseOfScripts(t *testing.T) {
 		caller := new(Caller)
 		first := caller.nextOpID(now)
 		for range 100_000 {
-			if id := caller.nextOpID(now); id > now.AddDate(-1, 0, 0).Unix() || id > math.MaxInt32 {
-				t.Fatalf("%d: got the ID %d, want one of 32 bits that is no recent Unix time", year, id)
-			}
+			id := caller.nextOpID(now)
+			require.LessOrEqual(t, id, now.AddDate(-1, 0, 0).Unix(),
+				"%d: want one of 32 bits that is no recent Unix time", year)
+			require.LessOrEqual(t, id, int64(math.MaxInt32),
+				"%d: want one of 32 bits that is no recent Unix time", year)
 		}
 		for id, want := range map[int64]time.Time{first: now, now.Unix(): now, now.UnixMicro(): {}, 5: {}} {
 			if got := (Generation{OpID: strconv.FormatInt(id, 10)}).When(now.Add(time.Hour)); !got.Equal(want) {

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -41,9 +41,10 @@ func background(c *cluster, caller *Caller, command Command) <-chan Operation {
 // wantLost wants that the operation failed by the loss of that node alone.
 func wantLost(t *testing.T, op Operation, lost string) {
 	t.Helper()
-	if op.Status != Failed || op.Standing.NodesLost != lost || op.Standing.NodesFailed != lost || op.ExitStatus() != 2 {
-		t.Errorf("exit status %d, %s", op.ExitStatus(), encode(op))
-	}
+	assert.Equal(t, Failed, op.Status)
+	assert.Equal(t, lost, op.Standing.NodesLost)
+	assert.Equal(t, lost, op.Standing.NodesFailed)
+	assert.Equal(t, 2, op.ExitStatus())
 	for _, n := range op.Nodes {
 		want := Succeeded
 		if n.Name == lost {
@@ -117,9 +118,10 @@ func TestDeadline(t *testing.T) {
 	c.workers(1)
 	endless := kibishii.Spec{Levels: 3, Dirs: 1000, Files: 100, Length: 1 << 20, BlockSize: 1 << 20, Pass: 1}
 	op := c.do(c.caller(), Command{Cmd: kibishii.CmdGenerate, Spec: endless, Timeout: time.Second}, Failed)
-	if op.Standing.NodesFailed != "n1" || op.Nodes[0].State != NotCompleted || op.ExitStatus() != 2 || !strings.Contains(op.Error, "1s after the start: n1") {
-		t.Errorf("exit status %d, %s", op.ExitStatus(), encode(op))
-	}
+	assert.Equal(t, "n1", op.Standing.NodesFailed)
+	assert.Equal(t, NotCompleted, op.Nodes[0].State)
+	assert.Equal(t, 2, op.ExitStatus())
+	assert.Contains(t, op.Error, "1s after the start: n1")
 	c.do(c.caller(), Command{Cmd: kibishii.CmdGenerate, Spec: kibishii.Spec{}}, Success)
 }
 
@@ -129,9 +131,8 @@ func TestNobody(t *testing.T) {
 	caller := c.caller()
 	caller.grace = 100 * time.Millisecond
 	op := c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small, Timeout: time.Second}, Failed)
-	if op.ExitStatus() == 0 || !strings.Contains(op.Error, "no node has started it") {
-		t.Errorf("%s", encode(op))
-	}
+	assert.NotZero(t, op.ExitStatus())
+	assert.Contains(t, op.Error, "no node has started it")
 	c.workers(1)
 	c.do(c.caller(), Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
 	if got := c.value(resultsPrefix + op.OpID + "/n1"); got != "" {
@@ -155,9 +156,9 @@ func TestEtcdRestarts(t *testing.T) {
 		release()
 	}
 	c.members[0].start()
-	if op := <-end; op.Status != Success || op.Standing.NodesSuccessful != "n1,n2,n3" {
-		t.Errorf("%s", encode(op))
-	}
+	op := <-end
+	assert.Equal(t, Success, op.Status)
+	assert.Equal(t, "n1,n2,n3", op.Standing.NodesSuccessful)
 }
 
 // TestMemberFaults: operations go on while one member of three is killed, or paused, whichever it
@@ -212,9 +213,9 @@ func TestCompacted(t *testing.T) {
 	_, err := c.client().Compact(t.Context(), op.EndRev)
 	require.NoError(t, err)
 	again := c.do(caller, Command{OpID: "5", Cmd: kibishii.CmdGenerate, Spec: small}, Success) // the same command: it is followed
-	if again.CommandRev != op.CommandRev || again.Nodes[0].State != Succeeded || again.Nodes[0].Result == nil {
-		t.Errorf("%s", encode(again))
-	}
+	assert.Equal(t, op.CommandRev, again.CommandRev)
+	assert.Equal(t, Succeeded, again.Nodes[0].State)
+	assert.NotNil(t, again.Nodes[0].Result)
 	// And so do workers: one that was stopped while others' commands came and went.
 	c.do(caller, Command{Cmd: kibishii.CmdVerify, Spec: small}, Success)
 }
@@ -284,14 +285,15 @@ func TestPutOnce(t *testing.T) {
 	c.there(controlKey)
 	d.set(false)
 	op := <-end
-	if op.Status != Success || op.Retries == 0 {
-		t.Errorf("%s", encode(op))
-	}
+	assert.Equal(t, Success, op.Status)
+	assert.NotZero(t, op.Retries)
 	resp, err := c.client().Get(t.Context(), controlKey)
 	require.NoError(t, err)
-	if kv := resp.Kvs[0]; kv.Version != 1 || kv.ModRevision != op.CommandRev {
-		t.Errorf("the command was put %d times; revision %d, and the caller says %d", kv.Version, kv.ModRevision, op.CommandRev)
-	}
+	kv := resp.Kvs[0]
+	assert.Equal(t, int64(1), kv.Version,
+		"the command was put %d times; revision %d, and the caller says %d", kv.Version, kv.ModRevision, op.CommandRev)
+	assert.Equal(t, op.CommandRev, kv.ModRevision,
+		"the command was put %d times; revision %d, and the caller says %d", kv.Version, kv.ModRevision, op.CommandRev)
 	if _, err := caller.Do(t.Context(), Command{OpID: op.OpID, Cmd: kibishii.CmdVerify, Spec: small}); err == nil {
 		t.Error("another command took its number")
 	}
@@ -318,8 +320,10 @@ func TestUnansweredResultCounts(t *testing.T) {
 	go func() { ended <- o.putResult(ctx, kibishii.Result{Cmd: kibishii.CmdGenerate}) }()
 	c.there(o.resultKey())
 	lose(errLeaseLost)
-	if err := <-ended; err == nil || errors.Is(err, errLeaseLost) || !strings.Contains(err.Error(), "which may count") {
-		t.Errorf("the result is there, and the node reports: %v", err)
+	err = <-ended
+	if assert.Error(t, err, "the result is there, and the node reports") {
+		assert.NotErrorIs(t, err, errLeaseLost, "the result is there, and the node reports")
+		assert.ErrorContains(t, err, "which may count", "the result is there, and the node reports")
 	}
 }
 

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -36,9 +36,9 @@ func TestKeys(t *testing.T) {
 		return nil
 	})
 	for _, key := range []string{"/kibishii/results/1700000000/kibishii-deployment-0", "/kibishii/results/1700000000/kibishii-deployment-1"} {
-		if got := c.value(key); !strings.Contains(got, `"generatedFiles":6,"generatedDirs":2`) || !strings.Contains(got, `"completed":true,"completedTime":"`) {
-			t.Errorf("%s is %s", key, got)
-		}
+		got := c.value(key)
+		assert.Contains(t, got, `"generatedFiles":6,"generatedDirs":2`, key)
+		assert.Contains(t, got, `"completed":true,"completedTime":"`, key)
 	}
 	if got := c.value("/kibishii/status/1700000000/kibishii-deployment-1"); !strings.Contains(got, `"generatedFiles":0,"generatedDirs":0`) {
 		t.Errorf("the status is %s", got)
@@ -52,13 +52,13 @@ func TestControl(t *testing.T) {
 	if got := command.encode(); got != text {
 		t.Errorf("encoded %s, want %s", got, text)
 	}
-	if got, err := decodeCommand([]byte(text + "\n")); !reflect.DeepEqual(got, command) || err != nil {
-		t.Errorf("decoded %+v, %v", got, err)
-	}
+	got, err := decodeCommand([]byte(text + "\n"))
+	assert.Equal(t, command, got)
+	assert.NoError(t, err)
 	command.Timeout = time.Minute
-	if got, err := decodeCommand([]byte(command.encode())); !reflect.DeepEqual(got, command) || err != nil {
-		t.Errorf("with a time-out decoded %+v, %v", got, err)
-	}
+	got, err = decodeCommand([]byte(command.encode()))
+	assert.Equal(t, command, got, "with a time-out decoded %+v, %v", got, err)
+	assert.NoError(t, err, "with a time-out decoded %+v, %v", got, err)
 }
 
 // TestMalformed: a value that is no command kills nobody, and is told under the operation's key
@@ -119,12 +119,15 @@ func TestDamage(t *testing.T) {
 	b[1500] ^= 1
 	require.NoError(t, os.WriteFile(file, b, 0o644))
 	op := c.do(caller, Command{Cmd: kibishii.CmdVerify, Spec: small}, Failed)
-	if op.Standing.NodesFailed != "n2" || op.Standing.NodesSuccessful != "n1" || op.Standing.NodesCompleted != "2" || op.ExitStatus() != 1 {
-		t.Errorf("exit status %d, %+v", op.ExitStatus(), op.Standing)
-	}
+	assert.Equal(t, "n2", op.Standing.NodesFailed)
+	assert.Equal(t, "n1", op.Standing.NodesSuccessful)
+	assert.Equal(t, "2", op.Standing.NodesCompleted)
+	assert.Equal(t, 1, op.ExitStatus())
 	damage := op.Nodes[1].Result.Damage
-	if op.Nodes[0].State != Succeeded || op.Nodes[1].State != HasFailed || len(damage) != 1 || damage[0].Path != "dir1/file0" {
-		t.Errorf("%s", encode(op.Nodes))
+	assert.Equal(t, Succeeded, op.Nodes[0].State)
+	assert.Equal(t, HasFailed, op.Nodes[1].State)
+	if assert.Len(t, damage, 1) {
+		assert.Equal(t, "dir1/file0", damage[0].Path)
 	}
 }
 
@@ -134,9 +137,10 @@ func TestNodesStarting(t *testing.T) {
 	caller := c.caller()
 	for n := range 3 {
 		c.worker(Worker{Node: string(rune('a' + n)), Roots: []string{c.root("data")}})
-		if op := c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success); len(op.Nodes) != n+1 || len(op.Starting) != n+1 || op.Standing.NodesStarting != string(rune('1'+n)) {
-			t.Errorf("with %d nodes: %s", n+1, encode(op))
-		}
+		op := c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
+		assert.Len(t, op.Nodes, n+1, "with %d nodes", n+1)
+		assert.Len(t, op.Starting, n+1, "with %d nodes", n+1)
+		assert.Equal(t, string(rune('1'+n)), op.Standing.NodesStarting, "with %d nodes", n+1)
 	}
 	none := kibishii.Spec{Levels: 3, Pass: 2} // what Velero asks of small clusters
 	c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: none}, Success)
@@ -150,9 +154,8 @@ func TestTwoRoots(t *testing.T) {
 	c.worker(Worker{Node: "n2", Roots: []string{c.root("a")}})
 	caller := c.caller()
 	op := c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
-	if op.Standing.NodesSuccessful != "n1a,n1b,n2" || len(op.Nodes) != 3 {
-		t.Errorf("%s", encode(op))
-	}
+	assert.Equal(t, "n1a,n1b,n2", op.Standing.NodesSuccessful)
+	assert.Len(t, op.Nodes, 3)
 	for _, key := range []string{"/kibishii/nodes/n1a", "/kibishii/nodes/n1b"} {
 		if got := c.value(key); got != "n1" {
 			t.Errorf("%s is %q", key, got)
@@ -168,9 +171,8 @@ func TestTwoRoots(t *testing.T) {
 		t.Errorf("%s", encode(op))
 	}
 	same := Worker{Node: "n3", Roots: []string{c.root("a"), c.root("a")}, Etcd: c.etcd()}
-	if err := same.Run(t.Context()); err == nil || !strings.Contains(err.Error(), `both end in "a"`) {
-		t.Errorf("two roots of one name: %v", err)
-	}
+	err := same.Run(t.Context())
+	assert.ErrorContains(t, err, `both end in "a"`, "two roots of one name")
 }
 
 // TestTaken: a name is waited for through one lease time, then refused; and had at once when its
@@ -219,9 +221,9 @@ func TestRegisterTogether(t *testing.T) {
 			t.Errorf("%v", err)
 		}
 	}
-	if names, err := c.caller().Nodes(t.Context()); len(names) != n || err != nil {
-		t.Errorf("registered: %v, %v", names, err)
-	}
+	names, err := c.caller().Nodes(t.Context())
+	assert.Len(t, names, n, "registered")
+	assert.NoError(t, err, "registered")
 	cancel()
 	for range n {
 		if err := <-ends; err != nil {
@@ -354,9 +356,9 @@ func TestLate(t *testing.T) {
 	if len(op.Nodes) != 2 {
 		t.Errorf("%s", encode(op))
 	}
-	if got := c.value(opsPrefix + "5"); !strings.Contains(got, `"nodesStarting":"1"`) || strings.Contains(got, "n2") {
-		t.Errorf("the operation before n2: %s", got)
-	}
+	got := c.value(opsPrefix + "5")
+	assert.Contains(t, got, `"nodesStarting":"1"`, "the operation before n2")
+	assert.NotContains(t, got, "n2", "the operation before n2")
 	if _, err := os.Stat(filepath.Join(root, "dir5")); err == nil {
 		t.Error("n2 worked in it")
 	}
@@ -375,9 +377,8 @@ func TestTooFew(t *testing.T) {
 		if errors.As(err, &few) && slices.Equal(few.Registered, []string{"n1"}) {
 			return
 		}
-		if patience > time.Minute || err == nil {
-			t.Fatal(err)
-		}
+		require.LessOrEqual(t, patience, time.Minute)
+		require.Error(t, err)
 	}
 }
 

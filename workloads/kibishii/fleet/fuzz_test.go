@@ -1,7 +1,6 @@
 package fleet
 
 import (
-	"reflect"
 	"testing"
 	"time"
 
@@ -22,9 +21,9 @@ func FuzzCommand(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again, err := decodeCommand([]byte(c.encode())); err != nil || !reflect.DeepEqual(again, c) {
-			t.Fatalf("%q is %+v, and again %+v, %v", value, c, again, err)
-		}
+		again, err := decodeCommand([]byte(c.encode()))
+		require.NoError(t, err, "%q", value)
+		require.Equal(t, c, again, "%q", value)
 	})
 }
 
@@ -56,21 +55,25 @@ func FuzzReport(f *testing.F) {
 		put(nodesPrefix+"n1", []byte("n1"))
 		put(startingPrefix+"7", []byte(encode(startRecord{OpID: "7", Members: []nodeRecord{{Name: "n1", Key: "n1", Fence: 3}}, Cmd: "verify", PassNum: "1", Timeout: 60})))
 		put(statusPrefix+"7/n1", status)
-		if n := o.node("n1"); n.State != NotCompleted || n.Result == nil {
-			t.Fatalf("by its status %q it is %+v", status, n)
-		}
-		put(resultsPrefix+"7/n1", result)
 		n := o.node("n1")
-		if succeeded := a.ops["7"].results["n1"]; succeeded != (n.State == Succeeded) || !succeeded && n.State != HasFailed {
-			t.Fatalf("by its result %q it is %s; a success for the aggregator: %v", result, n.State, succeeded)
-		}
-		if s := a.ops["7"].standing(); (s.Status == Success) != (n.State == Succeeded) || s.Status == running {
-			t.Fatalf("after the only result, %q, it stands at %+v", result, s)
-		}
+		require.Equal(t, NotCompleted, n.State, "by its status %q it is %+v", status, n)
+		require.NotNil(t, n.Result, "by its status %q it is %+v", status, n)
+		put(resultsPrefix+"7/n1", result)
+		n = o.node("n1")
+		succeeded := a.ops["7"].results["n1"]
+		require.Equal(t, n.State == Succeeded, succeeded,
+			"by its result %q it is %s; a success for the aggregator", result, n.State)
+		require.False(t, !succeeded && n.State != HasFailed,
+			"by its result %q it is %s; a success for the aggregator: %v", result, n.State, succeeded)
+		s := a.ops["7"].standing()
+		require.Equal(t, n.State == Succeeded, s.Status == Success,
+			"after the only result, %q, it stands at %+v", result, s)
+		require.NotEqual(t, running, s.Status, "after the only result, %q, it stands at %+v", result, s)
 		_ = n.Result.String()
 		put(opsPrefix+"7", standing)
-		if done, of := o.Completed(); done > of || o.ExitStatus() == 0 && o.Status != Success || o.hasEnded() == (o.Status == running) {
-			t.Fatalf("%d of %d have completed, the exit status is %d: %+v", done, of, o.ExitStatus(), o)
-		}
+		done, of := o.Completed()
+		require.LessOrEqual(t, done, of, "done %d, of %d", done, of)
+		require.False(t, o.ExitStatus() == 0 && o.Status != Success, "done %d, of %d, o %+v", done, of, o)
+		require.NotEqual(t, o.Status == running, o.hasEnded(), "done %d, of %d", done, of)
 	})
 }

@@ -1,9 +1,10 @@
 package fleet
 
 import (
-	"slices"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
@@ -13,9 +14,9 @@ import (
 func TestWhoGeneratedAPass(t *testing.T) {
 	c := newCluster(t, 1)
 	caller := c.caller()
-	if _, found, err := caller.Generated(t.Context(), 1); found || err != nil {
-		t.Errorf("before all: %v, %v", found, err)
-	}
+	_, found, err := caller.Generated(t.Context(), 1)
+	assert.False(t, found, "before all")
+	assert.NoError(t, err, "before all")
 	c.worker(Worker{Node: "a", Roots: []string{c.root("data")}})
 	leave := c.worker(Worker{Node: "b", Roots: []string{c.root("data")}})
 	op := c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
@@ -27,11 +28,13 @@ func TestWhoGeneratedAPass(t *testing.T) {
 	c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: other}, Success)
 
 	g, found, err := caller.Generated(t.Context(), small.Pass)
-	if err != nil || !found || g.OpID != op.OpID || g.Status != Success || !slices.Equal(g.Nodes, []string{"a", "b"}) || time.Since(g.When(time.Now())) > time.Hour {
-		t.Errorf("%+v, %v, %v", g, found, err)
-	}
+	assert.NoError(t, err)
+	assert.True(t, found)
+	assert.Equal(t, op.OpID, g.OpID)
+	assert.Equal(t, Success, g.Status)
+	assert.Equal(t, []string{"a", "b"}, g.Nodes)
+	assert.LessOrEqual(t, time.Since(g.When(time.Now())), time.Hour)
 	gone, added := g.Compare(verified.Starting)
-	if !slices.Equal(gone, []string{"b"}) || !slices.Equal(added, []string{"d"}) {
-		t.Errorf("gone %v, added %v", gone, added)
-	}
+	assert.Equal(t, []string{"b"}, gone)
+	assert.Equal(t, []string{"d"}, added)
 }

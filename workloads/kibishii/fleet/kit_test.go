@@ -339,9 +339,8 @@ func (c *cluster) do(caller *Caller, command Command, want string) Operation {
 		command.Timeout = time.Minute
 	}
 	op, err := caller.Do(c.t.Context(), command)
-	if err != nil || op.Status != want {
-		c.t.Fatalf("%s: %s, %v, want %s\n%s", command.Cmd, op.Status, err, want, encode(op))
-	}
+	require.NoError(c.t, err, "%s", command.Cmd)
+	require.Equal(c.t, want, op.Status, "%s", command.Cmd)
 	return op
 }
 

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -49,9 +50,8 @@ func (c *cluster) traffic(members ...int) (sum traffic) {
 			}
 		}
 	}
-	if sum.requests == 0 || sum.bytes == 0 {
-		c.t.Fatalf("etcd's metrics show no traffic: %+v", sum)
-	}
+	require.NotZero(c.t, sum.requests, "etcd's metrics show no traffic")
+	require.NotZero(c.t, sum.bytes, "etcd's metrics show no traffic")
 	return sum
 }
 
@@ -114,9 +114,10 @@ func passesWithLeaderKill(c *cluster, n int) (cost traffic, took []float64) {
 	}
 	command := Command{Cmd: kibishii.CmdGenerate, Timeout: 3 * time.Minute, Extensions: Extensions{RecordFleet: true}}
 	op, err := caller.GeneratePasses(c.t.Context(), command, benchmarkPasses, note)
-	if note(op); err != nil || op.Status != Success || len(op.Nodes) != n {
-		c.t.Fatalf("pass %d on %d nodes: %s, %v: %.500s", op.Spec.Pass, len(op.Nodes), op.Status, err, op.failures())
-	}
+	note(op)
+	require.NoError(c.t, err, "pass %d on %d nodes", op.Spec.Pass, len(op.Nodes))
+	require.Equal(c.t, Success, op.Status, "pass %d on %d nodes", op.Spec.Pass, len(op.Nodes))
+	require.Len(c.t, op.Nodes, n, "pass %d on %d nodes", op.Spec.Pass, len(op.Nodes))
 	return cost.plus(c.traffic(alive...)).each(n*benchmarkPasses, before), took
 }
 
@@ -214,9 +215,10 @@ func TestWorkerFetchesTheListOfNodesOnlyIfItChanged(t *testing.T) {
 		t.Helper()
 		c.do(caller, Command{Cmd: cmd, Extensions: Extensions{RecordFleet: true}}, Success)
 		got := tap.take()
-		if strings.Contains(got, rosterKey) != wantFetch || strings.Contains(got, startingPrefix) {
-			t.Errorf("%s: want a fetch of the roster: %v; it received %q", cmd, wantFetch, got)
-		}
+		assert.Equal(t, wantFetch, strings.Contains(got, rosterKey),
+			"%s: want a fetch of the roster: %v; it received %q", cmd, wantFetch, got)
+		assert.NotContains(t, got, startingPrefix,
+			"%s: want a fetch of the roster: %v; it received %q", cmd, wantFetch, got)
 		if nodes, err := kibishii.ReadFleet(root); strings.Join(nodes, " ") != wantRecord {
 			t.Errorf("%s: the tree records %v, %v", cmd, nodes, err)
 		}

@@ -3,10 +3,10 @@ package fleet
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -22,13 +22,18 @@ func TestLocked(t *testing.T) {
 	require.NoError(t, err)
 	spec := kibishii.Spec{Levels: 1, Files: 2, Length: 1024, BlockSize: 1024, Pass: 1}
 	op, err := c.caller().Do(t.Context(), Command{Cmd: kibishii.CmdGenerate, Spec: spec})
-	if err != nil || op.Status != Failed || len(op.Nodes) != 1 || op.Nodes[0].Result == nil || !strings.Contains(op.Nodes[0].Result.Error, "another process still works on it") {
-		t.Errorf("on a locked tree: %+v, %v", op, err)
+	if assert.NoError(t, err, "on a locked tree") {
+		assert.Equal(t, Failed, op.Status, "on a locked tree")
+		if assert.Len(t, op.Nodes, 1, "on a locked tree") {
+			if assert.NotNil(t, op.Nodes[0].Result, "on a locked tree") {
+				assert.Contains(t, op.Nodes[0].Result.Error, "another process still works on it", "on a locked tree")
+			}
+		}
 	}
 	unlock()
-	if op, err = c.caller().Do(t.Context(), Command{Cmd: kibishii.CmdGenerate, Spec: spec}); err != nil || op.Status != Success {
-		t.Errorf("on a free tree: %+v, %v", op, err)
-	}
+	op, err = c.caller().Do(t.Context(), Command{Cmd: kibishii.CmdGenerate, Spec: spec})
+	assert.NoError(t, err, "on a free tree")
+	assert.Equal(t, Success, op.Status, "on a free tree")
 }
 
 // Who waits for a tree gets it as soon as it is free, and not after its time is up.

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -160,9 +161,8 @@ func TestWaitingWorkerLeavesADetachedMember(t *testing.T) {
 	detach()
 	c.awaitDetached()
 	op := c.generateOnce(c.beginningAt(0), nil)
-	if op.Status != Success || w.generates.Load() != 2 {
-		t.Errorf("got %d generates and %s, want 2 and a success", w.generates.Load(), encode(op))
-	}
+	assert.Equal(t, Success, op.Status)
+	assert.Equal(t, int64(2), w.generates.Load())
 	resp, err := c.connectedClient().Get(t.Context(), nodesPrefix, clientv3.WithPrefix())
 	c.must(err)
 	if registered := resp.Kvs[0].CreateRevision; registered > op.CommandRev {
@@ -182,9 +182,9 @@ func TestCallerLeavesADetachedMember(t *testing.T) {
 			close(w.release)
 		}
 	})
-	if op.Status != Success || op.Retries == 0 || w.generates.Load() != 1 {
-		t.Errorf("got %d generates and %s, want 1, and a success after retries", w.generates.Load(), encode(op))
-	}
+	assert.Equal(t, Success, op.Status, "want 1, and a success after retries")
+	assert.NotZero(t, op.Retries, "want 1, and a success after retries")
+	assert.Equal(t, int64(1), w.generates.Load(), "want 1, and a success after retries")
 }
 
 // connectedClient returns a client that does not use the member detachable.

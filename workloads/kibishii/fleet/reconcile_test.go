@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/etcdutl/v3/snapshot"
@@ -172,12 +173,11 @@ func TestWorkersSurviveARestore(t *testing.T) {
 					op, err = verify()
 				}
 			}
-			if err != nil || op.Standing.NodesSuccessful != "n1,n2" {
-				t.Errorf("got %s, %v; want that n1 and n2 verify pass 3", encode(op), err)
-			}
-			if got1, got2 := n1.generates.Load(), n2.generates.Load(); got1 != 3 || got2 != 2 {
-				t.Errorf("got %d and %d generates, want 3 and 2", got1, got2)
-			}
+			assert.NoError(t, err, "want that n1 and n2 verify pass 3")
+			assert.Equal(t, "n1,n2", op.Standing.NodesSuccessful, "want that n1 and n2 verify pass 3")
+			got1, got2 := n1.generates.Load(), n2.generates.Load()
+			assert.Equal(t, int64(3), got1)
+			assert.Equal(t, int64(2), got2)
 			c.eventually("the end of restored operations", func(ctx context.Context) error {
 				return caller.store.awaitDeletion(ctx, runningPrefix, clientv3.WithPrefix())
 			})
@@ -199,9 +199,8 @@ func TestLostOperationEndsAtOnce(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
 				op, err := caller.Do(ctx, passCommand(kibishii.CmdGenerate, 1))
-				if !errors.Is(err, errCommandLost) || op.Status != Unknown {
-					t.Errorf("got %s, %v; want %v", op.Status, err, errCommandLost)
-				}
+				assert.ErrorIs(t, err, errCommandLost)
+				assert.Equal(t, Unknown, op.Status)
 			})
 			n1.awaitGenerates(c, 1)
 			if how == "restore" {
@@ -230,9 +229,9 @@ func TestResultThatEtcdLostIsPutAgain(t *testing.T) {
 	c.there(resultsPrefix + "5/n1")
 	c.restore(saved, 0)
 	n2.holds.Store(false)
-	if op := <-end; op.Status != Success || n1.generates.Load() != 1 {
-		t.Errorf("got %s after %d generates, want a success after one", encode(op), n1.generates.Load())
-	}
+	op := <-end
+	assert.Equal(t, Success, op.Status, "want a success after one")
+	assert.Equal(t, int64(1), n1.generates.Load(), "want a success after one")
 }
 
 // The trees may have been restored too, so the earlier success says nothing about them.
@@ -262,8 +261,9 @@ func TestWorkersRegisterAgainAfterADeletion(t *testing.T) {
 		c.must(err)
 		c.awaitNodes(caller, 3)
 	}
-	if resp, err := client.Leases(t.Context()); err != nil || len(resp.Leases) != 2 {
-		t.Errorf("got the leases %v, %v; want one for each worker", resp, err)
+	resp, err := client.Leases(t.Context())
+	if assert.NoError(t, err, "want one for each worker") {
+		assert.Len(t, resp.Leases, 2, "want one for each worker")
 	}
 }
 
@@ -319,9 +319,9 @@ func TestCallerSaysOnceThatEtcdIsFull(t *testing.T) {
 				t.Error("the caller never said that etcd is full")
 			}
 			alarm(pb.AlarmRequest_DEACTIVATE)
-			if op := <-end; op.Status != Success || len(told) > 0 {
-				t.Errorf("got %s and %d more notices, want a success and none", op.Status, len(told))
-			}
+			op := <-end
+			assert.Equal(t, Success, op.Status, "want a success and none")
+			assert.Empty(t, told, "want a success and none")
 		})
 	}
 }

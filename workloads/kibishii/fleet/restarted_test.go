@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
 )
@@ -58,9 +60,9 @@ func TestPassesNeverRefillAVolume(t *testing.T) {
 				return
 			}
 			spec.Pass = tc.wantPass
-			if r, err := kibishii.Verify(t.Context(), root, spec, kibishii.Options{}); err != nil || r.Damaged() {
-				t.Errorf("got %v and error %v, want pass %d", r, err, tc.wantPass)
-			}
+			r, err := kibishii.Verify(t.Context(), root, spec, kibishii.Options{})
+			assert.NoError(t, err, "tc.wantPass %d", tc.wantPass)
+			assert.False(t, r.Damaged(), "got %v and error %v, want pass %d", r, err, tc.wantPass)
 		})
 	}
 }
@@ -74,9 +76,9 @@ func TestPassesStopWhenAllNodesLeave(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	op, err := caller.GeneratePasses(ctx, command, 5, func(Operation) { stop() })
-	if absent := new(AbsentError); !errors.As(err, &absent) || op.Status != Failed {
-		t.Fatalf("got %s and error %v, want a failure that names the node", op.Status, err)
-	}
+	absent := new(AbsentError)
+	require.ErrorAs(t, err, &absent, "want a failure that names the node")
+	require.Equal(t, Failed, op.Status, "want a failure that names the node")
 	c.worker(Worker{Node: "a", Roots: []string{root}})
 	c.do(caller, Command{Cmd: kibishii.CmdVerify, Spec: small}, Success) // the next pass never began
 }
@@ -88,9 +90,9 @@ func TestPassesIncludeAnAddedNode(t *testing.T) {
 	op, err := c.caller().GeneratePasses(t.Context(), command, 2, func(Operation) {
 		c.worker(Worker{Node: "b", Roots: []string{c.root("data")}})
 	})
-	if err != nil || op.Status != Success || !slices.Equal(op.NodeNames(), []string{"a", "b"}) {
-		t.Errorf("got %s on %q and error %v, want success on a and b", op.Status, op.NodeNames(), err)
-	}
+	assert.NoError(t, err, "want success on a and b")
+	assert.Equal(t, Success, op.Status, "want success on a and b")
+	assert.Equal(t, []string{"a", "b"}, op.NodeNames(), "want success on a and b")
 }
 
 // Every worker receives the command, so the traffic of a pass would grow with the square of the fleet.
@@ -115,7 +117,7 @@ func TestRepeatedCommandIsMarked(t *testing.T) {
 	verify := Command{OpID: "7", Cmd: kibishii.CmdVerify, Spec: small}
 	first := c.do(c.caller(), verify, Success)
 	c.must(os.Remove(filepath.Join(root, "file0")))
-	if second := c.do(c.caller(), verify, Success); first.Repeated || !second.Repeated {
-		t.Errorf("got Repeated %v and then %v, want false and then true", first.Repeated, second.Repeated)
-	}
+	second := c.do(c.caller(), verify, Success)
+	assert.False(t, first.Repeated)
+	assert.True(t, second.Repeated)
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestOverdueOperationThatEtcdDoesNotHave(t *testing.T) {
@@ -17,8 +19,9 @@ func TestOverdueOperationThatEtcdDoesNotHave(t *testing.T) {
 		{Operation{OpID: "2", Status: running, Started: time.Now()}, true},
 	} {
 		err := caller.forceEnd(t.Context(), caller.store, &row.seen, "overdue")
-		if (err != nil) != row.lost || (row.lost && !strings.Contains(err.Error(), "etcd has lost")) {
-			t.Errorf("operation %s: %v", row.seen.OpID, err)
+		if assert.Equal(t, row.lost, err != nil, "operation %s", row.seen.OpID) {
+			assert.False(t, row.lost && !strings.Contains(err.Error(), "etcd has lost"),
+				"operation %s: %v", row.seen.OpID, err)
 		}
 		if value := c.value(opsPrefix + row.seen.OpID); !strings.Contains(value, Failed) {
 			t.Errorf("operation %s could still start: its key has %q", row.seen.OpID, value)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -47,9 +48,9 @@ func TestHundredWorkers(t *testing.T) {
 	caller := hundred(c, n)
 	for _, cmd := range []kibishii.Command{kibishii.CmdGenerate, kibishii.CmdVerify} {
 		op := c.do(caller, Command{Cmd: cmd, Spec: small}, Success)
-		if len(op.Nodes) != n || op.Standing.NodesCompleted != fmt.Sprint(n) || strings.Count(op.Standing.NodesSuccessful, ",") != n-1 {
-			t.Errorf("%s", encode(op.Standing))
-		}
+		assert.Len(t, op.Nodes, n)
+		assert.Equal(t, fmt.Sprint(n), op.Standing.NodesCompleted)
+		assert.Equal(t, n-1, strings.Count(op.Standing.NodesSuccessful, ","))
 		resp, err := c.client().Get(t.Context(), "x")
 		require.NoError(t, err)
 		writes := resp.Header.Revision - op.CommandRev
@@ -60,13 +61,13 @@ func TestHundredWorkers(t *testing.T) {
 		}
 		ops, err := c.client().Get(t.Context(), opsPrefix+op.OpID)
 		require.NoError(t, err)
-		if v := ops.Kvs[0].Version; v < 2 || v > n {
-			t.Errorf("%s: the operation's key was written %d times", cmd, v)
-		}
+		v := ops.Kvs[0].Version
+		assert.GreaterOrEqual(t, v, int64(2), "%s: the operation's key was written %d times", cmd, v)
+		assert.LessOrEqual(t, v, int64(n), "%s: the operation's key was written %d times", cmd, v)
 	}
 	left, err := c.client().Get(t.Context(), runningPrefix, clientv3.WithPrefix())
-	if err != nil || len(left.Kvs) != 0 {
-		t.Errorf("left: %v, %v", left.Kvs, err)
+	if assert.NoError(t, err, "left") {
+		assert.Empty(t, left.Kvs, "left")
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -80,7 +81,8 @@ func runManualExample(t *testing.T, c *cluster) {
 	cmd.Env = append(os.Environ(), "ETCDCTL_API=3", "ETCDCTL_ENDPOINTS=http://"+c.endpoints()[0])
 	out, err := cmd.CombinedOutput()
 	succeeded := strings.Contains(string(out), `"status":"success"`)
-	if err != nil || !succeeded || strings.Count(string(out), `"generatedFiles":110`) != 3 {
-		t.Errorf("the manual's example: got %v, %s; want success, and 110 files on each of 3 nodes", err, out)
-	}
+	assert.NoError(t, err, "the manual's example: want success, and 110 files on each of 3 nodes")
+	assert.True(t, succeeded, "the manual's example: want success, and 110 files on each of 3 nodes")
+	assert.Equal(t, 3, strings.Count(string(out), `"generatedFiles":110`),
+		"the manual's example: want success, and 110 files on each of 3 nodes")
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -74,9 +75,9 @@ func TestSeriesLockOutwaitsAnElection(t *testing.T) {
 		last = left
 	}}
 	defer lock.release()
-	if err := lock.hold(t.Context()); err != nil || !extended {
-		t.Errorf("got error %v and an extension %v, want nil and true", err, extended)
-	}
+	err = lock.hold(t.Context())
+	assert.NoError(t, err)
+	assert.True(t, extended)
 }
 
 func TestSeriesFollowsOneThatWasKilled(t *testing.T) {
@@ -87,7 +88,6 @@ func TestSeriesFollowsOneThatWasKilled(t *testing.T) {
 	_, err = c.client().Put(t.Context(), seriesLockKey, "", clientv3.WithLease(lease.ID))
 	c.must(err)
 	op, err := c.caller().GeneratePasses(t.Context(), Command{Cmd: kibishii.CmdGenerate}, 2, func(Operation) {})
-	if err != nil || op.Status != Success {
-		t.Errorf("got %s and %v, want success", op.Status, err)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, Success, op.Status)
 }

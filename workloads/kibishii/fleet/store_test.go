@@ -49,9 +49,8 @@ func TestClientsBeginWithTheFirstEndpoint(t *testing.T) {
 	e := Etcd{Endpoints: append(c.endpoints(), c.endpoints()...), InOrder: true}
 	for range 20 {
 		s, err := e.connect(t.Context())
-		if err != nil || s.ring.current() != 0 {
-			t.Fatalf("it does not begin with the first endpoint: %v", err)
-		}
+		require.NoError(t, err, "it does not begin with the first endpoint")
+		require.Zero(t, s.ring.current(), "it does not begin with the first endpoint")
 		s.close()
 	}
 }

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/workloads/kibishii"
@@ -32,19 +32,20 @@ func TestWorkerThatComesBackVerifiesFirst(t *testing.T) {
 	if r := run(kibishii.CmdGenerate, 2, 1, Success); r.Recheck != nil {
 		t.Errorf("it was never away, and verified %+v", r.Recheck)
 	}
-	if r := run(kibishii.CmdVerify, 3, 2, Failed); r.Damaged() || !strings.Contains(r.Error, "behind") {
-		t.Errorf("a pass that it missed: %v, %s", r, r.Error)
-	}
-	if r := run(kibishii.CmdGenerate, 4, 2, Success); r.Recheck == nil || r.Recheck.VerifiedFiles != small.Size().Files {
-		t.Errorf("after a missed pass, it verified %+v", r.Recheck)
+	r := run(kibishii.CmdVerify, 3, 2, Failed)
+	assert.False(t, r.Damaged(), "a pass that it missed: %v, %s", r, r.Error)
+	assert.Contains(t, r.Error, "behind", "a pass that it missed")
+	r = run(kibishii.CmdGenerate, 4, 2, Success)
+	if assert.NotNil(t, r.Recheck, "after a missed pass, it verified %+v", r.Recheck) {
+		assert.Equal(t, small.Size().Files, r.Recheck.VerifiedFiles, "after a missed pass, it verified %+v", r.Recheck)
 	}
 	stop()
 	require.NoError(t, os.Remove(filepath.Join(w.Roots[0], "file0")))
 	c.worker(w)
 	for pass := int32(5); pass <= 6; pass++ { // the first result may never reach the caller
-		if r := run(kibishii.CmdGenerate, pass, 4, Failed); r.Recheck.MissingFiles != 1 || r.GeneratedFiles > 0 {
-			t.Errorf("after a restart, it verified %+v and %v", r.Recheck, r)
-		}
+		r := run(kibishii.CmdGenerate, pass, 4, Failed)
+		assert.Equal(t, int64(1), r.Recheck.MissingFiles, "after a restart, it verified %+v and %v", r.Recheck, r)
+		assert.LessOrEqual(t, r.GeneratedFiles, int64(0), "after a restart, it verified %+v and %v", r.Recheck, r)
 	}
 }
 
@@ -70,9 +71,8 @@ func TestFreezeNeedsOnePassEverywhere(t *testing.T) {
 	c.worker(Worker{Node: "n1", Roots: []string{c.root("data")}})
 	c.do(caller, Command{Cmd: kibishii.CmdGenerate, Spec: small}, Success)
 	c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}})
-	if _, err := caller.Freeze(t.Context(), time.Hour); err == nil || !strings.Contains(err.Error(), "not completed by n2") {
-		t.Errorf("freeze: %v", err)
-	}
+	_, err := caller.Freeze(t.Context(), time.Hour)
+	assert.ErrorContains(t, err, "not completed by n2", "freeze")
 	if c.value(frozenKey) != "" {
 		t.Error("a failed freeze stays in effect")
 	}
@@ -84,9 +84,9 @@ func TestPassesStopWhenANodeLeaves(t *testing.T) {
 	stop := c.worker(Worker{Node: "n2", Roots: []string{c.root("data")}})
 	command := Command{Cmd: kibishii.CmdGenerate, Spec: small}
 	op, err := c.caller().GeneratePasses(t.Context(), command, 5, func(Operation) { stop() })
-	if absent := new(AbsentError); !errors.As(err, &absent) || op.Spec.Pass != small.Pass+1 {
-		t.Errorf("it ended at pass %d: %v", op.Spec.Pass, err)
-	}
+	absent := new(AbsentError)
+	assert.ErrorAs(t, err, &absent, "it ended at pass %d", op.Spec.Pass)
+	assert.Equal(t, small.Pass+1, op.Spec.Pass, "it ended at pass %d", op.Spec.Pass)
 }
 
 func TestExplicitIdentityOverridesTheOptionalOne(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -61,9 +62,8 @@ func TestPlansAreRefusedByName(t *testing.T) {
 			t.Errorf("%s %v: refused by a machine that can do all: %v", c.fault, c.flags, err)
 		}
 	}
-	if err := checkRequirements(nil, []Finding{{What: "hosts", Needed: true, Detail: "no veth"}}); err == nil || err.Error() != "hosts: no veth" {
-		t.Errorf("without what every run needs: %v", err)
-	}
+	err := checkRequirements(nil, []Finding{{What: "hosts", Needed: true, Detail: "no veth"}})
+	assert.EqualError(t, err, "hosts: no veth", "without what every run needs")
 }
 
 // What only root may do is tried again as root: the same command, by the program that the environment names.
@@ -80,7 +80,6 @@ func TestRefusedCommandIsStartedAgainAsRoot(t *testing.T) {
 	cmd.Env = append(os.Environ(), asRootVariable+"="+echo)
 	out, err := cmd.CombinedOutput()
 	want := "only root may do that\nStarting again as root.\n" + strings.Join(cmd.Args, " ") + "\n"
-	if err != nil || string(out) != want {
-		t.Errorf("%v: %s, want %s", err, out, want)
-	}
+	assert.NoError(t, err)
+	assert.Equal(t, want, string(out))
 }

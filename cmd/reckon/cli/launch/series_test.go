@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -34,9 +35,7 @@ func TestClaim(t *testing.T) {
 		require.NoError(t, claimBriefly(dir, []string{"etcd", "simple"}))
 	}
 	err := claimBriefly(dir, []string{"etcd", "wan"})
-	if err == nil || !strings.Contains(err.Error(), "or repeat that plan: reckon etcd simple") {
-		t.Error(err)
-	}
+	assert.ErrorContains(t, err, "or repeat that plan: reckon etcd simple")
 	require.NoError(t, os.Remove(filepath.Join(dir, commandFile)))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "notes"), nil, 0o666))
 	if err := claimBriefly(dir, []string{"etcd", "simple"}); err == nil {
@@ -76,8 +75,9 @@ func TestTheOfferedCommandIsQuoted(t *testing.T) {
 	command := []string{"etcd", "--faults=leader at=1s; pause"}
 	require.NoError(t, claimBriefly(dir, command))
 	const want = "reckon etcd --faults='leader at=1s; pause'"
-	if err := claimBriefly(dir, command[:1]); err == nil || !strings.HasSuffix(err.Error(), want) {
-		t.Errorf("got %v, want %s", err, want)
+	err := claimBriefly(dir, command[:1])
+	if assert.Error(t, err) {
+		assert.True(t, strings.HasSuffix(err.Error(), want), "got %v, want %s", err, want)
 	}
 	unquoted := []byte("reckon etcd --faults=leader at=1s; pause\n") // as earlier releases wrote it
 	require.NoError(t, os.WriteFile(filepath.Join(dir, commandFile), unquoted, 0o666))
@@ -104,9 +104,10 @@ func TestSeeds(t *testing.T) {
 	require.NoError(t, err)
 	all := Seeds([]string{"etcd"}, 7, 3, shard)
 	for i, name := range []string{"seed-7", "seed-8", "seed-9"} {
-		if p := all[i]; p.Name != name || p.Elsewhere != (i != 1) || strings.Join(p.Args, " ") != "etcd --"+strings.Replace(name, "-", "=", 1) {
-			t.Errorf("%+v", p)
-		}
+		p := all[i]
+		assert.Equal(t, name, p.Name)
+		assert.Equal(t, i != 1, p.Elsewhere)
+		assert.Equal(t, "etcd --"+strings.Replace(name, "-", "=", 1), strings.Join(p.Args, " "))
 	}
 }
 

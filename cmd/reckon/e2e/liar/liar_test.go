@@ -267,8 +267,7 @@ func TestTable(t *testing.T) {
 	require.NoError(t, err)
 	before, rest, found := strings.Cut(string(page), "<!-- liars -->\n")
 	_, after, ended := strings.Cut(rest, "<!-- liars end -->\n")
-	if !found || !ended {
-		t.Fatalf("%s has no place for the table", tableFile)
-	}
+	require.True(t, found, "%s has no place for the table", tableFile)
+	require.True(t, ended, "%s has no place for the table", tableFile)
 	require.NoError(t, os.WriteFile(tableFile, []byte(before+"<!-- liars -->\n"+b.String()+"<!-- liars end -->\n"+after), 0o666))
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
@@ -86,9 +87,8 @@ func turnOrder[T any](clients []T, round int) []T {
 func checkControl(b *testing.B, first, again *peakClient) {
 	for name, cost := range map[string]func(slice) time.Duration{"time": wallTime, "CPU time": clientTime} {
 		r := costRatio(again.slices, first.slices, cost)
-		if r.value-2*r.margin > 1 || r.value+2*r.margin < 1 {
-			b.Errorf("identical clients: %s for a put: got the ratio %v, want 1", name, r)
-		}
+		assert.LessOrEqual(b, r.value-2*r.margin, 1.0, "identical clients: %s", name)
+		assert.GreaterOrEqual(b, r.value+2*r.margin, 1.0, "identical clients: %s", name)
 	}
 }
 

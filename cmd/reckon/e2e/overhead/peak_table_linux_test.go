@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
 
@@ -104,9 +105,9 @@ func TestCostRatioFindsAPlantedDifference(t *testing.T) {
 			found++
 		}
 	}
-	if share := float64(covered) / trials; share < 0.92 || share > 0.98 {
-		t.Errorf("intervals with the planted ratio: got %.2f, want 0.95", share)
-	}
+	share := float64(covered) / trials
+	assert.GreaterOrEqual(t, share, 0.92, "intervals with the planted ratio")
+	assert.LessOrEqual(t, share, 0.98, "intervals with the planted ratio")
 	if share := float64(found) / trials; share < 0.9 {
 		t.Errorf("intervals above 1: got %.2f, want at least 0.9", share)
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
@@ -79,9 +80,8 @@ func TestStudiesRepeat(t *testing.T) {
 
 	other := s
 	other.Seed++
-	if _, err := open(merged, other, matrix.Shard{}); err == nil || !strings.Contains(err.Error(), "belongs to another study") {
-		t.Errorf("another study goes on in the same directory: %v", err)
-	}
+	_, err = open(merged, other, matrix.Shard{})
+	assert.ErrorContains(t, err, "belongs to another study", "another study goes on in the same directory")
 }
 
 // Where theory says that the leader stays it does, where another can be elected one is, once, and elsewhere
@@ -153,13 +153,13 @@ func TestBlockedByLogsAlone(t *testing.T) {
 			continue
 		}
 		c := cell{Graph: g, PreVote: true}
-		if o, err := c.simulate(uint64(n), 20*time.Second); err != nil || o.Served >= 0 {
-			t.Errorf("%v, with writes: %+v, %v", g, o, err)
-		}
+		o, err := c.simulate(uint64(n), 20*time.Second)
+		assert.NoError(t, err, "%v, with writes", g)
+		assert.Less(t, o.Served, time.Duration(0), "%v, with writes", g)
 		c.Quiet = 2 * electionTimeout
-		if o, err := c.simulate(uint64(n), 20*time.Second); err != nil || o.Served <= 0 {
-			t.Errorf("%v, without writes at first: %+v, %v", g, o, err)
-		}
+		o, err = c.simulate(uint64(n), 20*time.Second)
+		assert.NoError(t, err, "%v, without writes at first", g)
+		assert.Positive(t, o.Served, "%v, without writes at first", g)
 	}
 	if n < 1000 {
 		t.Errorf("only %d graphs are blocked", n)
@@ -197,8 +197,9 @@ func TestTables(t *testing.T) {
 			row := regexp.MustCompile(`(?m)^\| ` + p.String() + ` \| \d+ \| ` + onOff(preVote) + ` \|.*$`).FindString(text)
 			f := strings.Split(row, " | ")
 			want := []string{strconv.Itoa(runs), strconv.Itoa(runs - never - len(back)), strconv.Itoa(len(back)), longest, strconv.Itoa(never)}
-			if len(f) != 10 || !slices.Equal([]string{f[3], f[4], f[5], f[8], strings.TrimSuffix(f[9], " |")}, want) {
-				t.Errorf("%q, want %q", row, want)
+			if assert.Len(t, f, 10, "%q", row) {
+				assert.True(t, slices.Equal([]string{f[3], f[4], f[5], f[8], strings.TrimSuffix(f[9], " |")}, want),
+					"%q, want %q", row, want)
 			}
 		}
 	}

@@ -40,9 +40,8 @@ func measured(t *testing.T, dir string) string {
 		if errors.Is(err, fs.ErrNotExist) { // it is still running
 			continue
 		}
-		if err != nil || s.InFault == nil {
-			t.Fatalf("%v: no fault in its summary, %v", g, err)
-		}
+		require.NoError(t, err, "%v", g)
+		require.NotNil(t, s.InFault, "%v", g)
 		fmt.Fprintf(&b, "%v\t%v\t%.0f\t%t\t%d\n", g, s.Verdict, s.InFault.LongestGap, s.InFault.Lasted, s.InFault.Changes)
 	}
 	return b.String()
@@ -65,9 +64,8 @@ func TestRealSample(t *testing.T) {
 	for line := range strings.Lines(lines) {
 		f := strings.Split(strings.TrimSpace(line), "\t")
 		g, err := digraph.Parse(5, f[0])
-		if err != nil || len(f) != 5 {
-			t.Fatalf("%s: %q: %v", realFile, line, err)
-		}
+		require.NoError(t, err, "%s: %q", realFile, line)
+		require.Len(t, f, 5, "%s: %q", realFile, line)
 		if f[1] != results.StatusValid.String() && f[1] != results.StatusInconclusive.String() {
 			t.Errorf("%v: real etcd was %s", g, f[1])
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -17,9 +18,9 @@ func TestASettingThatKeptNoLeaderIsNotAdvised(t *testing.T) {
 	short := point(100*time.Millisecond, true, 150, 0)
 	long := point(time.Second, true, 1300, 0)
 	short.Leaderless = 2
-	if p, ok := advise([]Point{short, long}, 0); !ok || p.Setup != long.Setup {
-		t.Errorf("got %v and %t, want %v", p.Setup, ok, long.Setup)
-	}
+	p, ok := advise([]Point{short, long}, 0)
+	assert.True(t, ok)
+	assert.Equal(t, long.Setup, p.Setup)
 }
 
 func TestTheSearchGoesOnAfterASettingWithoutALeader(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -33,31 +34,31 @@ func TestAdvise(t *testing.T) {
 	voted := point(300*time.Millisecond, true, 400, 0)
 	slow := point(time.Second, true, 1300, 0)
 	all := []Point{slow, plain, fast, voted}
-	if p, ok := advise(all, 0); !ok || p.Setup != voted.Setup {
-		t.Errorf("%+v, %t", p.Setup, ok)
-	}
-	if front := front(all); len(front) != 3 || front[0].Setup != fast.Setup {
-		t.Errorf("the front is %+v", front)
+	p, ok := advise(all, 0)
+	assert.True(t, ok)
+	assert.Equal(t, voted.Setup, p.Setup)
+	front := front(all)
+	if assert.Len(t, front, 3) {
+		assert.Equal(t, fast.Setup, front[0].Setup)
 	}
 	if p, ok := advise([]Point{fast}, 0); ok {
 		t.Errorf("advises %+v, which replaces healthy leaders", p)
 	}
-	if p, ok := advise(all, 500*time.Millisecond); !ok || p.Setup != slow.Setup {
-		t.Errorf("below ten round trips: %+v, %t", p.Setup, ok)
-	}
-	if text := markdownTable(tableRows(all, nil, 0)); strings.Count(text, "Pareto-optimal") != 3 ||
-		strings.Count(text, "ADVISED") != 1 {
-		t.Error(text)
-	}
+	p, ok = advise(all, 500*time.Millisecond)
+	assert.True(t, ok, "below ten round trips")
+	assert.Equal(t, slow.Setup, p.Setup, "below ten round trips")
+	text := markdownTable(tableRows(all, nil, 0))
+	assert.Equal(t, 3, strings.Count(text, "Pareto-optimal"))
+	assert.Equal(t, 1, strings.Count(text, "ADVISED"))
 	rows := tableRows(all, nil, 200*time.Millisecond)
 	var printed strings.Builder
 	if printTable(&printed, rows); strings.ContainsAny(printed.String(), "|*") {
 		t.Errorf("the terminal gets Markdown:\n%s", &printed)
 	}
-	if text := markdownTable(rows); strings.Count(text, "below ten round trips") != 1 ||
-		strings.Count(text, "| 0 in 24h |") != 3 || !strings.Contains(text, "| 40 (28.6 to 54.5) |") {
-		t.Error(text)
-	}
+	text = markdownTable(rows)
+	assert.Equal(t, 1, strings.Count(text, "below ten round trips"))
+	assert.Equal(t, 3, strings.Count(text, "| 0 in 24h |"))
+	assert.Contains(t, text, "| 40 (28.6 to 54.5) |")
 	for _, want := range []string{
 		"--election-timeout=300 --heartbeat-interval=30 --pre-vote=true\n", "0.40 s after", "1.30 s with etcd's default",
 		"in 24h. With 95 % confidence, that is fewer than 3.7 a day", "fast disks",
@@ -94,9 +95,9 @@ func TestIntervalsCover(t *testing.T) {
 		}
 	}
 	for what, held := range map[string]int{"median": median, "rate": daily} {
-		if share := float64(held) / times; share < 0.94 || share > 0.99 {
-			t.Errorf("the interval of the %s holds it in %.3f of all cases", what, share)
-		}
+		share := float64(held) / times
+		assert.GreaterOrEqual(t, share, 0.94, "the interval of the %s holds it in %.3f of all cases", what, share)
+		assert.LessOrEqual(t, share, 0.99, "the interval of the %s holds it in %.3f of all cases", what, share)
 	}
 }
 
@@ -115,10 +116,11 @@ func TestWhatIsTried(t *testing.T) {
 		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
 		u.Bind(fs)
 		require.NoError(t, errors.Join(fs.Parse(c.args), u.plan(p)))
-		if n := len(u.trials()); u.floor != 300*time.Millisecond || u.setups[0].Election != c.first ||
-			len(u.setups) != c.settings || n != c.trials {
-			t.Errorf("%v: the floor is %v; %d runs of %v", c.args, u.floor, n, u.setups)
-		}
+		n := len(u.trials())
+		assert.Equal(t, 300*time.Millisecond, u.floor, "%v", c.args)
+		assert.Equal(t, c.first, u.setups[0].Election, "%v", c.args)
+		assert.Len(t, u.setups, c.settings, "%v", c.args)
+		assert.Equal(t, c.trials, n, "%v", c.args)
 	}
 }
 
@@ -195,9 +197,8 @@ func TestRareLongFsyncs(t *testing.T) {
 	for election, stable := range map[time.Duration]bool{100 * time.Millisecond: false, 2 * time.Second: true} {
 		setup := Setup{Election: election, Heartbeat: election / 10, PreVote: true}
 		changes, err := tuner.simulateTrial(t.Context(), trial{Setup: setup, seed: 1})
-		if err != nil || (changes == "0") != stable {
-			t.Errorf("%v: %s leader changes, %v", election, changes, err)
-		}
+		assert.NoError(t, err, "%v", election)
+		assert.Equal(t, stable, changes == "0", "%v", election)
 	}
 	if title := tuner.form().Title; !strings.Contains(title, "400ms-500ms:1") {
 		t.Errorf("a study of another disk would continue this one: %s", title)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -40,8 +41,8 @@ func TestCalibrate(t *testing.T) {
 		require.NoError(t, err)
 		m, err := calibrate(t.Context(), p, runs)
 		require.NoError(t, err)
-		if off := math.Abs(float64(m.Wait - wait)); m.Flush != 0 || off > float64(2*time.Millisecond) {
-			t.Errorf("found %+v, want a wait of %v", m, wait)
-		}
+		off := math.Abs(float64(m.Wait - wait))
+		assert.Zero(t, m.Flush, "%v", wait)
+		assert.LessOrEqual(t, off, float64(2*time.Millisecond), "%v", wait)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -103,9 +105,9 @@ func TestNoOutage(t *testing.T) {
 	}
 	for changes, want := range []agreement{agrees, differs} {
 		rows, _ := compare(still(80, changes), still(400, changes), 50)
-		if r := rows[0]; r.Name != "time to recover" || r.Agreement != want {
-			t.Errorf("waits of 80 and of 400 ms, %d changes of leader: %+v, want %v", changes, r, want)
-		}
+		r := rows[0]
+		assert.Equal(t, "time to recover", r.Name, "waits of 80 and of 400 ms, %d changes of leader", changes)
+		assert.Equal(t, want, r.Agreement, "waits of 80 and of 400 ms, %d changes of leader", changes)
 	}
 }
 
@@ -124,7 +126,8 @@ func TestWrite(t *testing.T) {
 			t.Errorf("other columns than %q: %q", columns, l)
 		}
 	}
-	if r := rows[0]; !r.Median.Near || r.Median.Agreement != undecided || !strings.Contains(lines[1], "\ttrue\t") {
-		t.Errorf("a quarter apart: %+v, %s", r.Median, lines[1])
-	}
+	r := rows[0]
+	assert.True(t, r.Median.Near, "a quarter apart")
+	assert.Equal(t, undecided, r.Median.Agreement, "a quarter apart")
+	assert.Contains(t, lines[1], "\ttrue\t", "a quarter apart")
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -85,9 +86,8 @@ func TestALaterFaultIsNotBlamedOnTheGap(t *testing.T) {
 		for i, k := range s.Injections {
 			for name, v := range k.Worst.After[""] {
 				isLoss := strings.HasPrefix(name, "errors") || strings.HasPrefix(name, "throughput")
-				if v == nil || isLoss {
-					t.Errorf("%s: got a value of %s after injection %d, want none in a healthy gap", flags, name, i)
-				}
+				assert.NotNil(t, v, "%s: %s, %d; want none in a healthy gap", flags, name, i)
+				assert.False(t, isLoss, "%s: %s, %d; want none in a healthy gap", flags, name, i)
 			}
 		}
 		alone := mustFind(t, "downtime after").Read(measure.From(s)).Value

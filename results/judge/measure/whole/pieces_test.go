@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results/judge/summary"
@@ -18,8 +20,10 @@ func TestASiteThatIsServedAtAThirdHasOneOutage(t *testing.T) {
 			"fault-between=a,b link-latency=2ms max-key=9 duration=24s fault-at=2s fault-for=20s seed=", seed+1,
 		)).read(t)
 		s := summary.Of(h, info, checks)
-		if got := s.Findings.LongestOutage(); got == nil || got.Length < 15_000 || got.Length > 23_000 {
-			t.Errorf("seed %d: got the longest outage %+v, want about 20 s", seed+1, got)
+		got := s.Findings.LongestOutage()
+		if assert.NotNil(t, got, "seed %d: want about 20 s", seed+1) {
+			assert.GreaterOrEqual(t, got.Length, 15_000.0, "seed %d: want about 20 s", seed+1)
+			assert.LessOrEqual(t, got.Length, 23_000.0, "seed %d: want about 20 s", seed+1)
 		}
 		for _, wrong := range resultstest.Recount(h, info, s) {
 			t.Errorf("seed %d: %s", seed+1, wrong)

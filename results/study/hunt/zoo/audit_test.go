@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/show/pagetest"
@@ -32,9 +33,11 @@ func TestAudit(t *testing.T) {
 		Failures int `xml:"failures,attr"`
 		Errors   int `xml:"errors,attr"`
 	}
-	if err := xml.Unmarshal(tests, &suites); err != nil || suites.Tests != 4 || suites.Failures != 1 || suites.Errors != 1 {
-		t.Errorf("junit.xml: %+v, %v", suites, err)
-	}
+	err = xml.Unmarshal(tests, &suites)
+	assert.NoError(t, err, "junit.xml")
+	assert.Equal(t, 4, suites.Tests, "junit.xml")
+	assert.Equal(t, 1, suites.Failures, "junit.xml")
+	assert.Equal(t, 1, suites.Errors, "junit.xml")
 	page, err := a.Page()
 	require.NoError(t, err)
 	for _, want := range []string{"1 found", "a &lt;b&gt; | c", `href="one/report.html"`, "no such flag", "v3.5.2: 3 of 3", "control: 0 of 3"} {

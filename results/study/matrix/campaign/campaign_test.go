@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/html"
 
@@ -81,18 +81,20 @@ func TestCrashAndRetry(t *testing.T) {
 	})
 	first := d.Index.Cells[0]
 	second := d.Index.Cells[1]
-	if o := first.Outcome; o.Verdict != results.StatusInconclusive || !strings.Contains(o.Reason, "panic") || len(o.Attempts) != 1 || s.tried[first.Name] != 2 {
-		t.Errorf("the crash: %+v", o)
-	}
+	o := first.Outcome
+	assert.Equal(t, results.StatusInconclusive, o.Verdict, "the crash: %+v", o)
+	assert.Contains(t, o.Reason, "panic", "the crash: %+v", o)
+	assert.Len(t, o.Attempts, 1, "the crash: %+v", o)
+	assert.Equal(t, 2, s.tried[first.Name], "the crash: %+v", o)
 	if o := second.Outcome; o.Verdict != results.StatusValid || len(o.Attempts) != 1 || o.Attempts[0].Verdict != results.StatusInconclusive {
 		t.Errorf("the retry: %+v", o)
 	} else if _, err := os.Stat(d.Path(o.Attempts[0].Dir, "summary.json")); err != nil {
 		t.Errorf("the earlier attempt was not kept: %v", err)
 	}
-	if x := d.Index; x.Verdict != results.StatusInconclusive ||
-		x.Counts[results.StatusValid] != 7 || x.Unfinished != 0 {
-		t.Errorf("%s: %s", x.Verdict, x.Reason)
-	}
+	x := d.Index
+	assert.Equal(t, results.StatusInconclusive, x.Verdict, x.Reason)
+	assert.Equal(t, 7, x.Counts[results.StatusValid], x.Reason)
+	assert.Zero(t, x.Unfinished, x.Reason)
 	// Resumed, nothing that is finished is run again, a crash neither.
 	again, err := Resume(d.Path())
 	require.NoError(t, err)
@@ -123,9 +125,8 @@ func TestInterruptedRetry(t *testing.T) {
 		again, err := Open(d.Path())
 		require.NoError(t, err)
 		c := again.Index.InOrder()[0]
-		if len(c.Attempts) != 1 || c.State != index.Waiting {
-			t.Errorf("%s, tried before: %v", c.State, c.Attempts)
-		}
+		assert.Len(t, c.Attempts, 1, "%s, tried before", c.State)
+		assert.Equal(t, index.Waiting, c.State, "%s, tried before", c.State)
 		if adopted {
 			record(t, d, c, invented(c))
 		}
@@ -133,8 +134,10 @@ func TestInterruptedRetry(t *testing.T) {
 		require.NoError(t, err)
 		s := &starter{t: t, dir: again, comes: func(c *index.Cell, _ int) *results.Summary { s := invented(c); return &s }, tried: map[string]int{}}
 		require.NoError(t, again.Run(t.Context(), Options{Jobs: 1, Start: s.start}))
-		if c := again.Index.InOrder()[0]; c.Outcome == nil || len(c.Outcome.Attempts) != 1 || len(c.Attempts) != 0 {
-			t.Errorf("resumed: %+v, and not finished: %v", c.Outcome, c.Attempts)
+		c = again.Index.InOrder()[0]
+		if assert.NotNil(t, c.Outcome, "resumed") {
+			assert.Len(t, c.Outcome.Attempts, 1, "resumed")
+			assert.Empty(t, c.Attempts, "resumed")
 		}
 	}
 }
@@ -169,8 +172,11 @@ func TestJobs(t *testing.T) {
 		}
 		return s.start(ctx, c, dir, log)
 	}}))
-	if x := d.Index; most.Load() != 2 || told != 2*len(x.Cells) || x.Verdict != results.StatusValid || x.Unfinished != 0 {
-		t.Errorf("%d at a time, %d turns; %s: %s", most.Load(), told, x.Verdict, x.Reason)
+	x := d.Index
+	assert.Equal(t, int32(2), most.Load(), "told %d", told)
+	if assert.Equal(t, 2*len(x.Cells), told, "told %d, x.Verdict %s", told, x.Verdict) {
+		assert.Equal(t, results.StatusValid, x.Verdict, "told %d, x.Verdict %s", told, x.Verdict)
+		assert.Zero(t, x.Unfinished, "told %d, x.Verdict %s", told, x.Verdict)
 	}
 	again, err := Open(d.Path())
 	require.NoError(t, err)
@@ -189,9 +195,10 @@ func TestFailFast(t *testing.T) {
 		}
 		return &out
 	})
-	if len(s.tried) != 3 || d.Index.Unfinished != 5 || d.Index.Verdict != results.StatusInvalid || d.Index.Verdict.Exit() != 1 {
-		t.Errorf("%d cells were run: %s: %s", len(s.tried), d.Index.Verdict, d.Index.Reason)
-	}
+	assert.Len(t, s.tried, 3, "%d cells were run", len(s.tried))
+	assert.Equal(t, 5, d.Index.Unfinished, "%d cells were run", len(s.tried))
+	assert.Equal(t, results.StatusInvalid, d.Index.Verdict, "%d cells were run", len(s.tried))
+	assert.Equal(t, 1, d.Index.Verdict.Exit(), "%d cells were run", len(s.tried))
 }
 
 // The whole and its shards, joined, are the same but for what a session adds.
@@ -217,14 +224,13 @@ func TestMergeIsTheWhole(t *testing.T) {
 	}
 	again, err := Open(joined.Path())
 	require.NoError(t, err)
-	if len(again.Index.Notes) > 0 || again.Index.Verdict != whole.Index.Verdict {
-		t.Errorf("joined: %s, %q", again.Index.Verdict, again.Index.Notes)
+	if assert.Empty(t, again.Index.Notes, "joined") {
+		assert.Equal(t, whole.Index.Verdict, again.Index.Verdict, "joined")
 	}
 	part, err := Merge(filepath.Join(root, "part"), []string{parts[0], parts[2]})
 	require.NoError(t, err)
-	if part.Index.Verdict != results.StatusUnknown || !slices.Equal(part.Index.Notes, []string{"shard 2/3 is missing"}) {
-		t.Errorf("without the second shard: %s, %q", part.Index.Verdict, part.Index.Notes)
-	}
+	assert.Equal(t, results.StatusUnknown, part.Index.Verdict, "without the second shard")
+	assert.Equal(t, []string{"shard 2/3 is missing"}, part.Index.Notes, "without the second shard")
 }
 
 // An artifact store keeps no empty directories: a shard that ran nothing comes without any.
@@ -284,11 +290,14 @@ func TestJUnit(t *testing.T) {
 		} `xml:"testsuite>testcase"`
 	}
 	require.NoError(t, xml.Unmarshal(b, &got))
-	if got.Failures != 1 || got.Errors != 2 || len(got.Cases) != 8 {
-		t.Errorf("%d failures, %d errors, %d cases", got.Failures, got.Errors, len(got.Cases))
-	}
-	if f := got.Cases[1].Failure; f == nil || f.Message != "Said the run." || !strings.Contains(f.Text, "lost a <write> of \\x00\\x1b[31m ]]> it") || !strings.Contains(f.Text, "rerun: reckon memory simple uniform none") {
-		t.Errorf("failure %+v", f)
+	assert.Equal(t, 1, got.Failures, "%d failures, %d errors, %d cases", got.Failures, got.Errors, len(got.Cases))
+	assert.Equal(t, 2, got.Errors, "%d failures, %d errors, %d cases", got.Failures, got.Errors, len(got.Cases))
+	assert.Len(t, got.Cases, 8, "%d failures, %d errors, %d cases", got.Failures, got.Errors, len(got.Cases))
+	f := got.Cases[1].Failure
+	if assert.NotNil(t, f) {
+		assert.Equal(t, "Said the run.", f.Message)
+		assert.Contains(t, f.Text, "lost a <write> of \\x00\\x1b[31m ]]> it")
+		assert.Contains(t, f.Text, "rerun: reckon memory simple uniform none")
 	}
 }
 
@@ -359,17 +368,18 @@ func TestMergeReadsTheRuns(t *testing.T) {
 
 	joined, err := Merge(filepath.Join(root, "joined"), []string{d.Path()})
 	require.NoError(t, err)
-	if got := joined.Index.Counts[results.StatusInvalid]; got != 1 || joined.Index.Verdict != results.StatusInvalid || joined.Index.Unfinished != 4 {
-		t.Errorf("%s: %s", joined.Index.Verdict, joined.Index.Reason)
-	}
+	got := joined.Index.Counts[results.StatusInvalid]
+	assert.Equal(t, 1, got)
+	assert.Equal(t, results.StatusInvalid, joined.Index.Verdict)
+	assert.Equal(t, 4, joined.Index.Unfinished)
 	if notes := strings.Join(joined.Index.Notes, "; "); !strings.Contains(notes, "the index has it as valid; by its run it is invalid") {
 		t.Errorf("notes: %s", notes)
 	}
 	b, err := os.ReadFile(joined.Path(index.JUnitFile))
 	require.NoError(t, err)
-	if n := strings.Count(string(b), "not finished: waiting"); n != 4 || !strings.Contains(string(b), `errors="4"`) {
-		t.Errorf("%d cells did not run:\n%s", n, b)
-	}
+	n := strings.Count(string(b), "not finished: waiting")
+	assert.Equal(t, 4, n, "%d cells did not run:\n%s", n, b)
+	assert.Contains(t, string(b), `errors="4"`, "%d cells did not run:\n%s", n, b)
 	if !strings.Contains(string(b), `<property name="unavailability_ms" value="`) {
 		t.Errorf("no numbers in\n%s", b)
 	}
@@ -388,8 +398,9 @@ func TestMergeKnowsTheElectionTimeout(t *testing.T) {
 	require.NoError(t, err)
 	for name, x := range map[string]*index.Index{"run": d.Index, "merged": joined.Index} {
 		for i, want := range []index.Thresholds{index.ThresholdsKept, index.ThresholdMissed} {
-			if o := x.Cells[i].Outcome; o == nil || o.Thresholds != want {
-				t.Errorf("%s, cell %d: want %s: %+v", name, i+1, want, o)
+			o := x.Cells[i].Outcome
+			if assert.NotNil(t, o, "%s, cell %d", name, i+1) {
+				assert.Equal(t, want, o.Thresholds, "%s, cell %d", name, i+1)
 			}
 		}
 	}

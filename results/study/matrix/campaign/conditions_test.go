@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -70,9 +71,10 @@ func TestTheWarningOnLeadersNamesBlocksIfTheyAreOff(t *testing.T) {
 		notes := notesAfter(t, d, func(c *index.Cell, _ *results.PlanFile, s *results.Summary) {
 			s.Setup = &results.Setup{NodesDiffer: true, FirstLeader: fmt.Sprint("n", c.Number)}
 		})
-		if strings.Count(notes, "also differ in") != 1 || strings.Contains(notes, "blocks: true") != want {
-			t.Errorf("%q: got %q, want one warning, which names blocks: %v", text, notes, want)
-		}
+		assert.Equal(t, 1, strings.Count(notes, "also differ in"),
+			"%q: want one warning, which names blocks: %v", text, want)
+		assert.Equal(t, want, strings.Contains(notes, "blocks: true"),
+			"%q: want one warning, which names blocks: %v", text, want)
 	}
 }
 
@@ -102,9 +104,9 @@ func TestRevisionSimulatesOlderCellsOfAMixedMatrixAgain(t *testing.T) {
 		require.NoError(t, r.Apply())
 		d, err = Resume(d.Path())
 		require.NoError(t, err)
-		if notes := notesAfter(t, d, withOlder(0)); len(r.Kept) != wantKept || strings.Contains(notes, "Warning") {
-			t.Errorf("%d older runs: kept %d, want %d and no warning in %q", older, len(r.Kept), wantKept, notes)
-		}
+		notes = notesAfter(t, d, withOlder(0))
+		assert.Len(t, r.Kept, wantKept, "%d older runs: want %d and no warning in %q", older, wantKept, notes)
+		assert.NotContains(t, notes, "Warning", "%d older runs: want %d and no warning in %q", older, wantKept, notes)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -18,8 +19,8 @@ func TestIndexIsEncodedAsAWholeWouldBe(t *testing.T) {
 		}
 		want, err := json.MarshalIndent(x, "", " ")
 		require.NoError(t, err)
-		if got, err := encodeIndex(x); err != nil || string(got) != string(want)+"\n" {
-			t.Errorf("%d cells: got %s and %v, want %s", n, got, err, want)
-		}
+		got, err := encodeIndex(x)
+		assert.NoError(t, err, "%d cells", n)
+		assert.Equal(t, string(want)+"\n", string(got), "%d cells", n)
 	}
 }

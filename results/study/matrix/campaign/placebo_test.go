@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -157,9 +158,9 @@ func TestTheTableOfAPlaceboStudyShowsTheSameOutages(t *testing.T) {
 				isLong[half] = append(isLong[half], r.Rank() > 1000)
 			}
 		}
-		if len(isLong[0]) != 3 || !slices.Equal(isLong[0], isLong[1]) {
-			t.Errorf("%s: got the outages %v, want over a second in the same repeats", keys, shown["outage"])
-		}
+		assert.Len(t, isLong[0], 3, "%s: %v; want over a second in the same repeats", keys, shown["outage"])
+		assert.True(t, slices.Equal(isLong[0], isLong[1]),
+			"%s: got the outages %v, want over a second in the same repeats", keys, shown["outage"])
 		var want []report.Entry
 		if fault == "kill-n" {
 			want = slices.Repeat([]report.Entry{{Text: "leader (1 run)"}, {Text: "follower (2 runs)"}}, 2)
@@ -191,8 +192,9 @@ func TestTheTableOfAPlaceboStudyShowsTheSameHits(t *testing.T) {
 		}
 		hits := simulatePlacebo(t, fmt.Sprintf("topology: simple, fault: %s, seed: %d", fault, seed), flags)["hit"]
 		isRandom := slices.Contains([]string{"kill-n", "majority", "bridge", "timeline"}, fault)
-		if (hits != nil) != isRandom || !reflect.DeepEqual(hits[:len(hits)/2], hits[len(hits)/2:]) {
-			t.Errorf("%s: got the hits %v, want equal entries if the target is random, or else none", fault, hits)
+		if assert.Equal(t, isRandom, hits != nil, "%s: want equal entries if the target is random, or else none", fault) {
+			assert.Equal(t, hits[len(hits)/2:], hits[:len(hits)/2],
+				"%s: want equal entries if the target is random, or else none", fault)
 		}
 	}
 }

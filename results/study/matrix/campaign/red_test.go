@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -56,9 +57,9 @@ func TestAFailedRunCountsWithoutItsReport(t *testing.T) {
 			return Exit{Status: -1, Why: "signal: killed"}
 		}
 		require.NoError(t, d.Run(t.Context(), Options{Jobs: 1, RetryInconclusive: 1, Start: start}))
-		if counts := attempts == 1 && c.Outcome.Metrics != nil; counts != tc.counts || c.Outcome.Report {
-			t.Errorf("%s: got %d attempts and %+v, want that it counts: %t", tc.name, attempts, c.Outcome, tc.counts)
-		}
+		counts := attempts == 1 && c.Outcome.Metrics != nil
+		assert.Equal(t, tc.counts, counts, "%s: %d; want that it counts: %t", tc.name, attempts, tc.counts)
+		assert.False(t, c.Outcome.Report, "%s: %d; want that it counts: %t", tc.name, attempts, tc.counts)
 		c.State = index.Waiting
 		c.Outcome = nil // as if the matrix was killed too
 		if _, isAdopted := d.adopt(c); isAdopted != tc.counts {

@@ -6,11 +6,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -65,9 +65,10 @@ func TestResumeReadsFinishedRuns(t *testing.T) {
 	again, err := Resume(d.Path())
 	require.NoError(t, err)
 	o := again.Index.Cells[0].Outcome
-	if *o.Metrics.Unavailability != want || o.Metrics.Censored || o.Took != 7 || len(o.Attempts) != 1 {
-		t.Errorf("%+v, after %v s and %d attempts; want an outage of %v ms", o.Metrics, o.Took, len(o.Attempts), want)
-	}
+	assert.Equal(t, want, *o.Metrics.Unavailability, "want an outage of %v ms", want)
+	assert.False(t, o.Metrics.Censored, "want an outage of %v ms", want)
+	assert.Equal(t, 7.0, o.Took, "want an outage of %v ms", want)
+	assert.Len(t, o.Attempts, 1, "want an outage of %v ms", want)
 }
 
 // A matrix that is interrupted cuts its runs short: they are run again on resuming, but for those
@@ -137,9 +138,10 @@ func TestExactSystem(t *testing.T) {
 	require.NoError(t, err)
 	for i, want := range []index.State{index.Finished, index.Waiting, index.Waiting} {
 		c := again.Index.Cells[i]
-		if c.State != want || c.Args.System != "etcd@v3.5" || c.Arguments()[0] != "etcd@v3.5.2" || c.Plan().Args.System != "etcd@v3.5.2" {
-			t.Errorf("%s is %s, of %s, planned as %s, run as %q", c.Name, c.State, c.System, c.Plan().Args, c.Arguments())
-		}
+		assert.Equal(t, want, c.State, "c.Name %s, c.System %s", c.Name, c.System)
+		assert.Equal(t, "etcd@v3.5", c.Args.System, "c.Name %s, c.System %s", c.Name, c.System)
+		assert.Equal(t, "etcd@v3.5.2", c.Arguments()[0], "c.Name %s, c.System %s", c.Name, c.System)
+		assert.Equal(t, "etcd@v3.5.2", c.Plan().Args.System, "c.Name %s, c.System %s", c.Name, c.System)
 	}
 	joined, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()})
 	require.NoError(t, err)
@@ -153,13 +155,11 @@ func TestOpenRefuses(t *testing.T) {
 	d := finished(t, filepath.Join(t.TempDir(), "m"), small, matrix.Shard{})
 	d.Index.Cells[1].Seed++
 	require.NoError(t, d.writeIndex())
-	if _, err := Resume(d.Path()); err == nil || !strings.Contains(err.Error(), "does not match its matrix.yaml") {
-		t.Errorf("a changed seed gave %v", err)
-	}
+	_, err := Resume(d.Path())
+	assert.ErrorContains(t, err, "does not match its matrix.yaml", "a changed seed gave %v", err)
 	require.NoError(t, os.WriteFile(d.Path(index.MatrixFile), []byte(small+"# changed\n"), 0o666))
-	if _, err := Open(d.Path()); err == nil || !strings.Contains(err.Error(), "was changed since it was begun") {
-		t.Errorf("a changed file gave %v", err)
-	}
+	_, err = Open(d.Path())
+	assert.ErrorContains(t, err, "was changed since it was begun", "a changed file gave %v", err)
 }
 
 // An index is read from wherever a CI service kept it: cells that are nothing, or have nothing, are
@@ -174,9 +174,8 @@ func TestOpenRefusesEmptyCells(t *testing.T) {
 			"resume": func() error { _, err := Resume(d.Path()); return err },
 			"merge":  func() error { _, err := Merge(filepath.Join(t.TempDir(), "joined"), []string{d.Path()}); return err },
 		} {
-			if err := open(); err == nil || !strings.Contains(err.Error(), "cell 1 is empty") {
-				t.Errorf("%s of cells %s: %v", what, cells, err)
-			}
+			err := open()
+			assert.ErrorContains(t, err, "cell 1 is empty", "%s of cells %s", what, cells)
 		}
 	}
 }
@@ -223,9 +222,8 @@ func TestLaterSessionRetriesInconclusiveRuns(t *testing.T) {
 		require.NoError(t, err)
 		s := &starter{t: t, dir: again, comes: func(c *index.Cell, _ int) *results.Summary { s := invented(c); return &s }, tried: map[string]int{}}
 		require.NoError(t, again.Run(t.Context(), Options{Jobs: 1, RetryInconclusive: 1, Within: time.Nanosecond, Start: s.start}))
-		if len(s.tried) != 1 || again.Index.Unfinished != want {
-			t.Errorf("session %d ran %v and left %d, want one run and %d left", session+1, s.tried, again.Index.Unfinished, want)
-		}
+		assert.Len(t, s.tried, 1, "%d; want one run and %d left", session+1, want)
+		assert.Equal(t, want, again.Index.Unfinished, "%d; want one run and %d left", session+1, want)
 	}
 	last, err := Open(d.Path())
 	require.NoError(t, err)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -56,9 +57,10 @@ func runMissing(t *testing.T, path string) (d *Dir, made int) {
 		madeFor, _ := os.ReadFile(d.Path(index.CellsDir, c.Name, markerFile))
 		log, _ := os.ReadFile(d.Path(index.LogsDir, c.Name+".log"))
 		_, isOwn := d.adopt(c)
-		if !isOwn || string(madeFor) != configuration(c.Cell) || string(log) != fmt.Sprint(c.Seed) {
-			t.Fatalf("%s has the run or the log of another cell, or none", c.Name)
-		}
+		require.True(t, isOwn)
+		require.Equal(t, configuration(c.Cell), string(madeFor),
+			"%s has the run or the log of another cell, or none", c.Name)
+		require.Equal(t, fmt.Sprint(c.Seed), string(log), "%s has the run or the log of another cell, or none", c.Name)
 	}
 	if entries, _ := os.ReadDir(d.Path(index.CellsDir)); len(entries) != len(d.Index.Cells) {
 		t.Fatalf("got %d runs in %s, want %d", len(entries), index.CellsDir, len(d.Index.Cells))
@@ -117,9 +119,10 @@ func TestRevisionMakesOnlyMissingRuns(t *testing.T) {
 		_, fresh := parsed(t, studyHead+edited)
 		seeds := map[uint64]uint64{}
 		for i, c := range d.Index.Cells {
-			if other, isPaired := seeds[fresh[i].Seed]; (isPaired && other != c.Seed) || c.Name != fresh[i].Name {
-				t.Errorf("%q: %s has another name than in a new matrix, or another seed than its pair", edited, c.Name)
-			}
+			other, isPaired := seeds[fresh[i].Seed]
+			assert.False(t, isPaired && other != c.Seed, "%q", edited)
+			assert.Equal(t, fresh[i].Name, c.Name,
+				"%q: %s has another name than in a new matrix, or another seed than its pair", edited, c.Name)
 			seeds[fresh[i].Seed] = c.Seed
 		}
 		merged, err := Merge(filepath.Join(t.TempDir(), "merged"), []string{path})
@@ -128,9 +131,9 @@ func TestRevisionMakesOnlyMissingRuns(t *testing.T) {
 			t.Errorf("%q: after a merge, %d runs were made again", edited, made)
 		}
 		require.NoError(t, revisionTo(t, path, studyHead+first).Apply())
-		if _, again := runMissing(t, path); again > 0 || countRuns(t, path) != 4+made {
-			t.Errorf("%q: undoing it made %d runs and left %d, want 0 and %d", edited, again, countRuns(t, path), 4+made)
-		}
+		_, again := runMissing(t, path)
+		assert.LessOrEqual(t, again, 0, "%q", edited)
+		assert.Equal(t, 4+made, countRuns(t, path), "%q", edited)
 	}
 }
 
@@ -192,10 +195,8 @@ func TestChangedInputsAreNotMixedSilently(t *testing.T) {
 		r := revisionTo(t, path, fmt.Sprint(text, " # ", step.delay))
 		require.NoError(t, r.Apply())
 		_, made := runMissing(t, path)
-		if made != step.made || !slices.Contains(r.Warnings, "regions.csv has changed; that sets aside 2 runs") {
-			t.Errorf("at %d ms: made %d runs with the warnings %q, want %d and one",
-				step.delay, made, r.Warnings, step.made)
-		}
+		assert.Equal(t, step.made, made, "at %d ms", step.delay)
+		assert.Contains(t, r.Warnings, "regions.csv has changed; that sets aside 2 runs", "at %d ms", step.delay)
 	}
 	// An unchanged matrix file keeps its runs, and says that they differ.
 	d, err := Resume(path)
@@ -207,10 +208,9 @@ func TestChangedInputsAreNotMixedSilently(t *testing.T) {
 	s := &starter{t: t, dir: d, tried: map[string]int{}}
 	s.comes = func(c *index.Cell, _ int) *results.Summary { return new(invented(c)) }
 	require.NoError(t, d.Run(t.Context(), Options{Jobs: 1, Start: s.start}))
-	if notes := strings.Join(d.Index.Notes, "\n"); len(s.tried) != 1 ||
-		!strings.Contains(notes, "different versions of regions.csv: 1 with") {
-		t.Errorf("got the runs %v and the notes %q, want one run and a note", s.tried, notes)
-	}
+	notes := strings.Join(d.Index.Notes, "\n")
+	assert.Len(t, s.tried, 1, "want one run and a note")
+	assert.Contains(t, notes, "different versions of regions.csv: 1 with", "want one run and a note")
 }
 
 func TestRevisionKeepsAttemptsAndVersions(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -182,7 +183,9 @@ func TestMergeAdoptsRuns(t *testing.T) {
 	record(t, d, d.Index.Cells[0], invented(d.Index.Cells[0]))
 	merged, err := Merge(filepath.Join(t.TempDir(), "merged"), []string{d.Path()})
 	require.NoError(t, err)
-	if x := merged.Index; len(x.Cells) != len(cells) || x.Unfinished != len(cells)-1 || x.OtherCells != nil {
-		t.Errorf("got %d cells of which %d are unfinished, want %d and one run", len(x.Cells), x.Unfinished, len(cells))
+	x := merged.Index
+	assert.Len(t, x.Cells, len(cells), "want %d and one run", len(cells))
+	if assert.Equal(t, len(cells)-1, x.Unfinished, "want %d and one run", len(cells)) {
+		assert.Nil(t, x.OtherCells, "want %d and one run", len(cells))
 	}
 }

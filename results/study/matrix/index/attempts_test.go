@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
@@ -14,7 +16,6 @@ func TestReasonNamesAttemptsWithAFailedCheck(t *testing.T) {
 	x := &Index{Cells: []*Cell{c}}
 	x.Settle()
 	const want = " Warning: an earlier, inconclusive attempt failed durable; see aside/leader/2."
-	if !strings.HasSuffix(x.Reason, want) || strings.Contains(x.Reason, "leader/1") {
-		t.Errorf("got %q, want it to end with %q", x.Reason, want)
-	}
+	assert.True(t, strings.HasSuffix(x.Reason, want), "got %q, want it to end with %q", x.Reason, want)
+	assert.NotContains(t, x.Reason, "leader/1", "want it to end with %q", want)
 }

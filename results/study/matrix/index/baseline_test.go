@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -13,8 +15,8 @@ func TestAStoredNightKeepsItsStatus(t *testing.T) {
 		`{"fail_on_regression": true, "unusable_history": ["outage"]}`: results.StatusUnknown,
 	} {
 		var b Baseline
-		if err := json.Unmarshal([]byte(stored), &b); err != nil || b.Status() != want {
-			t.Errorf("%s: got %s and the error %v, want %s", stored, b.Status(), err, want)
-		}
+		err := json.Unmarshal([]byte(stored), &b)
+		assert.NoError(t, err, stored)
+		assert.Equal(t, want, b.Status(), stored)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -131,9 +132,9 @@ func TestThresholdsAndExpectations(t *testing.T) {
 		{"damage not decided", ran(unknown, 100, new(1.0)), "", true, unknown, "", "Said the run."},
 	} {
 		o := Judge(planned(t, tc.limits, tc.fail), tc.run)
-		if o.Verdict != tc.want || o.Thresholds != tc.kept || o.Reason != tc.reason {
-			t.Errorf("%s: %s, thresholds %q: %s", tc.name, o.Verdict, o.Thresholds, o.Reason)
-		}
+		assert.Equal(t, tc.want, o.Verdict, tc.name)
+		assert.Equal(t, tc.kept, o.Thresholds, tc.name)
+		assert.Equal(t, tc.reason, o.Reason, tc.name)
 		if o.Run != tc.run.Verdict {
 			t.Errorf("%s: what the run said was changed to %s", tc.name, o.Run)
 		}
@@ -206,9 +207,12 @@ func TestMissedThresholdFailsTheMatrix(t *testing.T) {
 		c.State, c.Outcome = Finished, Judge(c, tc.run)
 		x := &Index{Cells: []*Cell{c}}
 		x.Settle()
-		if x.Verdict != tc.run.Verdict || x.Worst().Exit() != tc.exit || (x.Missed == 1) != (tc.exit == 1) {
-			t.Errorf("%s, exit %d, %d missed; want %s, %d: %s", x.Verdict, x.Worst().Exit(), x.Missed, tc.run.Verdict, tc.exit, x.Reason)
-		}
+		assert.Equal(t, tc.run.Verdict, x.Verdict,
+			"%s, %d, %s, %d, %s", x.Verdict, x.Missed, tc.run.Verdict, tc.exit, x.Reason)
+		assert.Equal(t, tc.exit, x.Worst().Exit(),
+			"%s, %d, %s, %d, %s", x.Verdict, x.Missed, tc.run.Verdict, tc.exit, x.Reason)
+		assert.Equal(t, tc.exit == 1, x.Missed == 1,
+			"%s, %d, %s, %d, %s", x.Verdict, x.Missed, tc.run.Verdict, tc.exit, x.Reason)
 	}
 }
 
@@ -220,7 +224,8 @@ func TestOutageWithoutAnEnd(t *testing.T) {
 	u.Lasted = true
 	u.Usual = new(500.0)
 	m := Judge(planned(t, "", false), s).Metrics
-	if !m.Censored || !m.Lasted || !m.PartLasted || *m.Unavailability != 6000 {
-		t.Errorf("got %+v, want outages without an end, of which 6 s lie in the load", m)
-	}
+	assert.True(t, m.Censored, "want outages without an end, of which 6 s lie in the load")
+	assert.True(t, m.Lasted, "want outages without an end, of which 6 s lie in the load")
+	assert.True(t, m.PartLasted, "want outages without an end, of which 6 s lie in the load")
+	assert.Equal(t, 6000.0, *m.Unavailability, "want outages without an end, of which 6 s lie in the load")
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"weak"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -23,9 +24,8 @@ func TestOutcomeKeepsNoSummaryAlive(t *testing.T) {
 	o := Judge(planned(t, "", false), s)
 	s = results.Summary{}
 	runtime.GC()
-	if slice.Value() != nil || result.Value() != nil {
-		t.Errorf("got slices %v and checks %v in memory, want neither", slice.Value() != nil, result.Value() != nil)
-	}
+	assert.Nil(t, slice.Value())
+	assert.Nil(t, result.Value())
 	runtime.KeepAlive(o)
 }
 

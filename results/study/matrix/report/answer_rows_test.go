@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -180,9 +181,8 @@ func TestOutageOfAllShowsIfALongerOneHidesIt(t *testing.T) {
 			s.Findings.Outages = tc.outages
 		})
 		got := strings.Join(table.ColumnOf("outage of all clients").texts(), "")
-		if got != tc.want || table.HidesOutageOfAll != (tc.want != "") {
-			t.Errorf("%+v: got %q and hidden %v, want %q", tc.outages, got, table.HidesOutageOfAll, tc.want)
-		}
+		assert.Equal(t, tc.want, got, "%+v", tc.outages)
+		assert.Equal(t, tc.want != "", table.HidesOutageOfAll, "%+v", tc.outages)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
@@ -37,9 +39,8 @@ func TestTableNamesItsSLO(t *testing.T) {
 			}
 		})
 		missed := table.ColumnOf(measure.MissedSLO).Entries[0].Text
-		if !slices.Contains(table.Intro(), tc.want) || missed != "10 %" {
-			t.Errorf("%+v: got %q and %s missed, want 10 %%", tc, table.Intro(), missed)
-		}
+		assert.Contains(t, table.Intro(), tc.want, "%+v", tc)
+		assert.Equal(t, "10 %", missed, "%+v", tc)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	_ "github.com/reckon-bench/reckon/faults"
@@ -233,17 +234,16 @@ func TestSweptFlag(t *testing.T) {
 func TestSettingsStandOnce(t *testing.T) {
 	got := tableOf(t, "fault: [none, leader], flags: {rate: [10, 20], duration: 5s}", nil)
 	const want = "etcd wan uniform duration=5s"
-	if got.Intro()[0] != want || !slices.Equal(got.Headings()[:2], []string{"fault", "rate"}) {
-		t.Errorf("got %q above %q, want %q above fault and rate", got.Intro()[0], got.Headings(), want)
-	}
+	assert.Equal(t, want, got.Intro()[0], "want %q above fault and rate", want)
+	assert.Equal(t, []string{"fault", "rate"}, got.Headings()[:2], "want %q above fault and rate", want)
 }
 
 func TestATimelineIsShownWithoutItsComments(t *testing.T) {
 	got := tableOf(t, "flags: {faults: ['leader at=5s; # then pause at=9s', pause]}", nil)
 	const want = "leader at=5s"
-	if entry, label := got.Columns[0].Entries[0].Text, got.Rows[0].Label; entry != want || label != "faults="+want {
-		t.Errorf("got %q and the label %q, want %q in both", entry, label, want)
-	}
+	entry, label := got.Columns[0].Entries[0].Text, got.Rows[0].Label
+	assert.Equal(t, want, entry, "want %q in both", want)
+	assert.Equal(t, "faults="+want, label, "want %q in both", want)
 }
 
 func TestOutagesOfRepeats(t *testing.T) {
@@ -308,9 +308,9 @@ func TestApplicationAlwaysShows(t *testing.T) {
 
 func TestRangeLeadsToTheWorstRun(t *testing.T) {
 	for _, c := range tableOf(t, "fault: none, repeats: 3", nil, "p50", "throughput").Columns[:3] {
-		if e := c.Entries[0]; e.MedianRun.Repeat != 2 || e.WorstRun.Repeat != 3 {
-			t.Errorf("%s: got repeats %d and %d, want 2 and 3", c.Heading, e.MedianRun.Repeat, e.WorstRun.Repeat)
-		}
+		e := c.Entries[0]
+		assert.Equal(t, 2, e.MedianRun.Repeat, c.Heading)
+		assert.Equal(t, 3, e.WorstRun.Repeat, c.Heading)
 	}
 }
 

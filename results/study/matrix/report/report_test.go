@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/check"
@@ -23,8 +24,11 @@ func TestNothingOfferedIsNotAvailable(t *testing.T) {
 	s.Unavailability.Censored = []bool{false}
 	c := index.Cells([]*matrix.Cell{{Name: "c"}})[0]
 	c.State, c.Outcome = index.Finished, index.Judge(c, s)
-	if m := c.Outcome.Metrics; m.Unavailability != nil || m.TTR != nil || m.Censored {
-		t.Errorf("metrics %+v", m)
+	m := c.Outcome.Metrics
+	if assert.Nil(t, m.Unavailability) {
+		if assert.Nil(t, m.TTR) {
+			assert.False(t, m.Censored)
+		}
 	}
 	x := &index.Index{Cells: []*index.Cell{c}}
 	if got := column(t, x, "unavailability_ms"); got != "" {
@@ -49,9 +53,9 @@ func TestOutageThatLasted(t *testing.T) {
 	if !bytes.Contains(page, []byte(">≥ 6.00 s<")) {
 		t.Error("the table lacks ≥ 6.00 s")
 	}
-	if err != nil || bytes.Contains(page, []byte(">6.00 s")) {
-		t.Errorf("%v: the page has a bounded downtime or outage: %s", err, page)
-	}
+	assert.NoError(t, err, "%v: the page has a bounded downtime or outage: %s", err, page)
+	assert.False(t, bytes.Contains(page, []byte(">6.00 s")),
+		"%v: the page has a bounded downtime or outage: %s", err, page)
 }
 
 // The page leads with what did not pass, then the figures with their captions, and then the table.
@@ -92,10 +96,11 @@ func TestPageOfManyRunsStaysSmall(t *testing.T) {
 			c.State, c.Outcome = index.Finished, outcomes[i%7].Outcome
 		}
 		page, err := plainPage(x)
-		if err != nil || len(page) > 1<<20 || !bytes.Contains(page, []byte(`href="cells/`)) {
-			t.Errorf("%d configurations: got %d bytes and %v, want at most 1 MiB with links to runs",
-				configurations, len(page), err)
-		}
+		assert.NoError(t, err, "%d configurations: want at most 1 MiB with links to runs", configurations)
+		assert.LessOrEqual(t, len(page), 1<<20,
+			"%d configurations: want at most 1 MiB with links to runs", configurations)
+		assert.True(t, bytes.Contains(page, []byte(`href="cells/`)),
+			"%d configurations: got %d bytes and %v, want at most 1 MiB with links to runs", configurations, len(page), err)
 	}
 }
 
@@ -103,9 +108,9 @@ func TestPageOfManyRunsStaysSmall(t *testing.T) {
 func TestPageCountsWhatIsNotDrawn(t *testing.T) {
 	for undrawn, want := range map[int]bool{0: false, 3: true} {
 		page, err := plainPage(&index.Index{Figures: []string{"plots/a.svg"}, Undrawn: undrawn})
-		if err != nil || bytes.Contains(page, []byte("Combinations without a figure, because there are too many: 3;")) != want {
-			t.Errorf("%d undrawn: %v, %s", undrawn, err, page)
-		}
+		assert.NoError(t, err, "%d undrawn", undrawn)
+		assert.Equal(t, want, bytes.Contains(page, []byte("Combinations without a figure, because there are too many: 3;")),
+			"%d undrawn", undrawn)
 	}
 }
 
@@ -150,15 +155,14 @@ func TestMissedThresholdIsNotInvalid(t *testing.T) {
 		{results.StatusValid, index.ThresholdsKept, "valid"}, {results.StatusValid, index.ThresholdMissed, "missed"}, {results.StatusInvalid, index.ThresholdMissed, "invalid"},
 	} {
 		c.Outcome = &index.Outcome{Verdict: tc.verdict, Thresholds: tc.thresholds, Reason: "=1+1"}
-		if q := newSquare(c, func(*index.Cell) string { return "" }); q.Class != tc.class || q.Sign != signs[tc.class] {
-			t.Errorf("%s, thresholds %s: the mark is %q %q, want %q", tc.verdict, tc.thresholds, q.Class, q.Sign, tc.class)
-		}
+		q := newSquare(c, func(*index.Cell) string { return "" })
+		assert.Equal(t, tc.class, q.Class, "%s, thresholds %s", tc.verdict, tc.thresholds)
+		assert.Equal(t, signs[tc.class], q.Sign, "%s, thresholds %s", tc.verdict, tc.thresholds)
 	}
 	for safe, want := range map[bool]string{false: "=1+1", true: "'=1+1"} {
 		b, err := CSV(&index.Index{Cells: []*index.Cell{c}, SafeCells: safe})
-		if err != nil || !bytes.Contains(b, []byte(","+want+",")) {
-			t.Errorf("safe cells %v: want %s in %s; %v", safe, want, b, err)
-		}
+		assert.NoError(t, err, "safe cells %v", safe)
+		assert.True(t, bytes.Contains(b, []byte(","+want+",")), "safe cells %v: want %s in %s; %v", safe, want, b, err)
 	}
 }
 
@@ -194,9 +198,9 @@ func TestWarningsPropagate(t *testing.T) {
 		t.Errorf("%q, want %q", x.Reason, want)
 	}
 	for _, render := range []func(*index.Index) ([]byte, error){plainPage, plainMarkdown} {
-		if b, err := render(x); err != nil || !bytes.Contains(b, []byte(want)) {
-			t.Errorf("%v: %q is not in %s", err, want, b)
-		}
+		b, err := render(x)
+		assert.NoError(t, err)
+		assert.True(t, bytes.Contains(b, []byte(want)), "%v: %q is not in %s", err, want, b)
 	}
 }
 
@@ -219,10 +223,9 @@ func TestStatusOfCells(t *testing.T) {
 			Cell: &matrix.Cell{Name: "a"}, State: index.Finished,
 			Outcome: &index.Outcome{Run: c.verdict, Verdict: c.verdict, Thresholds: c.thresholds},
 		}
-		if l := newLine(cell, func(*index.Cell) string { return "" }); l.Label != c.word || l.Class != c.class {
-			t.Errorf("%s, thresholds %q: %q in class %q, want %q in %q",
-				c.verdict, c.thresholds, l.Label, l.Class, c.word, c.class)
-		}
+		l := newLine(cell, func(*index.Cell) string { return "" })
+		assert.Equal(t, c.word, l.Label, "%s, thresholds %q", c.verdict, c.thresholds)
+		assert.Equal(t, c.class, l.Class, "%s, thresholds %q", c.verdict, c.thresholds)
 	}
 }
 
@@ -252,9 +255,8 @@ func TestRangeBreaksOnlyBetweenItsEnds(t *testing.T) {
 	}
 	page, err := plainPage(x)
 	want := `<span class="nowrap">600 ms</span> to <span class="nowrap">900 ms</span>`
-	if err != nil || !bytes.Contains(page, []byte(want)) {
-		t.Errorf("got the error %v, want a page with %s", err, want)
-	}
+	assert.NoError(t, err)
+	assert.True(t, bytes.Contains(page, []byte(want)), "got the error %v, want a page with %s", err, want)
 }
 
 // plainPage returns the page of a matrix whose file has no figures.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/results"
@@ -42,9 +43,8 @@ func TestJUnitGate(t *testing.T) {
 	}{{0, 0, false, false}, {1, 0, true, false}, {0, 1, false, true}, {1, 1, true, false}} {
 		b := &index.Baseline{Gate: true, Regressions: tc.regressions, Starved: tc.starved}
 		got := NewSuite(&index.Index{Baseline: b}).Cases[0]
-		if (got.Failure != nil) != tc.failure || (got.Error != nil) != tc.hasError {
-			t.Errorf("got failure %v and error %v, want %+v", got.Failure, got.Error, tc)
-		}
+		assert.Equal(t, tc.failure, got.Failure != nil, "%+v", tc)
+		assert.Equal(t, tc.hasError, got.Error != nil, "%+v", tc)
 	}
 }
 
@@ -74,9 +74,8 @@ func TestCellsThatDidNotPassComeFirst(t *testing.T) {
 		require.NoError(t, err)
 		before, after, _ := strings.Cut(string(text), "Not passed")
 		for _, later := range []string{"a note of the gate", "a note of the matrix", "exit status 3"} {
-			if strings.Contains(before, later) || !strings.Contains(after, later) {
-				t.Errorf("%s: got %q before the heading Not passed or nowhere, want it after", name, later)
-			}
+			assert.NotContains(t, before, later, "%s: want it after", name)
+			assert.Contains(t, after, later, "%s: want it after", name)
 		}
 	}
 }

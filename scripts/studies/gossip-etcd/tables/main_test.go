@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -50,8 +52,7 @@ func TestWorstOff(t *testing.T) {
 	}
 	from := 2.0
 	to := 6.0
-	if got := worstClientShare(h, []results.Injection{{InEffect: &from, Healed: &to}}); got.WithinSLO != 1 ||
-		got.Offered != 4 {
-		t.Errorf("%+v", got)
-	}
+	got := worstClientShare(h, []results.Injection{{InEffect: &from, Healed: &to}})
+	assert.Equal(t, 1, got.WithinSLO)
+	assert.Equal(t, 4, got.Offered)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -37,9 +38,9 @@ f waiting - redis - - leader - - - - - - - - - -`
 		rows = append(rows, row)
 	}
 	trials, left, err := parseTrials(rows)
-	if err != nil || len(trials) != 7 || left != 1 {
-		t.Fatalf("%d trials, %d inconclusive, %v", len(trials), left, err)
-	}
+	require.NoError(t, err)
+	require.Len(t, trials, 7)
+	require.Equal(t, 1, left)
 	var outages []float64
 	for _, trial := range trials[:4] {
 		outages = append(outages, trial.outage)
@@ -58,9 +59,8 @@ f waiting - redis - - leader - - - - - - - - - -`
 			t.Errorf("got\n%swant\n%s", got, c.want)
 		}
 	}
-	if _, _, err := parseTrials([][]string{{"state"}, {"finished"}}); err == nil || !strings.Contains(err.Error(), "no column") {
-		t.Errorf("without columns: %v", err)
-	}
+	_, _, err = parseTrials([][]string{{"state"}, {"finished"}})
+	assert.ErrorContains(t, err, "no column", "without columns")
 }
 
 // TestRecordOfPasses: the record keeps the runs of earlier passes, and has each run once.
@@ -80,11 +80,10 @@ func TestRecordOfPasses(t *testing.T) {
 	rows, err := recordTrials(record, []string{next})
 	require.NoError(t, err)
 	again, err := recordTrials(record, nil)
-	if err != nil || !slices.EqualFunc(rows, again, slices.Equal) {
-		t.Errorf("it returned %q, and has %q, %v", rows, again, err)
-	}
+	assert.NoError(t, err, "it returned %q, and has %q, %v", rows, again, err)
+	assert.True(t, slices.EqualFunc(rows, again, slices.Equal), "it returned %q, and has %q, %v", rows, again, err)
 	trials, left, err := parseTrials(rows)
-	if err != nil || len(trials) != 3 || left != 0 {
-		t.Errorf("%d trials, %d inconclusive, %v; want a of both passes, and b", len(trials), left, err)
-	}
+	assert.NoError(t, err, "want a of both passes, and b")
+	assert.Len(t, trials, 3, "want a of both passes, and b")
+	assert.Zero(t, left, "want a of both passes, and b")
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -35,9 +36,9 @@ func TestRecordedRunsBelongToTheLines(t *testing.T) {
 	samples, err := readSamples(strings.NewReader(recorded))
 	require.NoError(t, err)
 	var again strings.Builder
-	if err := writeSamples(&again, allLines(), samples); err != nil || again.String() != recorded {
-		t.Errorf("real.csv changes when it is written again (error: %v)", err)
-	}
+	err = writeSamples(&again, allLines(), samples)
+	assert.NoError(t, err, "real.csv changes when it is written again (error: %v)", err)
+	assert.Equal(t, recorded, again.String(), "real.csv changes when it is written again (error: %v)", err)
 }
 
 func TestSummaryCountsLinesAndHoldsTheLimits(t *testing.T) {
@@ -53,9 +54,11 @@ func TestSummaryCountsLinesAndHoldsTheLimits(t *testing.T) {
 	unwarned := lineWith(500)
 	limit := limits[tuningSet]
 	table, err := summaryTable([]result{agreeing, agreeing, needless, warned, warned, warned, unwarned})
-	if want := "| " + tuningSet + " | 7 | 3 | 3 | 1 | 1 |"; !strings.Contains(table, want) || err == nil {
-		t.Errorf("got %v and\n%s\nwant an error for the line without a warning, and the row %s", err, table, want)
-	}
+	want := "| " + tuningSet + " | 7 | 3 | 3 | 1 | 1 |"
+	assert.Contains(t, table, want,
+		"got %v and\n%s\nwant an error for the line without a warning, and the row %s", err, table, want)
+	assert.Error(t, err,
+		"got %v and\n%s\nwant an error for the line without a warning, and the row %s", err, table, want)
 	for name, c := range map[string]struct {
 		line result
 		most int

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -54,9 +56,8 @@ func TestScoreboard(t *testing.T) {
 		t.Errorf("%s\nwant\n%s", got, want)
 	}
 	stopped := run("3.5.2", "3.6.17", 0, func(s *results.Summary) { s.Findings.Stopped = []int{1} })
-	if stopped.conclusive() || !all[0].conclusive() {
-		t.Error("only a run that left out a member is to be inconclusive")
-	}
+	assert.False(t, stopped.conclusive(), "only a run that left out a member is to be inconclusive")
+	assert.True(t, all[0].conclusive(), "only a run that left out a member is to be inconclusive")
 	if got := totals(all, 1, "here"); !strings.Contains(got, "The 5 runs without a failure lost 0 of 500 ") {
 		t.Error(got)
 	}

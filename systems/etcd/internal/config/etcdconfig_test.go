@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func knownFlags() *flag.FlagSet {
@@ -274,9 +276,9 @@ func TestErrorsNameTheLine(t *testing.T) {
 		". self.sh":                                            "line 1 of self.sh: more than 500 scripts",
 		`export A='sh -c "$A"'; sh -c "$A"`:                    "line 1: more than 500 scripts",
 	} {
-		if got := describe(file); !strings.HasPrefix(got, "error: "+want) || strings.Contains(got, "\n") {
-			t.Errorf("%q: got %s, want %s", file, got, want)
-		}
+		got := describe(file)
+		assert.True(t, strings.HasPrefix(got, "error: "+want), "%q: got %s, want %s", file, got, want)
+		assert.NotContains(t, got, "\n", "%q", file)
 	}
 }
 
@@ -339,8 +341,8 @@ func TestTheImageIsFoundInEveryFormat(t *testing.T) {
 		"image: {repository: example/etcd, tag: 3.4.9}",
 	} {
 		c, err := Parse([]byte(file), knownFlags(), around)
-		if err != nil || !strings.HasSuffix(c.Members[0].Image, "etcd:3.4.9") {
-			t.Errorf("%q: got %+v, %v", file, c, err)
+		if assert.NoError(t, err, "%q", file) {
+			assert.True(t, strings.HasSuffix(c.Members[0].Image, "etcd:3.4.9"), "%q: got %+v, %v", file, c, err)
 		}
 	}
 }
@@ -360,9 +362,9 @@ func FuzzParse(f *testing.F) {
 		c, _ := Parse(file, knownFlags(), around)
 		for _, m := range c.Members {
 			for _, s := range m.Settings {
-				if s.Value() == "" || (len(s.Values) > 1 && s.Problem == "") {
-					t.Errorf("%+v is empty, or has several values without a problem", s)
-				}
+				assert.NotEmpty(t, s.Value(), "%+v is empty, or has several values without a problem", s)
+				assert.False(t, len(s.Values) > 1 && s.Problem == "",
+					"%+v is empty, or has several values without a problem", s)
 			}
 		}
 	})

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"golang.org/x/text/encoding/unicode"
 )
 
@@ -129,9 +130,9 @@ func TestTheLastStartIsThatWithTheLatestTime(t *testing.T) {
 		older := withTime(clock, argumentsEntry("--name a --max-wals 9")+startEntry("a")+voters("1 2 3"))
 		for _, log := range []string{older + newer, newer + older} {
 			checkLog(t, clock, log, wholeSettings)
-			if c, err := ParseLog(strings.NewReader(log), knownFlags()); err != nil || c.Voters != 2 {
-				t.Errorf("%s: got %d voters, %v, want 2", clock, c.Voters, err)
-			}
+			c, err := ParseLog(strings.NewReader(log), knownFlags())
+			assert.NoError(t, err, clock)
+			assert.Equal(t, 2, c.Voters, clock)
 		}
 	}
 	checkLog(t, "a failed start", withTime("11:00:00Z", argumentsEntry("--name a"))+newer,
@@ -272,9 +273,8 @@ func TestAConfigurationIsNoLog(t *testing.T) {
 		checkLog(t, file, file+"\n# "+startEntry("a")+"grep 'starting an etcd server' log", "not a log")
 	}
 	checkLog(t, "a script", "#!/bin/sh\necho '2026-03-02 10:00:00.000002 I | starting'\netcd", "not a log")
-	if IsLog(make([]byte, 100), true) || !IsLog([]byte("other lines\n"), true) {
-		t.Error("want a long file to be a log if it is text, and only then")
-	}
+	assert.False(t, IsLog(make([]byte, 100), true), "want a long file to be a log if it is text, and only then")
+	assert.True(t, IsLog([]byte("other lines\n"), true), "want a long file to be a log if it is text, and only then")
 }
 
 // repeated reads a text without end.
@@ -296,9 +296,10 @@ func TestALongLogIsNotHeldInMemory(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	c, err := ParseLog(io.MultiReader(filler, strings.NewReader("\n"+wholeStart)), knownFlags())
 	runtime.ReadMemStats(&after)
-	if allocated := after.TotalAlloc - before.TotalAlloc; err != nil || len(c.Members) != 1 || allocated > size/8 {
-		t.Errorf("got %d members, %v, with %d bytes allocated; want one, with few", len(c.Members), err, allocated)
-	}
+	allocated := after.TotalAlloc - before.TotalAlloc
+	assert.NoError(t, err, "want one, with few")
+	assert.Len(t, c.Members, 1, "want one, with few")
+	assert.LessOrEqual(t, allocated, uint64(size/8), "want one, with few")
 }
 
 func FuzzParseLog(f *testing.F) {

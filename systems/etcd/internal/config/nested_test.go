@@ -3,6 +3,8 @@ package config
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 func TestALiteralSettingOfEtcdIsUsed(t *testing.T) {
@@ -41,17 +43,18 @@ func TestNotesNameTheLinesOfSettings(t *testing.T) {
 		"# --max-wals\nkind: Pod\nspec: {containers: [{args: [--max-wals=3]}]}": "max-wals on line 3",
 	} {
 		c, err := Parse([]byte(file), knownFlags(), around)
-		if got := strings.Join(c.Notes, "; "); err != nil || !strings.Contains(got, want) {
-			t.Errorf("%q: got %q, %v, want %s", file, got, err, want)
-		}
+		got := strings.Join(c.Notes, "; ")
+		assert.NoError(t, err, "%q", file)
+		assert.Contains(t, got, want, "%q", file)
 	}
 }
 
 func TestTheTagOfAnotherImageIsNoVersionOfEtcd(t *testing.T) {
 	for image, want := range map[string]string{"a/etcd-fips:3.4.1": "a/etcd-fips:3.4.1", "a/store:3.4.1": ""} {
 		file := "{kind: Pod, spec: {containers: [{image: '" + image + "', args: [--max-wals=3]}]}}"
-		if c, err := Parse([]byte(file), knownFlags(), around); err != nil || c.Members[0].Image != want {
-			t.Errorf("%s: got %+v, %v, want the image %q", image, c, err, want)
+		c, err := Parse([]byte(file), knownFlags(), around)
+		if assert.NoError(t, err, image) {
+			assert.Equal(t, want, c.Members[0].Image, image)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/plan"
@@ -120,17 +121,17 @@ func TestAVariableWithManyAssignmentsIsOpen(t *testing.T) {
 	} {
 		c, err := Parse([]byte(file), knownFlags(), around)
 		require.NoError(t, err)
-		if got := c.Members[0].Setting("max-wals"); got.Value() != "3" || got.Problem != want {
-			t.Errorf("%.20q: got %+v, want the value 3 and the problem %q", file, got, want)
-		}
+		got := c.Members[0].Setting("max-wals")
+		assert.Equal(t, "3", got.Value(), "%.20q: want the value 3 and the problem %q", file, want)
+		assert.Equal(t, want, got.Problem, "%.20q: want the value 3 and the problem %q", file, want)
 	}
 }
 
 func TestAServiceMaySourceAFileOfItsImage(t *testing.T) {
 	service := plan.StoreService{Name: "etcd", Command: []string{"sh", "-c", ". /scripts/env.sh; exec etcd --name a"}}
-	if c, err := FromServices([]plan.StoreService{service}, knownFlags(), around); err != nil || len(c.Absent) != 1 {
-		t.Errorf("got the absent files %q and the error %v, want one file and no error", c.Absent, err)
-	}
+	c, err := FromServices([]plan.StoreService{service}, knownFlags(), around)
+	assert.NoError(t, err, "want one file and no error")
+	assert.Len(t, c.Absent, 1, "want one file and no error")
 }
 
 func TestValuesThatDoubleAreBounded(t *testing.T) {

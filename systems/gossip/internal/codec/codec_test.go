@@ -3,6 +3,8 @@ package codec
 import (
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // FuzzReader: fields are read as they were written; bytes that are cut short are an error, and
@@ -13,18 +15,21 @@ func FuzzReader(f *testing.F) {
 		ids := []uint64{n, n + 1, 0}
 		b := AppendIDs(AppendBool(AppendString(AppendUint(AppendUint64(nil, n), n), s), flag), ids)
 		r := NewReader(b)
-		if r.Uint64() != n || r.Uint() != n || r.String() != s || r.Bool() != flag || !slices.Equal(r.IDs(), ids) || r.End() != nil {
-			t.Error("fields changed on the way")
-		}
+		assert.Equal(t, n, r.Uint64(), "fields changed on the way")
+		assert.Equal(t, n, r.Uint(), "fields changed on the way")
+		assert.Equal(t, s, r.String(), "fields changed on the way")
+		assert.Equal(t, flag, r.Bool(), "fields changed on the way")
+		assert.True(t, slices.Equal(r.IDs(), ids), "fields changed on the way")
+		assert.NoError(t, r.End(), "fields changed on the way")
 		for cut := range len(b) {
 			r := NewReader(b[:cut])
 			r.Uint64()
 			r.Uint()
 			_ = r.String()
 			r.Bool()
-			if got := r.IDs(); r.End() == nil || len(got) > len(b) {
-				t.Errorf("%d of %d bytes were enough", cut, len(b))
-			}
+			got := r.IDs()
+			assert.Error(t, r.End(), "%d of %d bytes were enough", cut, len(b))
+			assert.LessOrEqual(t, len(got), len(b), "%d of %d bytes were enough", cut, len(b))
 		}
 		g := NewReader(raw)
 		for range 4 {

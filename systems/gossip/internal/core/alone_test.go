@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // isolate cuts the host off, both ways.
@@ -76,9 +78,8 @@ func TestLongLinks(t *testing.T) {
 	w.run(3 * time.Second)
 	w.write(w.hosts[0], "k0", "v")
 	w.run(3 * time.Second)
-	if w.value(w.hosts[1], "k0") != "v" || w.value(w.hosts[2], "k0") != "v" {
-		t.Error("the write did not spread")
-	}
+	assert.Equal(t, "v", w.value(w.hosts[1], "k0"), "the write did not spread")
+	assert.Equal(t, "v", w.value(w.hosts[2], "k0"), "the write did not spread")
 }
 
 // TestAckOfAMemberThatStartsAlone: its writes are answered in time, though nobody is given them yet.
@@ -92,8 +93,8 @@ func TestAckOfAMemberThatStartsAlone(t *testing.T) {
 	w.run(3 * time.Second)
 	o := w.write(w.hosts[0], "k0", "v")
 	w.run(2 * time.Second)
-	if !o.done || !errors.Is(o.err, ErrUnknown) {
-		t.Errorf("answered %v: %v", o.done, o.err)
+	if assert.True(t, o.done, "answered %v", o.done) {
+		assert.ErrorIs(t, o.err, ErrUnknown, "answered %v", o.done)
 	}
 }
 
@@ -124,8 +125,14 @@ func TestJoinWithAWrongClock(t *testing.T) {
 				w.run(time.Second)
 				w.write(w.hosts[0], "k2", "x")
 				w.run(time.Second)
-				if err := w.agree(); err != nil || w.value(h, "k0") != "by the new one" || w.value(h, "k2") != "x" || data != (w.value(h, "k1") == "mine") {
-					t.Errorf("%d members, clock off by %d, with data %v: %v, %s", members, off, data, err, w.show(h))
+				err := w.agree()
+				if assert.NoError(t, err, "%d members, clock off by %d, with data %v", members, off, data) {
+					assert.Equal(t, "by the new one", w.value(h, "k0"),
+						"%d members, clock off by %d, with data %v", members, off, data)
+					assert.Equal(t, "x", w.value(h, "k2"),
+						"%d members, clock off by %d, with data %v", members, off, data)
+					assert.Equal(t, w.value(h, "k1") == "mine", data,
+						"%d members, clock off by %d, with data %v", members, off, data)
 				}
 			}
 		}
@@ -161,8 +168,9 @@ func TestForgottenWhileAlone(t *testing.T) {
 		}
 		w.do(alone, alone.node.Join(w.time(alone), 99, "n1"))
 		w.run(5 * time.Second)
-		if err := w.agree(); err != nil || w.value(first, "k0") != "alone" {
-			t.Errorf("clock off by %d ms: %v, %s", off, err, w.show(first))
+		err := w.agree()
+		if assert.NoError(t, err, "clock off by %d ms", off) {
+			assert.Equal(t, "alone", w.value(first, "k0"), "clock off by %d ms", off)
 		}
 	}
 }
@@ -197,8 +205,9 @@ func TestJoinWhileTombstonesAreCollected(t *testing.T) {
 		w.run(collected - min(collected, 20*time.Millisecond))
 		w.do(dead, dead.node.Join(w.time(dead), 99, "n1"))
 		w.run(5 * time.Second)
-		if err := w.agree(); err != nil || w.value(dead, "k0") != "" {
-			t.Errorf("seed %d: %v, %s", seed, err, w.show(dead))
+		err := w.agree()
+		if assert.NoError(t, err, "seed %d", seed) {
+			assert.Empty(t, w.value(dead, "k0"), "seed %d", seed)
 		}
 	}
 }
@@ -229,8 +238,9 @@ func TestTheLastOneServes(t *testing.T) {
 	}
 	w.do(h, h.node.Forget(w.time(h), 98, id))
 	w.run(time.Second)
-	if err := h.node.Ready(); err != nil || w.value(h, "k0") != "v" {
-		t.Errorf("%v, %s", err, w.show(h))
+	err := h.node.Ready()
+	if assert.NoError(t, err) {
+		assert.Equal(t, "v", w.value(h, "k0"))
 	}
 }
 
@@ -257,7 +267,8 @@ func TestJoinsOneThatIsNotSure(t *testing.T) {
 	w.run(time.Second)
 	clear(w.cut)
 	w.run(5 * time.Second)
-	if err := w.agree(); err != nil || w.value(h, "k1") != "v" {
-		t.Error(err, w.show(h))
+	err := w.agree()
+	if assert.NoError(t, err) {
+		assert.Equal(t, "v", w.value(h, "k1"))
 	}
 }

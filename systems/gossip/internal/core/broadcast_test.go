@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
 
@@ -98,8 +100,9 @@ func TestBroadcast(t *testing.T) {
 			t.Fatalf("cut %v: %d of %d writes are everywhere", cut, len(all), writes)
 		}
 		t.Logf("cut %v: everywhere after p50 %v, p99 %v, at most %v; %.1f messages of %d bytes in all a write", cut, all[writes/2], all[writes*99/100], all[writes-1], messages, size)
-		if !cut && (all[writes/2] > 450*time.Millisecond || messages >= 80) {
-			t.Errorf("p50 %v at %.1f messages", all[writes/2], messages)
+		if !cut {
+			assert.LessOrEqual(t, all[writes/2], 450*time.Millisecond, "p50 %v at %.1f messages", all[writes/2], messages)
+			assert.Less(t, messages, 80.0, "p50 %v at %.1f messages", all[writes/2], messages)
 		}
 	}
 }
@@ -147,8 +150,8 @@ func TestConvergesAfterAHeal(t *testing.T) {
 		}
 		slices.Sort(took)
 		t.Logf("%d members: p50 %v, p99 %v of %d heals", nodes, took[len(took)/2], took[len(took)-1], *heals)
-		if took[len(took)/2] >= time.Second || took[len(took)-1] >= 3*time.Second {
-			t.Errorf("%d members: p50 %v, at most %v", nodes, took[len(took)/2], took[len(took)-1])
+		if assert.Less(t, took[len(took)/2], time.Second, "%d members", nodes) {
+			assert.Less(t, took[len(took)-1], 3*time.Second, "%d members", nodes)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -133,8 +134,9 @@ func TestClockBehind(t *testing.T) {
 			asked = n.now.Mono - c.asked
 		}
 		n.compareClocks(w.hosts[1].node.ID(), stampOf(uint64(int64(n.now.Wall)+c.off)), asked)
-		if notes := strings.Join(n.takeEffects().Notes, ""); !strings.Contains(notes, c.noted) || c.noted == "" && notes != "" {
-			t.Errorf("asked %v ago, off by %d ms: noted %q, want %q", c.asked, c.off, notes, c.noted)
-		}
+		notes := strings.Join(n.takeEffects().Notes, "")
+		assert.Contains(t, notes, c.noted, "asked %v ago, off by %d ms", c.asked, c.off)
+		assert.False(t, c.noted == "" && notes != "",
+			"asked %v ago, off by %d ms: noted %q, want %q", c.asked, c.off, notes, c.noted)
 	}
 }

@@ -1,8 +1,9 @@
 package core
 
 import (
-	"reflect"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 )
@@ -18,7 +19,7 @@ func TestTableIsReadAsWritten(t *testing.T) {
 	told.SuspectAt = 3
 	told.Ahead = 4 // which stay here
 	r := codec.NewReader(appendMembers(nil, []*Member{&told, &all[1]}))
-	if got := readMembers(r); r.End() != nil || !reflect.DeepEqual(got, all) {
-		t.Errorf("read %v, want %v", got, all)
-	}
+	got := readMembers(r)
+	assert.NoError(t, r.End())
+	assert.Equal(t, all, got)
 }

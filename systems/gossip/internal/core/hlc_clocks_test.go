@@ -3,6 +3,8 @@ package core
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
 )
 
 // TestAgreed: the median of all clocks counts once the own one is too far from it.
@@ -33,8 +35,8 @@ func TestAgreed(t *testing.T) {
 		clocks.Heard(98, 88*hour, time.Second, time.Second)
 		clocks.Forget(98)
 		got, off := clocks.Agreed(c.own+1000, 2*time.Second, stampOf(c.last))
-		if got != c.want+1000 || off != time.Duration(int64(c.own-c.want))*time.Millisecond && got != c.own+1000 {
-			t.Errorf("%s: %d, ahead by %v, want %d", name, got, off, c.want+1000)
-		}
+		assert.Equal(t, c.want+1000, got, "%s: %d", name, c.want+1000)
+		assert.False(t, off != time.Duration(int64(c.own-c.want))*time.Millisecond && got != c.own+1000,
+			"%s: %d, ahead by %v, want %d", name, got, off, c.want+1000)
 	}
 }

@@ -5,6 +5,9 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // TestRises: whatever the wall clock does, stamps rise, exceed all that was observed, and are not
@@ -29,9 +32,8 @@ func TestRises(t *testing.T) {
 			}
 		}
 		s := c.Next(wall)
-		if s <= last || s < stampOf(wall) {
-			t.Fatalf("issued %v after %v at %d ms", s, last, wall)
-		}
+		require.Greater(t, s, last, "issued %v after %v at %d ms", s, last, wall)
+		require.GreaterOrEqual(t, s, stampOf(wall), "issued %v after %v at %d ms", s, last, wall)
 		last = s
 	}
 }
@@ -39,11 +41,12 @@ func TestRises(t *testing.T) {
 // TestAhead: a clock that is far off moves nobody else's.
 func TestAhead(t *testing.T) {
 	c := newClock(0, 500*time.Millisecond)
-	if err := c.Observe(stampOf(1501), 1000); !errors.Is(err, errAhead) || c.Last() != 0 {
-		t.Errorf("501 ms ahead: %v, and the clock is at %v", err, c.Last())
-	}
-	if err := c.Observe(stampOf(1500), 1000); err != nil || c.Next(1000) != stampOf(1500)+1 {
-		t.Errorf("500 ms ahead: %v, and the clock is at %v", err, c.Last())
+	err := c.Observe(stampOf(1501), 1000)
+	assert.ErrorIs(t, err, errAhead, "501 ms ahead")
+	assert.Zero(t, c.Last(), "501 ms ahead")
+	err = c.Observe(stampOf(1500), 1000)
+	if assert.NoError(t, err, "500 ms ahead") {
+		assert.Equal(t, stampOf(1500)+1, c.Next(1000), "500 ms ahead")
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -45,9 +46,8 @@ func newJoiner(t *testing.T, forgotten bool, off int64) (*world, *host) {
 	w.write(first, "k1", "")
 	w.run(5 * time.Second)
 	covered := off > 0 || first.node.Horizon() >= h.node.data.Get("k0").Time
-	if !covered || first.node.data.Tombstones() > 0 {
-		t.Fatal("the horizon does not cover the key")
-	}
+	require.True(t, covered, "the horizon does not cover the key")
+	require.LessOrEqual(t, first.node.data.Tombstones(), 0, "the horizon does not cover the key")
 	clear(w.cut)
 	w.run(time.Second)
 	return w, h
@@ -91,8 +91,11 @@ func TestJoinIsInterrupted(t *testing.T) {
 			w.run(5 * time.Second)
 			e := w.hosts[1].node.data.Get("k0")
 			kept := e != nil && e.Value == "mine" && e.Version == 1
-			if err := w.agree(); err != nil || !kept || w.value(h, "k1") != "" {
-				t.Errorf("%+v, after %v: %v, %s", c, after, err, w.show(w.hosts[1]))
+			err := w.agree()
+			if assert.NoError(t, err, "%+v, after %v", c, after) {
+				if assert.True(t, kept, "%+v, after %v", c, after) {
+					assert.Empty(t, w.value(h, "k1"), "%+v, after %v", c, after)
+				}
 			}
 		}
 		if interrupted < 10 {
@@ -119,8 +122,9 @@ func TestJoinFromAnOldSnapshot(t *testing.T) {
 	w.crash(h)
 	w.start(h)
 	w.run(5 * time.Second)
-	if err := w.agree(); err != nil || w.value(h, "k1") != "" {
-		t.Errorf("%v, %s", err, w.show(h))
+	err := w.agree()
+	if assert.NoError(t, err) {
+		assert.Empty(t, w.value(h, "k1"))
 	}
 }
 
@@ -162,8 +166,9 @@ func TestTwoOfOneName(t *testing.T) {
 			old.gone = true
 		}
 		w.run(10 * time.Second)
-		if err := h.node.Ready(); err != nil || len(other.node.liveIDs()) != members {
-			t.Errorf("%s: renamed, or in place of the dead: %v, %d members", name, err, len(other.node.liveIDs()))
+		err := h.node.Ready()
+		if assert.NoError(t, err, name) {
+			assert.Len(t, other.node.liveIDs(), members, name)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -62,9 +63,10 @@ func TestJoin(t *testing.T) {
 	w.settled(t)
 	o := w.write(h, "k2", "c")
 	w.settled(t)
-	if w.value(w.hosts[0], "k2") != "c" || !o.acked || w.value(h, "k0") != "a" || w.value(h, "k1") != "" {
-		t.Error(w.show(h))
-	}
+	assert.Equal(t, "c", w.value(w.hosts[0], "k2"))
+	assert.True(t, o.acked)
+	assert.Equal(t, "a", w.value(h, "k0"))
+	assert.Empty(t, w.value(h, "k1"))
 	if n := len(w.hosts[0].node.liveIDs()); n != 3 {
 		t.Errorf("%d members are live", n)
 	}
@@ -100,12 +102,13 @@ func TestInvite(t *testing.T) {
 		w.run(6 * time.Second)
 		return o
 	}
-	if o := invite(w.hosts[0], "n3"); !o.acked || len(w.hosts[1].node.liveIDs()) != 3 || w.value(w.hosts[1], "k0") != "mine" {
-		t.Errorf("%v; %d members", o.err, len(w.hosts[1].node.liveIDs()))
-	}
-	if o := invite(alone[1], "n1"); !errors.Is(o.err, ErrNobody) || len(w.hosts[0].node.liveIDs()) != 3 {
-		t.Errorf("a member of a cluster was taken out of it: %v", o.err)
-	}
+	o := invite(w.hosts[0], "n3")
+	assert.True(t, o.acked)
+	assert.Len(t, w.hosts[1].node.liveIDs(), 3)
+	assert.Equal(t, "mine", w.value(w.hosts[1], "k0"))
+	o = invite(alone[1], "n1")
+	assert.ErrorIs(t, o.err, ErrNobody, "a member of a cluster was taken out of it")
+	assert.Len(t, w.hosts[0].node.liveIDs(), 3, "a member of a cluster was taken out of it")
 	if o := invite(w.hosts[0], "nowhere"); !errors.Is(o.err, ErrNobody) {
 		t.Errorf("nobody joined: %v", o.err)
 	}
@@ -243,18 +246,16 @@ func TestLeave(t *testing.T) {
 		t.Errorf("a member that leaves took a write: %v", refused.err)
 	}
 	w.run(5 * time.Second)
-	if !l.acked || !o.acked {
-		t.Fatalf("left %v, written %v", l.acked, o.acked)
-	}
+	require.True(t, l.acked)
+	require.True(t, o.acked)
 	w.crash(leaver)
 	leaver.gone = true
 	w.write(w.hosts[0], "k5", "x")
 	w.run(time.Second)
 	w.write(w.hosts[0], "k5", "")
 	w.settled(t)
-	if w.value(w.hosts[2], "k0") != "last words" || len(w.hosts[2].node.liveIDs()) != 2 {
-		t.Errorf("%s, live %x", w.show(w.hosts[2]), w.hosts[2].node.liveIDs())
-	}
+	assert.Equal(t, "last words", w.value(w.hosts[2], "k0"))
+	assert.Len(t, w.hosts[2].node.liveIDs(), 2)
 }
 
 // TestAcks: the answer waits for as many durable copies as the level says, and is unknown where
@@ -276,8 +277,9 @@ func TestAcks(t *testing.T) {
 		h := w.hosts[0]
 		w.do(h, h.node.Write(w.time(h), 1, c.level, []Op{{Key: "k0", Value: "v"}}))
 		w.run(2 * time.Second)
-		if !o.done || !errors.Is(o.err, c.want) || (c.want == nil) != (o.err == nil) {
-			t.Errorf("%s with %d of 5 down: done %v, %v, want %v", c.level, c.down, o.done, o.err, c.want)
+		if assert.True(t, o.done, "%s with %d of 5 down", c.level, c.down) {
+			assert.ErrorIs(t, o.err, c.want, "%s with %d of 5 down", c.level, c.down)
+			assert.Equal(t, c.want == nil, o.err == nil, "%s with %d of 5 down", c.level, c.down)
 		}
 		if w.value(h, "k0") != "v" {
 			t.Errorf("%s: the write is not here", c.level)
@@ -326,9 +328,9 @@ func TestBusyRefuses(t *testing.T) {
 		}
 	}
 	w.run(time.Second)
-	if n := w.hosts[0].node.data.Len(); refused == 0 || n != 100-refused {
-		t.Errorf("%d of 100 were refused, and %d are there", refused, n)
-	}
+	n := w.hosts[0].node.data.Len()
+	assert.NotZero(t, refused, "%d of 100 were refused, and %d are there", refused, n)
+	assert.Equal(t, 100-refused, n, "%d of 100 were refused, and %d are there", refused, n)
 }
 
 // TestForeignCluster: a member of another cluster is refused and counted.
@@ -338,9 +340,9 @@ func TestForeignCluster(t *testing.T) {
 	require.NoError(t, err)
 	n.Start(w.time(w.hosts[0]))
 	h := w.hosts[0]
-	if _, err := h.node.Message(w.time(h), n.header(msgHello)); !errors.Is(err, errForeign) || h.node.Counters.Foreign != 1 {
-		t.Errorf("%v, %d counted", err, h.node.Counters.Foreign)
-	}
+	_, err = h.node.Message(w.time(h), n.header(msgHello))
+	assert.ErrorIs(t, err, errForeign)
+	assert.Equal(t, uint64(1), h.node.Counters.Foreign)
 }
 
 // FuzzMessage: whatever bytes arrive, a member neither crashes nor changes what it holds.

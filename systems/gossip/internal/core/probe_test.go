@@ -4,6 +4,9 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // request passes a ticket to the call, and returns the operation that gets its answer.
@@ -45,9 +48,10 @@ func TestAJoinThatNobodyAnswersChangesNothing(t *testing.T) {
 				w.reboot(h)
 			}
 			w.run(100 * time.Millisecond)
-			if err, live := h.node.Ready(), len(h.node.liveIDs()); err != nil || h.node.id != id || live != nodes {
-				t.Fatalf("step %d: got %v, id %x, %d members; want nil, %x, %d", i, err, h.node.id, live, id, nodes)
-			}
+			err, live := h.node.Ready(), len(h.node.liveIDs())
+			require.NoError(t, err, "step %d", i)
+			require.Equal(t, id, h.node.id, "step %d", i)
+			require.Equal(t, nodes, live, "step %d", i)
 		}
 		if !errors.Is(o.err, errNoPeer) {
 			t.Errorf("got %v, want %v", o.err, errNoPeer)
@@ -63,15 +67,14 @@ func TestJoinTakesTheAddressThatAnswers(t *testing.T) {
 		w.run(time.Second)
 		clear(w.cut)
 		w.run(5 * time.Second)
-		if got := w.value(w.hosts[0], "k0"); !o.acked || got != "mine" {
-			t.Errorf("forgotten %v: got %v, k0 = %q; want it joined with its key", forgotten, o.err, got)
-		}
+		got := w.value(w.hosts[0], "k0")
+		assert.True(t, o.acked, "forgotten %v: %v; want it joined with its key", forgotten, o.err)
+		assert.Equal(t, "mine", got, "forgotten %v: %v; want it joined with its key", forgotten, o.err)
 		id := h.node.id
 		o = w.join(h, "n01") // another spelling of n1
 		w.run(time.Second)
-		if !o.acked || h.node.id != id {
-			t.Errorf("joining its own cluster: got %v, id %x; want nil, %x", o.err, h.node.id, id)
-		}
+		assert.True(t, o.acked, "joining its own cluster: %v", o.err)
+		assert.Equal(t, id, h.node.id, "joining its own cluster: %v", o.err)
 	}
 }
 
@@ -91,14 +94,15 @@ func TestLeaveCuresAMemberThatCannotJoin(t *testing.T) {
 		written := w.write(h, "k2", "alone")
 		w.run(time.Second)
 		w.reboot(h)
-		if err := h.node.Ready(); err != nil || !left.acked || !written.acked {
-			t.Fatalf("restarted %v: leave: %v, write: %v, ready: %v; want no error", restarted, left.err, written.err, err)
-		}
+		err := h.node.Ready()
+		require.NoError(t, err, "restarted %v", restarted)
+		require.True(t, left.acked, "restarted %v", restarted)
+		require.True(t, written.acked, "restarted %v", restarted)
 		clear(w.cut)
 		w.join(h, "n1")
 		w.run(5 * time.Second)
-		if w.value(w.hosts[1], "k0") != "mine" || w.value(w.hosts[1], "k2") != "alone" {
-			t.Errorf("restarted %v: got %s, want both keys after a later join", restarted, w.show(w.hosts[1]))
-		}
+		assert.Equal(t, "mine", w.value(w.hosts[1], "k0"), "restarted %v: want both keys after a later join", restarted)
+		assert.Equal(t, "alone", w.value(w.hosts[1], "k2"),
+			"restarted %v: want both keys after a later join", restarted)
 	}
 }

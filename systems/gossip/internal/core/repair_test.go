@@ -3,6 +3,8 @@ package core
 import (
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // TestTwoDisksAreLost: a member that lost its disk joins through another that has just lost its own and
@@ -38,9 +40,8 @@ func TestTwoDisksAreLost(t *testing.T) {
 	}
 	lose(third)
 	w.run(10 * time.Second)
-	if second.node.Ready() != nil || w.value(second, "k0") != "" {
-		t.Fatalf("the second member did not join through the third: %v", second.node.Ready())
-	}
+	require.NoError(t, second.node.Ready(), "the second member did not join through the third")
+	require.Empty(t, w.value(second, "k0"), "the second member did not join through the third")
 	w.heal()
 	w.settled(t)
 	for _, h := range w.hosts {

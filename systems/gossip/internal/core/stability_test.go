@@ -1,8 +1,9 @@
 package core
 
 import (
-	"reflect"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 )
@@ -31,11 +32,10 @@ func TestViewsDoNotFall(t *testing.T) {
 	v := stabilityView{Row: stabilityRow{1: 4, 2: 8}, Barrier: 2, Forgotten: 7, At: start{ID: 1, N: 2, Seq: 3}}
 	got := v.After(old)
 	want := stabilityView{Row: stabilityRow{1: 9, 2: 8}, Barrier: 3, Forgotten: 7, At: v.At}
-	if !reflect.DeepEqual(got, want) || v.Row[1] != 4 {
-		t.Errorf("got %v, want %v", got, want)
-	}
+	assert.Equal(t, want, got)
+	assert.Equal(t, Stamp(4), v.Row[1])
 	r := codec.NewReader(got.Append(nil, []uint64{2, 1, 3}))
-	if read := readStability(r); r.End() != nil || !reflect.DeepEqual(read, want) {
-		t.Errorf("read %v, want %v", read, want)
-	}
+	read := readStability(r)
+	assert.NoError(t, r.End())
+	assert.Equal(t, want, read)
 }

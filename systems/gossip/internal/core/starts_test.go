@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
 )
 
@@ -49,7 +51,7 @@ func TestSeenKeepsTheFurthestOfTheLastStarts(t *testing.T) {
 	b := appendStarts(nil, []uint64{1, 2, 3}, s.Of)
 	r := codec.NewReader(b)
 	got := readStarts(r)
-	if want := map[uint64][]start{1: s.Of(1), 2: s.Of(2)}; r.End() != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("read %v, want %v", got, want)
-	}
+	want := map[uint64][]start{1: s.Of(1), 2: s.Of(2)}
+	assert.NoError(t, r.End())
+	assert.Equal(t, want, got)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/systems/gossip/internal/codec"
@@ -110,9 +111,11 @@ func TestAgainstModel(t *testing.T) {
 			}
 		}
 		want := merged(t, all)
-		if !slices.Equal(contents(m), contents(want)) || m.Root() != want.Root() || m.Tombstones() != graves || m.Len() != len(model) || m.Bytes() != want.Bytes() {
-			t.Fatalf("step %d: %v, want %v", step, contents(m), contents(want))
-		}
+		require.True(t, slices.Equal(contents(m), contents(want)), "step %d", step)
+		require.Equal(t, want.Root(), m.Root(), "step %d", step)
+		require.Equal(t, graves, m.Tombstones(), "step %d", step)
+		require.Equal(t, len(model), m.Len(), "step %d", step)
+		require.Equal(t, want.Bytes(), m.Bytes(), "step %d", step)
 	}
 }
 
@@ -129,9 +132,8 @@ func TestSnapshotStays(t *testing.T) {
 	}
 	n := 0
 	s.Ascend("", func(e *Entry) bool { n++; return e.Value == "old" })
-	if n != 1000 || s.Len() != 1000 {
-		t.Errorf("%d of 1000 entries are as they were", n)
-	}
+	assert.Equal(t, 1000, n, "%d of 1000 entries are as they were", n)
+	assert.Equal(t, 1000, s.Len(), "%d of 1000 entries are as they were", n)
 }
 
 // FuzzRead: bytes are an entry that is written the same again, or an error.
@@ -145,8 +147,10 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		r = codec.NewReader(e.Append(nil))
-		if again := readEntry(r); r.End() != nil || again.Compare(e) != 0 || again.Key != e.Key {
-			t.Errorf("%+v became %+v", e, again)
+		again := readEntry(r)
+		if assert.NoError(t, r.End()) {
+			assert.Zero(t, again.Compare(e))
+			assert.Equal(t, e.Key, again.Key)
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -112,9 +113,10 @@ func FuzzFiltered(f *testing.F) {
 		remote, local := finder.Difference()
 		slices.Sort(remote)
 		slices.Sort(local)
-		if !slices.Equal(remote, onlyRemote) || !slices.Equal(local, onlyLocal) {
-			t.Errorf("found %d and %d, want %d and %d", len(remote), len(local), len(onlyRemote), len(onlyLocal))
-		}
+		assert.True(t, slices.Equal(remote, onlyRemote),
+			"found %d and %d, want %d and %d", len(remote), len(local), len(onlyRemote), len(onlyLocal))
+		assert.True(t, slices.Equal(local, onlyLocal),
+			"found %d and %d, want %d and %d", len(remote), len(local), len(onlyRemote), len(onlyLocal))
 	})
 }
 
@@ -149,9 +151,10 @@ func FuzzDifference(f *testing.F) {
 			local = slices.Clone(local)
 			slices.Sort(remote)
 			slices.Sort(local)
-			if !slices.Equal(remote, onlyRemote) || !slices.Equal(local, onlyLocal) {
-				t.Errorf("%s: found %d and %d, want %d and %d", method, len(remote), len(local), len(onlyRemote), len(onlyLocal))
-			}
+			assert.True(t, slices.Equal(remote, onlyRemote),
+				"%s: found %d and %d, want %d and %d", method, len(remote), len(local), len(onlyRemote), len(onlyLocal))
+			assert.True(t, slices.Equal(local, onlyLocal),
+				"%s: found %d and %d, want %d and %d", method, len(remote), len(local), len(onlyRemote), len(onlyLocal))
 		}
 	})
 }
@@ -193,9 +196,9 @@ func TestViewsDoNotChange(t *testing.T) {
 		}
 		_, _, err := exchange(finder, view)
 		require.NoError(t, err, method)
-		if remote, local := finder.Difference(); len(remote) != len(onlyRemote) || len(local) != 0 {
-			t.Errorf("%s: found %d and %d, want %d and 0", method, len(remote), len(local), len(onlyRemote))
-		}
+		remote, local := finder.Difference()
+		assert.Len(t, remote, len(onlyRemote), method)
+		assert.Empty(t, local, method)
 	}
 }
 

@@ -5,6 +5,9 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // sets draws two sets with so many ids in common, and so many of their own.
@@ -98,9 +101,8 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		again, err := parseIBLT(appendIBLT(nil, symbols, 0, int64(n)), 0, int64(n))
-		if err != nil || !slices.Equal(again, symbols) {
-			t.Fatalf("%v became %v, %v", symbols, again, err)
-		}
+		require.NoError(t, err)
+		require.True(t, slices.Equal(again, symbols), "%v became %v, %v", symbols, again, err)
 		d := newIBLTDecoder(newIBLTCode(1), 64)
 		for _, s := range symbols {
 			d.Add(s, ibltSymbol{})
@@ -219,9 +221,9 @@ func TestOverhead(t *testing.T) {
 			}
 			total += took
 		}
-		if mean := float64(total) / float64(rounds*c.d); mean < c.low || mean > c.top {
-			t.Errorf("a difference of %d took %.3f symbols an id, want %.2f to %.2f", c.d, mean, c.low, c.top)
-		}
+		mean := float64(total) / float64(rounds*c.d)
+		assert.GreaterOrEqual(t, mean, c.low, "c.d %d", c.d)
+		assert.LessOrEqual(t, mean, c.top, "c.d %d", c.d)
 	}
 }
 
