@@ -42,11 +42,9 @@ var adminFaults = []struct {
 		traits:  reckon.Procedure,
 		doc:     "a follower is lost with its data, and is removed from the cluster. A new member later joins in its place",
 		source:  "etcd's guide to replacing a failed member",
-		adminFault: adminFault{
-			plan:   "kill WHO, and have the cluster forget it",
-			detail: "killed %s, which the cluster has forgotten",
-			role:   roleFollower, stopsNode: true, afterStop: []admin.Step{admin.Replace}, minNodes: 3,
-		},
+		plan:    "kill WHO, and have the cluster forget it",
+		detail:  "killed %s, which the cluster has forgotten",
+		role:    roleFollower, stopsNode: true, afterStop: []admin.Step{admin.Replace}, minNodes: 3,
 	},
 	{
 		name:    "add-learner",
@@ -55,12 +53,10 @@ var adminFaults = []struct {
 		traits:  reckon.Procedure,
 		doc:     "as `replace-member`, but the new member joins as a learner, and votes once it has caught up",
 		source:  "etcd's guide to learners",
-		adminFault: adminFault{
-			plan:   "kill WHO, and have the cluster forget it",
-			detail: "killed %s, which the cluster has forgotten",
-			role:   roleFollower, stopsNode: true,
-			steps: []admin.Step{admin.Promote}, afterStop: []admin.Step{admin.ReplaceByLearner}, minNodes: 3,
-		},
+		plan:    "kill WHO, and have the cluster forget it",
+		detail:  "killed %s, which the cluster has forgotten",
+		role:    roleFollower, stopsNode: true,
+		steps: []admin.Step{admin.Promote}, afterStop: []admin.Step{admin.ReplaceByLearner}, minNodes: 3,
 	},
 	{
 		name:    "restore-empty",
@@ -70,11 +66,9 @@ var adminFaults = []struct {
 		doc: "a follower loses its data, and is started again under its old name and identity instead of being " +
 			"replaced. Raft assumes that this never happens: etcd refuses it, or may lose acknowledged writes",
 		source: "a disk that was replaced, or a volume that was not attached",
-		adminFault: adminFault{
-			plan:   "kill WHO, and erase its data",
-			detail: "killed %s, and erased its data",
-			role:   roleFollower, stopsNode: true, afterStop: []admin.Step{admin.Erase}, fatal: true, minNodes: 3,
-		},
+		plan:   "kill WHO, and erase its data",
+		detail: "killed %s, and erased its data",
+		role:   roleFollower, stopsNode: true, afterStop: []admin.Step{admin.Erase}, fatal: true, minNodes: 3,
 	},
 	{
 		name:    "quota",
@@ -83,11 +77,9 @@ var adminFaults = []struct {
 		doc: "the store's space quota is used up, so it rejects writes. It is then compacted and defragmented, " +
 			"and accepts writes again",
 		source: "etcd's guide to space quotas",
-		adminFault: adminFault{
-			plan:   "use up the quota of disk space",
-			detail: "used up the quota of disk space, by an alarm of %s",
-			role:   roleLeader, steps: []admin.Step{admin.Fill}, minNodes: 1,
-		},
+		plan:   "use up the quota of disk space",
+		detail: "used up the quota of disk space, by an alarm of %s",
+		role:   roleLeader, steps: []admin.Step{admin.Fill}, minNodes: 1,
 	},
 	{
 		name:    "compact",
@@ -96,11 +88,9 @@ var adminFaults = []struct {
 		traits:  reckon.Instant,
 		doc:     "the store is compacted up to its newest revision",
 		source:  "etcd's guide to maintenance",
-		adminFault: adminFault{
-			plan:   "compact the store",
-			detail: "compacted the store through %s",
-			role:   roleLeader, steps: []admin.Step{admin.Compact}, instant: true, minNodes: 1,
-		},
+		plan:    "compact the store",
+		detail:  "compacted the store through %s",
+		role:    roleLeader, steps: []admin.Step{admin.Compact}, instant: true, minNodes: 1,
 	},
 }
 

@@ -11,6 +11,6 @@ func init() {
 			"that sector",
 		source: "latent sector errors (Bairavasundaram et al., SIGMETRICS'07)",
 		role:   roleFollower, plan: "make a sector of the log of WHO unreadable, and start it again",
-		DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector},
+		Kind: reckon.DiskBadSector,
 	})
 }

@@ -20,7 +20,7 @@ func init() {
 		doc:     "a bit of a follower's log is flipped. The node is restarted, so that it has to read that bit",
 		source:  "redundancy does not imply fault tolerance (Ganesan et al., FAST'17)",
 		role:    roleFollower, plan: "flip a bit of the log of WHO, and start it again",
-		DiskFault: reckon.DiskFault{Kind: reckon.DiskRot},
+		Kind: reckon.DiskRot,
 		flags: func(fs *pflag.FlagSet, t *reckon.DiskFault) {
 			fs.IntVar(&t.Byte, "rot-byte", 40,
 				"the offset of the damaged byte in the newest log file. Zero bytes are skipped. Offset 40 lies in etcd's "+

@@ -13,7 +13,7 @@ func init() {
 		Doc:     "the leader's clock jumps by --clock-by, and later back",
 		Source:  "Jepsen's clock nemesis (bump-time)",
 		New: newNodeFault(nodeFault{
-			NodeFault: reckon.NodeFault{Kind: reckon.ClockJump, By: time.Hour}, role: roleLeader,
+			Kind: reckon.ClockJump, By: time.Hour, role: roleLeader,
 			plan: "let the clock of WHO jump", window: middleThird,
 		}),
 	})

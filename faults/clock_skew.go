@@ -13,7 +13,7 @@ func init() {
 		Doc:     "the leader's clock is wrong by --clock-by during the whole load",
 		Source:  "Jepsen's clock nemesis",
 		New: newNodeFault(nodeFault{
-			NodeFault: reckon.NodeFault{Kind: reckon.ClockSkew, By: time.Hour}, role: roleLeader,
+			Kind: reckon.ClockSkew, By: time.Hour, role: roleLeader,
 			plan: "set the clock of WHO off", window: wholeLoad,
 		}),
 	})

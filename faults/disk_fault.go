@@ -91,7 +91,7 @@ func (f *diskFault) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike {
 		return controlInjections(middleThird(s))
 	}
 	h := nodeFault{
-		NodeFault: reckon.NodeFault{Kind: reckon.FaultyDisk, Disk: f.DiskFault}, role: f.role,
+		Kind: reckon.FaultyDisk, Disk: f.DiskFault, role: f.role,
 		plan: f.plan, window: middleThird,
 	}
 	return h.Strikes(s, rng)

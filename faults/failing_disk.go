@@ -16,7 +16,7 @@ func init() {
 			"--disk-share how many fail",
 		source: "fsync failures (Rebello et al., ATC'20)",
 		role:   roleFollower, plan: "let requests to the disk of WHO fail",
-		DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing},
+		Kind: reckon.DiskFailing,
 		flags: func(fs *pflag.FlagSet, t *reckon.DiskFault) {
 			flags.ChoiceVar(fs, (*string)(&t.On), "disk-fails", string(reckon.DiskFlushes), reckon.DiskRequests,
 				"which requests to a failing disk fail")

@@ -12,7 +12,7 @@ func init() {
 		Doc:     "a follower receives a message that tells it to stand for election at once, which no node sent",
 		Source:  "messages of a faulty or older peer",
 		New: newNodeFault(nodeFault{
-			NodeFault: reckon.NodeFault{Kind: reckon.FalseMessage}, role: roleFollower,
+			Kind: reckon.FalseMessage, role: roleFollower,
 			plan: "send WHO an order to stand for election, which no node gave", window: instantWindow,
 		}),
 	})

@@ -10,6 +10,6 @@ func init() {
 		doc:     "a follower's disk is full (ENOSPC), because reckon fills the free space with a file",
 		source:  "etcd's documentation (out of disk space); Jepsen and chaos-mesh have it too",
 		role:    roleFollower, plan: "fill the disk of WHO", hitsWorkers: true,
-		DiskFault: reckon.DiskFault{Kind: reckon.DiskFull},
+		Kind: reckon.DiskFull,
 	})
 }

@@ -110,7 +110,7 @@ func (e linkEnds) candidatePaths(s reckon.Setting) []link.Path {
 	}
 	named := linkEnds{between: anyNode(e.between), from: anyNode(e.from), to: anyNode(e.to), bothWays: e.bothWays}
 	// An error means that there are no paths.
-	paths, _, _ := named.resolveEnds(context.Background(), &resolver{target: target{setting: s}})
+	paths, _, _ := named.resolveEnds(context.Background(), &resolver{setting: s})
 	return paths
 }
 

@@ -21,7 +21,7 @@ func init() {
 			"--disk-spread. With --disk-distribution, each fsync of the log takes a measured time instead",
 		source: "etcd's documentation (slow disks); fail-slow hardware (Gunawi et al., FAST'18)",
 		role:   roleLeader, plan: "make the disk of WHO slow", hitsWorkers: true,
-		DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow},
+		Kind: reckon.DiskSlow,
 		flags: func(fs *pflag.FlagSet, t *reckon.DiskFault) {
 			flags.SecondsVar(fs, &t.Delay, "disk-delay", 100*time.Millisecond,
 				"how much longer each flush of a slow disk takes; a real fsync usually flushes twice, "+

@@ -10,6 +10,6 @@ func init() {
 			"killed then",
 		source: "hung storage, as after the loss of a path to a network disk; fail-slow hardware (Gunawi et al., FAST'18)",
 		role:   roleLeader, plan: "let the disk of WHO stall",
-		DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled},
+		Kind: reckon.DiskStalled,
 	})
 }

@@ -82,7 +82,7 @@ func (s *starve) Validate(setting reckon.Setting) error {
 
 func (s *starve) Strikes(setting reckon.Setting, rng *rand.Rand) []reckon.Strike {
 	h := nodeFault{
-		NodeFault: reckon.NodeFault{Kind: reckon.Starved, Only: s.Limits}, role: roleLeader, plan: "starve WHO",
+		Kind: reckon.Starved, Only: s.Limits, role: roleLeader, plan: "starve WHO",
 		window: middleThird,
 	}
 	return h.Strikes(setting, rng)

@@ -13,7 +13,7 @@ func init() {
 			"never happens, so acknowledged writes may be lost",
 		Source: "a node that was restored from a backup while the original still ran",
 		New: newNodeFault(nodeFault{
-			NodeFault: reckon.NodeFault{Kind: reckon.Twin}, role: roleFollower,
+			Kind: reckon.Twin, role: roleFollower,
 			plan: "start a copy of WHO beside it", window: middleThird,
 		}),
 	})

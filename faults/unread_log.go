@@ -16,7 +16,7 @@ func init() {
 		Source: "etcd-io/etcd#22214; a log collector that hangs",
 		New: func(*pflag.FlagSet) reckon.Fault {
 			return &unreadLog{nodeFault{
-				NodeFault: reckon.NodeFault{Kind: reckon.LogUnread}, role: roleLeader,
+				Kind: reckon.LogUnread, role: roleLeader,
 				plan: "leave the log of WHO unread", window: middleThird,
 			}}
 		},

@@ -145,10 +145,8 @@ func (f PlanFile) restoreInjections(p *plan.Plan) {
 	var all []plan.Injection
 	for i, s := range recorded {
 		all = append(all, plan.Injection{
-			Strike: reckon.Strike{
-				From: seconds(s.From), To: seconds(s.To), Name: s.Name, Patient: s.Patient, Entry: s.Entry,
-				Prepares: s.Prepares, Continues: s.Continues, ShortGrace: seconds(s.ShortGrace),
-			},
+			From: seconds(s.From), To: seconds(s.To), Name: s.Name, Patient: s.Patient, Entry: s.Entry,
+			Prepares: s.Prepares, Continues: s.Continues, ShortGrace: seconds(s.ShortGrace),
 			Fault: s.Fault, Queue: s.Queue, Index: i,
 		})
 	}

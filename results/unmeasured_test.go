@@ -13,7 +13,7 @@ import (
 func TestUnmeasuredIsNull(t *testing.T) {
 	nothing := Summary{
 		InFault: &Stretch{Unasked: true, Changes: 1}, AtHeal: &Stretch{Changes: 1},
-		Outages: Outages{Clients: []Part{{Name: "c1", Gap: Gap{Usual: new(100.)}}}, Members: []Part{{Name: "n1", Region: "ams"}}},
+		Outages: Outages{Clients: []Part{{Name: "c1", Usual: new(100.)}}, Members: []Part{{Name: "n1", Region: "ams"}}},
 	}
 	b, err := json.Marshal(nothing)
 	require.NoError(t, err)

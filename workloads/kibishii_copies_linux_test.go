@@ -18,8 +18,8 @@ func TestFirstDamageIsKeptUpToTheLimit(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "c1")
 	// Each call is another process of the worker. The arguments are paths, each followed by its content.
 	verify := func(files ...string) {
-		r := kibishii.Result{}
-		r.Damage = []kibishii.Damage{{Path: "missing"}, {Path: "."}}
+		r := kibishii.Result{
+			Damage: []kibishii.Damage{{Path: "missing"}, {Path: "."}}}
 		for i := 0; i < len(files); i += 2 {
 			r.Damage = append(r.Damage, kibishii.Damage{Path: files[i]})
 			require.NoError(t, os.WriteFile(filepath.Join(root, files[i]), []byte(files[i+1]), 0o666))

@@ -28,7 +28,7 @@ func newTestMember(t *testing.T, scripts ...string) (h *workerHandle, started fu
 	require.NoError(t, err)
 	t.Cleanup(func() { on.Close() })
 	n := 0
-	g := &workerGroup{WorkerConfig: WorkerConfig{Lease: time.Second}, env: worker.Env{
+	g := &workerGroup{Lease: time.Second, env: worker.Env{
 		Event:   func(history.Event) {},
 		Scratch: func(string) (string, error) { return t.TempDir(), nil },
 		Start: func(_, _ string, _ reckon.Command, stdout io.Writer) (worker.Process, error) {

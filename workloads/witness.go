@@ -133,10 +133,9 @@ func conditionsOf(q *pb.TxnRequest) (all []answers.Condition) {
 		if what == "" || ordersValues {
 			return nil
 		}
-		all = append(all, answers.Condition{End: string(c.RangeEnd), Compare: history.Compare{
+		all = append(all, answers.Condition{End: string(c.RangeEnd),
 			Key: string(c.Key), What: what, Is: is, Value: history.Abridge(string(c.GetValue())),
-			Number: cmp.Or(c.GetVersion(), c.GetCreateRevision(), c.GetModRevision()),
-		}})
+			Number: cmp.Or(c.GetVersion(), c.GetCreateRevision(), c.GetModRevision())})
 	}
 	return all
 }
@@ -158,10 +157,9 @@ func readRange(q *pb.RangeRequest, r *pb.RangeResponse) []answers.Range {
 }
 
 func keyOf(kv *mvccpb.KeyValue) answers.Key {
-	return answers.Key{Lease: kv.GetLease(), Change: history.Change{
+	return answers.Key{Lease: kv.GetLease(),
 		Key: string(kv.GetKey()), Value: history.Abridge(string(kv.GetValue())),
-		Revision: kv.GetModRevision(), Version: kv.GetVersion(), Created: kv.GetCreateRevision(),
-	}}
+		Revision: kv.GetModRevision(), Version: kv.GetVersion(), Created: kv.GetCreateRevision()}
 }
 
 func (w *witness) stream(

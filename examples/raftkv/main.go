@@ -155,7 +155,7 @@ func pass(w http.ResponseWriter, q *http.Request, r *raft.Raft, port string) {
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: net.JoinHostPort(host, port)})
 	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, err error) {
 		status := http.StatusGatewayTimeout // it may have been carried out
-		if dial := new(net.OpError); errors.As(err, &dial) && dial.Op == "dial" {
+		if dial, ok := errors.AsType[*net.OpError](err); ok && dial.Op == "dial" {
 			status = http.StatusServiceUnavailable
 		}
 		http.Error(w, err.Error(), status)

@@ -119,7 +119,7 @@ func (c *client) ask(ctx context.Context, method, url string, body io.Reader) (s
 		return "", errors.Join(errNoEffect, err)
 	}
 	a, err := c.http.Do(q)
-	if dial := new(net.OpError); errors.As(err, &dial) && dial.Op == "dial" {
+	if dial, ok := errors.AsType[*net.OpError](err); ok && dial.Op == "dial" {
 		return "", errors.Join(errNoEffect, err)
 	}
 	if err != nil {

@@ -33,7 +33,7 @@ func TestBank(t *testing.T) {
 }
 
 func TestCounterWithoutAWrongRead(t *testing.T) {
-	for _, ops := range [][]CounterOp{nil, {{Interval: Interval{Outcome: history.OK}, Read: true}}} {
+	for _, ops := range [][]CounterOp{nil, {{Outcome: history.OK, Read: true}}} {
 		_, wrong := Counter(ops, 0)
 		expectEqual(t, ops, wrong, -1)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -226,13 +227,14 @@ func (r *record) checkSequential() *Result {
 
 // validityFailure returns the Unknown result for a history that violates an assumption of a check.
 func validityFailure(what string, ops ...history.Op) *Result {
-	detail := "validity check failed: " + what
+	var detail strings.Builder
+	detail.WriteString("validity check failed: " + what)
 	separator := ": "
 	for _, o := range ops {
-		detail += separator + o.String()
+		detail.WriteString(separator + o.String())
 		separator = " and "
 	}
-	return &Result{Detail: detail}
+	return &Result{Detail: detail.String()}
 }
 
 // foundAbsent reports whether a read found that there is no such key.

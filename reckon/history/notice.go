@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -42,17 +43,18 @@ const (
 )
 
 func (n Notice) String() string {
-	s := fmt.Sprintf("%s %s", n.Stream, n.Kind)
+	var s strings.Builder
+	s.WriteString(fmt.Sprintf("%s %s", n.Stream, n.Kind))
 	if n.Kind == WatchOpened {
-		s += fmt.Sprintf(" on %s from revision %d", n.Key, n.From)
+		s.WriteString(fmt.Sprintf(" on %s from revision %d", n.Key, n.From))
 	}
 	if n.Store != 0 {
-		s += fmt.Sprintf(" at revision %d", n.Store)
+		s.WriteString(fmt.Sprintf(" at revision %d", n.Store))
 	}
 	for _, c := range n.Changes {
-		s += " " + c.String()
+		s.WriteString(" " + c.String())
 	}
-	return s
+	return s.String()
 }
 
 // String returns the change for people: "k=v at revision 7".

@@ -18,7 +18,7 @@ func (roomy) DefaultQuota() int64 { return 100 }
 // A store with an alarm, or with more than four fifths of its quota used, is none to write to. Where the member does not
 // tell its quota, the default counts, unless the store has outgrown that.
 func TestUnfit(t *testing.T) {
-	s := &Session{guest: roomy{}, members: []Member{{Name: "n1", Vitals: external.Vitals{ID: 5}}}, names: map[uint64]string{5: "etcd-1", 7: "etcd-2"}}
+	s := &Session{guest: roomy{}, members: []Member{{Name: "n1", ID: 5}}, names: map[uint64]string{5: "etcd-1", 7: "etcd-2"}}
 	for _, c := range []struct {
 		v    external.Vitals
 		want string // "" for a store that is fit

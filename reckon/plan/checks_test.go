@@ -30,7 +30,7 @@ func (judged) Checks(reckon.Setting) (all []reckon.Check) {
 func TestLocalReadsProveNothing(t *testing.T) {
 	h := &reckon.History{Ops: []history.Op{{Kind: history.Read}}}
 	for local, want := range map[bool]check.Verdict{false: check.Invalid, true: check.Valid} {
-		p := &Plan{Parts: Parts{System: idle{}}, Setting: reckon.Setting{Eventual: local}}
+		p := &Plan{System: idle{}, Setting: reckon.Setting{Eventual: local}}
 		for _, name := range []string{"a", "b"} {
 			p.Workloads = append(p.Workloads, Named[reckon.Workload]{Name: name, Value: judged{}})
 		}
@@ -61,7 +61,7 @@ func TestWhichChecksAPlanHas(t *testing.T) {
 			"revisions lease recovers",
 		},
 	} {
-		p := &Plan{Parts: Parts{System: idle{}}, Setting: hashing}
+		p := &Plan{System: idle{}, Setting: hashing}
 		p.Workloads = []Named[reckon.Workload]{{Name: "a", Value: judged{}}}
 		tc.change(&p.Setting)
 		var names []string
@@ -119,7 +119,7 @@ func isRebuild(e history.Event) bool { return e.Kind == history.Salvaged }
 
 func TestChecksAreChosenByTheirWholeName(t *testing.T) {
 	setting := reckon.Setting{Hasher: true, Revisions: reckon.GlobalRevisions, Nodes: []string{"n1", "n2"}}
-	p := &Plan{Parts: Parts{System: idle{}}, Setting: setting}
+	p := &Plan{System: idle{}, Setting: setting}
 	p.Workloads = []Named[reckon.Workload]{
 		{Name: "a", Value: keepsAll{names: []string{"watch", "stopwatch", "stop watch"}}},
 		{Name: "b", Value: keepsAll{names: []string{"read-replicas", "my revisions"}}},

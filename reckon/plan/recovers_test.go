@@ -16,7 +16,7 @@ import (
 func TestAnObservedClusterThatDoesNotRecoverIsUnknown(t *testing.T) {
 	h := &reckon.History{Events: []history.Event{history.NewEnded("n1", "exit status 2")}}
 	for observed, want := range map[bool]check.Verdict{false: check.Invalid, true: check.Unknown} {
-		p := &Plan{Parts: Parts{Observed: observed}}
+		p := &Plan{Observed: observed}
 		if got := p.checkRecovers(t.Context(), h); got.Verdict != want {
 			t.Errorf("observed %v: got %+v, want %v", observed, got, want)
 		}

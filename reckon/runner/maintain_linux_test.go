@@ -52,7 +52,7 @@ type maintainedRun struct {
 func newMaintainedRun(t *testing.T, o plan.Options, serve func(context.Context, string) error) maintainedRun {
 	o.FailureTimeout = time.Minute
 	p := &plan.Plan{
-		Parts: plan.Parts{System: maintainedStore{serve: serve}, Options: o}, Bounds: plan.Bounds{Settle: time.Hour},
+		System: maintainedStore{serve: serve}, Options: o, Bounds: plan.Bounds{Settle: time.Hour},
 		Setting: reckon.Setting{Nodes: []string{"n1", "n2", "n3"}, ElectionTimeout: o.FailureTimeout},
 	}
 	recorder := &eventRecorder{}

@@ -87,7 +87,7 @@ func (o oneWorker) Stop()                 { close(o.worker.stopped) }
 func TestWhatTheEndCutsShortIsNotHealed(t *testing.T) {
 	hosttest.Need(t)
 	rec := &eventRecorder{}
-	p := &plan.Plan{Parts: plan.Parts{System: sleepers{}, Options: plan.Options{FailureTimeout: time.Hour}}, Bounds: plan.Bounds{Settle: time.Minute}}
+	p := &plan.Plan{System: sleepers{}, Options: plan.Options{FailureTimeout: time.Hour}, Bounds: plan.Bounds{Settle: time.Minute}}
 	r, ctx := newRun(t.Context(), p, rec, func(Progress) {})
 	h, err := host.New("n1")
 	require.NoError(t, err)
@@ -150,7 +150,7 @@ func TestAClusterThatNeverSettles(t *testing.T) {
 func neverSettles(t *testing.T, answers, want string) {
 	hosttest.Need(t)
 	rec := &eventRecorder{}
-	p := &plan.Plan{Parts: plan.Parts{System: ready{}, Options: plan.Options{FailureTimeout: 100 * time.Millisecond}}, Bounds: plan.Bounds{Settle: time.Second}}
+	p := &plan.Plan{System: ready{}, Options: plan.Options{FailureTimeout: 100 * time.Millisecond}, Bounds: plan.Bounds{Settle: time.Second}}
 	r, ctx := newRun(t.Context(), p, rec, func(Progress) {})
 	h, err := host.New("n1")
 	require.NoError(t, err)

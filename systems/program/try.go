@@ -78,13 +78,14 @@ func (p *program) tryStates(ctx context.Context, t Trial) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		state := err.Error()
+		var state strings.Builder
+		state.WriteString(err.Error())
 		for _, m := range t.Members {
-			state += fmt.Sprint(t.Listens(m.Name))
+			state.WriteString(fmt.Sprint(t.Listens(m.Name)))
 		}
-		if state != last {
+		if state.String() != last {
 			since = time.Now()
-			last = state
+			last = state.String()
 		}
 		stuck := len(t.Listens(t.Members[0].Name)) > 0 && time.Since(since) > t.Patient
 		if stuck || time.Since(begun) > trialStartTimeout {

@@ -76,7 +76,7 @@ func (w *workload) locate(c *reckon.Command) (err error) {
 	if err != nil && c.Args[0] == "etcdctl" && !w.hasOwnRoot() {
 		return nil
 	}
-	if execErr := new(exec.Error); errors.As(err, &execErr) {
+	if execErr, ok := errors.AsType[*exec.Error](err); ok {
 		return fmt.Errorf("cannot run %q: %w", c.Args[0], execErr.Err)
 	}
 	return err

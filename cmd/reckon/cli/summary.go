@@ -112,13 +112,14 @@ func (p cardPrinter) printRow(r scorecard.Row, valueWidth int) {
 }
 
 func (p cardPrinter) printCells(r scorecard.TableRow) {
-	line := pad("  "+r.Label, labelWidth-2)
+	var line strings.Builder
+	line.WriteString(pad("  "+r.Label, labelWidth-2))
 	for _, cell := range r.Cells {
-		line += runewidth.FillLeft(cell, cellWidth)
+		line.WriteString(runewidth.FillLeft(cell, cellWidth))
 	}
-	line += "   "
-	line += p.wrap(r.Note, runewidth.StringWidth(line))
-	fmt.Fprintln(p.out, strings.TrimRight(line, " "))
+	line.WriteString("   ")
+	line.WriteString(p.wrap(r.Note, runewidth.StringWidth(line.String())))
+	fmt.Fprintln(p.out, strings.TrimRight(line.String(), " "))
 }
 
 func (p cardPrinter) wrap(text string, column int) string {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/cobra"
@@ -99,12 +100,13 @@ func checkProgram(given plan.Flags) error {
 	case err != nil:
 		return err
 	}
-	run := "reckon program simple uniform leader"
+	var run strings.Builder
+	run.WriteString("reckon program simple uniform leader")
 	for _, name := range append([]string{"program", "program-set"}, rootFSFlags...) {
 		for _, value := range given[name] {
-			run += " --" + name + " " + results.Quote(value)
+			run.WriteString(" --" + name + " " + results.Quote(value))
 		}
 	}
-	fmt.Println("It works. A run: " + run)
+	fmt.Println("It works. A run: " + run.String())
 	return nil
 }

@@ -19,7 +19,7 @@ import (
 // The command that is printed for an image makes the same one: its seed draws it.
 func TestAgain(t *testing.T) {
 	var out strings.Builder
-	found := printResults(&out, []result{{Image: Image{Number: 137, Class: torn}, Failed: "it ended by itself"}}, "my runs/1", 2, &Subject{}, 0)
+	found := printResults(&out, []result{{Number: 137, Class: torn, Failed: "it ended by itself"}}, "my runs/1", 2, &Subject{}, 0)
 	want := "again: reckon crash-states 'my runs/1' --only 137 --seed 2\n"
 	assert.True(t, found)
 	assert.True(t, strings.HasSuffix(out.String(), want), "%t\n%s\nwant %s", found, &out, want)

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -166,10 +167,10 @@ var acceptingFlags = map[damage.Kind]string{
 // printReport prints the report of one file system, or adds it to heldText. It collects the findings for --plot.
 func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, view *tree.View, begin time.Time) error {
 	v.damaged = append(v.damaged, showDamagedFiles(p.Name, r, view)...)
-	hints := ""
+	var hints strings.Builder
 	for _, kind := range slices.Sorted(maps.Keys(r.Kinds)) {
 		v.kinds[kind] += r.Kinds[kind]
-		hints += acceptingFlags[kind]
+		hints.WriteString(acceptingFlags[kind])
 	}
 	if v.json {
 		return printJSON(out, p.dir, r)
@@ -180,7 +181,7 @@ func (v *verification) printReport(out io.Writer, p treeDir, r *damage.Report, v
 	result := showDamage(out, p.Name, r)
 	t := view.Totals()
 	if !r.OK() && r.Damage[0].Kind.Severity() < damage.WrongContent {
-		fmt.Fprintf(out, "%s: all content is right%s\n", p.dir, hints)
+		fmt.Fprintf(out, "%s: all content is right%s\n", p.dir, hints.String())
 	}
 	fmt.Fprintf(out, "%s: generation %d: %s: %d of %d names and %d of %d directories are right; %s; %s\n",
 		p.dir, r.Generation, result, r.Files, t.Files, r.Directories, t.Directories,

@@ -34,7 +34,7 @@ func TestResumeFromElsewhere(t *testing.T) {
 	require.NoError(t, err)
 	t.Chdir("m") // as its page says
 	resume := func() error {
-		return (&matrixCall{resume: ".", dryRun: true, Options: campaign.Options{Jobs: 1}}).run(nil)
+		return (&matrixCall{resume: ".", dryRun: true, Jobs: 1}).run(nil)
 	}
 	if err := resume(); err != nil {
 		t.Error(err)

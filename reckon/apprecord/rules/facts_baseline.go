@@ -134,7 +134,7 @@ func (t *Tracker) findExpected() (found, absent []expectedHolding, uncertainty t
 	var wanted []expectedHolding
 	for _, x := range t.Config.Expected.Holdings {
 		if !t.Config.IgnoresKey(x.Pattern) {
-			w := expectedHolding{tenure: tenure{kind: x.Kind}, pattern: x.Pattern}
+			w := expectedHolding{kind: x.Kind, pattern: x.Pattern}
 			wanted = append(wanted, slices.Repeat([]expectedHolding{w}, x.Count)...)
 		}
 	}

@@ -43,7 +43,7 @@ func (t *Tracker) GapKey(instance string, watch Request, s Snapshot, isUnfit fun
 func (t *Tracker) expectGapChange(in *Injection, write entry) {
 	for _, keys := range in.Keys {
 		if w := (holding{in.Instance, keys}); !t.baseline.noted || t.baseline.watches[w] != nil {
-			c := change{sighting: sighting{revision: write.Revision}, aspects: apprecord.Values}
+			c := change{revision: write.Revision, aspects: apprecord.Values}
 			t.updates.expect(w, in.Filter, map[string]change{write.Range.Key: c}, in.At)
 		}
 	}
@@ -65,7 +65,7 @@ func (t *Tracker) expectUnreadKeys(s Snapshot) {
 			for key, state := range s.Keys[h.keys] {
 				isWanted := slices.ContainsFunc(in.Keys, func(read Range) bool { return read.Contains(key) })
 				if isWanted && state.Modified <= r.revision && !t.Config.IgnoresKey(key) {
-					changes[key] = change{sighting: sighting{revision: state.Modified}, aspects: apprecord.Values, verb: unread}
+					changes[key] = change{revision: state.Modified, aspects: apprecord.Values, verb: unread}
 				}
 			}
 			if len(t.updates.readsIn(h)) == 0 {

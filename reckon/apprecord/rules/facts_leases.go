@@ -100,7 +100,7 @@ func (t *Tracker) followKey(name string, l apprecord.Lease, use leaseUse, now ti
 	exitedAt := t.exits[use.instance]
 	switch {
 	case !known || k.orphaned:
-		k = leasedKey{tenure: tenure{kind: apprecord.LeasedKey, since: now}, leasedAt: now}
+		k = leasedKey{kind: apprecord.LeasedKey, since: now, leasedAt: now}
 	case k.lease != l.ID: // this shows that the previous lease was followed up, and nothing yet of the new one
 		k.aliveAt = k.leasedAt
 		k.leasedAt = now

@@ -105,9 +105,9 @@ func (t *Tracker) MissedChanges() []*Loss {
 		e := watches[k.watch]
 		c := t.updates.pending[k]
 		if !t.baseline.noted {
-			e = expectedHolding{tenure: tenure{holding: k.watch}, pattern: k.watch.keys.Key}
+			e = expectedHolding{holding: k.watch, pattern: k.watch.keys.Key}
 		}
-		if t.isReleased(expectedHolding{tenure: tenure{holding: k.watch, kind: watchKind(k.watch.keys)}}) {
+		if t.isReleased(expectedHolding{holding: k.watch, kind: watchKind(k.watch.keys)}) {
 			continue
 		}
 		if !t.isWatching(k.watch) || (!t.baseline.noted && !t.needsEarlyChange(k)) {

@@ -123,15 +123,15 @@ func changesIn(r Range, before, after Snapshot) map[string]change {
 	changes := map[string]change{}
 	for key, state := range current {
 		if was, existed := old[key]; !existed {
-			changes[key] = change{sighting: sighting{revision: state.Modified}, aspects: apprecord.Names | apprecord.Values}
+			changes[key] = change{revision: state.Modified, aspects: apprecord.Names | apprecord.Values}
 		} else if state.Modified != was.Modified {
-			changes[key] = change{sighting: sighting{revision: state.Modified}, aspects: apprecord.Values}
+			changes[key] = change{revision: state.Modified, aspects: apprecord.Values}
 		}
 	}
 	for key := range old {
 		if _, exists := current[key]; !exists {
 			earliest := min(before.Revision+1, after.Revision) // that the deletion can have
-			changes[key] = change{sighting: sighting{revision: earliest}, aspects: apprecord.Absences, verb: "deleted"}
+			changes[key] = change{revision: earliest, aspects: apprecord.Absences, verb: "deleted"}
 		}
 	}
 	for _, s := range []Snapshot{before, after} {

@@ -191,7 +191,7 @@ func TestCheck(t *testing.T) {
 		},
 		{
 			name:    "a lost put",
-			answers: []Answer{at(1, Answer{Kind: Wrote, Store: 4, Keys: []Key{{Change: history.Change{Key: keyA}}}})},
+			answers: []Answer{at(1, Answer{Kind: Wrote, Store: 4, Keys: []Key{{Key: keyA}}})},
 			want:    "Durability violated: n2's answer" + disagree + keyA,
 		},
 		{

@@ -13,10 +13,10 @@ import (
 // Each row is judged with the right outcome, which must pass, and with the wrong one.
 func TestConditions(t *testing.T) {
 	number := func(key string, what history.What, is string, n int64) Condition {
-		return Condition{Compare: history.Compare{Key: key, What: what, Is: is, Number: n}}
+		return Condition{Key: key, What: what, Is: is, Number: n}
 	}
 	value := func(key, is, v string) Condition {
-		return Condition{Compare: history.Compare{Key: key, What: history.ValueOf, Is: is, Value: v}}
+		return Condition{Key: key, What: history.ValueOf, Is: is, Value: v}
 	}
 	ofAll := func(c Condition) Condition { c.End = allKeys.End; return c }
 	const created, modified, version = history.CreatedOf, history.ModifiedOf, history.VersionOf
@@ -66,7 +66,7 @@ func TestConditions(t *testing.T) {
 
 func TestConditionsBeyondTheHistoryAreNotJudged(t *testing.T) {
 	txn := at(1, Answer{Kind: Read, Store: 8, Held: true})
-	txn.If = []Condition{{Compare: history.Compare{Key: keyA, What: history.ModifiedOf, Is: "=", Number: 8}}}
+	txn.If = []Condition{{Key: keyA, What: history.ModifiedOf, Is: "=", Number: 8}}
 	r := run{changes: exampleHistory, answers: []Answer{read(0.1, 1, allKeys), txn}}
 	if got, _ := r.checkFile(r.encode(t)); got.Verdict != check.Valid {
 		t.Errorf("got %v, want valid", got)
@@ -75,8 +75,8 @@ func TestConditionsBeyondTheHistoryAreNotJudged(t *testing.T) {
 
 // The puts of a branch that etcd only claims to have taken are not in the history.
 func TestAWrongBranchIsNotCalledALostWrite(t *testing.T) {
-	txn := at(1, Answer{Kind: Wrote, Store: 4, Held: true, Keys: []Key{{Change: history.Change{Key: keyA}}}})
-	txn.If = []Condition{{Compare: history.Compare{Key: keyA, What: history.CreatedOf, Is: "="}}}
+	txn := at(1, Answer{Kind: Wrote, Store: 4, Held: true, Keys: []Key{{Key: keyA}}})
+	txn.If = []Condition{{Key: keyA, What: history.CreatedOf, Is: "="}}
 	r := run{changes: exampleHistory, answers: []Answer{read(0.1, 1, allKeys), txn}}
 	if got, _ := r.checkFile(r.encode(t)); !got.WrongBranch {
 		t.Errorf("got %q, want a wrong transaction", got.Brief)

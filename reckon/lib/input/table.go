@@ -146,7 +146,7 @@ func (t *Table) read(content string) error {
 		if errors.Is(err, io.EOF) {
 			break
 		}
-		if p := (*csv.ParseError)(nil); errors.As(err, &p) {
+		if p, ok := errors.AsType[*csv.ParseError](err); ok {
 			return fmt.Errorf("line %d: %w", p.Line, p.Err)
 		} else if err != nil {
 			return err

@@ -29,7 +29,7 @@ var (
 
 // ExplainYAML returns the decoder's error for the text as one line that names the cause.
 func ExplainYAML(text string, err error) error {
-	if mismatch := new(yaml.TypeError); errors.As(err, &mismatch) {
+	if mismatch, ok := errors.AsType[*yaml.TypeError](err); ok {
 		var causes []string
 		for _, message := range mismatch.Errors {
 			causes = append(causes, WithoutTypes(message))

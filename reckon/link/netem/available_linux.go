@@ -46,7 +46,7 @@ func probeRedirect(actions ...netlink.Action) error {
 		return err
 	}
 	defer t.close()
-	self := &port{Port: host.Port{Name: "n1", Addr: loopback}, device: lo}
+	self := &port{Name: "n1", Addr: loopback, device: lo}
 	if err := t.queue(create, self.clsact(), "clsact", nil); err != nil {
 		return fmt.Errorf("add clsact: %w", err)
 	}
@@ -99,7 +99,7 @@ func probeKernel() (kernel, error) {
 // probeQueues sends a packet along a path on the loopback device, and reports whether the path's queue
 // accepted the seed.
 func probeQueues(h *host.Host, t *tc) (seeded bool, err error) {
-	self := &port{Port: host.Port{Name: "n1", Addr: loopback}, device: lo}
+	self := &port{Name: "n1", Addr: loopback, device: lo}
 	if err := t.queue(create, place{lo, root, netlink.HANDLE_ROOT}, "htb", htbOptions(0)); err != nil {
 		return false, fmt.Errorf("has no sch_htb (%w)", err)
 	}

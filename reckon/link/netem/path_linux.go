@@ -89,8 +89,8 @@ func (f *Fabric) addPath(from, to *port) error {
 func sourceFilter(from *port, device int, parent, class uint32) *netlink.U32 {
 	a := from.Addr.As4()
 	return &netlink.U32{
-		FilterAttrs: netlink.FilterAttrs{LinkIndex: device, Parent: parent, Priority: pathFilterPriority, Protocol: 0x0800},
-		ClassId:     class,
+		LinkIndex: device, Parent: parent, Priority: pathFilterPriority, Protocol: 0x0800,
+		ClassId: class,
 		Sel: &netlink.TcU32Sel{
 			Flags: netlink.TC_U32_TERMINAL,
 			Keys:  []netlink.TcU32Key{{Mask: 0xffffffff, Val: binary.BigEndian.Uint32(a[:]), Off: 12}},

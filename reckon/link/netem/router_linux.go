@@ -73,7 +73,7 @@ func connect(hub *host.Host, p *port) error {
 }
 
 func configurePort(nl *netlink.Handle, p *port) error {
-	end := &netlink.GenericLink{LinkAttrs: netlink.LinkAttrs{Name: p.Interface, Index: p.device}}
+	end := &netlink.GenericLink{Name: p.Interface, Index: p.device}
 	if err := nl.LinkSetHardwareAddr(end, host.GatewayMAC); err != nil {
 		return fmt.Errorf("set the gateway's MAC: %w", err)
 	}

@@ -22,7 +22,7 @@ func DirectAvailable() error {
 	}
 	defer h.Close()
 	const lo = 1
-	self := &directPort{Port: host.Port{Name: "n1", Addr: netip.AddrFrom4([4]byte{127, 0, 0, 1})}, device: lo}
+	self := &directPort{Name: "n1", Addr: netip.AddrFrom4([4]byte{127, 0, 0, 1}), device: lo}
 	return h.Do(func() error {
 		nl := h.Netlink()
 		err := nl.QdiscAdd(ingress(self))

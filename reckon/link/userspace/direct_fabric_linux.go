@@ -97,9 +97,8 @@ func (f *DirectFabric) join(nl *netlink.Handle, hp host.Port) error {
 
 // ingress returns the clsact queue that holds the port's filters.
 func ingress(p *directPort) netlink.Qdisc {
-	return &netlink.Clsact{QdiscAttrs: netlink.QdiscAttrs{
-		LinkIndex: p.device, Handle: netlink.MakeHandle(0xffff, 0), Parent: netlink.HANDLE_CLSACT,
-	}}
+	return &netlink.Clsact{
+		LinkIndex: p.device, Handle: netlink.MakeHandle(0xffff, 0), Parent: netlink.HANDLE_CLSACT}
 }
 
 // Each destination's filter has a unique priority, which identifies it later. Filters that pass packets to the switch
@@ -127,10 +126,8 @@ func detour(from, to *directPort) *netlink.U32 {
 func destinationFilter(from, to *directPort, priority int) *netlink.U32 {
 	a := to.Addr.As4()
 	return &netlink.U32{
-		FilterAttrs: netlink.FilterAttrs{
-			LinkIndex: from.device, Parent: netlink.HANDLE_MIN_INGRESS, Priority: uint16(priority),
-			Protocol: unix.ETH_P_IP,
-		},
+		LinkIndex: from.device, Parent: netlink.HANDLE_MIN_INGRESS, Priority: uint16(priority),
+		Protocol: unix.ETH_P_IP,
 		Sel: &netlink.TcU32Sel{
 			Flags: netlink.TC_U32_TERMINAL,
 			Keys:  []netlink.TcU32Key{{Mask: 0xffffffff, Val: binary.BigEndian.Uint32(a[:]), Off: 16}},
@@ -213,7 +210,7 @@ func (f *DirectFabric) Counters(ctx context.Context) (map[link.Path]link.Counter
 // addKernelCounters adds the packets that the kernel carried.
 func (f *DirectFabric) addKernelCounters(nl *netlink.Handle, m map[link.Path]link.Counters) error {
 	for _, from := range f.ports {
-		end := &netlink.GenericLink{LinkAttrs: netlink.LinkAttrs{Index: from.device}}
+		end := &netlink.GenericLink{Index: from.device}
 		filters, err := host.DumpConsistently(func() ([]netlink.Filter, error) {
 			return nl.FilterList(end, netlink.HANDLE_MIN_INGRESS)
 		})

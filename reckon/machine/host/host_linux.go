@@ -138,7 +138,7 @@ func (h *Host) setUp() (err error) {
 }
 
 func loopbackUp(nl *netlink.Handle) error {
-	lo := &netlink.GenericLink{LinkAttrs: netlink.LinkAttrs{Name: "lo", Index: 1}} // always the first
+	lo := &netlink.GenericLink{Name: "lo", Index: 1} // always the first
 	if err := nl.LinkSetUp(lo); err != nil {
 		return fmt.Errorf("bring lo up: %w", err)
 	}

@@ -173,7 +173,7 @@ func docker(ctx context.Context, args ...string) (string, error) {
 // output returns what the command prints, or an error with the last line of its complaint.
 func output(cmd *exec.Cmd) (string, error) {
 	out, err := cmd.Output()
-	if ended := new(exec.ExitError); errors.As(err, &ended) && len(ended.Stderr) > 0 {
+	if ended, ok := errors.AsType[*exec.ExitError](err); ok && len(ended.Stderr) > 0 {
 		said := bytes.TrimSpace(ended.Stderr)
 		err = fmt.Errorf("%s: %s", cmd.Args[0], said[bytes.LastIndexByte(said, '\n')+1:])
 	}

@@ -69,7 +69,7 @@ func serve(image, seed string) error {
 	d := newDevice(imageFile{f}, n)
 	forever := 24 * time.Hour
 	_, err = fusefs.Mount(fmt.Sprintf("/dev/fd/%d", fuseFD), &directory{device: d, size: info.Size()}, &fusefs.Options{
-		MountOptions: fuse.MountOptions{DisableXAttrs: true, MaxWrite: maxWrite, MaxBackground: 64},
+		DisableXAttrs: true, MaxWrite: maxWrite, MaxBackground: 64,
 		EntryTimeout: &forever, AttrTimeout: &forever,
 	})
 	conn := os.NewFile(controlFD, "control")

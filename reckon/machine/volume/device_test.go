@@ -73,9 +73,9 @@ func TestCache(t *testing.T) {
 func TestTornWrites(t *testing.T) {
 	m := make(memory, 10*deviceBlock)
 	d := newDevice(m, 1)
-	require.NoError(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	require.NoError(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{Kind: reckon.DiskTearing}}}))
 	require.NoError(t, d.write(bytes.Repeat([]byte{1}, len(m)), 0))
-	require.NoError(t, d.apply(deviceOrders{Off: true, Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskTearing}}}}))
+	require.NoError(t, d.apply(deviceOrders{Off: true, Flaws: []deviceFlaw{{Kind: reckon.DiskTearing}}}))
 	kept := 0
 	for at := 0; at < len(m); at += DeviceSector {
 		switch bytes.Count(m[at:at+DeviceSector], []byte{1}) {
@@ -101,7 +101,7 @@ func TestFlaws(t *testing.T) {
 	ask := func() (read, write, flush error) {
 		return d.read(make([]byte, DeviceSector), deviceBlock), d.write([]byte{1}, 0), d.flush()
 	}
-	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Delay: time.Second}})
+	with(deviceFlaw{Kind: reckon.DiskSlow, Delay: time.Second})
 	r, w, f := ask()
 	if assert.NoError(t, r, "slow") {
 		if assert.NoError(t, w, "slow") {
@@ -113,14 +113,14 @@ func TestFlaws(t *testing.T) {
 		}
 	}
 	for _, on := range []reckon.DiskRequest{reckon.DiskReads, reckon.DiskWrites, reckon.DiskFlushes, reckon.DiskAllRequests} {
-		with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskFailing, On: on, Share: 1}})
+		with(deviceFlaw{Kind: reckon.DiskFailing, On: on, Share: 1})
 		r, w, f := ask()
 		fails := func(kind reckon.DiskRequest) bool { return on == kind || on == reckon.DiskAllRequests }
 		assert.Equal(t, fails(reckon.DiskReads), r != nil, "failing %s", on)
 		assert.Equal(t, fails(reckon.DiskWrites), w != nil, "failing %s", on)
 		assert.Equal(t, fails(reckon.DiskFlushes), f != nil, "failing %s", on)
 	}
-	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskBadSector}, At: deviceBlock + 5})
+	with(deviceFlaw{Kind: reckon.DiskBadSector, At: deviceBlock + 5})
 	r, w, f = ask()
 	assert.ErrorIs(t, r, syscall.EIO, "a bad sector")
 	if assert.NoError(t, w, "a bad sector") {
@@ -128,11 +128,11 @@ func TestFlaws(t *testing.T) {
 			assert.NoError(t, d.read(make([]byte, DeviceSector), deviceBlock+DeviceSector), "a bad sector")
 		}
 	}
-	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskRot}, At: deviceBlock + 5, Bit: 4})
+	with(deviceFlaw{Kind: reckon.DiskRot, At: deviceBlock + 5, Bit: 4})
 	b := contents(t, d, deviceBlock, 10)
 	assert.Equal(t, byte(4), b[5], "rot")
 	assert.Equal(t, 9, bytes.Count(b, []byte{0}), "rot")
-	with(deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskLying}})
+	with(deviceFlaw{Kind: reckon.DiskLying})
 	require.NoError(t, d.write([]byte{7}, 0))
 	require.NoError(t, d.flush())
 	if m[0] == 7 {
@@ -149,7 +149,7 @@ func TestFlaws(t *testing.T) {
 // A request to a disk that stalls returns once it does not any more.
 func TestStall(t *testing.T) {
 	d := newDevice(make(memory, deviceBlock), 1)
-	require.NoError(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{DiskFault: reckon.DiskFault{Kind: reckon.DiskStalled}}}}))
+	require.NoError(t, d.apply(deviceOrders{Flaws: []deviceFlaw{{Kind: reckon.DiskStalled}}}))
 	returned := make(chan error, 1)
 	go func() { returned <- d.flush() }()
 	select {
@@ -196,7 +196,7 @@ func TestMeasuredTimesFollowTheLog(t *testing.T) {
 	d := newDevice(image, 1)
 	var slept []time.Duration
 	d.sleep = func(wait time.Duration, _ <-chan struct{}) { slept = append(slept, wait) }
-	slow := deviceFlaw{DiskFault: reckon.DiskFault{Kind: reckon.DiskSlow, Times: "7ms-7ms:1"}}
+	slow := deviceFlaw{Kind: reckon.DiskSlow, Times: "7ms-7ms:1"}
 	require.NoError(t, d.apply(deviceOrders{Flaws: []deviceFlaw{slow}, Log: []deviceExtent{{From: deviceBlock, To: 3 * deviceBlock}}}))
 	for n, waits := range []int{0, 1, 2, 2} {
 		require.NoError(t, d.write(make([]byte, deviceBlock), int64(n)*deviceBlock))

@@ -104,7 +104,7 @@ func (c *Connections) socketsOf(name string) (found []socket, err error) {
 			continue
 		}
 		found = append(found, socket{
-			FilteredConnection: host.FilteredConnection{Local: local, Remote: remote}, host: name, peer: c.names[remote.Addr()],
+			Local: local, Remote: remote, host: name, peer: c.names[remote.Addr()],
 			accepted: listening[local.Port()], opening: state == unix.BPF_TCP_SYN_SENT,
 			cookie: id.Cookie, sent: s.TCPInfo.Segs_out, received: s.TCPInfo.Segs_in,
 		})

@@ -82,14 +82,14 @@ func transcript(t *testing.T, end, cancelAt time.Duration, left map[int]string, 
 
 // takes returns a planned injection that takes that long.
 func takes(fault string, from, to, d time.Duration) plan.Injection {
-	return plan.Injection{Fault: fault, Queue: fault, Strike: reckon.Strike{From: from, To: to, Inject: func(ctx context.Context, _ reckon.Cluster) (reckon.Injection, error) {
+	return plan.Injection{Fault: fault, Queue: fault, From: from, To: to, Inject: func(ctx context.Context, _ reckon.Cluster) (reckon.Injection, error) {
 		select {
 		case <-time.After(d):
 		case <-ctx.Done():
 			return reckon.Injection{}, ctx.Err()
 		}
 		return reckon.Injection{Detail: "hit", Heal: func(context.Context) error { return nil }}, nil
-	}}}
+	}}
 }
 
 // A heal that lasts beyond the load, as the defragmentation of a large database may, leaves no injection unexplained.
@@ -116,17 +116,17 @@ func TestInjections(t *testing.T) {
 		}
 	}
 	tried := func(from, to time.Duration, n int) plan.Injection {
-		return plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: from, To: to, Inject: fails(n, errors.New("n2 is dead"))}}
+		return plan.Injection{Fault: "f", Queue: "f", From: from, To: to, Inject: fails(n, errors.New("n2 is dead"))}
 	}
-	broken := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	broken := plan.Injection{Fault: "f", Queue: "f", From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return reckon.Injection{}, errors.New("no leader found")
-	}}}
-	unhealable := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	}}
+	unhealable := plan.Injection{Fault: "f", Queue: "f", From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return reckon.Injection{Detail: "hit", Heal: func(context.Context) error { return errors.New("stuck") }}, nil
-	}}}
-	hangs := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	}}
+	hangs := plan.Injection{Fault: "f", Queue: "f", From: 1 * s, To: 2 * s, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return reckon.Injection{Detail: "hit", Heal: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }}, nil
-	}}}
+	}}
 	for _, c := range []struct {
 		name       string
 		cancel     time.Duration
@@ -227,13 +227,13 @@ func TestInjections(t *testing.T) {
 // its store does.
 func TestHealsThatNeedEachOther(t *testing.T) {
 	var store chan struct{}
-	needs := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: 1 * time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	needs := plan.Injection{Fault: "f", Queue: "f", From: 1 * time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		store = make(chan struct{})
 		return reckon.Injection{Detail: "hit", Heal: func(context.Context) error { <-store; return nil }}, nil
-	}}}
-	holds := plan.Injection{Fault: "g", Queue: "g", Strike: reckon.Strike{From: 2 * time.Second, To: 10 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	}}
+	holds := plan.Injection{Fault: "g", Queue: "g", From: 2 * time.Second, To: 10 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		return reckon.Injection{Detail: "hit", Heal: func(context.Context) error { close(store); return nil }}, nil
-	}}}
+	}}
 	late := takes("h", 3*time.Second, 5*time.Second, 0)
 	late.Inject = func(context.Context, reckon.Cluster) (reckon.Injection, error) { // is under way when the load ends, and does not look whether it is over
 		time.Sleep(8 * time.Second)
@@ -280,13 +280,13 @@ func TestSnapshotsOfOneInstant(t *testing.T) {
 			return nil
 		}},
 	})
-	s := plan.Injection{Strike: reckon.Strike{From: 0, To: time.Minute, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+	s := plan.Injection{From: 0, To: time.Minute, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 		if len(seen) < 4 {
 			leads = "n2" // but the injections of this instant have seen n1 lead
 			return reckon.Injection{}, []error{errors.New("busy"), fmt.Errorf("look: %w", reckon.ErrNoLeader), errors.New("busy")}[len(seen)-1]
 		}
 		return reckon.Injection{}, nil
-	}}}
+	}}
 	_, ok := n.inject(t.Context(), s, 0, false)
 	want := []string{"n1 leads paused, n3 paused", "n1 leads paused, n3 running", "n2 leads dead, n3 dead", "n2 leads paused, n3 paused"}
 	assert.True(t, ok)
@@ -319,7 +319,7 @@ func TestInjectionsSayWhenTheyBegan(t *testing.T) {
 			Target: FakeTarget{View: func(*clusterstate.Snapshot) reckon.Cluster { c = &acting{}; return c }},
 		})
 		tries := 0
-		s := plan.Injection{Fault: "f", Queue: "f", Strike: reckon.Strike{From: time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
+		s := plan.Injection{Fault: "f", Queue: "f", From: time.Second, To: 9 * time.Second, Inject: func(context.Context, reckon.Cluster) (reckon.Injection, error) {
 			time.Sleep(300 * time.Millisecond) // looks for its target
 			c.at = clock.Now()
 			time.Sleep(70 * time.Millisecond)
@@ -327,7 +327,7 @@ func TestInjectionsSayWhenTheyBegan(t *testing.T) {
 				return reckon.Injection{}, errors.New("busy")
 			}
 			return reckon.Injection{Heal: func(context.Context) error { return nil }}, nil
-		}}}
+		}}
 		k.Run(t.Context(), 10*time.Second, []plan.Injection{s})
 		synctest.Wait()
 		const want = 1*time.Second + 370*time.Millisecond + 250*time.Millisecond + 370*time.Millisecond

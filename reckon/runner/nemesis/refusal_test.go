@@ -61,7 +61,7 @@ func TestAMissKeepsTheStoresRefusal(t *testing.T) {
 				},
 			})
 			const load = 10 * time.Second
-			n.Run(t.Context(), load, []plan.Injection{{Strike: reckon.Strike{To: load, Inject: tc.inject}}})
+			n.Run(t.Context(), load, []plan.Injection{{To: load, Inject: tc.inject}})
 			if err := n.Release(t.Context()); !errors.Is(err, tc.wantErr) {
 				t.Errorf("%s: got %v, want %v", name, err, tc.wantErr)
 			}

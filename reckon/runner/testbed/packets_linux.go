@@ -55,11 +55,10 @@ func (t *Testbed) Capture(hostName string, f *os.File, limit int64) (stop func()
 // startCapture starts a capture that marks the events of the run.
 func (t *Testbed) startCapture(sources []capture.Source, limit int64) (*capture.Capture, error) {
 	epoch := time.Now().Add(-t.Clock.Now())
-	c := capture.Config{Limit: limit, Head: capture.Head{
+	c := capture.Config{Limit: limit,
 		Comment: fmt.Sprintf("reckon %s, seed %d. The run's record counts from %s.",
 			t.Plan.Args, t.Plan.Options.Seed, epoch.UTC().Format(time.RFC3339Nano)),
-		System: "Linux", Application: "reckon", Interface: "eth0", Names: map[netip.Addr]string{},
-	}}
+		System: "Linux", Application: "reckon", Interface: "eth0", Names: map[netip.Addr]string{}}
 	for _, h := range t.Plan.Hosts {
 		c.Names[h.Addr] = h.Name
 	}

@@ -104,7 +104,7 @@ func BenchmarkSocketSample(b *testing.B) {
 	hosttest.Need(b)
 	for _, sockets := range []int{0, 30, 90, 900} {
 		b.Run(fmt.Sprint(sockets, " sockets per host"), func(b *testing.B) {
-			bed := &Testbed{Config: Config{Plan: &plan.Plan{}}, Hosts: map[string]*host.Host{}}
+			bed := &Testbed{Plan: &plan.Plan{}, Hosts: map[string]*host.Host{}}
 			for _, name := range []string{"n1", "n2", "n3", "n4", "n5", "c1"} {
 				bed.Hosts[name] = hostWithSockets(b, name, sockets)
 				bed.Plan.Hosts = append(bed.Plan.Hosts, plan.Host{Name: name})

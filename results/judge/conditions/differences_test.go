@@ -75,11 +75,11 @@ var edits = map[string]func(*record){
 // rowOf returns the runs of a text such as "wan n2, wan n3".
 func rowOf(text string) (row []Conditions) {
 	for run := range strings.SplitSeq(text, ",") {
-		r := record{Setup: results.Setup{Nodes: 3, Disk: "dir", FirstLeader: "n1"}, target: "n2"}
-		r.PlanFile = results.PlanFile{
-			Backend: "userspace", FirstLeader: "n1", Flags: plan.Flags{"congestion-control": {"cubic"}},
-			Machine: map[string]string{"user": "root", "tcp_send_buffer": "67108864", "congestion_control": "bbr"},
-		}
+		r := record{Setup: results.Setup{Nodes: 3, Disk: "dir", FirstLeader: "n1"}, target: "n2",
+			PlanFile: results.PlanFile{
+				Backend: "userspace", FirstLeader: "n1", Flags: plan.Flags{"congestion-control": {"cubic"}},
+				Machine: map[string]string{"user": "root", "tcp_send_buffer": "67108864", "congestion_control": "bbr"},
+			}}
 		for edit := range strings.FieldsSeq(run) {
 			if name, value, isFlag := strings.Cut(edit, "="); isFlag {
 				r.PlanFile.Flags[name] = []string{strings.ReplaceAll(value, ";", ",")}

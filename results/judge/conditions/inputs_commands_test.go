@@ -28,7 +28,7 @@ var _ plan.CommandRunner = (*userStore)(nil)
 func (s userStore) UserCommands([]reckon.Member) [][]string { return [][]string{s.args} }
 
 func planWithStore(args ...string) *plan.Plan {
-	return &plan.Plan{Parts: plan.Parts{System: userStore{args: args}}}
+	return &plan.Plan{System: userStore{args: args}}
 }
 
 func TestFilesOfCommandsAreFound(t *testing.T) {

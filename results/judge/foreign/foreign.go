@@ -8,6 +8,7 @@ package foreign
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/flags"
@@ -32,38 +33,39 @@ type Op struct {
 }
 
 func (o Op) String() string {
-	s := fmt.Sprintf("process %d %s", o.Process, o.Do)
+	var s strings.Builder
+	s.WriteString(fmt.Sprintf("process %d %s", o.Process, o.Do))
 	if o.Key != "" {
-		s += " " + o.Key
+		s.WriteString(" " + o.Key)
 	}
 	switch {
 	case o.Do == "txn":
 		for _, p := range o.Parts {
 			if p.Read {
-				s += fmt.Sprintf(" %s:%v", p.Key, p.List)
+				s.WriteString(fmt.Sprintf(" %s:%v", p.Key, p.List))
 			} else {
-				s += fmt.Sprintf(" %s+%s", p.Key, p.Value)
+				s.WriteString(fmt.Sprintf(" %s+%s", p.Key, p.Value))
 			}
 		}
 	case o.Do == "cas":
-		s += " " + o.From + " -> " + o.Value
+		s.WriteString(" " + o.From + " -> " + o.Value)
 	case o.Nil:
-		s += ": nothing"
+		s.WriteString(": nothing")
 	default:
-		s += ": " + o.Value
+		s.WriteString(": " + o.Value)
 	}
 	switch {
 	case o.Failed:
-		s += ", failed"
+		s.WriteString(", failed")
 	case o.Unknown:
-		s += ", outcome unknown"
+		s.WriteString(", outcome unknown")
 	case o.Unmatched:
-		s += ", not matched"
+		s.WriteString(", not matched")
 	}
 	if o.Unbegun {
-		return s
+		return s.String()
 	}
-	return fmt.Sprintf("%s [%d, %d]", s, o.Call, o.End)
+	return fmt.Sprintf("%s [%d, %d]", s.String(), o.Call, o.End)
 }
 
 // A History is what somebody recorded. Reads without an answer are not in it.

@@ -30,7 +30,7 @@ func TestThresholds(t *testing.T) {
 	both := o // the second of two faults lasts until the end
 	both.Unavailability.TTR = []*float64{&ttr, nil}
 	both.Unavailability.Censored = []bool{false, true}
-	london := results.Part{Name: "c3", Region: "london", Gap: results.Gap{Length: 3300, Usual: new(500.0)}}
+	london := results.Part{Name: "c3", Region: "london", Length: 3300, Usual: new(500.0)}
 	shut := o
 	shut.Unavailability.LongestGap = 40.6
 	shut.Unavailability.Usual = new(500.0)

@@ -88,7 +88,7 @@ func (t Threshold) unansweredScope() (_ opScope, ok bool) {
 	case m.kind != kindShare || !t.limitsWorse():
 		return opScope{}, false
 	case m.selects == nil: // acknowledged
-		return opScope{opSet: opSet{phase: wholeLoad}}, true
+		return opScope{phase: wholeLoad}, true
 	}
 	return newScope(*m.selects, m.selector), true
 }

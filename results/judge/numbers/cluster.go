@@ -80,12 +80,12 @@ func statusSilences(r *record) map[string][]Silence {
 		case e.Kind == history.Down && !down:
 			since[e.Subject] = e.At
 		case e.Kind == history.Up && down:
-			spans[e.Subject] = append(spans[e.Subject], Silence{Span: Span{From: from, To: e.At}})
+			spans[e.Subject] = append(spans[e.Subject], Silence{From: from, To: e.At})
 			delete(since, e.Subject)
 		}
 	}
 	for node, from := range since {
-		spans[node] = append(spans[node], Silence{Span: Span{From: from, To: r.recordEnd}})
+		spans[node] = append(spans[node], Silence{From: from, To: r.recordEnd})
 	}
 	return spans
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func memberDownIn(name string, outages ...[2]float64) results.Part {
-	return results.Part{Name: name, Gap: results.Gap{Outages: outages}}
+	return results.Part{Name: name, Outages: outages}
 }
 
 // Fault 0 causes an outage from 10 to 12 s. The load had paused for 2 s.
@@ -83,8 +83,8 @@ func TestSparedMembers(t *testing.T) {
 	s := results.Summary{Outages: results.Outages{LocalReads: true, Members: []results.Part{
 		{Name: "n1", Ops: served, Unable: spanList{{1, 2}}},
 		{Name: "n2"},
-		{Name: "n3", Ops: served, Gap: results.Gap{Outages: during, Possible: during}},
-		{Name: "n4", Ops: served, Gap: results.Gap{Outages: during}, Unable: during},
+		{Name: "n3", Ops: served, Outages: during, Possible: during},
+		{Name: "n4", Ops: served, Outages: during, Unable: during},
 	}}}
 	d := downtime("", 10, 12)
 	expect(t, "both kinds", sparedMembers(s, d), nil)

@@ -17,7 +17,7 @@ func TestAbsenceIncludesAdjoiningInability(t *testing.T) {
 		From: instant(10), To: instant(14), Failed: instant(10.5), Sooner: seconds(2), Later: seconds(2),
 		Unasked: seconds(1), UnaskedFrom: instant(11), Outage: true,
 	}
-	member := outage.Part{Name: "n1", Service: outage.Service{Outages: []outage.Stretch{down}}}
+	member := outage.Part{Name: "n1", Outages: []outage.Stretch{down}}
 	type absence = results.Absence
 	for _, tc := range []struct {
 		name             string
@@ -50,9 +50,9 @@ func TestGapsBetweenLocalReads(t *testing.T) {
 	one := make([]outage.Stretch, 1)
 	asked := outage.Service{Asked: 1}
 	got := findReadGaps(r.record, []outage.Part{
-		{Name: "n1", Reads: asked, Service: outage.Service{Outages: one, Possible: one}},
+		{Name: "n1", Reads: asked, Outages: one, Possible: one},
 		{Name: "n2", Reads: asked},
-		{Name: "n3", Service: outage.Service{Outages: one}},
+		{Name: "n3", Outages: one},
 	})
 	expect(t, "gaps", got, map[string]spanList{"n1": {{-100, 1}, {1.25, 1.75}, {1.75, 30}}})
 }
@@ -81,7 +81,7 @@ func TestDetailsOfAnAbsence(t *testing.T) {
 		from, kept float64
 		want       bool
 	}{{5, 1001, true}, {5, 1000, false}, {6, 1001, false}} {
-		old := &results.Part{Gap: results.Gap{At: [2]float64{5, 7}, Length: 2000}, Kept: tc.kept}
+		old := &results.Part{At: [2]float64{5, 7}, Length: 2000, Kept: tc.kept}
 		d := downtime("n1",
 			tc.from, 7)
 		addAbsence(s, old, 0, &d)

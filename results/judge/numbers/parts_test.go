@@ -82,13 +82,13 @@ func TestOutageCoveredByAWiderOne(t *testing.T) {
 		expect(t, tc.name, coveredByWider(p, d, newDowntimeIndex(tc.wider)), tc.want)
 	}
 	for name, want := range map[string]bool{"eu": true, "us": false} {
-		p := part{scope: results.OfRegion, PartGap: results.PartGap{Part: &results.Part{Name: name}}}
+		p := part{scope: results.OfRegion, Part: &results.Part{Name: name}}
 		expect(t, "region "+name, includesPart(downtime("eu", 10, 13), p), want)
 	}
 }
 
 func TestOutageBelowTheFloorIsCoveredAtAnyTime(t *testing.T) {
-	p := part{scope: results.OfClient, PartGap: results.PartGap{Gap: gapWith()}}
+	p := part{scope: results.OfClient, Gap: gapWith()}
 	wider := newDowntimeIndex([]results.Downtime{downtime("", 1, 2)})
 	expect(t, "covered", coveredByWider(p, downtime("c1", 10, 10.25), wider), true)
 }
@@ -97,7 +97,7 @@ func TestOwnOutagesCountTheUnlistedOnes(t *testing.T) {
 	gap := gapWith([2]float64{1, 2}, [2]float64{3, 5}, [2]float64{6, 7}, [2]float64{18, 20})
 	gap.Possible = spanList{{4, 5}, {9, 10}}
 	gap.Answered = []float64{0, 0, 0.09, 0.1}
-	p := part{scope: results.OfClient, PartGap: results.PartGap{Part: &results.Part{Name: "c1"}, Gap: gap}}
+	p := part{scope: results.OfClient, Part: &results.Part{Name: "c1"}, Gap: gap}
 	want := []results.Downtime{downtime("c1", 6, 7), downtime("c1", 18, 20), downtime("c1", 9, 10)}
 	want[0].Unlisted = 2
 	want[0].UnlistedFor = 3000
@@ -134,7 +134,7 @@ func TestMemberOutageWithinAShortGap(t *testing.T) {
 	}{{"n1", 10.5, 0, true}, {"n1", 10.75, 0, false}, {"n1", 10.5, 1, false}, {"c1", 10.5, 0, false}} {
 		d := downtime(tc.of, 10, tc.to)
 		s := results.Summary{Unavailability: results.Unavailability{Slow: make([]results.SlowGap, tc.slow)}}
-		p := part{scope: d.Scope, PartGap: results.PartGap{Gap: gapWith()}}
+		p := part{scope: d.Scope, Gap: gapWith()}
 		expect(t, fmt.Sprintf("%+v", tc), withinShortGap(s, *total, p, d), tc.want)
 		expect(t, "without operations", withinShortGap(s, results.Gap{At: total.At}, p, d), false)
 	}

@@ -172,7 +172,7 @@ func TestKindThatIsTooRare(t *testing.T) {
 		}), ""},
 		{"a high rate", outage.Service{}, with(func(s *outage.Service) { s.Ten = 0 }), ""},
 	} {
-		all := outage.Part{Service: outage.Service{Floor: seconds(3)}, Reads: tc.reads, Writes: tc.writes}
+		all := outage.Part{Floor: seconds(3), Reads: tc.reads, Writes: tc.writes}
 		expect(t, tc.name, (&availability{cachedService: &outage.Parts{All: all}}).Rare(), tc.want)
 	}
 	r := &availability{cachedService: &outage.Parts{All: outage.Part{Service: outage.Service{Asked: 1}}}}
@@ -252,7 +252,7 @@ func TestMemberThatGotTheOperationsOfAnOutage(t *testing.T) {
 // The floor is 3 s. A fault acts at 18 s, and operations still wait when the load ends.
 func TestThirdOfAFloorAtTheEndIsNoRecovery(t *testing.T) {
 	for from, want := range map[float64]bool{19: true, 19.25: false} {
-		wait := faultImpact{Stretch: outage.Stretch{From: instant(from), To: instant(20), Open: true}}
+		wait := faultImpact{From: instant(from), To: instant(20), Open: true}
 		r := readingOf(Info{}, nil)
 		_, _, censored := recoveryFrom(r.record, r.timeline, wait, lastingFrom(18), nil, seconds(3))
 		expect(t, fmt.Sprint("waiting from ", from, " s"), censored, want)

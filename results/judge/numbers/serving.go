@@ -41,7 +41,7 @@ func (av *availability) memberSilences(minOps int) map[string][]Silence {
 			switch {
 			case s.Length() <= av.rec.Info.ElectionTimeout:
 			case s.Outage:
-				all[m.Name] = append(all[m.Name], Silence{Span: Span{From: s.From, To: s.To}})
+				all[m.Name] = append(all[m.Name], Silence{From: s.From, To: s.To})
 			case s.Due >= minOps && (s.Possibly || s.Length() >= av.delays.transit(m.Name, s.From, s.To)):
 				all[m.Name] = append(all[m.Name], Silence{Span{From: s.From, To: s.To}, s.Due})
 			}

@@ -23,7 +23,7 @@ func told() results.Summary {
 func TestServedAgainBeforeTheNextFault(t *testing.T) {
 	s := told()
 	s.Injections[0].Served = []results.ServedAgain{{Member: "n1", At: 21, After: 1}}
-	s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Outages: [][2]float64{{10, 21}, {21, 28}}}}}
+	s.Outages.Members = []results.Part{{Name: "n1", Outages: [][2]float64{{10, 21}, {21, 28}}}}
 	got := summary.ServedAgain(s, 0)
 	if assert.Len(t, got, 1, "after a stray answer") {
 		assert.Equal(t, 8.0, got[0].After, "after a stray answer")
@@ -40,7 +40,7 @@ func TestServedAgain(t *testing.T) {
 	s := told()
 	s.Injections[0].Served = []results.ServedAgain{{Member: "n1", At: 20.4}, {Member: "n2", At: 20.2}, {Member: "n3", At: 21.5}}
 	s.Outages.Members = []results.Part{
-		{Name: "n1"}, {Name: "n2", Gap: results.Gap{Outages: [][2]float64{{10, 11.8}}}}, {Name: "n3", Gap: results.Gap{Outages: [][2]float64{{10, 21.5}}}},
+		{Name: "n1"}, {Name: "n2", Outages: [][2]float64{{10, 11.8}}}, {Name: "n3", Outages: [][2]float64{{10, 21.5}}},
 	}
 	got := summary.ServedAgain(s, 0)
 	if assert.Len(t, got, 2, "want n1, which was killed, and n3") {
@@ -53,7 +53,7 @@ func TestServedAgain(t *testing.T) {
 func TestStrayAnswerIsNoService(t *testing.T) {
 	s := overlapping()
 	s.Injections[3].Served = []results.ServedAgain{{Member: "n3", At: 17.1, After: 0.1}}
-	s.Outages.Members = []results.Part{{Name: "n3", Gap: results.Gap{Outages: [][2]float64{{12, 17.1}, {17.1, 19.25}}}}}
+	s.Outages.Members = []results.Part{{Name: "n3", Outages: [][2]float64{{12, 17.1}, {17.1, 19.25}}}}
 	got := summary.ServedAgain(s, 3)
 	if assert.Len(t, got, 1, "want n3 at 19.25 s, 2.25 s after the heal") {
 		assert.Equal(t, 19.25, got[0].At, "want n3 at 19.25 s, 2.25 s after the heal")

@@ -92,7 +92,7 @@ func (c cuts) latest(at time.Duration) cut {
 	if i := sort.Search(len(c), func(i int) bool { return c[i].From > at }); i > 0 {
 		return c[i-1]
 	}
-	return cut{Span: history.Span{From: at, To: at}}
+	return cut{From: at, To: at}
 }
 
 // shift changes the instants to those of a clock that stood still during the cuts.

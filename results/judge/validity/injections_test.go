@@ -12,9 +12,9 @@ import (
 // addKill plans a fault that kills the node from and to these instants, and records that it did.
 func (tr *testRun) addKill(node string, from, to float64) {
 	n := len(tr.Injections)
-	s := plan.Injection{Fault: "kill", Index: n}
-	s.From = sec(from - 10)
-	s.To = sec(to - 10)
+	s := plan.Injection{Fault: "kill", Index: n,
+		From: sec(from - 10),
+		To:   sec(to - 10)}
 	tr.Injections = append(tr.Injections, s)
 	tr.add(from, history.NewHeld(n, node, history.Dead))
 	tr.add(from,

@@ -31,10 +31,10 @@ func TestDelaysOfCuts(t *testing.T) {
 func TestOnlyALastCutAtTheEndMayBeSkipped(t *testing.T) {
 	skipping := func(at float64, continues bool) func(*testRun) {
 		return func(x *testRun) {
-			s := plan.Injection{Fault: "kill", Index: len(x.Injections)}
-			s.From = sec(at - 10)
-			s.To = sec(at - 10 + 0.002)
-			s.Continues = continues
+			s := plan.Injection{Fault: "kill", Index: len(x.Injections),
+				From:      sec(at - 10),
+				To:        sec(at - 10 + 0.002),
+				Continues: continues}
 			x.Injections = append(x.Injections, s)
 			x.add(14, plan.NewRepeatSkipped(s.Index, s.Fault))
 		}

@@ -70,7 +70,7 @@ func TestModelRecordsCuts(t *testing.T) {
 		paths            int
 		active, linkDown bool
 	}{{reckon.Drop, 2, false, false}, {reckon.LinkDown, 8, true, true}} {
-		m := &model{checker: &modelRun().injectionChecker, modelEffects: modelEffects{overlay: link.Matrix{}}}
+		m := &model{checker: &modelRun().injectionChecker, overlay: link.Matrix{}}
 		_, err := m.Cut(t.Context(), toN3, tc.mode)
 		require.NoError(t, err)
 		rightPaths := len(m.overlay) == tc.paths && m.overlay[toN3[1]].Cut
@@ -110,7 +110,7 @@ func TestApplicationIsFoundAsOfTheInjection(t *testing.T) {
 func TestRecordedNumbersAreThoseOfThePlan(t *testing.T) {
 	slow := link.Matrix{n1ToN2: {Delay: sec(0.02), Jitter: sec(0.005)}}
 	lossy := link.Matrix{n1ToN2: {Loss: 0.1, Rate: 1_234_567}}
-	m := &model{checker: &modelRun().injectionChecker, modelEffects: modelEffects{overlay: link.Matrix{}}}
+	m := &model{checker: &modelRun().injectionChecker, overlay: link.Matrix{}}
 	for _, overlay := range []link.Matrix{slow, lossy} {
 		_, err := m.Degrade(t.Context(), overlay)
 		require.NoError(t, err)

@@ -152,7 +152,7 @@ func TestCountersNeedAnImpairment(t *testing.T) {
 func TestCutPathCountsCutPackets(t *testing.T) {
 	for cut, want := range map[uint64]string{0: "fault 2 cut path n1>n2", 1: ""} {
 		r := newRun().validator()
-		r.faults[1] = &faultRecord{modelEffects: modelEffects{overlay: link.CutPaths(n1ToN2)}}
+		r.faults[1] = &faultRecord{overlay: link.CutPaths(n1ToN2)}
 		r.checkCutCounters(map[string]history.Traffic{"n1>n2": {Cut: cut}})
 		expectDefects(t, fmt.Sprint(cut, " cut packets"), r, want)
 	}
@@ -174,7 +174,7 @@ func TestSuccessiveFaultsExplainAllTheirCounters(t *testing.T) {
 	} {
 		r := newRun().validator()
 		for n, s := range tc.faults {
-			r.faults[n] = &faultRecord{modelEffects: modelEffects{overlay: link.Matrix{n1ToN2: s}}}
+			r.faults[n] = &faultRecord{overlay: link.Matrix{n1ToN2: s}}
 		}
 		worst, touched := r.worstOverlays()
 		tc.counters.Packets = 1000

@@ -179,7 +179,7 @@ func highest[T any](all []T, height func(T) vg.Length) (most vg.Length) {
 
 // axisSizes returns the width of the plot's y axis, and the height of its x axis.
 func axisSizes(p *plot.Plot) vg.Point {
-	return p.DataCanvas(draw.Canvas{Rectangle: vg.Rectangle{Max: vg.Point{X: 1000, Y: 1000}}}).Min
+	return p.DataCanvas(draw.Canvas{Max: vg.Point{X: 1000, Y: 1000}}).Min
 }
 
 func (g *grid) rows() func(yield func([]fittedPanel) bool) {

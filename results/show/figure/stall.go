@@ -27,7 +27,7 @@ func (v *view) longestStall() *stallMark {
 	}
 	from := *k.StallFrom
 	ms := *k.Standstill.All
-	m := &stallMark{Span: canvas.Span{From: from, To: from + ms/1e3}, label: "longest stall " + human.Length(ms)}
+	m := &stallMark{From: from, To: from + ms/1e3, label: "longest stall " + human.Length(ms)}
 	m.open = m.To > v.end
 	if m.open {
 		m.label += ", past the load's end"

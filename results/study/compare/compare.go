@@ -136,11 +136,12 @@ type ErrNoResult struct {
 }
 
 func (e ErrNoResult) Error() string {
-	s := fmt.Sprintf("compare: %s has no conclusive run", e.Side)
+	var s strings.Builder
+	s.WriteString(fmt.Sprintf("compare: %s has no conclusive run", e.Side))
 	for _, l := range e.Left {
-		s += fmt.Sprintf("\n  %s: %s", l.Dir, l.Why)
+		s.WriteString(fmt.Sprintf("\n  %s: %s", l.Dir, l.Why))
 	}
-	return s
+	return s.String()
 }
 
 // checkDisjoint returns an error if a run is on both sides.

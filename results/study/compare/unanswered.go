@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/lib/stats"
@@ -92,11 +93,11 @@ func (c *Cell) unansweredRows() (rows []untestedRow) {
 
 // MarkLegends explains the marks of the medians.
 func (c *Comparison) MarkLegends() (sentences []string) {
-	var medians string
+	var medians strings.Builder
 	for _, cell := range c.Cells {
 		for _, r := range cell.shown() {
-			medians += r.medianText(0) + r.medianText(1)
+			medians.WriteString(r.medianText(0) + r.medianText(1))
 		}
 	}
-	return measure.Legends(medians)
+	return measure.Legends(medians.String())
 }

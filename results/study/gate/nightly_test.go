@@ -293,7 +293,7 @@ func (ny *nightly) record(s settings, cell *index.Cell, isTarget bool) (r archiv
 	o.Throughput.Offered = rate
 	o.Throughput.After = new(rate + v.backlog)
 	if cell.Args.Fault == "partial-partition" {
-		o.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Length: 1e4, Outages: [][2]float64{{10, 20}}}}}
+		o.Outages.Members = []results.Part{{Name: "n1", Length: 1e4, Outages: [][2]float64{{10, 20}}}}
 	}
 	if s.run != nil {
 		s.run(cell.Repeat, &r)

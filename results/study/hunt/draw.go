@@ -36,13 +36,14 @@ type Fault struct {
 
 // String returns the fault as --faults takes it. What its entry says itself stays so.
 func (f Fault) String() string {
-	s := f.Entry
+	var s strings.Builder
+	s.WriteString(f.Entry)
 	for _, kv := range [][2]string{{"at", f.At.String()}, {"for", f.For.String()}, {"target", f.Target}} {
 		if kv[1] != "" && !strings.Contains(f.Entry, " "+kv[0]+"=") {
-			s += " " + kv[0] + "=" + kv[1]
+			s.WriteString(" " + kv[0] + "=" + kv[1])
 		}
 	}
-	return s
+	return s.String()
 }
 
 // fixedOrDrawn returns the time that the fault's entry has for the key, or else the one that was drawn.

@@ -62,12 +62,13 @@ func (s *sheet) axesText() string {
 		}
 	}
 	text := strings.Join(parts, "; ")
-	selection := conditions.WithTypedTimelines(s.group.name)
+	var selection strings.Builder
+	selection.WriteString(conditions.WithTypedTimelines(s.group.name))
 	for _, name := range slices.Sorted(maps.Keys(s.Where)) {
-		selection += ", " + name + " " + s.Where[name].String()
+		selection.WriteString(", " + name + " " + s.Where[name].String())
 	}
-	if selection != "" {
-		text += ", for " + strings.TrimPrefix(selection, ", ")
+	if selection.String() != "" {
+		text += ", for " + strings.TrimPrefix(selection.String(), ", ")
 	}
 	title := []rune(text + ".")
 	if !unicode.IsDigit(title[1]) { // p99 keeps its case

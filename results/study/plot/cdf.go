@@ -366,7 +366,7 @@ func cdfPoints(s sample, isTail bool) (points plotter.XYs) {
 func rangeOfSamples(samples []sample, points plotter.XYs) []rangeStep {
 	steps := make([]rangeStep, len(points))
 	for i, p := range points {
-		step := rangeStep{Span: canvas.Span{From: p.X, To: math.Inf(1)}, runs: len(samples)}
+		step := rangeStep{From: p.X, To: math.Inf(1), runs: len(samples)}
 		step.lowest = p.Y // equal values give several points at one x, which the range must include
 		if i+1 < len(points) {
 			step.To = points[i+1].X

@@ -29,7 +29,7 @@ func leaderSpans(list []results.Leadership, end float64) (spans []leaderSpan) {
 		if l.Node == "" || l.At >= end {
 			continue
 		}
-		span := leaderSpan{Span: canvas.Span{From: max(l.At, 0), To: end}, node: l.Node, term: l.Term}
+		span := leaderSpan{From: max(l.At, 0), To: end, node: l.Node, term: l.Term}
 		if i+1 < len(list) {
 			span.To = min(list[i+1].At, end)
 		}

@@ -37,8 +37,8 @@ func (s *sheet) poolWindows(runs []compare.Run, m measure.Measure) (all []pooled
 	}
 	for i := range edges.Count() {
 		none := math.NaN()
-		w := pooledWindow{median: none}
-		w.rangeStep = rangeStep{Span: canvas.Span{From: edges[i], To: edges[i+1]}, lowest: none, highest: none}
+		w := pooledWindow{median: none,
+			From: edges[i], To: edges[i+1], lowest: none, highest: none}
 		var values []float64
 		for _, r := range runs {
 			if own := s.valuesOverTime(r, m); i < len(own) {

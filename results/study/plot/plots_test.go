@@ -172,8 +172,8 @@ func TestLinesEndWhereServiceDidNotRecover(t *testing.T) {
 		medians []float64
 		lines   int // from one value of x to the next
 	}{{[]float64{1, 2, 3}, 2}, {[]float64{1, math.Inf(1), 3}, 0}, {[]float64{1, 2, math.Inf(1), 3}, 1}} {
-		d := dots{style: style{color: colours[0], line: true}}
-		d.x = xScale{values: []string{"1", "2", "3", "4"}}
+		d := dots{color: colours[0], line: true,
+			x: xScale{values: []string{"1", "2", "3", "4"}}}
 		for i, m := range c.medians {
 			d.points = append(d.points, newPoint(d.x.values[i], exact(m)))
 		}

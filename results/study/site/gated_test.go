@@ -34,7 +34,7 @@ func twoNights(t *testing.T, changes ...index.Change) *archive.Index {
 		m := &archive.Matrix{Path: fmt.Sprint(night), Name: "nightly.yaml", Gated: "p50"}
 		m.Started = time.Date(2027, 1, night, 2, 17, 0, 0, time.UTC)
 		x.Matrices = append(x.Matrices, m)
-		for _, cell := range strings.Fields("a1 a2 b1 b2 c1 c2 d1 d2 e1 e2") {
+		for cell := range strings.FieldsSeq("a1 a2 b1 b2 c1 c2 d1 d2 e1 e2") {
 			x.Runs = append(x.Runs, &archive.Run{
 				Path: path.Join(m.Path, index.CellsDir, cell), Matrix: m.Path, Started: m.Started,
 				Seed: uint64(len(x.Runs)), Args: []string{"etcd", cell[:1]},

@@ -3,6 +3,7 @@ package site
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -55,8 +56,8 @@ func TestEveryPartOfASiteCanBeCleared(t *testing.T) {
 	if got, want := names[len(names)-1], "index.html"; got != want {
 		t.Errorf("got %s as the last entry, want %s", got, want)
 	}
-	for i := len(names) - 1; i >= 0; i-- {
-		require.NoError(t, os.RemoveAll(filepath.Join(out, names[i])))
+	for i, name := range slices.Backward(names) {
+		require.NoError(t, os.RemoveAll(filepath.Join(out, name)))
 		if err := CheckReplaceable(out); err != nil {
 			t.Errorf("without %q: got %v, want no error", names[i:], err)
 		}

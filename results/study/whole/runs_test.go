@@ -105,8 +105,8 @@ func simulate(t *testing.T, scene string) run {
 	require.NoError(t, err)
 	defer s.Close()
 	require.NoError(t, s.RunPlan())
-	r := run{scene: scene}
-	r.Summary = judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, s.Verdicts(t.Context()))
+	r := run{scene: scene,
+		Summary: judge.Of(p, results.PlanFile{Backend: results.Simulated}, &s.History, s.Verdicts(t.Context()))}
 	if len(r.Inconclusive) > 0 {
 		t.Fatalf("%s is inconclusive: %s", scene, r.Inconclusive)
 	}

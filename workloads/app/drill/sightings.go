@@ -55,7 +55,7 @@ func (r Result) sightings() (all []sighting) {
 }
 
 func newProblem(who, what, remedy string, lines ...report.AppProblemLine) report.AppProblem {
-	return report.AppProblem{Problem: apprecord.Problem{Instance: who, What: what, Remedy: remedy}, Lines: lines}
+	return report.AppProblem{Instance: who, What: what, Remedy: remedy, Lines: lines}
 }
 
 // lineAt returns a line at a time that counts from the run's epoch.

@@ -46,14 +46,15 @@ func (r *Report) Print(w io.Writer) {
 
 // String returns the problem's title, its timeline, its remedy and its command.
 func (p *Problem) String() string {
-	text := fmt.Sprintf("%s %s    in %s\n", p.Mark(), p.Title(), p.Where()) + p.Timeline()
+	var text strings.Builder
+	text.WriteString(fmt.Sprintf("%s %s    in %s\n", p.Mark(), p.Title(), p.Where()) + p.Timeline())
 	lines := [][2]string{{"keys", p.AllKeys()}, {"remedy", p.Remedy}, {"if intended", p.Ignore()}, {"repeat", p.Repeat}}
 	for _, line := range lines {
 		if line[1] != "" {
-			text += fmt.Sprintf("  %s: %s\n", line[0], line[1])
+			text.WriteString(fmt.Sprintf("  %s: %s\n", line[0], line[1]))
 		}
 	}
-	return text
+	return text.String()
 }
 
 // Timeline returns the lines, each indented by at least four spaces.

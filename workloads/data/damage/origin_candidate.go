@@ -2,6 +2,7 @@ package damage
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
 )
@@ -137,8 +138,8 @@ func (s *scan) commonPrefix(c *candidate, at, off, n int64) (int64, error) {
 // commonSuffix returns the length of the common suffix of the ranges that readBoth reads.
 func (s *scan) commonSuffix(c *candidate, at, off, n int64) (int64, error) {
 	got, want, err := s.readBoth(c, at, off, n)
-	for i := len(got) - 1; i >= 0; i-- {
-		if got[i] != want[i] {
+	for i, g := range slices.Backward(got) {
+		if g != want[i] {
 			return n - 1 - int64(i), err
 		}
 	}

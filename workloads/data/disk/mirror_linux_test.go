@@ -87,7 +87,7 @@ func (m *mirror) show(t *testing.T, dir string) string {
 	root, err := fusefs.NewLoopbackRoot(dir)
 	require.NoError(t, err)
 	at := t.TempDir()
-	o := &fusefs.Options{MountOptions: fuse.MountOptions{DirectMount: true}}
+	o := &fusefs.Options{DirectMount: true}
 	s, err := fusefs.Mount(at, &mirrored{root.(*fusefs.LoopbackNode), m}, o)
 	if err != nil {
 		testenv.Skip(t, "a mount through /dev/fuse: ", err)

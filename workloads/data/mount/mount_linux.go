@@ -77,21 +77,19 @@ func DoubleMaxProcs() { runtime.GOMAXPROCS(2 * runtime.GOMAXPROCS(0)) }
 func serve(at string, root fusefs.InodeEmbedder) (*fuse.Server, error) {
 	noCaching := time.Duration(0) // each node sets its own timeouts
 	s, err := fusefs.Mount(at, root, &fusefs.Options{
-		MountOptions: fuse.MountOptions{
-			FsName:            "reckon-data",
-			Name:              "reckon",
-			DirectMount:       true,
-			DisableSplice:     true,
-			MaxWrite:          maxWrite,
-			MaxBackground:     64,
-			AllowOther:        os.Geteuid() == 0,
-			Options:           []string{"default_permissions"},
-			ExtraCapabilities: fuse.CAP_EXPORT_SUPPORT,
-		},
-		ExternalNodeID:  true, // see registry
-		EntryTimeout:    &noCaching,
-		AttrTimeout:     &noCaching,
-		NullPermissions: true,
+		FsName:            "reckon-data",
+		Name:              "reckon",
+		DirectMount:       true,
+		DisableSplice:     true,
+		MaxWrite:          maxWrite,
+		MaxBackground:     64,
+		AllowOther:        os.Geteuid() == 0,
+		Options:           []string{"default_permissions"},
+		ExtraCapabilities: fuse.CAP_EXPORT_SUPPORT,
+		ExternalNodeID:    true, // see registry
+		EntryTimeout:      &noCaching,
+		AttrTimeout:       &noCaching,
+		NullPermissions:   true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("mount %s: %w", at, err)
@@ -135,12 +133,11 @@ func (f *folderDir) OnAdd(ctx context.Context) {
 		var ino uint64
 		switch {
 		case folder.View != nil:
-			d := &directory{node{viewEntry: viewEntry{
+			d := &directory{node{
 				view:  folder.View,
 				entry: tree.Root,
 				tree:  f.reg.trees[folder.View.Tree()],
-				reg:   f.reg,
-			}}}
+				reg:   f.reg}}
 			child = d
 			ino = d.ino(tree.Root)
 		case folder.Restore != nil:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"iter"
+	"strings"
 	"syscall"
 
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
@@ -222,11 +223,11 @@ func (f *file) Getxattr(_ context.Context, name string, dest []byte) (uint32, sy
 }
 
 func (f *file) Listxattr(_ context.Context, dest []byte) (uint32, syscall.Errno) {
-	var all string
+	var all strings.Builder
 	for name := range f.view.Attributes(f.entry).Xattrs {
-		all += name + "\x00"
+		all.WriteString(name + "\x00")
 	}
-	return copyXattr(dest, all)
+	return copyXattr(dest, all.String())
 }
 
 // copyXattr copies value to dest. If dest is too small, which is how a caller asks for the size, it returns

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/workloads/data/stream"
@@ -246,18 +247,18 @@ func (v *View) Target(e Entry) string {
 func (v *View) drawTarget(e Entry) string {
 	t := v.tree
 	u := t.linkKey.Sub(uint64(e.cohort.birth)).At(e.Number)
-	up := ""
+	var up strings.Builder
 	for d := e.Parent; d > 0; d = t.parent(d) {
-		up += "../"
+		up.WriteString("../")
 	}
 	first := t.cohorts[0]
 	if (u%4 == 0 && t.Directories > 0) || first.inodes == 0 {
-		return up + "./" + t.directoryPath(stream.DrawBelow(u, t.directoryCount()))
+		return up.String() + "./" + t.directoryPath(stream.DrawBelow(u, t.directoryCount()))
 	}
 	position, _ := t.links.namePositions(stream.DrawBelow(u, first.inodes))
 	slot := first.perm.From(t.links.rank(position))
 	target := t.fileEntry(first, slot, first.directoryOf(slot, t.directoryCount()))
-	return up + v.Path(target)
+	return up.String() + v.Path(target)
 }
 
 // Alive returns the first and the last generation of the tree in which the stream has a name.

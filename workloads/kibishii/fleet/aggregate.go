@@ -209,7 +209,7 @@ func (a *aggregator) addOperation(op string, value []byte) error {
 	}
 	limit := time.Duration(s.Timeout) * time.Second
 	a.ops[op] = &openOperation{
-		tally:        tally{cmd: s.Cmd, pass: s.PassNum, members: s.Members, results: map[string]bool{}, fences: a.fences},
+		cmd: s.Cmd, pass: s.PassNum, members: s.Members, results: map[string]bool{}, fences: a.fences,
 		initialValue: encode(s.standing()), dirty: true, limit: limit, deadline: a.startTime(s, time.Now()).Add(limit),
 	}
 	return nil

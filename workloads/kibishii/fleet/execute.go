@@ -97,7 +97,7 @@ func (o *operation) earlierResult() kibishii.Result {
 	if last := o.node.last; o.call() != "" && last.command == o.fingerprint() && last.lease == o.session.lease {
 		return last.result
 	}
-	return kibishii.Result{Cmd: o.Cmd, Outcome: kibishii.Outcome{Error: errRepeated.Error()}}
+	return kibishii.Result{Cmd: o.Cmd, Error: errRepeated.Error()}
 }
 
 // reject marks the operation as failed, because its command is invalid. It does so even if the operation has ended: an
@@ -283,7 +283,7 @@ func (a *activeWorker) runOperation(ctx context.Context, o *operation, deadline 
 	options.Progress = new(kibishii.Progress)
 	unlock, err := lockRoot(work, o.node.root, a.Lease)
 	if err != nil {
-		return o.putResult(work, kibishii.Result{Cmd: o.Cmd, Outcome: kibishii.Outcome{Error: err.Error()}})
+		return o.putResult(work, kibishii.Result{Cmd: o.Cmd, Error: err.Error()})
 	}
 	defer unlock()
 	// The first status also checks that the lease has outlived the wait for the lock.

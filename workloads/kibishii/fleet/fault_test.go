@@ -307,7 +307,7 @@ func TestUnansweredResultCounts(t *testing.T) {
 	s, err := Etcd{Endpoints: c.endpoints(), Dial: d.dial}.connect(t.Context())
 	require.NoError(t, err)
 	defer s.close()
-	o := &operation{Command: Command{OpID: "5"}, node: &node{name: "n1", key: "n1data"}, store: s}
+	o := &operation{OpID: "5", node: &node{name: "n1", key: "n1data"}, store: s}
 	for key, revision := range map[string]*int64{o.nodeKey(): &o.session.fence, runningPrefix + o.OpID: &o.createRevision} {
 		// By the node's own connection: one that turns deaf during its handshake never sends a request.
 		resp, err := s.client.Put(t.Context(), key, "1")

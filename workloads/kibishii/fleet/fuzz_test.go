@@ -31,13 +31,11 @@ func FuzzCommand(f *testing.F) {
 // aggregator come to the same about a result, and one that cannot be read is no success. Then the
 // operation's own key has any value, and the caller still tells what it may.
 func FuzzReport(f *testing.F) {
-	good := encode(report{Result: kibishii.Result{
-		Cmd: kibishii.CmdVerify, VerifyCounts: kibishii.VerifyCounts{VerifiedFiles: 40, VerifiedDirs: 4}, Outcome: kibishii.Outcome{Bytes: 655360, Completed: true},
-	}})
-	bad := encode(report{Retries: 2, Result: kibishii.Result{
-		Cmd: kibishii.CmdVerify, Outcome: kibishii.Outcome{Completed: true},
-		VerifyCounts: kibishii.VerifyCounts{CorruptedFiles: 1, Damage: []kibishii.Damage{{Path: "dir0/file1", What: "corrupt: block 7: sha1"}}},
-	}})
+	good := encode(report{
+		Cmd: kibishii.CmdVerify, VerifiedFiles: 40, VerifiedDirs: 4, Bytes: 655360, Completed: true})
+	bad := encode(report{Retries: 2,
+		Cmd: kibishii.CmdVerify, Completed: true,
+		CorruptedFiles: 1, Damage: []kibishii.Damage{{Path: "dir0/file1", What: "corrupt: block 7: sha1"}}})
 	f.Add([]byte(good), []byte(good), []byte(encode(Standing{NodesStarting: "2", NodesCompleted: "2", NodesSuccessful: "n1,n2", Status: Success})))
 	f.Add([]byte(good), []byte(bad), []byte(encode(Standing{NodesStarting: "2", NodesCompleted: "1", NodesSuccessful: "n1", NodesFailed: "n2", NodesLost: "n2", Status: Failed})))
 	f.Add([]byte(`{"completed":"yes"}`), []byte("null"), []byte(`{"nodesStarting":"-1","status":"success"}`))

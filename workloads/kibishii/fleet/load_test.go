@@ -112,7 +112,7 @@ func passesWithLeaderKill(c *cluster, n int) (cost traffic, took []float64) {
 			cost = c.traffic(leader)
 		}
 	}
-	command := Command{Cmd: kibishii.CmdGenerate, Timeout: 3 * time.Minute, Extensions: Extensions{RecordFleet: true}}
+	command := Command{Cmd: kibishii.CmdGenerate, Timeout: 3 * time.Minute, RecordFleet: true}
 	op, err := caller.GeneratePasses(c.t.Context(), command, benchmarkPasses, note)
 	note(op)
 	require.NoError(c.t, err, "pass %d on %d nodes", op.Spec.Pass, len(op.Nodes))
@@ -213,7 +213,7 @@ func TestWorkerFetchesTheListOfNodesOnlyIfItChanged(t *testing.T) {
 	}
 	run := func(cmd kibishii.Command, wantFetch bool, wantRecord string) {
 		t.Helper()
-		c.do(caller, Command{Cmd: cmd, Extensions: Extensions{RecordFleet: true}}, Success)
+		c.do(caller, Command{Cmd: cmd, RecordFleet: true}, Success)
 		got := tap.take()
 		assert.Equal(t, wantFetch, strings.Contains(got, rosterKey),
 			"%s: want a fetch of the roster: %v; it received %q", cmd, wantFetch, got)

@@ -211,7 +211,7 @@ func TestLostOperationEndsAtOnce(t *testing.T) {
 			}
 			ended.Wait()
 			c.awaitNodes(caller, 1)
-			c.do(caller, Command{Cmd: kibishii.CmdVerify, Extensions: Extensions{RollCall: true}}, Success)
+			c.do(caller, Command{Cmd: kibishii.CmdVerify, RollCall: true}, Success)
 		})
 	}
 }

@@ -38,7 +38,7 @@ func (c *Caller) awaitRecorded(ctx context.Context, command Command, waiting fun
 		// A registration may be that of a dead worker, for example in a restored etcd. Only an answer shows that a
 		// node is alive. Workers of earlier releases answer too: they verify a tree without files.
 		op, err := c.Do(ctx, Command{
-			OpID: spareOpID(), Cmd: kibishii.CmdVerify, Timeout: command.Timeout, Extensions: Extensions{RollCall: true},
+			OpID: spareOpID(), Cmd: kibishii.CmdVerify, Timeout: command.Timeout, RollCall: true,
 		})
 		if err != nil {
 			return err

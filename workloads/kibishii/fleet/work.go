@@ -37,7 +37,7 @@ func (a *activeWorker) work(ctx context.Context, o *operation, options kibishii.
 
 // emptyResult returns the result of an operation that ended without touching a file.
 func emptyResult() kibishii.Result {
-	return kibishii.Result{Outcome: kibishii.Outcome{Completed: true}}
+	return kibishii.Result{Completed: true}
 }
 
 // recheck verifies the tree of a node that was restarted, lost its lease or missed a pass. Otherwise the generate would

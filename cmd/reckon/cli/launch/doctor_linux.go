@@ -243,7 +243,7 @@ func tryHost() error {
 	}
 	defer a.Close()
 	return a.Do(func() error {
-		return netlink.LinkAdd(&netlink.Veth{LinkAttrs: netlink.LinkAttrs{Name: "probe0"}, PeerName: "probe1"})
+		return netlink.LinkAdd(&netlink.Veth{Name: "probe0", PeerName: "probe1"})
 	})
 }
 

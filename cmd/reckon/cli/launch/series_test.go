@@ -119,8 +119,8 @@ func TestExitOfASeries(t *testing.T) {
 	}{
 		{nil, 0},
 		{series.ErrInterrupted, 4},
-		{&series.Error{Why: "left no summary", Exit: series.Exit{Status: 1}}, cli.HarnessStatus},
-		{&series.Error{Why: "left no summary", Exit: series.Exit{Status: cli.UsageStatus}}, cli.UsageStatus},
+		{&series.Error{Why: "left no summary", Status: 1}, cli.HarnessStatus},
+		{&series.Error{Why: "left no summary", Status: cli.UsageStatus}, cli.UsageStatus},
 		{errors.New("no such run"), cli.UsageStatus},
 	} {
 		err := Series(&series.Series{Location: t.TempDir()}, func(context.Context) error { return tc.err })

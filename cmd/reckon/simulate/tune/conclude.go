@@ -7,6 +7,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
@@ -32,18 +33,20 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 		return err
 	}
 	rows := tableRows(all, confirmed, t.floor)
-	conclusion := "\n" + advice(all, t.floor, t.describeDisks())
+	var conclusion strings.Builder
+	conclusion.WriteString("\n" + advice(all, t.floor, t.describeDisks()))
 	for _, w := range warnings {
-		conclusion += "- " + w + "\n"
+		conclusion.WriteString("- " + w + "\n")
 	}
 	printTable(out, rows)
-	fmt.Fprint(out, cli.Fit(conclusion, cli.Columns(out)))
-	text := markdownTable(rows) + conclusion
+	fmt.Fprint(out, cli.Fit(conclusion.String(), cli.Columns(out)))
+	var text strings.Builder
+	text.WriteString(markdownTable(rows) + conclusion.String())
 	for _, warning := range t.planWarnings { // these and the notes were printed at the start
-		text += "\nWarning: " + human.MarkdownText(warning) + "\n"
+		text.WriteString("\nWarning: " + human.MarkdownText(warning) + "\n")
 	}
 	for _, note := range t.notes {
-		text += "\nNote: " + human.MarkdownText(note) + "\n"
+		text.WriteString("\nNote: " + human.MarkdownText(note) + "\n")
 	}
 	f := figure(all)
 	f.Notes = append(f.Notes, warnings...)
@@ -53,7 +56,7 @@ func (t *tuner) conclude(out, progress io.Writer) error {
 			return cli.HarnessError(err)
 		}
 	}
-	if err := results.WriteFile(filepath.Join(t.location, "tune.md"), []byte(text)); err != nil {
+	if err := results.WriteFile(filepath.Join(t.location, "tune.md"), []byte(text.String())); err != nil {
 		return cli.HarnessError(err)
 	}
 	fmt.Fprintf(out, "figure: %s\n", filepath.Join(t.location, "tune.png"))

@@ -29,7 +29,7 @@ func (l *Lab) startBridge(n int) {
 
 func (b *bridge) Attach(_ context.Context, ports []host.Port) error {
 	nl := b.hub.Netlink()
-	br := &netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: "bridge"}}
+	br := &netlink.Bridge{Name: "bridge"}
 	if err := nl.LinkAdd(br); err != nil {
 		return err
 	}

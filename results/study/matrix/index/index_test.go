@@ -32,10 +32,10 @@ func ran(v results.Status, ok int, ttr *float64) results.Summary {
 // parted returns a run whose second client and member were down, while the others were served.
 func parted() results.Summary {
 	s := ran(results.StatusValid, 100, new(0.0))
-	down := results.Part{Name: "c2", Gap: results.Gap{Length: 13280, At: [2]float64{4, 17.28}}}
-	s.Outages.Clients = []results.Part{{Name: "c1", Gap: results.Gap{Length: 30}}, down}
+	down := results.Part{Name: "c2", Length: 13280, At: [2]float64{4, 17.28}}
+	s.Outages.Clients = []results.Part{{Name: "c1", Length: 30}, down}
 	down.Name = "n2"
-	s.Outages.Members = []results.Part{{Name: "n1", Gap: results.Gap{Length: 30}}, down}
+	s.Outages.Members = []results.Part{{Name: "n1", Length: 30}, down}
 	s.Degradation = &results.Degradation{Degraded: new(10_000.0)}
 	s.Degradation.WithinSLO.During = &results.Share{WithinSLO: 2, Offered: 3, Ratio: 0.666667}
 	return s

@@ -181,7 +181,7 @@ func scoreboard(all []upgrade) string {
 		headings = append(headings, v.name)
 	}
 	table := human.NewMarkdownTable(headings...)
-	notes := ""
+	var notes strings.Builder
 	for len(all) > 0 {
 		versions, _, _ := strings.Cut(all[0].rowLabel(), " (")
 		row := all[0].rowLabel()
@@ -192,11 +192,11 @@ func scoreboard(all []upgrade) string {
 		scores := []string{row}
 		for i, runs := range cells {
 			scores = append(scores, scoreCell(runs))
-			notes += failureNotes(versions+", "+variants[i].name, runs)
+			notes.WriteString(failureNotes(versions+", "+variants[i].name, runs))
 		}
 		table.AddRow(scores...)
 	}
-	return table.String() + notes
+	return table.String() + notes.String()
 }
 
 // scoreCell returns a cell of the table.

@@ -14,8 +14,8 @@ import (
 // member alone.
 func TestScoreboard(t *testing.T) {
 	run := func(from, to string, column int, plant func(*results.Summary)) upgrade {
-		u := upgrade{from: from, to: to, column: column}
-		u.Verdict = results.StatusValid
+		u := upgrade{from: from, to: to, column: column,
+			Verdict: results.StatusValid}
 		u.Findings.Lost = &results.LostWrites{Of: 100}
 		u.Injections = []results.Injection{{Fault: "add-learner"}, {Fault: "upgrade", Planned: [2]float64{20, 22}}}
 		u.Findings.Outages = []results.Downtime{

@@ -69,7 +69,7 @@ func (r *reader) readScript(source word, env variables) (starts []start, ownText
 	s.setAllExport(allExportShebang.MatchString(source.text))
 	for _, v := range env {
 		s.exported[v.name] = true
-		s.add(v.name, &assignment{position: position{place: v.place, group: s.group}, text: v.text})
+		s.add(v.name, &assignment{place: v.place, group: s.group, text: v.text})
 	}
 	if r.mayNest(source.place) {
 		s.collectFile(source, position{}, true)

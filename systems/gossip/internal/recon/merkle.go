@@ -75,11 +75,11 @@ func (m *merkle) snapshot() *tree {
 func (m *merkle) View() View { return m.snapshot() }
 
 func (m *merkle) Opening(int) []byte {
-	return (&treeFinder{descent: descent[node]{todo: []node{{0, 0}}}}).Query()
+	return (&treeFinder{todo: []node{{0, 0}}}).Query()
 }
 
 func (m *merkle) Find(int) Finder {
-	return &treeFinder{local: m.snapshot(), descent: descent[node]{todo: []node{{0, 0}}}}
+	return &treeFinder{local: m.snapshot(), todo: []node{{0, 0}}}
 }
 
 // node is the place of a digest.

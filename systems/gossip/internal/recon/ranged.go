@@ -24,7 +24,7 @@ func (r *rangeIndex) Remove(id uint64) { delete(r.ids, id) }
 func (r *rangeIndex) View() View       { return rangeView(sortedIDs(r.ids)) }
 
 func (r *rangeIndex) Opening(int) []byte {
-	return (&rangeFinder{descent: descent[span]{todo: []span{{0, 1<<64 - 1}}}}).Query()
+	return (&rangeFinder{todo: []span{{0, 1<<64 - 1}}}).Query()
 }
 
 func (r *rangeIndex) Find(int) Finder {
