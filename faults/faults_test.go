@@ -311,8 +311,7 @@ func TestNodesAreHeldAtOnce(t *testing.T) {
 		require.NoError(t, err)
 		g := &gripper{cluster: &cluster{names: x.setting.Nodes}}
 		in, err := all[0].Inject(t.Context(), g)
-		if err != nil || len(g.held) != 1 || len(g.held[0]) != want {
-			t.Errorf("%s holds %v, %v", name, g.held, err)
+		if !assert.NoError(t, err, name) || !assert.Len(t, g.held, 1, name) || !assert.Len(t, g.held[0], want, name) {
 			continue
 		}
 		err = in.Heal(t.Context())

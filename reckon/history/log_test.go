@@ -78,9 +78,10 @@ func TestWords(t *testing.T) {
 		require.Equal(t, uint32(i+1), got, "i %d", i)
 		require.True(t, known, "i %d", i)
 	}
-	if n, known := w.find("none"); known || w.intern("") != 0 || w.lookup(0) != "" {
-		t.Errorf("a word that was not added is number %d", n)
-	}
+	_, isKnown := w.find("none")
+	assert.False(t, isKnown, "a word that was not added")
+	assert.Zero(t, w.intern(""))
+	assert.Empty(t, w.lookup(0))
 }
 
 // What a row says is as the operation has it.

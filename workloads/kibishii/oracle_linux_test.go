@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/moby/sys/reexec"
+	"github.com/stretchr/testify/require"
 )
 
 func TestMain(m *testing.M) {
@@ -112,9 +113,10 @@ func (t *testTree) generate(s Spec, o Options) Result {
 	r, err := Generate(t.Context(), t.root, s, o)
 	t.must(err)
 	size := s.Size()
-	if !r.Success() || r.GeneratedFiles != size.Files || r.GeneratedDirs != size.Dirs || r.Bytes != size.Bytes {
-		t.Fatalf("generate %+v: %+v", s, r)
-	}
+	require.True(t, r.Success(), "generate %+v: %+v", s, r)
+	require.Equal(t, size.Files, r.GeneratedFiles, "%+v", s)
+	require.Equal(t, size.Dirs, r.GeneratedDirs, "%+v", s)
+	require.Equal(t, size.Bytes, r.Bytes, "%+v", s)
 	return r
 }
 
@@ -157,8 +159,11 @@ func (t *testTree) failIn(ctx context.Context, cmd Command, s Spec, o Options) R
 		f = Verify
 	}
 	r, err := f(ctx, t.root, s, o)
-	if err == nil || r.Error != err.Error() || r.ErrorStackTrace == "" || r.Success() || !r.Completed || r.CompletedTime == "" {
-		t.Fatalf("%s %+v: error %v, result %+v", cmd, s, err, r)
-	}
+	run := fmt.Sprintf("%s %+v", cmd, s)
+	require.EqualError(t, err, r.Error, run)
+	require.NotEmpty(t, r.ErrorStackTrace, run)
+	require.False(t, r.Success(), run)
+	require.True(t, r.Completed, run)
+	require.NotEmpty(t, r.CompletedTime, run)
 	return r
 }

@@ -103,7 +103,8 @@ func TestTheManualsCommandsTakeTheirFlags(t *testing.T) {
 			}
 			cmd, _, err := root.Find(args)
 			name, _, _ := strings.Cut(args[0], "@")
-			if err != nil || cmd == root && !kinds[name] {
+			isKnown := err == nil && (cmd != root || kinds[name])
+			if !isKnown {
 				t.Errorf("%s: reckon %s: no such command or system", path, m[1])
 				continue
 			}

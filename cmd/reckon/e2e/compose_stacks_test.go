@@ -93,9 +93,8 @@ func (s stack) wantServed(flags ...string) (output string, summary results.Summa
 	s.Helper()
 	output, status := s.run(flags...)
 	text, _ := os.ReadFile(s.home + "/run/summary.json") // decoding fails without it
-	if err := json.Unmarshal(text, &summary); err != nil || (status != 0 && status != cli.HarnessStatus) {
-		s.Fatalf("status %d, %v:\n%s", status, err, output)
-	}
+	require.NoError(s, json.Unmarshal(text, &summary), output)
+	require.Contains(s, []int{0, cli.HarnessStatus}, status, output)
 	for _, c := range summary.Checks {
 		if c.Name == apprecord.CheckName && c.Verdict == check.Valid {
 			return output, summary

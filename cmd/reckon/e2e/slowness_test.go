@@ -19,7 +19,7 @@ func slowness(tb interface{ Fatalf(string, ...any) }) int {
 		return 1
 	}
 	n, err := strconv.Atoi(given)
-	if err != nil || n < 1 || n > 100 {
+	if isValid := err == nil && n >= 1 && n <= 100; !isValid {
 		tb.Fatalf("RECKON_TEST_SLOWNESS=%s: must be a whole number from 1 to 100", given)
 	}
 	return n

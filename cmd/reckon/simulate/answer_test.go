@@ -126,9 +126,9 @@ func TestCallersStuckOnOneMember(t *testing.T) {
 	}
 	stuck := 0
 	for _, d := range s.Findings.Outages {
-		if d.Through != "" && (d.Through != s.Leaders.List[0].Node || d.From < *s.FaultFrom+1) {
-			t.Errorf("%+v: %s", d, s.Answer)
-		} else if d.Through != "" {
+		if d.Through != "" {
+			assert.Equal(t, s.Leaders.List[0].Node, d.Through, s.Answer)
+			assert.GreaterOrEqual(t, d.From, *s.FaultFrom+1, s.Answer)
 			stuck++
 		}
 	}

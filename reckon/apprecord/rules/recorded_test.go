@@ -41,7 +41,7 @@ func findingsOf(t *testing.T, record []byte) (all []apprecord.Finding) {
 	_, events, err := Replay(bytes.NewReader(record))
 	require.NoError(t, err)
 	for _, e := range events {
-		if e.Step == apprecord.Absent || e.Step == apprecord.Stalled || e.Step == apprecord.RecoveredLate {
+		if slices.Contains([]history.Step{apprecord.Absent, apprecord.Stalled, apprecord.RecoveredLate}, e.Step) {
 			t.Errorf("the run is inconclusive: %s %s", e.Step, e.Detail)
 		} else if slices.Contains(apprecord.Rules(), apprecord.Rule(e.Subject)) {
 			all = append(all, apprecord.FindingOf(e))

@@ -180,9 +180,9 @@ func BenchmarkRead(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				t, err := Read(content)
-				if err != nil || t.Numbers(t.Rows, func(int) bool { return false }) != nil || len(t.Rows) != lines {
-					b.Fatal(err)
-				}
+				require.NoError(b, err)
+				require.NoError(b, t.Numbers(t.Rows, func(int) bool { return false }))
+				require.Len(b, t.Rows, lines)
 			}
 		})
 	}

@@ -255,9 +255,9 @@ func TestZoomingAndHiding(t *testing.T) {
 			t.Errorf("%s: the fault began at %.1f, and its shade begins at %.1f", figure, x, edge)
 		}
 		ticks := pagetest.Get[[]string](p, fmt.Sprintf(`[...document.querySelectorAll("#figure-%s svg.wide [data-tick] text")].map(t => t.textContent)`, figure))
-		if !slices.Equal(ticks, []string{"9", "10", "11", "12", "13"}) && !slices.Equal(ticks, []string{"10", "11", "12"}) && !slices.Equal(ticks, []string{"9", "10", "11", "12"}) {
-			assert.Equal(t, []string{"10", "11", "12", "13"}, ticks, figure)
-		}
+		assert.Contains(t, [][]string{
+			{"9", "10", "11", "12", "13"}, {"10", "11", "12"}, {"9", "10", "11", "12"}, {"10", "11", "12", "13"},
+		}, ticks, figure)
 	}
 	if *pictures != "" {
 		p.Picture(filepath.Join(*pictures, "zoomed.png"))

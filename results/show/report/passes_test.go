@@ -36,9 +36,9 @@ func TestPasses(t *testing.T) {
 	if assert.NotNil(t, b, "before") {
 		assert.Equal(t, results.PassTime{N: 3, P50: 300, Max: 400}, *b, "before")
 	}
-	if d := k.Time.During; d == nil || *d != (results.PassTime{N: 1, P50: 1500, Max: 1500}) || *k.Standstill.During != 4900 || *k.Standstill.All != 4900 {
-		t.Errorf("during: %+v, stood still %v", d, *k.Standstill.During)
-	}
+	assert.Equal(t, &results.PassTime{N: 1, P50: 1500, Max: 1500}, k.Time.During)
+	assert.Equal(t, new(4900.0), k.Standstill.During)
+	assert.Equal(t, new(4900.0), k.Standstill.All)
 	wantReasons := []results.PassReason{
 		{Outcome: "failed", Why: "lost the lease: c2", Passes: 1, From: 12, Ended: 17.05},
 		{Outcome: "incomplete", Why: "its end was not observed", Passes: 1, From: 25, Ended: 29.05},

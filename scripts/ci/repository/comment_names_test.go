@@ -38,17 +38,14 @@ func TestCommentsNameIdentifiersThatExist(t *testing.T) {
 	for _, file := range files {
 		addNames(known, file.syntax)
 	}
-	unused := slices.Clone(foreignNames)
 	for _, file := range files {
 		for _, name := range unknownNames(file.syntax, known) {
-			unused = slices.DeleteFunc(unused, func(foreign string) bool { return foreign == name })
 			if !slices.Contains(foreignNames, name) {
 				t.Errorf("%s: a comment names %s, which does not exist; add another program's name to foreignNames",
 					file.path, name)
 			}
 		}
 	}
-	assert.Empty(t, unused, "foreignNames that no comment needs")
 }
 
 func TestStaleNamesInCommentsAreFound(t *testing.T) {

@@ -128,10 +128,10 @@ type servers struct {
 	all map[string]*server
 }
 
-func (x *servers) at(target string) (*server, error) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	if s := x.all[target]; s != nil {
+func (ss *servers) at(target string) (*server, error) {
+	ss.mu.Lock()
+	defer ss.mu.Unlock()
+	if s := ss.all[target]; s != nil {
 		return s, nil
 	}
 	host, port, err := net.SplitHostPort(target)
@@ -148,11 +148,11 @@ func (x *servers) at(target string) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if x.all == nil {
-		x.all = map[string]*server{}
+	if ss.all == nil {
+		ss.all = map[string]*server{}
 	}
-	x.all[target] = &server{target: target, pool: pool, asks: asks}
-	return x.all[target], nil
+	ss.all[target] = &server{target: target, pool: pool, asks: asks}
+	return ss.all[target], nil
 }
 
 // newPool returns a pool whose statements are never cancelled. The library sends a cancel request for a statement that
@@ -178,11 +178,11 @@ func newPool(connect string) (*pgxpool.Pool, error) {
 
 // primary returns the server that became the primary last: one that was paused may not know yet that it is
 // none any more.
-func (x *servers) primary() (found *server) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+func (ss *servers) primary() (found *server) {
+	ss.mu.Lock()
+	defer ss.mu.Unlock()
 	var newest int64
-	for _, s := range x.all {
+	for _, s := range ss.all {
 		if since := s.since.Load(); since > newest && !s.silent.Load() {
 			found, newest = s, since
 		}
@@ -192,8 +192,8 @@ func (x *servers) primary() (found *server) {
 
 // through carries the operation out at the server itself if it is the primary, and otherwise at the one
 // from which it replicates.
-func (x *servers) through(ctx context.Context, target string, op program.Op) (*string, error) {
-	s, err := x.at(target)
+func (ss *servers) through(ctx context.Context, target string, op program.Op) (*string, error) {
+	s, err := ss.at(target)
 	if err != nil {
 		return nil, program.NoEffect(err)
 	}

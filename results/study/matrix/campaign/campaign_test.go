@@ -86,9 +86,11 @@ func TestCrashAndRetry(t *testing.T) {
 	assert.Contains(t, o.Reason, "panic", "the crash: %+v", o)
 	assert.Len(t, o.Attempts, 1, "the crash: %+v", o)
 	assert.Equal(t, 2, s.tried[first.Name], "the crash: %+v", o)
-	if o := second.Outcome; o.Verdict != results.StatusValid || len(o.Attempts) != 1 || o.Attempts[0].Verdict != results.StatusInconclusive {
-		t.Errorf("the retry: %+v", o)
-	} else if _, err := os.Stat(d.Path(o.Attempts[0].Dir, "summary.json")); err != nil {
+	retried := second.Outcome
+	assert.Equal(t, results.StatusValid, retried.Verdict)
+	require.Len(t, retried.Attempts, 1)
+	assert.Equal(t, results.StatusInconclusive, retried.Attempts[0].Verdict)
+	if _, err := os.Stat(d.Path(retried.Attempts[0].Dir, "summary.json")); err != nil {
 		t.Errorf("the earlier attempt was not kept: %v", err)
 	}
 	x := d.Index

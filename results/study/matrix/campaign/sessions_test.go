@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -129,9 +128,9 @@ func (s *randomStudy) check(d *Dir) {
 			continue
 		}
 		run := d.readPlan(c.Name)
-		if run == nil || run.Seed != c.Seed || !slices.Equal(run.Flags["rate"], c.Flags["rate"]) {
-			s.Fatalf("%s has the run of another cell, or none", c.Name)
-		}
+		require.NotNil(s, run, c.Name)
+		require.Equal(s, c.Seed, run.Seed, c.Name)
+		require.Equal(s, c.Flags["rate"], run.Flags["rate"], c.Name)
 		roundTrip, err := os.ReadFile(d.Path(index.CellsDir, c.Name, markerFile))
 		require.NoError(s, err)
 		runsByRoundTrip[string(roundTrip)]++
@@ -146,8 +145,9 @@ func (s *randomStudy) check(d *Dir) {
 	}
 	outdated := finished - runsByRoundTrip[fmt.Sprint(s.roundTrip)]
 	warning := fmt.Sprintf("regions.csv has changed, and the matrix keeps %d run", outdated)
-	if strings.Count(notes, "has changed") != min(outdated, 1) || (outdated > 0 && !strings.Contains(notes, warning)) {
-		s.Fatalf("%d runs had another input, but the notes are %q", outdated, notes)
+	require.Equal(s, min(outdated, 1), strings.Count(notes, "has changed"), notes)
+	if outdated > 0 {
+		require.Contains(s, notes, warning)
 	}
 }
 

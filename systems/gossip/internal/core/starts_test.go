@@ -45,8 +45,10 @@ func TestSeenKeepsTheFurthestOfTheLastStarts(t *testing.T) {
 		t.Errorf("saved %v, want %v", saved, want)
 	}
 	s.Save(func(uint64, start) { t.Error("saved twice") })
-	if got := s.Of(1); len(got) != maxStartsKept || got[0].ID != 3 || got[2] != (start{5, 5, 12}) {
-		t.Errorf("got %v", got)
+	kept := s.Of(1)
+	if assert.Len(t, kept, maxStartsKept) {
+		assert.Equal(t, uint64(3), kept[0].ID)
+		assert.Equal(t, start{5, 5, 12}, kept[2])
 	}
 	b := appendStarts(nil, []uint64{1, 2, 3}, s.Of)
 	r := codec.NewReader(b)
