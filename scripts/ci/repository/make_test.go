@@ -121,6 +121,7 @@ func missingInTests(t *testing.T, module, arguments string) (missing []string) {
 			if !slices.ContainsFunc(testFunction.FindAllStringSubmatch(source, -1), isSelected) {
 				missing = append(missing, top)
 			}
+		case arg == "-update" && strings.Contains(source, `/testenv/golden"`): // which declares the flag
 		case strings.HasPrefix(arg, "-") && !isGos && !strings.Contains(source, `("`+name+`", `):
 			missing = append(missing, "-"+name)
 		}
