@@ -21,7 +21,7 @@ func init() {
 		Group:   reckon.CrashFaults,
 		Traits:  reckon.ProcessOnly | reckon.RandomTarget,
 		Doc: "--kill-n random nodes are killed (SIGKILL) when the load starts, and stay dead until it ends. " +
-			"The target follower spares the leader, and any other target is among the killed",
+			"With --fault-target follower, only followers are killed. Any other target is one of the killed nodes",
 		Source: "crash faults at and beyond the minority that a quorum tolerates",
 		New: func(fs *pflag.FlagSet) reckon.Fault {
 			f := &killN{}

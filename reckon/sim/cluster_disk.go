@@ -39,7 +39,7 @@ func (c *Cluster) injectDiskFault(n *node.Node, t reckon.DiskFault) (activeFault
 	case reckon.DiskRot:
 		return c.ofLog(n, "rot", "a bit of %s is wrong")
 	}
-	return activeFault{}, errors.New("simulated disks cannot suffer that")
+	return activeFault{}, errors.New("simulated disks do not support this fault")
 }
 
 // ofDisk calls a fault hook of the node's disk.

@@ -58,7 +58,7 @@ func (c *Cluster) applyHold(n *node.Node, h reckon.NodeFault) (activeFault, erro
 		apart, err := c.Clone(n)
 		return activeFault{apart, "another host starts on a copy of its disk", []string{n.Name + " twin"}}, err
 	}
-	return activeFault{}, errors.New("simulated nodes cannot suffer that")
+	return activeFault{}, errors.New("simulated nodes do not support this fault")
 }
 
 // Inject injects the node fault, and records that as a hold.

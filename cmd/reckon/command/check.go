@@ -27,7 +27,7 @@ func newCheck() *cobra.Command {
 	var external historyCheck
 	var recorded recordCheck
 	c := &cobra.Command{
-		Use: "check DIR", Short: "Check a recorded run again; its verdict is the exit status", GroupID: groupRecords,
+		Use: "check DIR", Short: "Check a recorded run again; its verdict is the exit status", GroupID: groupRead,
 		Long: "Check a recorded run again; its verdict is the exit status.\n\n" +
 			"The run keeps its thresholds. --threshold tries others in their place, and stores nothing.\n" +
 			"Only the first check of a run with --record-only stores them.\n\n" +

@@ -10,6 +10,7 @@ import (
 	"github.com/reckon-bench/reckon/cmd/reckon/cli"
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/shell"
 	"github.com/reckon-bench/reckon/reckon/check"
+	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/reckon/sim"
 	"github.com/reckon-bench/reckon/reckon/sim/loop"
 	"github.com/reckon-bench/reckon/results"
@@ -75,7 +76,7 @@ func inspect(s subject, point string, out io.Writer) error {
 	d.prompt = d.shell.Prompt(nil)
 	d.prompt.Commands = append(d.commands(), d.prompt.Commands...)
 	d.prompt.AtHost, d.prompt.Complete = d.atHost, d.complete(d.prompt.Complete)
-	d.prompt.HostDoc = "a fault hook of that host: n1 disk slow 100 (faces lists them)"
+	d.prompt.HostDoc = "a fault hook of that host: n1 disk slow 100 (hooks lists them)"
 	defer d.prompt.Close()
 	for {
 		err := d.play()
@@ -186,7 +187,8 @@ func (d *debugger) outcome(err error) error {
 		return nil
 	}
 	if len(d.typed) > 0 {
-		fmt.Fprintf(d.out, "note: %d lines at the prompt changed the run, so what it comes to is not the store's doing alone\n", len(d.typed))
+		fmt.Fprintf(d.out, "note: %s at the prompt changed the run, so the store alone did not decide its result\n",
+			human.CountOf(len(d.typed), "line"))
 	}
 	var wrong []check.Result
 	for _, r := range d.subject.checks(d.cluster) {
@@ -197,6 +199,9 @@ func (d *debugger) outcome(err error) error {
 	switch {
 	case err != nil:
 		fmt.Fprintf(d.out, "invalid: %v\n", err)
+	case len(wrong) > 0 && len(d.typed) > 0 && wrong[0].Kind == check.KindRecovers:
+		// The check's own text assumes that every fault was healed.
+		fmt.Fprintf(d.out, "not recovered, perhaps because of those lines: %s\n", check.WhyNotRecovered(&d.cluster.History))
 	case len(wrong) > 0:
 		fmt.Fprintf(d.out, "invalid: %v\n", wrong[0])
 	default:

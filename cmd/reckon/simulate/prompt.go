@@ -40,8 +40,8 @@ func (d *debugger) commands() []cli.PromptCommand {
 		{Name: "state", Doc: "every node, disk, path and client", Run: func(context.Context, []string) error { d.cluster.Describe(d.out); return nil }},
 		{Name: "flight", Doc: "the messages that are under way, or kept", Run: d.flight},
 		{Name: "log", Args: "NODE [LINES]", Doc: "the last lines of what its program logged", Least: 1, Most: 2, Run: d.log},
-		{Name: "faces", Doc: "all fault hooks (faces), each called as SUBJECT FACE ARGUMENTS", Run: d.listHooks},
-		{Name: "eval", Args: "SUBJECT FACE ARGUMENTS...", Doc: "call a fault hook; eval may be left out", Least: 1, Most: cli.Rest, Run: func(_ context.Context, args []string) error { return d.eval(args[0]) }},
+		{Name: "hooks", Doc: "all fault hooks, each called as SUBJECT HOOK ARGUMENTS", Run: d.listHooks},
+		{Name: "eval", Args: "SUBJECT HOOK ARGUMENTS...", Doc: "call a fault hook; eval may be left out", Least: 1, Most: cli.Rest, Run: func(_ context.Context, args []string) error { return d.eval(args[0]) }},
 		{Name: "undo", Args: "[NUMBER]", Doc: "undo the last call of a fault hook, or that one; calls lists them", Most: 1, Run: d.undo},
 		{Name: "calls", Doc: "the calls of fault hooks that are in effect", Run: d.listCalls},
 		{Name: "save", Args: "DIRECTORY", Doc: "leave what is recorded so far, and how to come back here, for somebody else", Least: 1, Most: 1, Run: d.save},
@@ -55,7 +55,7 @@ func never(loop.Event) bool { return false }
 func acts(line string) bool {
 	word, _, _ := strings.Cut(strings.TrimSpace(line), " ")
 	return !slices.Contains([]string{
-		"", "#", "state", "flight", "log", "faces", "calls", "save", "status", "nodes", "links", "help", "ready",
+		"", "#", "state", "flight", "log", "hooks", "calls", "save", "status", "nodes", "links", "help", "ready",
 	}, word)
 }
 

@@ -58,7 +58,9 @@ with the command that repeats it; with --runs 1 so is all that was drawn.`,
 	fs.Uint64Var(&t.Seed, "seed", 0, "the first of them")
 	fs.BoolVar(&t.stop, "break", false, "stop at the first seed that fails")
 	flags.CountVar(fs, &t.Nodes, "nodes", 9, "members (default: 3 or 5 are drawn)")
-	flags.CountVar(fs, &t.Injections, "strikes", 1000, "faults in a run (default: 4 to 24 are drawn)")
+	flags.CountVar(fs, &t.Injections, "injections", 1000, "faults in a run; also --strikes (default: 4 to 24 are drawn)")
+	fs.Var(fs.Lookup("injections").Value, "strikes", "the same as --injections")
+	fs.Lookup("strikes").Hidden = true
 	flags.SecondsVar(fs, &t.Duration, "duration", defaultDuration, "how long the load lasts")
 	fs.Float64Var(&t.Rate, "rate", defaultRate, "operations a second")
 	fs.StringSliceVar(&t.kinds, "kinds", nil, "kinds of fault to draw from; one named twice is drawn twice as often (default: all but twin and swap-disks, which no store survives)")
@@ -248,7 +250,7 @@ func (t *trials) command(seed, digest uint64) string {
 		c += fmt.Sprintf(" --nodes %d", t.Nodes)
 	}
 	if t.Injections > 0 {
-		c += fmt.Sprintf(" --strikes %d", t.Injections)
+		c += fmt.Sprintf(" --injections %d", t.Injections)
 	}
 	if len(t.kinds) > 0 {
 		c += " --kinds " + strings.Join(t.kinds, ",")

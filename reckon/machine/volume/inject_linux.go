@@ -31,7 +31,7 @@ func (v *Volume) Inject(
 	t reckon.DiskFault, stop func() error,
 ) (end func() (seen string, err error), seen string, err error) {
 	if v == nil || (v.server == nil && t.Needs() == reckon.DiskBlock) {
-		return nil, "", fmt.Errorf("%v: it has no disk that can suffer that (--disk %s)", t, t.Needs())
+		return nil, "", fmt.Errorf("%v: its disk does not support this fault (--disk %s)", t, t.Needs())
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()

@@ -92,7 +92,7 @@ func (t *Testbed) Inject(p cluster.Process, h reckon.NodeFault) (end func() (str
 	case reckon.Starved:
 		return t.starve(p, h.Only)
 	}
-	return nil, "", errors.New("only simulated nodes can suffer it")
+	return nil, "", errors.New("only simulated nodes support this fault")
 }
 
 // starve applies resource limits to the process. With a memory or I/O limit, the process is restarted in its control

@@ -68,7 +68,7 @@ func TestReadRefuses(t *testing.T) {
 		good + "operations: [{at: 0s, through: n4, do: read 3}]":                 "no member n4",
 		"seed: -1\n":                                            "line 1",
 		strings.Replace(good, "3", "12", 1):                     "members 12",
-		good + "timeline: [{do: n1 explode}]":                   `unknown face "explode"`,
+		good + "timeline: [{do: n1 explode}]":                   `unknown fault hook "explode"`,
 		good + "timeline: [{do: n1 disk slo 3}]":                `did you mean "disk slow"?`,
 		good + "timeline: [{do: n1 disk slow}]":                 "want n1 disk slow FACTOR",
 		good + "timeline: [{at: 1s}]":                           `want exactly one of the keys "do" and "want"`,

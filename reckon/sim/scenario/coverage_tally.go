@@ -93,8 +93,9 @@ func (t *CoverageTally) Print(out io.Writer) {
 			row(kind, t.Of(CoverageSent, kind), t.Of(CoverageLost, kind), t.Of(CoverageTwice, kind))
 		}
 	}
+	titles := map[CoverageGroup]string{CoverageStep: "raft's steps", CoverageInjection: "faults"}
 	for _, g := range []CoverageGroup{CoverageStep, CoverageInjection} {
-		fmt.Fprintf(w, "  %-40s\ttimes\tseeds\t\n", map[CoverageGroup]string{CoverageStep: "raft's steps", CoverageInjection: "strikes"}[g])
+		fmt.Fprintf(w, "  %-40s\ttimes\tseeds\t\n", titles[g])
 		for _, name := range t.all(g) {
 			if r := t.Of(g, name); r.Runs > 0 {
 				row(name, r)

@@ -73,7 +73,7 @@ type Call struct {
 func ParseCall(text string) (Call, error) {
 	words := strings.Fields(text)
 	if len(words) < 2 {
-		return Call{}, fmt.Errorf("%q: want SUBJECT FACE ARGUMENTS, such as n2 disk slow 100", text)
+		return Call{}, fmt.Errorf("%q: want SUBJECT HOOK ARGUMENTS, such as n2 disk slow 100", text)
 	}
 	who, err := parseSubject(words[0])
 	if err != nil {
@@ -107,7 +107,7 @@ func find(words []string, paths bool) (f Hook, args []string, err error) {
 	if slices.ContainsFunc(known, func(k string) bool { return strings.HasPrefix(k, given+" ") }) && len(words) > 1 {
 		given += " " + words[1]
 	}
-	return f, nil, flags.Suggest("face", given, known)
+	return f, nil, flags.Suggest("fault hook", given, known)
 }
 
 func (c Call) String() string { return c.text }

@@ -123,8 +123,8 @@ func TestPathsAndRoles(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"n1": "want SUBJECT FACE", "n1 expode": `unknown face "expode"`, "n1 disk slo 3": `did you mean "disk slow"?`, "n1 disk slow fast": "must be a number",
-		"rest kill": "want a host", "n1>n2 kill": `unknown face "kill"`, "n1 power-cut some": "unknown rest", "n1>n2 false lies": "unknown message",
+		"n1": "want SUBJECT HOOK", "n1 expode": `unknown fault hook "expode"`, "n1 disk slo 3": `did you mean "disk slow"?`, "n1 disk slow fast": "must be a number",
+		"rest kill": "want a host", "n1>n2 kill": `unknown fault hook "kill"`, "n1 power-cut some": "unknown rest", "n1>n2 false lies": "unknown message",
 		"n1 clock skew 3": "must be a time", "n1 kill now": "takes no argument", "n1>n2 shape loss": "want PART=VALUE",
 	} {
 		_, err := world.ParseCall(text)
@@ -164,5 +164,5 @@ func TestTheDocumentListsAllHooks(t *testing.T) {
 	for _, f := range world.Hooks() {
 		table.AddRow(human.MarkdownCode(strings.TrimSpace(f.Name+" "+f.Args)), human.MarkdownCode(f.Example), f.Doc)
 	}
-	golden.CheckPart(t, "../testdata/README.md", "<!-- faces -->\n", "<!-- faces end -->\n", table.String())
+	golden.CheckPart(t, "../testdata/README.md", "<!-- hooks -->\n", "<!-- hooks end -->\n", table.String())
 }

@@ -158,18 +158,19 @@ var operations = []Measure{
 	}},
 	{
 		Name: "ended leases", Printed: "lost leases", Doc: "leases that expired while their clients renewed them",
+		anyRun: true, needs: "the workload lease",
 		of: func(o Outcome) (float64, int) {
-			if o.Leases == nil {
+			if o.Leases == nil || o.Ops.Offered == 0 {
 				return math.NaN(), 0
 			}
 			return float64(o.Leases.N), 0
 		},
 	},
 	{
-		Name: "lapsed leases", kind: kindTimeoutCount,
+		Name: "lapsed leases", kind: kindTimeoutCount, anyRun: true, needs: "the workload lease",
 		Doc: "further leases, which expired after their last keep-alives got no answer",
 		of: func(o Outcome) (float64, int) {
-			if o.Leases == nil || o.Leases.Lapsed == nil {
+			if o.Leases == nil || o.Leases.Lapsed == nil || o.Ops.Offered == 0 {
 				return math.NaN(), 0
 			}
 			return float64(*o.Leases.Lapsed), 0

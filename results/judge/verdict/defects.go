@@ -155,6 +155,11 @@ func (r reading) processExited() bool {
 	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Ended })
 }
 
+// endedByInvariant reports whether the simulator ended the run at a violated invariant.
+func (r reading) endedByInvariant() bool {
+	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Violated })
+}
+
 // injectionDefects returns a defect for each fault that was not injected, verified and healed as planned. Once the
 // store has refused a step, the rest of the plan cannot be expected to work.
 func (r reading) injectionDefects(s *results.Summary) []defect {
@@ -172,6 +177,8 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 			d = append(d, defect{why: name + " failed: " + k.Missed, unhealed: k.InEffect != nil})
 		case k.Marked: // only the user can observe a marked fault
 		case endedEarly: // which explains the cases below
+		case k.InEffect == nil && r.endedByInvariant():
+			d = append(d, defect{why: name + " was never injected, because a violated invariant ended the run"})
 		case k.InEffect == nil:
 			d = append(d, defect{why: name + " was never injected, and the record does not say why"})
 		case !injected:

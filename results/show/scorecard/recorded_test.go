@@ -91,7 +91,7 @@ func TestRowsAgreeWithRealRecords(t *testing.T) {
 		"main": {`failover +to n\d`, `\n  (lost writes|stale reads|damaged files|passes passed|leader changes)`},
 
 		"leader-balanced":     {`not answering +n1`, `waiting for|p99 all|slower than`},
-		"leader-pinned":       {`(?s)lost the lease: c1, ended at.*of the job, as its caller on c1`, `waiting for`},
+		"leader-pinned":       {`(?s)lost the lease: c1, ended at.*without progress, as seen from c1`, `waiting for`},
 		"leader-on-leader":    {`waiting for n1 \d+\.\d+ s, catching up [\d.]+ ms`, ``},
 		"pause-balanced":      {`not answering +n1`, `through n`},
 		"pause-pinned":        {`outage +[\d.]+ s +c1`, `waiting for`},
@@ -100,7 +100,7 @@ func TestRowsAgreeWithRealRecords(t *testing.T) {
 		"client-cut-pinned":   {`outage +[\d.]+ s +c2`, `not answering|rejoin|through n`},
 		"client-cut-balanced": {`outage +\S+ s +c2`, `not answering|rejoin|through n`},
 		"only-client-cut":     {`not answering .* all clients were cut off`, `through n`},
-		"kill-pinned":         {`longest stall +≥13\.4 s +of the job, as its caller on c1`, `of the workers`},
+		"kill-pinned":         {`longest stall +≥13\.4 s +without progress, as seen from c1`, `of the workers`},
 		"no-majority":         {`(?s)1 after the load.*44 of 44 writes .* only after its end`, `through n`},
 		"slow-links":          {`2 of 2 passes passed`, `did not answer`},
 		"slow-nodes":          {`throughput +[\d.]+ +[01](\.\d+)? `, `waiting for`},

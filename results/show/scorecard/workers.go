@@ -91,7 +91,7 @@ func stallRows(r run) []Row {
 		return nil
 	}
 	row := Row{Label: labelOf("stall"), Value: human.Length(*k.Standstill.All)}
-	row.Detail = "of the job, as its caller on c1 saw it"
+	row.Detail = "without progress, as seen from c1"
 	if at, ok := stallSpan(k); ok {
 		row.Detail = joinDetails(row.Detail, "until "+instant(at[1]), disturbanceMark(r, at))
 	}

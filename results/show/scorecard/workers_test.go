@@ -17,7 +17,7 @@ func TestWorkerRowsHaveTheStallAndTheReasons(t *testing.T) {
 		}
 		return all
 	}
-	const stall = "longest stall|9.10 s|of the job, as its caller on c1 saw it"
+	const stall = "longest stall|9.10 s|without progress, as seen from c1"
 	if got, want := rows(), []string{stall}; !slices.Equal(got, want) {
 		t.Errorf("an old summary: got %q, want %q", got, want)
 	}

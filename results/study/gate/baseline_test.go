@@ -100,8 +100,8 @@ var histories = []history{
 		60: {"valid. Same as ", outageRuns(30), "tag: c59, now c60"},
 	}},
 	{"a regression that stays", []adjustment{{11, 60, tripleTimeout}}, [][2]int{{11, 60}}, map[int][]string{
-		11: {"1 regressions", "in leader rate=200. Changed: --failure-timeout 1s, now 3s; tag", "since c11 of"},
-		60: {outageRuns(10), "since c11 of 2027-01-11", "--failure-timeout: 1s, now 3s", "tag: c10, now c60"},
+		11: {"1 regressions", "in leader rate=200. Changed: --failure-timeout 1s, now 3s; tag", "since the night c11 of"},
+		60: {outageRuns(10), "since the night c11 of 2027-01-11", "--failure-timeout: 1s, now 3s", "tag: c10, now c60"},
 	}},
 	{"one bad night", []adjustment{{11, 11, tripleTimeout}}, [][2]int{{11, 11}}, map[int][]string{
 		12: {outageRuns(10)}, 13: {outageRuns(11)},
@@ -130,7 +130,7 @@ var histories = []history{
 			{14, 14, func(s *settings) { s.repeats = 1 }},
 			{50, 50, func(s *settings) { s.targetInconclusive = true }},
 		},
-		[][2]int{{11, 11}, {14, 49}, {51, 60}}, map[int][]string{60: {outageRuns(10), "since c11"}},
+		[][2]int{{11, 11}, {14, 49}, {51, 60}}, map[int][]string{60: {outageRuns(10), "since the night c11"}},
 	},
 	{
 		"one lucky run does not end a regression",
@@ -144,7 +144,7 @@ var histories = []history{
 			s.noise = 0.01
 		}}, {14, 14, luckyFirstRun}},
 		[][2]int{{11, 20}},
-		map[int][]string{14: {"since c11", "tested with 3 earlier nights"}, 15: {outageRuns(10)}},
+		map[int][]string{14: {"since the night c11", "tested with 3 earlier nights"}, 15: {outageRuns(10)}},
 	},
 	{
 		"a night is missing", []adjustment{{11, 11, func(s *settings) { s.missing = true }}},
@@ -223,7 +223,7 @@ var histories = []history{
 	{
 		"the state of an older release is found by its title",
 		[]adjustment{{1, 60, gating("outage of all clients")}, {1, 12, storeByTitle}, {11, 60, tripleTimeout}},
-		[][2]int{{11, 60}}, map[int][]string{13: {"30 runs: outage of all clients", "since c11"}},
+		[][2]int{{11, 60}}, map[int][]string{13: {"30 runs: outage of all clients", "since the night c11"}},
 	},
 	{
 		"a title changes",
@@ -231,7 +231,7 @@ var histories = []history{
 			{1, 12, func(s *settings) { s.stored = func(c *index.Change) { c.Measure = "an old title" } }},
 			{11, 60, tripleTimeout},
 		},
-		[][2]int{{11, 60}}, map[int][]string{13: {outageRuns(10), "since c11"}},
+		[][2]int{{11, 60}}, map[int][]string{13: {outageRuns(10), "since the night c11"}},
 	},
 	{
 		"a regression on the second night", []adjustment{{1, 60, fiveRepeats}, {2, 60, tripleTimeout}},
@@ -260,7 +260,7 @@ var histories = []history{
 	{
 		"a gain of five nights is lost",
 		[]adjustment{{1, 60, fiveRepeats}, {11, 15, halveTimeout}}, [][2]int{{16, 60}},
-		map[int][]string{14: {"gain 4 of 5"}, 15: {"A lasting gain is the new normal"}, 60: {"25 runs: outage", "c16"}},
+		map[int][]string{14: {"for 4 of the 5 nights"}, 15: {"A lasting gain is the new normal"}, 60: {"25 runs: outage", "c16"}},
 	},
 	{"a gain of four nights", []adjustment{{11, 14, halveTimeout}}, nil, map[int][]string{15: {outageRuns(10)}}},
 	{

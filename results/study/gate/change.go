@@ -85,17 +85,17 @@ func (s *series) conclusion(
 	case state == stateAccepted:
 		return "accepted as the new normal"
 	case state == stateWorse:
-		return comparison.Conclusion(r) + " since " + change.Since
+		return comparison.Conclusion(r) + " since the night " + change.Since
 	case state == stateUndecided && e.notComparable:
 		return "undecided: " + r.NotComparable
 	case state == stateUndecided && e.large:
 		return "undecided: a large change, but not significant"
 	case state == stateUndecided:
-		return "undecided: it has not recovered since " + change.Since
+		return "undecided: it has not recovered since the night " + change.Since
 	case state == stateGain && !change.Better:
-		return fmt.Sprintf("same; may be gain %d of %d", change.BetterFor, index.LastingGain)
+		return fmt.Sprintf("same; perhaps better for %d of the %d nights that make a new normal", change.BetterFor, index.LastingGain)
 	case state == stateGain:
-		return fmt.Sprintf("%s; gain %d of %d", better, change.BetterFor, index.LastingGain)
+		return fmt.Sprintf("%s; for %d of the %d nights that make a new normal", better, change.BetterFor, index.LastingGain)
 	case change.Better:
 		return better
 	case state == stateHeldBack, e.staysWorse && e.unresolved:

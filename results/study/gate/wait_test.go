@@ -96,7 +96,7 @@ func TestWaitingNights(t *testing.T) {
 		{"a night that is far worse", 12, "L", [2]int{12, 1}, waits},
 		{"unless the minimum change allows it", 12, "Wm", [2]int{12, 1}, passes},
 		{"two of them", 12, "L L", [2]int{12, 1}, waits},
-		{"three", 12, "L L L", [2]int{10, 3}, "since c13 of 2027-01-13; tested with 2 earlier nights"},
+		{"three", 12, "L L L", [2]int{10, 3}, "since the night c13 of 2027-01-13; tested with 2 earlier nights"},
 		{"all are tested", 12, "L L L L L L L", [2]int{10, 7}, fails},
 		{"a repair", 12, "L L L u", [2]int{12, 1}, passes},
 		{"its red nights stay out", 12, "L L L L u u", [2]int{15, 1}, passes},

@@ -271,7 +271,8 @@ func (t *Table) Row(i int, withRanges bool) (all []string) {
 func (t *Table) Legend(rows int, withRanges bool) string {
 	var sentences []string
 	if len(t.Measures) > 0 && slices.ContainsFunc(t.Rows, func(r Row) bool { return len(r.Cells) > 1 }) {
-		sentences = append(sentences, "Numbers are medians of the conclusive runs, or of as many as they name.")
+		sentences = append(sentences, "Numbers are medians of the conclusive runs.",
+			"One that rests on fewer runs says how many.")
 		if withRanges {
 			sentences = append(sentences, "Their ranges are in parentheses.")
 		}
