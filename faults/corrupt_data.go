@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -40,9 +41,12 @@ func init() {
 
 type corruptData struct{ kind string }
 
-const drawnKind = "drawn"
+const (
+	drawnKind = "drawn"
+	lostWrite = "lose" // restores what the last generate overwrote
+)
 
-var damages = []string{"flip", "truncate", "delete", "swap", "add", "misplace", "lose"}
+var damages = []string{"flip", "truncate", "delete", "swap", "add", "misplace", lostWrite}
 
 var _ reckon.Describer[reckon.FaultInfo] = (*corruptData)(nil)
 
@@ -50,7 +54,15 @@ func (*corruptData) Info() reckon.FaultInfo { return reckon.FaultInfo{Only: reck
 
 var _ reckon.Validator = (*corruptData)(nil)
 
-func (f *corruptData) Validate(s reckon.Setting) error { return requireWorkers(s, f) }
+func (f *corruptData) Validate(s reckon.Setting) error {
+	if err := requireWorkers(s, f); err != nil || f.kind != lostWrite {
+		return err
+	}
+	if err := requireWritingWorkers(s); err != nil {
+		return fmt.Errorf("--corrupt %s: %w", lostWrite, err)
+	}
+	return nil
+}
 
 var _ reckon.Trialer = (*corruptData)(nil)
 
@@ -62,8 +74,11 @@ func (f *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 	at := s.Duration / 3
 	from, to := s.Window(at, at) // the damage lasts
 	pickWorker := drawWorker(rng)
+	kinds := slices.DeleteFunc(slices.Clone(damages), func(kind string) bool {
+		return kind == lostWrite && s.GeneratesOnce
+	})
 	d := damage{
-		kind: damages[rng.IntN(len(damages))], file: rng.Uint64(), place: rng.Uint64(), bit: rng.UintN(8),
+		kind: kinds[rng.IntN(len(kinds))], file: rng.Uint64(), place: rng.Uint64(), bit: rng.UintN(8),
 		before: map[string][]byte{},
 	}
 	if f.kind != drawnKind {
@@ -74,7 +89,7 @@ func (f *corruptData) Strikes(s reckon.Setting, rng *rand.Rand) []reckon.Strike 
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		if d.kind == "lose" {
+		if d.kind == lostWrite {
 			if err := w.AtRest(ctx, d.saveContents); err != nil {
 				return reckon.Injection{}, err
 			}
@@ -124,7 +139,7 @@ func (d damage) apply(tree string, w worker.Worker) (detail, evidence string, er
 		return d.swap(filepath.Join(tree, path), filepath.Join(tree, other), name, describeWorkerPath(other, w))
 	case "misplace":
 		return d.misplace(tree, files, w)
-	case "lose":
+	case lostWrite:
 		return d.loseWrite(tree, files, w)
 	default:
 		stray := path + "-stray"

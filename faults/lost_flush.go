@@ -51,7 +51,7 @@ var _ reckon.Validator = (*lostFlush)(nil)
 
 func (f lostFlush) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {
-		return nil
+		return requireWritingWorkers(s)
 	}
 	return cmp.Or(validateTarget(s, f.Targets()), requireDisk(s, reckon.DiskBlock), requireFollower(s))
 }

@@ -113,7 +113,7 @@ func (f *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duratio
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		if w, ok := c.(worker.GenerateWatcher); ok && targetsWorker(s) {
+		if w, ok := c.(worker.GenerateWatcher); ok && targetsWorker(s) && !s.GeneratesOnce {
 			w.AwaitWriting(ctx, nodes[0].Name(), f.maxWaitForWrites(s))
 			if err := ctx.Err(); err != nil {
 				return reckon.Injection{}, err

@@ -71,6 +71,7 @@ func TestWaitsAndDeadlines(t *testing.T) {
 		// Together they take half of the load that is left.
 		"power-cut --has=trees --target=c1":                "await c1 for 9.5s; hold c1",
 		"power-cut --has=trees --target=c1 --power-cuts=2": "await c1 for 2.5s; hold c1; await c1 for 2.5s; hold c1",
+		"power-cut --has=trees,once --target=c1":           "hold c1",
 		"lost-flush --has=trees --target=c1":               "await a pass of c1; hold c1",
 
 		"lost-flush --has=trees,two-clients --target=c2,c1": "await a pass of c2; await a pass of c1; hold c2",

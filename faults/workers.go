@@ -21,6 +21,14 @@ func requireWorkers(s reckon.Setting, f reckon.Fault) error {
 	return requireNoTarget(s)
 }
 
+// requireWritingWorkers returns an error if the workers write nothing during the load.
+func requireWritingWorkers(s reckon.Setting) error {
+	if s.GeneratesOnce {
+		return errors.New("it needs workers that write during the load; leave out --kibishii-once")
+	}
+	return nil
+}
+
 // drawWorker returns a function that picks a random worker among those that exist at the time of the injection.
 func drawWorker(rng *rand.Rand) func(c reckon.Cluster) (worker.Worker, error) {
 	drawn := rng.Uint64()

@@ -85,6 +85,16 @@ func TestDamageIsDrawn(t *testing.T) {
 	}
 }
 
+// A tree that is written once has no earlier write to go back to.
+func TestNoLostWriteIsDrawnForATreeOfBeforeTheLoad(t *testing.T) {
+	f, s := validLine(t, "corrupt-data --has=workers,once")
+	for number := range uint64(100) {
+		if got := f.Strikes(s, seed.Stream(number, "test"))[0].Name; strings.HasSuffix(got, "lose") {
+			t.Errorf("seed %d: got %q, want another kind", number, got)
+		}
+	}
+}
+
 // A tree that cannot be damaged in the way that is wanted is an injection that misses, with the reason.
 func TestNothingToDamage(t *testing.T) {
 	empty, one, blank := t.TempDir(), t.TempDir(), t.TempDir()

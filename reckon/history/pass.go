@@ -7,7 +7,7 @@ type Pass struct {
 	ID      string `json:"id"`
 	Command string `json:"command"` // "generate" or "verify"
 	Number  int32  `json:"number"`  // the number of the pass in the files
-	Stage   string `json:"stage"`   // as of an Op: "load" or "final"
+	Stage   string `json:"stage"`   // as of an Op: "preload", "load" or "final"
 
 	Call   time.Duration `json:"call"`   // when the command was given, since the epoch
 	Return time.Duration `json:"return"` // when its outcome was known

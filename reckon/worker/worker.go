@@ -115,7 +115,7 @@ type Worker interface {
 	// limits the wait, counted from when the store can know that the old process is gone. A timeout is not an error,
 	// but an exit of the process is.
 	Back(ctx context.Context, within time.Duration) (seen string, err error)
-	// AtRest calls do the next time that the worker's tree is complete and acknowledged, but not yet verified. Nothing
+	// AtRest calls do the next time that the worker's tree is complete and acknowledged, and a verify is next. Nothing
 	// else uses the tree meanwhile. Changes last until a pass overwrites them. do describes what it observed, or
 	// returns "" if it only read.
 	AtRest(ctx context.Context, do func(tree string) (seen string, err error)) error

@@ -42,6 +42,7 @@ func (r *validator) checkPasses() {
 		}
 		byID[pass.ID] = pass
 		number = r.checkPassNumber(pass, number)
+		r.checkPassStage(pass)
 		r.checkPassTimes(pass, previous)
 		r.checkPassLists(pass)
 		previous = pass
@@ -62,8 +63,19 @@ func (r *validator) checkPassNumber(pass *history.Pass, number int32) int32 {
 	return pass.Number
 }
 
+// checkPassStage checks that trees are generated before the load if they are generated once, and that no other pass
+// precedes the load.
+func (r *validator) checkPassStage(pass *history.Pass) {
+	isEarly := pass.Stage == history.Preload.String()
+	mustBeEarly := r.plan.Setting.GeneratesOnce && pass.Command == "generate"
+	if isEarly != mustBeEarly {
+		r.recordDefect(Passes, "pass %s is a %s of stage %q, which the plan does not have",
+			pass.ID, pass.Command, pass.Stage)
+	}
+}
+
 // checkPassTimes checks that a pass returns after it was called and before the next one is called. Load passes are
-// called during the load, and the others after the cluster has settled.
+// called during the load, those of the preload before it, and the others after the cluster has settled.
 func (r *validator) checkPassTimes(pass, previous *history.Pass) {
 	took := pass.Return - pass.Call
 	longest := r.timeouts.Pass + extraPassTime + r.maxLateness()
@@ -82,13 +94,19 @@ func (r *validator) checkPassTimes(pass, previous *history.Pass) {
 	from, to := r.loadStart, max(r.loadEnd+time.Second, r.phaseStart["settle"])
 	switch pass.Stage {
 	case history.Load.String():
+	case history.Preload.String():
+		from = 0
+		to = r.done
+		if at, ok := r.phaseStart["load"]; ok {
+			to = at
+		}
 	case history.Final.String():
 		from, to = r.phaseStart["settle"], r.done
 		if at, ok := r.phaseStart["final"]; ok {
 			to = at
 		}
 	default:
-		r.recordDefect(Passes, "pass %s is of stage %q; passes are of the load and final", pass.ID, pass.Stage)
+		r.recordDefect(Passes, "pass %s is of stage %q; passes are of the preload, load and final", pass.ID, pass.Stage)
 	}
 	if pass.Call < from-time.Second || pass.Call > to+wallClockSlack || pass.Return > r.done {
 		r.recordDefect(Passes, "pass %s is of the %s, from %s to %s, and was called at %s",

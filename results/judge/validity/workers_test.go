@@ -124,6 +124,38 @@ func TestFailedPassesHaveACause(t *testing.T) {
 	}
 }
 
+// newOnceRun returns a run whose trees are generated before the load. The parts are those of c2 in its verify passes.
+func newOnceRun(parts ...history.PassNode) workerRun {
+	x := newWorkerRun()
+	x.Setting.GeneratesOnce = true
+	x.addPass(succeeds, succeeds)
+	x.Passes[0].Stage = history.Preload.String()
+	for _, part := range parts {
+		x.addPass(succeeds, part)
+		last := &x.Passes[len(x.Passes)-1]
+		last.Command = "verify"
+		last.Number = 1
+	}
+	return x
+}
+
+func TestTreesThatAreGeneratedOnce(t *testing.T) {
+	valid := func() *testRun { return newOnceRun(succeeds, succeeds).testRun }
+	expectEdits(t, (*validator).checkPasses, valid, []editCase{
+		{"the plan alternates", func(x *testRun) { x.Setting.GeneratesOnce = false }, `generate of stage "preload"`},
+		{"generated in the load", func(x *testRun) { x.Passes[0].Stage = "load" }, `generate of stage "load"`},
+		{"generated again", func(x *testRun) {
+			x.Passes[2].Command = "generate"
+			x.Passes[2].Number = 2
+		}, `generate of stage "load"`},
+	})
+	for want, last := range map[string]history.PassNode{"": findsFile, "c2 passed verify 1, although": succeeds} {
+		x := newOnceRun(succeeds, lostLease, lostLease, lostLease, last)
+		x.inject("corrupt-data", "c2", 12, 12)
+		x.expectCheck(t, "damage several passes earlier", (*validator).checkPasses, want)
+	}
+}
+
 // The worker had no time to report the end of its last part, which is no second defect.
 func TestWorkerThatEndsByItselfIsNamed(t *testing.T) {
 	x := newWorkerRun()

@@ -25,7 +25,9 @@ func (r reading) passesBeforeFault() []history.Pass {
 	if r.FaultFrom >= 0 {
 		until = r.FaultFrom
 	}
-	return slices.DeleteFunc(slices.Clone(r.H.Passes), func(p history.Pass) bool { return p.Call >= until })
+	return slices.DeleteFunc(slices.Clone(r.H.Passes), func(p history.Pass) bool {
+		return p.Call >= until || p.Stage == history.Preload.String()
+	})
 }
 
 // idleWorkerDefects returns a defect if a run with only workers proves nothing, because no pass succeeded before the
