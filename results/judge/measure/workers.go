@@ -31,6 +31,15 @@ func workers() []Measure {
 			Name: "damaged files", Doc: "files that a pass found missing, corrupted or extra", anyRun: true,
 			of: ofPasses(damagedFiles),
 		},
+		{
+			Name: "verify passes", kind: kindTimeoutCount, Higher: true, anyRun: true,
+			Doc: "verify passes in which every worker found its tree intact", of: ofPasses(verifyPasses),
+		},
+		{
+			Name: "verified files", kind: kindTimeoutCount, Higher: true, anyRun: true,
+			Doc: "files of the trees that were found intact, counted in each verify pass",
+			of:  ofPasses(func(k *results.Kibishii) float64 { return float64(k.Files) }),
+		},
 	}
 	for _, p := range phases {
 		all = append(all, Measure{
@@ -66,6 +75,13 @@ func ofPasses(of func(*results.Kibishii) float64) func(Outcome) (float64, int) {
 
 func unfinishedPasses(o Outcome) float64 {
 	return float64(o.Kibishii.Generate.Unknown + o.Kibishii.Verify.Unknown)
+}
+
+func verifyPasses(k *results.Kibishii) float64 {
+	if k.VerifyPassed == nil {
+		return math.NaN()
+	}
+	return float64(*k.VerifyPassed)
 }
 
 // damagedFiles returns NaN where nothing was verified: that shows no absence of damage.

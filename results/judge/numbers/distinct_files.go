@@ -14,7 +14,7 @@ type treeTally struct {
 	files, damagedFiles, damagedPaths int64
 }
 
-// countDistinctFiles sets the counts in which a file appears once, however many passes read it.
+// countDistinctFiles sets the counts in which a file or a worker appears once, however many passes had it.
 func countDistinctFiles(k *results.Kibishii, passes []check.JudgedPass) {
 	trees := map[string]*treeTally{}
 	for _, pass := range passes {
@@ -34,6 +34,7 @@ func countDistinctFiles(k *results.Kibishii, passes []check.JudgedPass) {
 			}
 		}
 	}
+	k.Workers = len(trees)
 	var allPaths int64
 	for _, tree := range trees {
 		paths := max(tree.damagedPaths, int64(len(tree.listed)))

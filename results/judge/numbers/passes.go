@@ -22,7 +22,7 @@ func passNumbers(r *record, window faultWindow, injections []results.Injection) 
 	if len(r.H.Passes) == 0 {
 		return nil
 	}
-	k := &results.Kibishii{Damaged: []results.DamagedPath{}}
+	k := &results.Kibishii{Damaged: []results.DamagedPath{}, VerifyPassed: new(0)}
 	passes := check.PassOutcomeOf(r.H)
 	for _, pass := range passes {
 		p := pass.Record
@@ -39,14 +39,35 @@ func passNumbers(r *record, window faultWindow, injections []results.Injection) 
 		k.StalledAtEnd = k.StalledAtEnd || pass.NeededHeal
 		if p.Command == "verify" {
 			countOutcome(&k.Verify, p.Outcome)
+			if pass.Outcome == check.Passed {
+				*k.VerifyPassed++
+			}
 		} else {
 			countOutcome(&k.Generate, p.Outcome)
+			addTreeSizes(k, p)
 		}
 	}
+	k.Once = r.H.Passes[0].Stage == history.Preload.String()
 	k.Targeted = isWorkerTargeted(r, injections)
 	countDistinctFiles(k, passes)
 	addPassTimes(r, window, k, passes)
 	return k
+}
+
+// addTreeSizes adds the trees that the generate pass completed.
+func addTreeSizes(k *results.Kibishii, p *history.Pass) {
+	for _, n := range p.Nodes {
+		if n.State != "success" {
+			continue
+		}
+		if k.Trees == nil {
+			k.Trees = &results.TreeSizes{MinFiles: n.Files, MinBytes: n.Bytes}
+		}
+		k.Trees = &results.TreeSizes{
+			MinFiles: min(k.Trees.MinFiles, n.Files), MaxFiles: max(k.Trees.MaxFiles, n.Files),
+			MinBytes: min(k.Trees.MinBytes, n.Bytes), MaxBytes: max(k.Trees.MaxBytes, n.Bytes),
+		}
+	}
 }
 
 func endedInWarmup(r *record, p *history.Pass) bool {

@@ -31,7 +31,23 @@ func workerRows(r run) []Row {
 			Detail: fmt.Sprintf("up to 100 files a pass, and %d MiB a worker", check.MaxCopiedBytes>>20)})
 	}
 
-	return slices.Concat(rows, []Row{passesRow(k)}, passReasonRows(r), stallRows(r))
+	return slices.Concat(rows, verifiedRows(k), []Row{passesRow(k)}, passReasonRows(r), stallRows(r))
+}
+
+// verifiedRows says how much was verified, and whether the trees were older than the faults.
+func verifiedRows(k *results.Kibishii) []Row {
+	v := k.Verified()
+	if v == nil {
+		return nil
+	}
+	kind := "each of a new tree"
+	if v.Once {
+		kind = "of trees generated once, before the load"
+	}
+	return []Row{
+		{Label: labelOf("verify passes"), Value: human.OutOf(v.Passed, v.Begun), Detail: kind},
+		{Label: labelOf("verified files"), Value: human.Count(v.Files), Detail: human.Size(float64(v.Bytes))},
+	}
 }
 
 // passesRow counts all passes, and says how many of them were not measured, such as the final verify.
