@@ -24,10 +24,9 @@ const captionSuffix = ".caption.txt"
 
 // caption returns what a paper must say about the figure, one sentence in each line. The first is its title.
 func (s *sheet) caption() string {
-	lines := []string{
-		s.chart.Title + ".", s.setupText(), s.linksText(), s.fabricText(), s.clientText(),
-		s.argumentsText(), s.faultsText(),
-	}
+	lines := slices.Concat([]string{s.chart.Title + ".", s.setupText()}, s.differingSetupLines(), []string{
+		s.linksText(), s.fabricText(), s.clientText(), s.argumentsText(), s.faultsText(),
+	})
 	if !s.isOverview {
 		lines[0] = s.axesText()
 		lines = append(lines, s.runsText(), s.sloText())
@@ -74,22 +73,6 @@ func (s *sheet) axesText() string {
 		title[0] = unicode.ToUpper(title[0])
 	}
 	return string(title)
-}
-
-// setupText returns the parts of the scorecard's setup that all runs have in common, or "" if there are none.
-func (s *sheet) setupText() string {
-	var common []string
-	for i, r := range s.group.runs {
-		parts := scorecard.SetupItems(r.Setup(), r.Axes["system"])
-		if i == 0 {
-			common = slices.Clone(parts)
-		}
-		common = slices.DeleteFunc(common, func(part string) bool { return !slices.Contains(parts, part) })
-	}
-	if len(common) == 0 {
-		return ""
-	}
-	return "Setup: " + strings.Join(common, ", ") + "."
 }
 
 // linksText gives the latencies of each topology, if they differ and so are not in the setup.

@@ -150,6 +150,7 @@ func TestOverviewSaysWhenEachFaultEnds(t *testing.T) {
 		{"leader pause", []float64{20, 20}, "from 10 to 20 s"},
 		{"kill-n leader pause", []float64{30, 20, 20}, "from 10 to 20 s, but kill-n from 10 to 30 s"},
 		{"leader leader", []float64{20, 30}, "between 10 and 30 s"},
+		{"leader pause pause", []float64{20, 15, 20}, "between 10 and 20 s"},
 		{"a b c d e f", []float64{11, 12, 13, 14, 15, 16}, "between 10 and 16 s"},
 	} {
 		runs := editedRuns(t, strings.Fields(tc.faults), func(i int, s *results.Summary) {

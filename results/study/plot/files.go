@@ -34,6 +34,11 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 	if err := results.WriteFile(path+captionSuffix, []byte(s.caption())); err != nil {
 		return "", fmt.Errorf("plot: %w", err)
 	}
+	return path + ".svg", s.writeTables(path, safeCells)
+}
+
+// writeTables writes the CSV files and the LaTeX table. path has no extension.
+func (s *sheet) writeTables(path string, safeCells bool) error {
 	for suffix, table := range s.tables {
 		if safeCells {
 			for i, row := range table {
@@ -41,18 +46,18 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 			}
 		}
 		if err := compare.WriteTable(path+suffix+".csv", table[0], table[1:]); err != nil {
-			return "", fmt.Errorf("plot: %w", err)
+			return fmt.Errorf("plot: %w", err)
 		}
 		if s.tables[suffix+drawnSuffix] == nil { // an earlier figure of this name may have had one
 			if err := os.Remove(path + suffix + drawnSuffix + ".csv"); err != nil && !errors.Is(err, os.ErrNotExist) {
-				return "", fmt.Errorf("plot: %w", err)
+				return fmt.Errorf("plot: %w", err)
 			}
 		}
 	}
 	if err := s.writeTable(path + plotspec.TableSuffix); err != nil {
-		return "", fmt.Errorf("plot: %w", err)
+		return fmt.Errorf("plot: %w", err)
 	}
-	return path + ".svg", nil
+	return nil
 }
 
 // writeTable writes the LaTeX table, or removes that of an earlier figure if this one has none. It keeps a file that is
@@ -60,12 +65,14 @@ func (s *sheet) write(dir string, safeCells bool) (string, error) {
 func (s *sheet) writeTable(path string) error {
 	file, err := results.ReadRegular(path)
 	isUsers := !errors.Is(err, os.ErrNotExist) && !plotspec.IsOwnTable(file)
-	hasTable := len(s.medians.headings) > 0
+	text := s.latex()
+	hasTable := text != ""
 	switch {
 	case hasTable && isUsers:
 		s.keptTable = path
 	case hasTable:
-		return results.WriteFile(path, []byte(s.medians.latex(s.noticeLine())))
+		s.ownTable = path
+		return results.WriteFile(path, []byte(text))
 	case plotspec.IsOwnTable(file):
 		return os.Remove(path)
 	}
@@ -92,6 +99,9 @@ func (s *sheet) checkReplaceable(path string) error {
 	}
 	unknown = append(unknown, captionSuffix)
 	for _, table := range slices.Sorted(maps.Keys(s.tables)) {
+		if table == plotspec.TotalsSuffix && isOwn(plotspec.TableSuffix, plotspec.IsOwnTable) {
+			continue // a matrix writes these two without a picture
+		}
 		unknown = append(unknown, table+".csv", table+drawnSuffix+".csv")
 	}
 	for _, suffix := range unknown {

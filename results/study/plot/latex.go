@@ -40,7 +40,7 @@ func (t medianTable) latex(notice string) string {
 	t = t.withUnanswered()
 	var b strings.Builder
 	writeRow := func(cells ...string) { b.WriteString(strings.Join(cells, " & ") + ` \\` + "\n") }
-	fmt.Fprintf(&b, "%s\n\\begin{tabular}{%sr%s}\n\\toprule\n", plotspec.TableComment,
+	fmt.Fprintf(&b, "\\begin{tabular}{%sr%s}\n\\toprule\n",
 		strings.Repeat("l", len(t.axes)), strings.Repeat(`r@{~}l`, len(t.headings)))
 	head := append(escapeAll(t.axes), "runs")
 	for _, h := range t.headings {
@@ -66,15 +66,35 @@ func (t medianTable) latex(notice string) string {
 			writeRow(slices.Concat(escapeAll(row.labels), []string{rangeText(counts, human.Count)}, cells)...)
 		}
 	}
-	b.WriteString("\\bottomrule\n")
-	for i, note := range footnotes(all, notice) {
-		if i == 0 {
-			b.WriteString("\\addlinespace[2pt]\n")
-		}
-		writeRow(fmt.Sprintf(`\multicolumn{%d}{l}{\footnotesize %s}`, len(t.axes)+1+2*len(t.headings), note))
+	return b.String() + tabularEnd(len(t.axes)+1+2*len(t.headings), footnotes(all, notice))
+}
+
+// tabularEnd returns what follows the last row of a tabular with that many columns. The notes are LaTeX.
+func tabularEnd(columns int, notes []string) string {
+	text := "\\bottomrule\n"
+	if len(notes) > 0 {
+		text += "\\addlinespace[2pt]\n"
 	}
-	b.WriteString("\\end{tabular}\n")
-	return b.String()
+	for _, note := range notes {
+		text += fmt.Sprintf(`\multicolumn{%d}{l}{\footnotesize %s} \\`+"\n", columns, note)
+	}
+	return text + "\\end{tabular}\n"
+}
+
+// latex returns the file with the sheet's tables: its medians, and below them the totals of verification. It returns
+// "" if there is neither.
+func (s *sheet) latex() string {
+	var tabulars []string
+	if len(s.medians.headings) > 0 {
+		tabulars = append(tabulars, s.medians.latex(s.noticeLine()))
+	}
+	if len(s.verified.Rows) > 0 {
+		tabulars = append(tabulars, verificationLaTeX(s.verified, s.noticeLine()))
+	}
+	if len(tabulars) == 0 {
+		return ""
+	}
+	return plotspec.TableComment + "\n" + strings.Join(tabulars, "\\par\\medskip\n")
 }
 
 // spread returns what follows a median: its interval in brackets or its range in parentheses, and its marks.
@@ -141,6 +161,7 @@ var latexSymbols = map[rune]string{
 	'ß': `\ss{}`, 'æ': `\ae{}`, 'Æ': `\AE{}`, 'ø': `\o{}`, 'Ø': `\O{}`, 'ł': `\l{}`, 'Ł': `\L{}`,
 	'×': `$\times$`, '±': `$\pm$`, '−': `$-$`, '·': `$\cdot$`, '≤': `$\le$`, '≥': `$\ge$`, '≈': `$\approx$`,
 	'≠': `$\ne$`, '→': `$\to$`, '↔': `$\leftrightarrow$`, '∞': `$\infty$`,
+	'†': `$^\dagger$`, '‡': `$^\ddagger$`,
 	'α': `$\alpha$`, 'β': `$\beta$`, 'γ': `$\gamma$`, 'δ': `$\delta$`, 'ε': `$\epsilon$`, 'θ': `$\theta$`,
 	'λ': `$\lambda$`, 'μ': `$\mu$`, 'µ': `$\mu$`, 'π': `$\pi$`, 'ρ': `$\rho$`, 'σ': `$\sigma$`, 'τ': `$\tau$`,
 	'Δ': `$\Delta$`, 'Σ': `$\Sigma$`, 'Ω': `$\Omega$`,

@@ -71,21 +71,27 @@ func timingNotes(runs []compare.Run) (notes []string) {
 		notes = append(notes, "Load: "+rangeText(loads, length)+".")
 	}
 	var times, parts []string
-	faults := map[string][]string{} // by their time
+	faults := map[string][]string{}      // by their time
+	runsAt := map[string][]compare.Run{} // likewise
 	for _, g := range groups(runs, []string{"fault"}) {
-		if when := faultTime(g.runs); when != "" {
-			if faults[when] == nil {
-				times = append(times, when)
-			}
-			faults[when] = append(faults[when], g.name)
+		from, to, _ := faultSpan(g.runs)
+		if from == "" {
+			continue
 		}
+		span := from + " " + to
+		if faults[span] == nil {
+			times = append(times, span)
+		}
+		faults[span] = append(faults[span], g.name)
+		runsAt[span] = append(runsAt[span], g.runs...)
 	}
 	slices.SortStableFunc(times, func(a, b string) int { return len(faults[b]) - len(faults[a]) })
 	named := 0
-	for i, when := range times {
+	for i, span := range times {
+		when := faultTime(runsAt[span])
 		if i > 0 { // the most common time needs no names
-			named += len(faults[when])
-			when = strings.Join(faults[when], " and ") + " " + when
+			named += len(faults[span])
+			when = strings.Join(faults[span], " and ") + " " + when
 		}
 		parts = append(parts, when)
 	}
@@ -99,8 +105,17 @@ func timingNotes(runs []compare.Run) (notes []string) {
 }
 
 // faultTime returns "from 5 to 13 s" if the faults of all runs begin and end together, and else "between 5 and 13 s".
-// It returns "" if there were none.
 func faultTime(runs []compare.Run) string {
+	from, to, isCommon := faultSpan(runs)
+	if isCommon {
+		return "from " + from + " to " + to + " s"
+	}
+	return "between " + from + " and " + to + " s"
+}
+
+// faultSpan returns the seconds at which the first fault of any run began and the last ended, or "" if there were none.
+// isCommon reports whether those are the same in all runs.
+func faultSpan(runs []compare.Run) (from, to string, isCommon bool) {
 	var starts, ends []float64
 	for _, r := range runs {
 		if spans := faultSpans(r.Conditions().Injections); len(spans) > 0 {
@@ -110,12 +125,10 @@ func faultTime(runs []compare.Run) string {
 		}
 	}
 	if len(starts) == 0 {
-		return ""
+		return "", "", false
 	}
 	text := func(seconds float64) string { return strings.TrimSuffix(human.Fixed(seconds, 1), ".0") }
-	from, to := text(slices.Min(starts)), text(slices.Max(ends))
-	if from == text(slices.Max(starts)) && to == text(slices.Min(ends)) {
-		return "from " + from + " to " + to + " s"
-	}
-	return "between " + from + " and " + to + " s"
+	from = text(slices.Min(starts))
+	to = text(slices.Max(ends))
+	return from, to, from == text(slices.Max(starts)) && to == text(slices.Min(ends))
 }

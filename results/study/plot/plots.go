@@ -50,6 +50,7 @@ func EachMeasure(s plotspec.Spec, measures []measure.Measure) (all []plotspec.Sp
 // Drawn is what DrawFigures did.
 type Drawn struct {
 	Paths    []string // of the SVG files
+	Tables   []string // the paths of the LaTeX tables
 	Undrawn  int      // how many combinations of the other axes were left out
 	Missing  []string // what a figure was to show, and none of its runs has
 	Excluded []string // the names of figures that were not drawn, because the limits of the axes exclude all points
@@ -97,6 +98,7 @@ func drawFigures(runs []compare.Run, specs []plotspec.Spec, out string, safeCell
 		}
 	}
 	d.Paths = append(d.Paths, later...)
+	slices.Sort(d.Tables)
 	slices.Sort(d.Excluded)
 	slices.Sort(d.Warnings)
 	slices.Sort(d.Missing)
@@ -147,13 +149,20 @@ func (d *Drawn) add(runs []compare.Run, spec plotspec.Spec, out string, safeCell
 		if err != nil {
 			return err
 		}
-		if s.keptTable != "" {
-			d.Warnings = append(d.Warnings,
-				s.keptTable+" is not replaced, because its first line is not reckon's comment")
-		}
+		d.addTableOf(s)
 		d.Paths = append(d.Paths, path)
 	}
 	return nil
+}
+
+// addTableOf notes what became of the LaTeX table of a sheet that was written.
+func (d *Drawn) addTableOf(s *sheet) {
+	if s.ownTable != "" {
+		d.Tables = append(d.Tables, s.ownTable)
+	}
+	if s.keptTable != "" {
+		d.Warnings = append(d.Warnings, s.keptTable+" is not replaced, because its first line is not reckon's comment")
+	}
 }
 
 // varying returns the axes on which the runs differ, with their values in order. The seed is none, and

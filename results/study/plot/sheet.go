@@ -16,6 +16,7 @@ import (
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
@@ -27,6 +28,8 @@ type sheet struct {
 	chart       canvas.Chart
 	tables      map[string][][]string // by the suffix of the file's name; the first row is the header
 	medians     medianTable
+	verified    report.VerificationTable
+	ownTable    string   // the path of the LaTeX table, once it is written
 	keptTable   string   // the path of a user's table that was not replaced
 	missing     []string // what was asked for, and no run has
 	warnings    []string

@@ -320,7 +320,8 @@ func TestCaptionHasTheCommonSetup(t *testing.T) {
 		t.Errorf("got %q, want the links in the setup, and the nodes among the arguments", got)
 	}
 	for part, want := range map[string]bool{
-		"write-ratio 0.05": true, "congestion-control bbr, cubic": true, "clients use all nodes": true, "leader in": false,
+		"write-ratio 0.05": true, "congestion-control bbr, cubic": true, "clients use all nodes": true,
+		"\nSetup of number-nodes 3: leader in tokyo.\n": true, "loss 1%, leader in": false,
 	} {
 		if strings.Contains(got, part) != want {
 			t.Errorf("got %q, want %q in it: %v", got, part, want)

@@ -31,13 +31,14 @@ type tableHeading struct {
 // A tableRow is one configuration.
 type tableRow struct {
 	labels []string
+	values []string // what the labels stand for
 	runs   []compare.Run
 }
 
 // addToTable adds the measures of the next panel to the table, in the unit of its y axis, which ends at most.
 func (s *sheet) addToTable(measures []measure.Measure, most float64) {
 	if s.medians.rows == nil {
-		s.addTableRows()
+		s.medians.axes, s.medians.rows = s.tableRows()
 		if s.xMeasure != nil {
 			_, high := s.measuredRange()
 			_, perUnit := shownLabel(s.yLabel([]measure.Measure{*s.xMeasure}), s.XLabel, high)
@@ -102,13 +103,16 @@ func withUnansweredShare(runs []compare.Run, latency, m measure.Measure) []compa
 	return runs
 }
 
-// addTableRows divides the runs by the figure's columns, then by x, and then by colour.
-func (s *sheet) addTableRows() {
-	rows := []tableRow{{runs: s.group.runs}}
-	for _, axis := range slices.Compact([]string{s.Columns, s.X, s.Color}) {
-		if axis == "" {
-			continue
-		}
+// tableAxes returns what divides the runs into rows: the figure's columns, then x, and then the colours.
+func (l *layout) tableAxes() []string {
+	axes := slices.Compact([]string{l.Columns, l.X, l.Color})
+	return slices.DeleteFunc(axes, func(axis string) bool { return axis == "" })
+}
+
+// tableRows returns the rows, and the headings of their labels.
+func (s *sheet) tableRows() (axes []string, rows []tableRow) {
+	rows = []tableRow{{runs: s.group.runs}}
+	for _, axis := range s.tableAxes() {
 		values := s.varying[axis]
 		if axis == s.X { // runs that do not take the flag on x are a horizontal line
 			values = withBlank(values)
@@ -119,14 +123,14 @@ func (s *sheet) addTableRows() {
 			for _, v := range values {
 				if len(byValue[v]) > 0 {
 					labels := append(slices.Clip(row.labels), s.valueLabel(axis, v))
-					divided = append(divided, tableRow{labels, byValue[v]})
+					divided = append(divided, tableRow{labels, append(slices.Clip(row.values), v), byValue[v]})
 				}
 			}
 		}
 		rows = divided
-		s.medians.axes = append(s.medians.axes, s.axisHeading(axis))
+		axes = append(axes, s.axisHeading(axis))
 	}
-	s.medians.rows = rows
+	return axes, rows
 }
 
 // axisHeading returns the heading of an axis's values. It has their unit, unless they have their own.

@@ -47,7 +47,7 @@ a\_b & 1 & 0.00400 & $^\ast$$^\dagger$ & 1,235 & $^\ast$ & 50.0 & $^\ast$ \\
 \multicolumn{8}{l}{\footnotesize 2 warnings in the caption.} \\
 \end{tabular}
 `
-	if got := s.medians.latex(s.noticeLine()); got != want {
+	if got := s.latex(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }

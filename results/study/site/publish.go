@@ -172,11 +172,16 @@ func (p *publisher) versionsFor(name string) *strings.Replacer {
 func (p *publisher) isCopyOfEditedFigure(name string) bool {
 	for _, suffix := range []string{".pdf", ".png", plotspec.TableSuffix} {
 		if figure, ok := strings.CutSuffix(name, suffix); ok && p.mayHaveSecrets(name) {
-			svg, _ := results.ReadRegular(filepath.Join(p.root, figure+".svg")) // reckon draws no figure without it
-			return p.withoutSecrets(figure+".svg", string(svg)) != string(svg)
+			return p.hasSecret(figure+".svg") || p.hasSecret(figure+plotspec.TotalsSuffix+".csv")
 		}
 	}
 	return false
+}
+
+// hasSecret reports whether the text file exists, and must be edited before it is published.
+func (p *publisher) hasSecret(name string) bool {
+	text, _ := results.ReadRegular(filepath.Join(p.root, name))
+	return p.withoutSecrets(name, string(text)) != string(text)
 }
 
 // publicName returns the name under which a file is published. That of a cell's directory has the flags that vary.

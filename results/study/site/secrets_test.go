@@ -40,10 +40,16 @@ func TestAFigureWithASecretLosesItsTable(t *testing.T) {
 		"index.json":        {Data: []byte(index)},
 		"plots/f.svg":       {Data: []byte("DB_PASSWORD=top_secret_7")},
 		"plots/f-table.tex": {Data: []byte(`DB\_PASSWORD=top\_secret\_7`)},
+
+		"plots/verification-totals.csv": {Data: []byte("DB_PASSWORD=top_secret_7")},
+		"plots/verification-table.tex":  {Data: []byte(`DB\_PASSWORD=top\_secret\_7`)},
 	}))
 	x := &archive.Index{Root: root, Matrices: []*archive.Matrix{{Path: "."}}}
-	got := publishAll(t, x, "plots/f.svg", "plots/f-table.tex")
-	if want := map[string]string{"plots/f.svg": "DB_PASSWORD=REDACTED"}; !maps.Equal(got, want) {
+	got := publishAll(t, x, "plots/f.svg", "plots/f-table.tex",
+		"plots/verification-totals.csv", "plots/verification-table.tex")
+	const masked = "DB_PASSWORD=REDACTED"
+	want := map[string]string{"plots/f.svg": masked, "plots/verification-totals.csv": masked}
+	if !maps.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -43,6 +43,7 @@ type Table struct {
 	Labels         []string
 
 	aliases flags.TypedAliases
+	dir     string // of the matrix; "" if its runs are not read
 }
 
 // A Column has an entry for each row.
@@ -78,7 +79,7 @@ func (e Entry) String() string {
 // NewTable returns the table of a matrix whose file lists the figures. It reads the runs below dir for what the index lacks:
 // the measures of a region, client or node, and those under a common SLO. If dir is empty, it does without them.
 func NewTable(x *index.Index, figures []plotspec.Spec, dir string) *Table {
-	t := &Table{Configurations: x.Groups(), HidesOutageOfAll: hidesOutageOfAll(x.Cells), aliases: x.Aliases}
+	t := &Table{Configurations: x.Groups(), HidesOutageOfAll: hidesOutageOfAll(x.Cells), aliases: x.Aliases, dir: dir}
 	if len(t.Configurations) == 0 {
 		return t
 	}

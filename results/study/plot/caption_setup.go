@@ -1,0 +1,142 @@
+package plot
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/reckon-bench/reckon/reckon/lib/human"
+	"github.com/reckon-bench/reckon/results/show/scorecard"
+	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/plotspec"
+)
+
+// setupItems returns the parts of the scorecard's setup, and those that describe the run's workers.
+func setupItems(r compare.Run) []string {
+	items := scorecard.SetupItems(r.Setup(), r.Axes["system"])
+	k := r.Kibishii
+	if k == nil || k.Workers == 0 {
+		return items
+	}
+	items = append(items, human.CountOf(k.Workers, "worker"))
+	if t := k.Trees; t != nil {
+		files := rangeText([]int64{t.MinFiles, t.MaxFiles}, human.Count)
+		size := rangeText([]float64{float64(t.MinBytes), float64(t.MaxBytes)}, human.Size)
+		items = append(items, "trees of "+files+" files and "+size+" each")
+	}
+	if k.Once {
+		return append(items, "generated once before the load")
+	}
+	return append(items, "generated before each verify pass")
+}
+
+// setupText returns the items of the setup that all runs have in common, or "" if there are none.
+func (s *sheet) setupText() string {
+	var common []string
+	for i, r := range s.group.runs {
+		parts := setupItems(r)
+		if i == 0 {
+			common = slices.Clone(parts)
+		}
+		common = slices.DeleteFunc(common, func(part string) bool { return !slices.Contains(parts, part) })
+	}
+	if len(common) == 0 {
+		return ""
+	}
+	return "Setup: " + strings.Join(common, ", ") + "."
+}
+
+// itemWords has, for some axes, a part of the item that only repeats the value on that axis.
+var itemWords = map[string]string{
+	"link-loss": "loss ", "link-jitter": "jitter ", "link-rate": "rate ", "number-nodes": " node",
+	"failure-timeout": "election timeout ", "payload-size": "payload ", "system": "no pre-vote",
+}
+
+// differingSetupLines names the items of the setup that only some runs have: "Setup of wan: 3 clients, 3 workers."
+// linksText has the links' delays.
+func (s *sheet) differingSetupLines() (lines []string) {
+	runs := compare.WholeRuns(s.group.runs)
+	var items []string
+	owners := map[string]map[*compare.Run]bool{} // by item
+	for i, r := range runs {
+		for _, item := range append([]string{clientsText(r)}, setupItems(r)...) {
+			if owners[item] == nil {
+				owners[item] = map[*compare.Run]bool{}
+				items = append(items, item)
+			}
+			owners[item][&runs[i]] = true
+		}
+	}
+	var subjects []string
+	parts := map[string][]string{} // by subject
+	for _, item := range items {
+		if item == "" || len(owners[item]) == len(runs) || strings.HasPrefix(item, "links ") {
+			continue
+		}
+		axis, subject := s.describeOwners(runs, owners[item])
+		if word := itemWords[axis]; word != "" && strings.Contains(item, word) {
+			continue
+		}
+		if parts[subject] == nil {
+			subjects = append(subjects, subject)
+		}
+		parts[subject] = append(parts[subject], item)
+	}
+	for _, subject := range subjects {
+		lines = append(lines, "Setup of "+subject+": "+strings.Join(parts[subject], ", ")+".")
+	}
+	return lines
+}
+
+// describeOwners names some of the runs by their values on one axis, which it returns, or else on two. If no such
+// values tell them from the others, it counts them.
+func (s *sheet) describeOwners(runs []compare.Run, isOwner map[*compare.Run]bool) (axis, subject string) {
+	axes := slices.DeleteFunc(slices.Sorted(maps.Keys(s.varying)), plotspec.IsSliceAxis)
+	isDrawn := func(axis string) int {
+		if s.isUsed(axis) {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(axes, func(a, b string) int { return isDrawn(a) - isDrawn(b) })
+	for _, axis := range axes {
+		if subject := s.ownersBy(runs, isOwner, axis); subject != "" {
+			return axis, subject
+		}
+	}
+	for i, first := range axes {
+		for _, second := range axes[i+1:] {
+			if subject := s.ownersBy(runs, isOwner, first, second); subject != "" {
+				return "", subject
+			}
+		}
+	}
+	return "", human.CountOf(len(isOwner), "run")
+}
+
+// ownersBy lists the owners' values on the axes. It returns "" if another run has the same values as an owner.
+func (s *sheet) ownersBy(runs []compare.Run, isOwner map[*compare.Run]bool, axes ...string) string {
+	var names []string
+	owns := map[string]bool{} // by name
+	for i, r := range runs {
+		var values []string
+		for _, axis := range axes {
+			value := cmp.Or(valueOf(r, axis), "unset")
+			if !isArgAxis(axis) {
+				value = axis + " " + value
+			}
+			values = append(values, cmp.Or(s.labels[labelKey{axis, valueOf(r, axis)}], value))
+		}
+		name := strings.Join(values, " with ")
+		owned, seen := owns[name]
+		if seen && owned != isOwner[&runs[i]] {
+			return ""
+		}
+		owns[name] = isOwner[&runs[i]]
+		if !seen && owns[name] {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, " and ")
+}
