@@ -1,5 +1,6 @@
-# How do loss and pre-vote change latency and verification under partial and intermittent partitions?
-# It takes about 40 minutes. plots/ then has latency.pdf, tail.pdf, verification.pdf and latency-table.tex:
+# What does pre-vote save under partial partitions, and do the workers' files survive the faults?
+# It takes about 16 minutes, and needs root for the worker's disk. plots/ then has service.pdf, tail.pdf,
+# verification.pdf, service-table.tex and verification-table.tex:
 #
 #     reckon matrix examples/paper.yaml --result-location runs/paper
 system: [etcd, etcd-no-pre-vote]
@@ -7,29 +8,36 @@ topology: star
 workload: uniform,kibishii
 fault: [partial-partition, intermittent-partial]
 flags:
-  link-loss: [0, 1, 5]
-  duration: 20s
-  fault-at: 4s
+  duration: 18s
+  fault-at: 3s
   fault-for: 10s
-  mtbf: 2.5s
-  rate: 100
+  mtbf: 2s
+  rate: 50
   slo: 1s
+  number-clients: 2
+  kibishii-once: true # the files that are verified after a fault were written before it
+include:
+  - {system: etcd, fault: [none, corrupt-data], repeats: 3}
+  - {system: etcd, fault: power-cut, flags: {fault-target: c2}, repeats: 3}
+expect:
+  invalid: [{fault: corrupt-data}] # the control: verification must find this damage
 repeats: 6
+blocks: true
 reports: on-demand
 figures:
-  - name: latency
-    x: link-loss
+  - name: service
+    where: &partitions {fault: [partial-partition, intermittent-partial]}
+    x: fault
     color: system
-    columns: fault
-    panel: ["p50,p99", missed SLO]
-    log-y: true
+    # Not p99: it leaves out the operations that time out, so it stays just below the timeout for both systems.
+    panel: [outage, missed SLO]
     label: &labels
       etcd: pre-vote
       etcd-no-pre-vote: no pre-vote
       partial-partition: partial
       intermittent-partial: intermittent
   - name: tail
-    where: {link-loss: 1}
+    where: *partitions
     color: system
     columns: fault
     panel: cdf
@@ -37,8 +45,13 @@ figures:
     log-y: true
     label: *labels
   - name: verification
-    x: link-loss
+    x: fault
     color: system
-    columns: fault
     panel: verification
-    label: *labels
+    label:
+      etcd: pre-vote
+      etcd-no-pre-vote: no pre-vote
+      partial-partition: partial
+      intermittent-partial: intermittent
+      power-cut: worker's power cut
+      corrupt-data: "control: damaged file"

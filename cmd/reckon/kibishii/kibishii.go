@@ -3,7 +3,7 @@
 //
 // # What to read first
 //
-// docs/tasks/load.md has what users see. Then worker.go here, and workloads/kibishii/fleet, which has
+// docs/tasks/kibishii.md has what users see. Then worker.go here, and workloads/kibishii/fleet, which has
 // the protocol between callers and workers.
 //
 // # Where things are

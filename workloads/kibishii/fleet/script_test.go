@@ -73,7 +73,7 @@ func TestShellCallers(t *testing.T) {
 
 // runManualExample sends the manual's command, whose opID is a date and time, and reads its state as the manual does.
 func runManualExample(t *testing.T, c *cluster) {
-	page, err := os.ReadFile(testenv.Path("docs/tasks/load.md"))
+	page, err := os.ReadFile(testenv.Path("docs/tasks/kibishii.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
