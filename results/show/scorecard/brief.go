@@ -33,6 +33,7 @@ func repeatedLabels(r run, c Card) map[string]bool {
 	hasLostWrites := inHeadline[headline.LostWritesSlot] && r.Findings.Lost != nil
 	hasPasses := inHeadline[headline.PassesSlot]
 	filesAreIntact := checkPassed(r, check.KindKibishii) || checkPassed(r, check.KindFiletree)
+	hasNewTrees := r.Kibishii != nil && !r.Kibishii.Once
 	return map[string]bool{
 		labelOf(measure.Unanswered): inHeadline[headline.UnansweredSlot] && suspectNode(r) == nil,
 		labelOf(measure.MissedSLO): inTable &&
@@ -42,6 +43,8 @@ func repeatedLabels(r run, c Card) map[string]bool {
 		labelOf("stale reads"):         checkPassed(r, check.KindLinearizable) && !hasStaleReads(r),
 		labelOf("damaged files"):       inHeadline[headline.DamagedFilesSlot] || filesAreIntact,
 		labelOf(measure.PassedPasses):  hasPasses,
+		labelOf("verify passes"):       hasNewTrees,
+		labelOf("verified files"):      hasNewTrees,
 		labelOf(measure.Stall):         hasPasses && stallIsExpected(r),
 	}
 }

@@ -300,3 +300,16 @@ func TestRejoinLeavesOutTheCutOfANodesOnlyClient(t *testing.T) {
 		t.Errorf("got %+v, want the %.0f ms from the client's heal to n2's first answer", got, want)
 	}
 }
+
+func TestCardSaysHowOldTheVerifiedTreesWere(t *testing.T) {
+	r := openRecordedRun(t, "main")
+	isVerify := func(row scorecard.Row) bool { return row.Label == "verify passes" }
+	rows := scorecard.Of(r.Summary).Rows
+	if got, want := rows[slices.IndexFunc(rows, isVerify)].Detail, "each of a new tree"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	r.Kibishii.Once = true
+	if got, want := r.terminal(), "of trees generated once, before the load"; !strings.Contains(got, want) {
+		t.Errorf("got a card without %q, want it:\n%s", want, got)
+	}
+}

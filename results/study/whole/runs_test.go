@@ -128,7 +128,7 @@ func addUnsimulated(s *results.Summary) {
 	s.Kibishii = &results.Kibishii{
 		Verify: results.PassCount{OK: 6}, Outcomes: results.PassOutcomes{Passed: 6}, StalledAtEnd: isDown,
 		Longest: results.ByPhase[*float64]{All: new(460.0)}, Standstill: results.ByPhase[*float64]{All: new(450.0)},
-		Time: results.PassTimes{Before: took, During: took, After: took, All: took},
+		Time: results.PassTimes{Before: took, During: took, After: took, All: took}, VerifyPassed: new(6), Files: 240,
 	}
 	gap := results.AppGap{Length: 2100, Outage: true, Unfinished: isDown}
 	s.App = &results.App{Services: []results.AppService{{
