@@ -50,7 +50,7 @@ var _ reckon.Validator = (*lostFlush)(nil)
 
 func (f lostFlush) Validate(s reckon.Setting) error {
 	if targetsWorker(s) {
-		return nil
+		return requireWritingWorkers(s)
 	}
 	if err := validateTarget(s, f.Targets()); err != nil {
 		return err

@@ -115,7 +115,7 @@ func (p *powerCut) injection(s reckon.Setting, tgt target, from, to time.Duratio
 		if err != nil {
 			return reckon.Injection{}, err
 		}
-		if w, ok := c.(worker.GenerateWatcher); ok && targetsWorker(s) {
+		if w, ok := c.(worker.GenerateWatcher); ok && targetsWorker(s) && !s.GeneratesOnce {
 			w.AwaitWriting(ctx, nodes[0].Name(), p.maxWaitForWrites(s))
 			if err := ctx.Err(); err != nil {
 				return reckon.Injection{}, err

@@ -30,6 +30,8 @@ var features = map[string]func(*reckon.Setting){
 		s.Administered = false
 		s.MovesLeader = false
 	},
+	"workers":     func(s *reckon.Setting) { s.HasWorkers = true },
+	"once":        func(s *reckon.Setting) { s.GeneratesOnce = true },
 	"two-clients": func(s *reckon.Setting) { s.Clients = []string{"c1", "c2"} },
 }
 
@@ -197,12 +199,16 @@ func TestValidationLimits(t *testing.T) {
 		"lose-quorum":           "want --duration 43s,",
 		"lose-quorum --nodes=5": "want --duration 1m25s,",
 
-		"lost-flush --disk=block":                       ok,
-		"lost-flush --disk=fs":                          "needs an emulated block device",
-		"lost-flush --disk=dir --has=trees --target=c1": ok,
-		"power-cut --disk=dir":                          "needs a separate file system",
-		"power-cut --for=1s":                            ok,
-		"power-cut --power-cuts=5":                      ok,
+		"lost-flush --disk=block":                        ok,
+		"lost-flush --disk=fs":                           "needs an emulated block device",
+		"lost-flush --disk=dir --has=trees --target=c1":  ok,
+		"lost-flush --has=trees,once --target=c1":        "leave out --kibishii-once",
+		"lost-flush --has=trees,once --disk=block":       ok,
+		"corrupt-data --has=workers,once --corrupt=lose": "leave out --kibishii-once",
+		"corrupt-data --has=workers,once --corrupt=flip": ok,
+		"power-cut --disk=dir":                           "needs a separate file system",
+		"power-cut --for=1s":                             ok,
+		"power-cut --power-cuts=5":                       ok,
 		"power-cut --power-cuts=5 --power-off=1001ms": "" +
 			"at least 10.01s, twice the total time without power, but lasts 10s",
 

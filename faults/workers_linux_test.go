@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,6 +83,16 @@ func TestDamageIsDrawn(t *testing.T) {
 	}
 	if len(kinds) != len(damageKinds) {
 		t.Errorf("drawn: %v", kinds)
+	}
+}
+
+// A tree that is written once has no earlier write to go back to.
+func TestNoLostWriteIsDrawnForATreeOfBeforeTheLoad(t *testing.T) {
+	f, s := validLine(t, "corrupt-data --has=workers,once")
+	for number := range uint64(100) {
+		if got := f.Strikes(s, seed.Stream(number, "test"))[0].Name; strings.HasSuffix(got, "lose") {
+			t.Errorf("seed %d: got %q, want another kind", number, got)
+		}
 	}
 }
 

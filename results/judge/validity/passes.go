@@ -49,6 +49,7 @@ func (p *passChecker) checkPasses() {
 		}
 		byID[pass.ID] = pass
 		number = p.checkPassNumber(pass, number)
+		p.checkPassStage(pass)
 		p.checkPassTimes(pass, previous)
 		p.checkPassLists(pass)
 		previous = pass
@@ -69,8 +70,19 @@ func (p *passChecker) checkPassNumber(pass *history.Pass, number int32) int32 {
 	return pass.Number
 }
 
+// checkPassStage checks that trees are generated before the load if they are generated once, and that no other pass
+// precedes the load.
+func (p *passChecker) checkPassStage(pass *history.Pass) {
+	isEarly := pass.Stage == history.Preload.String()
+	mustBeEarly := p.plan.Setting.GeneratesOnce && pass.Command == "generate"
+	if isEarly != mustBeEarly {
+		p.recordDefect(Passes, "pass %s is a %s of stage %q, which the plan does not have",
+			pass.ID, pass.Command, pass.Stage)
+	}
+}
+
 // checkPassTimes checks that a pass returns after it was called and before the next one is called. Load passes are
-// called during the load, and the others after the cluster has settled.
+// called during the load, those of the preload before it, and the others after the cluster has settled.
 func (p *passChecker) checkPassTimes(pass, previous *history.Pass) {
 	took := pass.Return - pass.Call
 	longest := p.timeouts.Pass + extraPassTime + p.maxLateness()
@@ -90,6 +102,12 @@ func (p *passChecker) checkPassTimes(pass, previous *history.Pass) {
 	to := max(p.loadEnd+time.Second, p.phaseStart["settle"])
 	switch pass.Stage {
 	case history.Load.String():
+	case history.Preload.String():
+		from = 0
+		to = p.done
+		if at, ok := p.phaseStart["load"]; ok {
+			to = at
+		}
 	case history.Final.String():
 		from = p.phaseStart["settle"]
 		to = p.done
@@ -97,7 +115,7 @@ func (p *passChecker) checkPassTimes(pass, previous *history.Pass) {
 			to = at
 		}
 	default:
-		p.recordDefect(Passes, "pass %s is of stage %q; passes are of the load and final", pass.ID, pass.Stage)
+		p.recordDefect(Passes, "pass %s is of stage %q; passes are of the preload, load and final", pass.ID, pass.Stage)
 	}
 	if pass.Call < from-time.Second || pass.Call > to+wallClockSlack || pass.Return > p.done {
 		p.recordDefect(Passes, "pass %s is of the %s, from %s to %s, and was called at %s",

@@ -72,7 +72,7 @@ func TestShellCallers(t *testing.T) {
 
 // runManualExample sends the manual's command, whose opID is a date and time, and reads its state as the manual does.
 func runManualExample(t *testing.T, c *cluster) {
-	page, err := os.ReadFile(testenv.Path("docs/tasks/load.md"))
+	page, err := os.ReadFile(testenv.Path("docs/tasks/kibishii.md"))
 	require.NoError(t, err)
 	example := regexp.MustCompile("(?m)^etcdctl put [^`]+").Find(page) // up to the end of its block
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
