@@ -135,7 +135,7 @@ func (l *layout) xQuantity() quantity {
 }
 
 // setY sets the y axis of the next panel, whose values are those of the figures.
-func (s *sheet) setY(a *plot.Axis, all []*figure) {
+func (fr *frame) setY(a *plot.Axis, all []*figure) {
 	least := math.Inf(1)
 	low := math.Inf(1)
 	high := 0.0
@@ -150,7 +150,7 @@ func (s *sheet) setY(a *plot.Axis, all []*figure) {
 			}
 		}
 	}
-	s.scaleY(a, least, low, high)
+	fr.scaleY(a, least, low, high)
 }
 
 // belowAxisNote explains a figure that has values below its limits, or 0 on a logarithmic axis.
@@ -158,22 +158,22 @@ const belowAxisNote = "Values below the y axis are drawn at its lower end."
 
 // scaleY makes the axis of the next panel cover the positive values from low to high. high is 0 if there are none.
 // least is the lowest of all values.
-func (s *sheet) scaleY(a *plot.Axis, least, low, high float64) {
+func (fr *frame) scaleY(a *plot.Axis, least, low, high float64) {
 	if high == 0 {
 		low = 1
 		high = 1
 	}
-	if s.y.Log {
+	if fr.y.Log {
 		canvas.LogAxis(a, low/1.05, high*1.05)
 	} else {
 		canvas.LinearAxis(a, 0, high*1.12, 5)
 	}
-	if s.y.Limits.Given() {
-		a.Min = s.y.Limits.Low
-		a.Max = s.y.Limits.High
+	if fr.y.Limits.Given() {
+		a.Min = fr.y.Limits.Low
+		a.Max = fr.y.Limits.High
 	}
 	if least < a.Min {
-		s.explain(belowAxisNote)
+		fr.explain(belowAxisNote)
 	}
 }
 

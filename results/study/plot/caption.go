@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/reckon-bench/reckon/reckon/history"
@@ -13,32 +14,39 @@ import (
 	"github.com/reckon-bench/reckon/reckon/link"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
-	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/scorecard"
 	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
+// A captioner writes the caption of a finished sheet.
+type captioner struct {
+	*frame
+	isOverview bool
+	hasWindows bool
+	window     time.Duration
+}
+
 // captionSuffix ends the name of the file with a figure's caption.
 const captionSuffix = ".caption.txt"
 
-// caption returns what a paper must say about the figure, one sentence in each line. The first is its title.
-func (s *sheet) caption() string {
-	lines := slices.Concat([]string{s.chart.Title + ".", s.setupText()}, s.differingSetupLines(), []string{
-		s.linksText(), s.fabricText(), s.clientText(), s.argumentsText(), s.faultsText(),
+// text returns what a paper must say about the figure, one sentence in each line. The first is its title.
+func (c *captioner) text() string {
+	lines := slices.Concat([]string{c.chart.Title + ".", c.setupText()}, c.differingSetupLines(), []string{
+		c.linksText(), c.fabricText(), c.clientText(), c.argumentsText(), c.faultsText(),
 	})
-	if !s.isOverview {
-		lines[0] = s.axesText()
-		lines = append(lines, s.runsText(), s.sloText())
+	if !c.isOverview {
+		lines[0] = c.axesText()
+		lines = append(lines, c.runsText(), c.sloText())
 	}
 	lines = slices.DeleteFunc(lines, func(line string) bool { return line == "" })
-	if s.hasWindows {
-		lines = append(lines, "Each value covers "+human.Length(s.window.Seconds()*1e3)+".")
-		if s.Window == 0 && len(faultStarts(s.group.runs...)) > 0 {
+	if c.hasWindows {
+		lines = append(lines, "Each value covers "+human.Length(c.window.Seconds()*1e3)+".")
+		if c.Window == 0 && len(faultStarts(c.group.runs...)) > 0 {
 			lines = append(lines, "A window begins at each injection, so some are shorter or longer.")
 		}
 	}
-	for _, note := range slices.Concat(s.explanations, s.notes) {
+	for _, note := range slices.Concat(c.explanations, c.notes) {
 		if !slices.Contains(lines, note) {
 			lines = append(lines, note)
 		}
@@ -47,24 +55,24 @@ func (s *sheet) caption() string {
 }
 
 // axesText says what is drawn against what.
-func (s *sheet) axesText() string {
+func (c *captioner) axesText() string {
 	var parts, labels []string
-	for i, p := range s.chart.Panels {
+	for i, p := range c.chart.Panels {
 		label := p.Y
 		if g := link.TrafficGroup(label); g == link.TrafficBetweenNodes || g == link.TrafficWithClients {
 			label = "traffic of " + label
 		}
 		labels = append(labels, label)
-		if x := p.Plot.X.Label.Text; i+1 == len(s.chart.Panels) || s.chart.Panels[i+1].Plot.X.Label.Text != x {
+		if x := p.Plot.X.Label.Text; i+1 == len(c.chart.Panels) || c.chart.Panels[i+1].Plot.X.Label.Text != x {
 			parts = append(parts, strings.Join(labels, ", ")+" against "+x)
 			labels = nil
 		}
 	}
 	text := strings.Join(parts, "; ")
 	var selection strings.Builder
-	selection.WriteString(conditions.WithTypedTimelines(s.group.name))
-	for _, name := range slices.Sorted(maps.Keys(s.Where)) {
-		selection.WriteString(", " + name + " " + s.Where[name].String())
+	selection.WriteString(conditions.WithTypedTimelines(c.group.name))
+	for _, name := range slices.Sorted(maps.Keys(c.Where)) {
+		selection.WriteString(", " + name + " " + c.Where[name].String())
 	}
 	if selection.String() != "" {
 		text += ", for " + strings.TrimPrefix(selection.String(), ", ")
@@ -77,9 +85,9 @@ func (s *sheet) axesText() string {
 }
 
 // linksText gives the latencies of each topology, if they differ and so are not in the setup.
-func (s *sheet) linksText() string {
+func (c *captioner) linksText() string {
 	var parts, ranges []string
-	for _, g := range groups(s.group.runs, []string{"topology"}) {
+	for _, g := range groups(c.group.runs, []string{"topology"}) {
 		var ms []float64
 		for _, r := range g.runs {
 			if ends := r.Setup().LinkLatency; ends != nil {
@@ -91,7 +99,7 @@ func (s *sheet) linksText() string {
 			parts = append(parts, g.name+" "+ranges[len(ranges)-1])
 		}
 	}
-	if len(ranges) == 0 || strings.Contains(s.setupText(), "links "+ranges[0]) {
+	if len(ranges) == 0 || strings.Contains(c.setupText(), "links "+ranges[0]) {
 		return ""
 	}
 	return "Links, one way: " + strings.Join(parts, "; ") + "."
@@ -103,8 +111,8 @@ var fabricNames = map[string]string{
 }
 
 // fabricText names what carried the packets of the real runs. Simulated and observed runs have no fabric.
-func (s *sheet) fabricText() string {
-	runs := compare.WholeRuns(s.group.runs)
+func (c *captioner) fabricText() string {
+	runs := compare.WholeRuns(c.group.runs)
 	counts := map[string]int{}
 	for _, r := range runs {
 		if fabric := r.Conditions().Fabric; fabric != "" {
@@ -125,8 +133,8 @@ func (s *sheet) fabricText() string {
 }
 
 // clientText says that reckon's etcd client is tuned, if any run used it. An application's outage may be longer.
-func (s *sheet) clientText() string {
-	runs := compare.WholeRuns(s.group.runs)
+func (c *captioner) clientText() string {
+	runs := compare.WholeRuns(c.group.runs)
 	tuned := slices.DeleteFunc(slices.Clone(runs), func(r compare.Run) bool { return !usesTunedClient(r) })
 	if len(tuned) == 0 {
 		return ""
@@ -160,10 +168,10 @@ func setupFlags(r compare.Run) map[string]string {
 
 // argumentsText names the arguments and the load of the runs, the flags that vary or select them, and those that the
 // setup of any run names.
-func (s *sheet) argumentsText() string {
+func (c *captioner) argumentsText() string {
 	axes := []string{"system", "topology", "workload", "fault", "duration", "rate", "in-flight"}
-	others := slices.Concat(slices.Collect(maps.Keys(s.varying)), slices.Collect(maps.Keys(s.Where)))
-	for _, r := range s.group.runs {
+	others := slices.Concat(slices.Collect(maps.Keys(c.varying)), slices.Collect(maps.Keys(c.Where)))
+	for _, r := range c.group.runs {
 		others = slices.AppendSeq(others, maps.Keys(setupFlags(r)))
 	}
 	for _, axis := range slices.Sorted(slices.Values(others)) {
@@ -174,11 +182,11 @@ func (s *sheet) argumentsText() string {
 	var parts []string
 	for _, axis := range axes {
 		values := map[string]bool{}
-		for _, r := range s.group.runs {
+		for _, r := range c.group.runs {
 			switch value := setupFlags(r)[axis]; {
 			case axis == conditions.TimelineFlag && value != "":
 				values[results.Quote(conditions.TimelineText(valueOf(r, axis)))] = true
-			case value != "" && s.varying[axis] == nil: // it is shortened, and has what the machine chose
+			case value != "" && c.varying[axis] == nil: // it is shortened, and has what the machine chose
 				values[value] = true
 			case axis != "rate" || !isClosedLoop(r):
 				values[valueOf(r, axis)] = true
@@ -195,11 +203,11 @@ func (s *sheet) argumentsText() string {
 }
 
 // faultsText says what one injection of each fault did, and so how large the fault is by default.
-func (s *sheet) faultsText() string {
+func (c *captioner) faultsText() string {
 	details := map[string]string{}
-	for _, r := range s.group.runs {
+	for _, r := range c.group.runs {
 		for _, k := range r.Conditions().Injections {
-			if name := s.faultLabel(k.Fault); k.TookEffect() && !k.Control && details[name] == "" {
+			if name := c.faultLabel(k.Fault); k.TookEffect() && !k.Control && details[name] == "" {
 				details[name] = k.Detail
 			}
 		}
@@ -214,10 +222,10 @@ func (s *sheet) faultsText() string {
 	return "Faults, each with one of its injections: " + strings.Join(parts, "; ") + "."
 }
 
-func (s *sheet) runsText() string {
-	runs := compare.WholeRuns(s.group.runs)
+func (c *captioner) runsText() string {
+	runs := compare.WholeRuns(c.group.runs)
 	var counts []int
-	for _, g := range groups(runs, slices.DeleteFunc([]string{s.X, s.Color, s.Columns}, plotspec.IsSliceAxis)) {
+	for _, g := range groups(runs, slices.DeleteFunc([]string{c.X, c.Color, c.Columns}, plotspec.IsSliceAxis)) {
 		counts = append(counts, len(g.runs))
 	}
 	if len(counts) == 1 {
@@ -227,10 +235,10 @@ func (s *sheet) runsText() string {
 		len(runs), rangeText(counts, human.Count), len(counts))
 }
 
-func (s *sheet) sloText() string {
+func (c *captioner) sloText() string {
 	var limits []float64
-	for _, r := range s.group.runs {
-		if limit := s.sloOf(r); limit > 0 {
+	for _, r := range c.group.runs {
+		if limit := c.sloOf(r); limit > 0 {
 			limits = append(limits, limit)
 		}
 	}
@@ -238,7 +246,7 @@ func (s *sheet) sloText() string {
 	case len(limits) == 0:
 		return "SLO: none."
 	case slices.Min(limits) == slices.Max(limits):
-		return sloNote(limits[0], len(compare.WholeRuns(s.group.runs)))
+		return sloNote(limits[0], len(compare.WholeRuns(c.group.runs)))
 	}
 	return "SLO: each run has its own, " + rangeText(limits, human.Length) + "."
 }
@@ -250,9 +258,6 @@ func sloNote(limit float64, runs int) string {
 	}
 	return "SLO: " + human.Length(limit) + " for all runs."
 }
-
-// sloOf returns the limit by which the figure judges the run, in milliseconds.
-func (s *sheet) sloOf(r compare.Run) float64 { return cmp.Or(s.commonSLO, r.Values[measure.SLO]) }
 
 func rangeText[T cmp.Ordered](values []T, format func(T) string) string {
 	return strings.Join(slices.Compact([]string{format(slices.Min(values)), format(slices.Max(values))}), " to ")

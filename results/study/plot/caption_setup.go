@@ -32,9 +32,9 @@ func setupItems(r compare.Run) []string {
 }
 
 // setupText returns the items of the setup that all runs have in common, or "" if there are none.
-func (s *sheet) setupText() string {
+func (c *captioner) setupText() string {
 	var common []string
-	for i, r := range s.group.runs {
+	for i, r := range c.group.runs {
 		parts := setupItems(r)
 		if i == 0 {
 			common = slices.Clone(parts)
@@ -55,8 +55,8 @@ var itemWords = map[string]string{
 
 // differingSetupLines names the items of the setup that only some runs have: "Setup of wan: 3 clients, 3 workers."
 // linksText has the links' delays.
-func (s *sheet) differingSetupLines() (lines []string) {
-	runs := compare.WholeRuns(s.group.runs)
+func (c *captioner) differingSetupLines() (lines []string) {
+	runs := compare.WholeRuns(c.group.runs)
 	var items []string
 	owners := map[string]map[*compare.Run]bool{} // by item
 	for i, r := range runs {
@@ -74,7 +74,7 @@ func (s *sheet) differingSetupLines() (lines []string) {
 		if item == "" || len(owners[item]) == len(runs) || strings.HasPrefix(item, "links ") {
 			continue
 		}
-		axis, subject := s.describeOwners(runs, owners[item])
+		axis, subject := c.describeOwners(runs, owners[item])
 		if word := itemWords[axis]; word != "" && strings.Contains(item, word) {
 			continue
 		}
@@ -91,23 +91,23 @@ func (s *sheet) differingSetupLines() (lines []string) {
 
 // describeOwners names some of the runs by their values on one axis, which it returns, or else on two. If no such
 // values tell them from the others, it counts them.
-func (s *sheet) describeOwners(runs []compare.Run, isOwner map[*compare.Run]bool) (axis, subject string) {
-	axes := slices.DeleteFunc(slices.Sorted(maps.Keys(s.varying)), plotspec.IsSliceAxis)
+func (c *captioner) describeOwners(runs []compare.Run, isOwner map[*compare.Run]bool) (axis, subject string) {
+	axes := slices.DeleteFunc(slices.Sorted(maps.Keys(c.varying)), plotspec.IsSliceAxis)
 	isDrawn := func(axis string) int {
-		if s.isUsed(axis) {
+		if c.isUsed(axis) {
 			return 0
 		}
 		return 1
 	}
 	slices.SortStableFunc(axes, func(a, b string) int { return isDrawn(a) - isDrawn(b) })
 	for _, axis := range axes {
-		if subject := s.ownersBy(runs, isOwner, axis); subject != "" {
+		if subject := c.ownersBy(runs, isOwner, axis); subject != "" {
 			return axis, subject
 		}
 	}
 	for i, first := range axes {
 		for _, second := range axes[i+1:] {
-			if subject := s.ownersBy(runs, isOwner, first, second); subject != "" {
+			if subject := c.ownersBy(runs, isOwner, first, second); subject != "" {
 				return "", subject
 			}
 		}
@@ -116,7 +116,7 @@ func (s *sheet) describeOwners(runs []compare.Run, isOwner map[*compare.Run]bool
 }
 
 // ownersBy lists the owners' values on the axes. It returns "" if another run has the same values as an owner.
-func (s *sheet) ownersBy(runs []compare.Run, isOwner map[*compare.Run]bool, axes ...string) string {
+func (c *captioner) ownersBy(runs []compare.Run, isOwner map[*compare.Run]bool, axes ...string) string {
 	var names []string
 	owns := map[string]bool{} // by name
 	for i, r := range runs {
@@ -126,7 +126,7 @@ func (s *sheet) ownersBy(runs []compare.Run, isOwner map[*compare.Run]bool, axes
 			if !isArgAxis(axis) {
 				value = axis + " " + value
 			}
-			values = append(values, cmp.Or(s.labels[labelKey{axis, valueOf(r, axis)}], value))
+			values = append(values, cmp.Or(c.labels[labelKey{axis, valueOf(r, axis)}], value))
 		}
 		name := strings.Join(values, " with ")
 		owned, seen := owns[name]

@@ -22,6 +22,9 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
+// cdfPanels adds the panels that show a distribution.
+type cdfPanels struct{ *frame }
+
 const (
 	cdfSteps  = 1000 // how many quantiles a curve has
 	tailSteps = 300  // how many a tail has in each decade
@@ -46,7 +49,7 @@ type sample struct {
 }
 
 // distributionOf returns the distribution of the panel's measure over runs, or else that of the operations' latencies.
-func (s *sheet) distributionOf(p plotspec.Panel) distribution {
+func (cp *cdfPanels) distributionOf(p plotspec.Panel) distribution {
 	if len(p.Measures) == 0 {
 		return distribution{
 			population: "operations", label: "latency (ms)", column: "latency_ms",
@@ -56,19 +59,19 @@ func (s *sheet) distributionOf(p plotspec.Panel) distribution {
 	}
 	m := p.Measures[0]
 	omits := func(r compare.Run) bool { return r.Unanswered[m.Name] > measure.NotableShare }
-	if m.OmitsUnanswered && slices.ContainsFunc(s.group.runs, omits) {
-		s.omitsUnmarked = true
-		s.note("A curve " + omissionKey + ".")
+	if m.OmitsUnanswered && slices.ContainsFunc(cp.group.runs, omits) {
+		cp.omitsUnmarked = true
+		cp.note("A curve " + omissionKey + ".")
 	}
 	isGap := func(r compare.Run) bool {
 		reading := r.Reading(m)
 		return reading.HasValue() && m.IsGap(r.Findings, reading.Rank())
 	}
-	if slices.ContainsFunc(s.group.runs, isGap) {
-		s.explain("A run without such an outage counts with its longest gap.")
+	if slices.ContainsFunc(cp.group.runs, isGap) {
+		cp.explain("A run without such an outage counts with its longest gap.")
 	}
 	d := distribution{
-		of: m, population: "runs", label: s.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
+		of: m, population: "runs", label: cp.yLabel(p.Measures), column: m.Column(), missing: m.Called(),
 		samples: func(runs []compare.Run) ([]sample, error) {
 			readings := readingsOf(runs, m)
 			one := sample{values: ranks(readings)}
@@ -111,18 +114,18 @@ func (l *layout) curveAxes() (colour, dash string) {
 
 // dashedValues returns the values that the dashes of a CDF tell apart. The runs without a fault need no dash if they
 // have a colour of their own, and one value alone needs none either.
-func (s *sheet) dashedValues() []string {
-	colourAxis, dashAxis := s.curveAxes()
+func (cp *cdfPanels) dashedValues() []string {
+	colourAxis, dashAxis := cp.curveAxes()
 	isColouredBaseline := func(value string) bool {
-		runs := runsWith(s.group.runs, dashAxis, value)
-		if len(runs) == 0 || hasFaults(runs) || !hasFaults(s.group.runs) {
+		runs := runsWith(cp.group.runs, dashAxis, value)
+		if len(runs) == 0 || hasFaults(runs) || !hasFaults(cp.group.runs) {
 			return false
 		}
 		colour := valueOf(runs[0], colourAxis)
 		return len(runsWith(runs, colourAxis, colour)) == len(runs) &&
-			len(runsWith(s.group.runs, colourAxis, colour)) == len(runs)
+			len(runsWith(cp.group.runs, colourAxis, colour)) == len(runs)
 	}
-	values := slices.DeleteFunc(slices.Clone(s.varying[dashAxis]), isColouredBaseline)
+	values := slices.DeleteFunc(slices.Clone(cp.varying[dashAxis]), isColouredBaseline)
 	if len(values) < 2 {
 		return nil
 	}
@@ -130,71 +133,71 @@ func (s *sheet) dashedValues() []string {
 }
 
 // addCDF adds a panel with the distribution of each configuration over all its runs.
-func (s *sheet) addCDF(d distribution) error {
-	plots := s.newPlots()
-	colourAxis, dashAxis := s.curveAxes()
-	dashed := s.dashedValues()
+func (cp *cdfPanels) addCDF(d distribution) error {
+	plots := cp.newPlots()
+	colourAxis, dashAxis := cp.curveAxes()
+	dashed := cp.dashedValues()
 	var all plotter.XYs
 	curves := make([][]plot.Plotter, len(plots))
-	for i, colour := range s.valuesOr(colourAxis) {
-		for _, dash := range s.valuesOr(dashAxis) {
-			look := s.curveStyle(i, max(0, slices.Index(dashed, dash)))
-			for c, column := range s.columns {
+	for i, colour := range cp.valuesOr(colourAxis) {
+		for _, dash := range cp.valuesOr(dashAxis) {
+			look := cp.curveStyle(i, max(0, slices.Index(dashed, dash)))
+			for c, column := range cp.columns {
 				samples, err := d.samples(runsWith(runsWith(column.runs, colourAxis, colour), dashAxis, dash))
 				if err != nil {
 					return err
 				}
 				pooled := poolSamples(samples)
 				if pooled.unanswered > 0 {
-					s.explainCurveEnd("operations that were unanswered")
+					cp.explainCurveEnd("operations that were unanswered")
 				}
-				points := cdfPoints(pooled, s.y.Log)
+				points := cdfPoints(pooled, cp.y.Log)
 				if len(points) == 0 {
 					continue
 				}
 				all = append(all, points...)
-				curves[c] = append(curves[c], curve{points, look, s.y.Log})
+				curves[c] = append(curves[c], curve{points, look, cp.y.Log})
 				steps := rangeOfSamples(samples, points)
-				if s.y.Log {
+				if cp.y.Log {
 					points, steps = tailOf(points, steps)
 				}
 				if len(samples) > 1 {
 					plots[c].Add(band{steps, look})
-					s.explainCDFBand()
+					cp.explainCDFBand()
 				}
-				s.addCDFRows(column, colour, dash, d.column, pooled.xCells(points), points, steps)
+				cp.addCDFRows(column, colour, dash, d.column, pooled.xCells(points), points, steps)
 			}
 		}
 	}
 	if len(all) == 0 {
-		s.missing = append(s.missing, d.missing)
+		cp.missing = append(cp.missing, d.missing)
 		return nil
 	}
 	for c, p := range plots {
 		p.Add(curves[c]...) // above all bands
 	}
-	s.setCDFAxes(plots, all, d)
-	s.markTimeouts(plots, &plots[0].X, d.of)
+	cp.setCDFAxes(plots, all, d)
+	cp.markTimeouts(plots, &plots[0].X, d.of)
 	if slices.ContainsFunc(all, func(p plotter.XY) bool { return math.IsInf(p.X, 1) }) {
-		s.explainCurveEnd(d.population + " that are unbounded")
+		cp.explainCurveEnd(d.population + " that are unbounded")
 	}
 	label := d.population + " (%)"
-	if s.y.Log {
+	if cp.y.Log {
 		label = "slower " + label
 		if d.of.Unit != "ms" {
 			label = d.population + " above x (%)"
 		}
 	}
-	s.addPanel(plots, label, s.cdfKeys())
+	cp.addPanel(plots, label, cp.cdfKeys())
 	return nil
 }
 
 // explainCurveEnd says why a curve does not cover all of its population.
-func (s *sheet) explainCurveEnd(rest string) {
-	if s.y.Log {
-		s.explain("A curve levels off at the share of " + rest + ".")
+func (cp *cdfPanels) explainCurveEnd(rest string) {
+	if cp.y.Log {
+		cp.explain("A curve levels off at the share of " + rest + ".")
 	} else {
-		s.explain("A curve ends below 100% by the share of " + rest + ".")
+		cp.explain("A curve ends below 100% by the share of " + rest + ".")
 	}
 }
 
@@ -209,35 +212,35 @@ func tailOf(points plotter.XYs, steps []rangeStep) (plotter.XYs, []rangeStep) {
 	return points, steps
 }
 
-func (s *sheet) explainCDFBand() {
-	s.hasBands = true
-	s.explain("A curve pools the operations of its runs, and its band covers the curves of the single runs.")
-	if !s.isBesideTime { // else the key of the lines has a band
-		s.addKey("range of the runs", style{color: canvas.Dark}.drawBandKey)
+func (cp *cdfPanels) explainCDFBand() {
+	cp.hasBands = true
+	cp.explain("A curve pools the operations of its runs, and its band covers the curves of the single runs.")
+	if !cp.isBesideTime { // else the key of the lines has a band
+		cp.addKey("range of the runs", style{color: canvas.Dark}.drawBandKey)
 	}
 }
 
 // curveKeys explains the colours of a CDF.
-func (s *sheet) curveKeys() []canvas.Key {
-	axis, _ := s.curveAxes()
-	return s.keysOf(axis, func(i int) style { return s.curveStyle(i, 0) })
+func (cp *cdfPanels) curveKeys() []canvas.Key {
+	axis, _ := cp.curveAxes()
+	return cp.keysOf(axis, func(i int) style { return cp.curveStyle(i, 0) })
 }
 
 // cdfKeys explains what the legend of the figure does not: the dashes, and the colours if shapes stand for measures
 // there.
-func (s *sheet) cdfKeys() (keys []canvas.Key) {
-	if len(s.legendMeasures()) > 0 && !s.numericX() && len(s.chart.Panels) > 0 {
-		keys = s.curveKeys()
+func (cp *cdfPanels) cdfKeys() (keys []canvas.Key) {
+	if len(cp.legendMeasures()) > 0 && !cp.numericX() && len(cp.chart.Panels) > 0 {
+		keys = cp.curveKeys()
 	}
-	_, axis := s.curveAxes()
-	for k, value := range s.dashedValues() {
-		keys = append(keys, style{color: canvas.Dark, dash: k}.lineKey(s.seriesLabel(axis, value)))
+	_, axis := cp.curveAxes()
+	for k, value := range cp.dashedValues() {
+		keys = append(keys, style{color: canvas.Dark, dash: k}.lineKey(cp.seriesLabel(axis, value)))
 	}
 	return keys
 }
 
 // setCDFAxes makes the axes cover the finite points.
-func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, d distribution) {
+func (cp *cdfPanels) setCDFAxes(plots []*plot.Plot, points plotter.XYs, d distribution) {
 	least := math.Inf(1)
 	leastPositive := math.Inf(1)
 	high := 0.0
@@ -252,33 +255,33 @@ func (s *sheet) setCDFAxes(plots []*plot.Plot, points plotter.XYs, d distributio
 			high = max(high, p.X)
 		}
 	}
-	if !s.XLimits.Overlap(least, high) {
-		s.emptyPanels++
+	if !cp.XLimits.Overlap(least, high) {
+		cp.emptyPanels++
 	}
 	for _, p := range plots {
 		canvas.LinearAxis(&p.Y, 0, 102, 6)
-		if s.y.Log {
+		if cp.y.Log {
 			canvas.LogAxis(&p.Y, rarest/1.5, 100)
 			p.Y.Max *= 1.1 // keeps the curves' start off the frame
 		}
-		if s.y.Limits.Given() {
-			p.Y.Min = s.y.Limits.Low
-			p.Y.Max = s.y.Limits.High
+		if cp.y.Limits.Given() {
+			p.Y.Min = cp.y.Limits.Low
+			p.Y.Max = cp.y.Limits.High
 		}
-		s.setContinuousX(&p.X, leastPositive, 1.03*s.upToTimeout(d.of, high), d.label)
+		cp.setContinuousX(&p.X, leastPositive, 1.03*cp.upToTimeout(d.of, high), d.label)
 	}
 }
 
 // curveStyle returns a style that differs from the others in black and white too. Dashes repeat the colours, or else
 // symbols if the dashes stand for a second axis or the figure's legend has symbols.
-func (s *sheet) curveStyle(colour, dash int) style {
+func (cp *cdfPanels) curveStyle(colour, dash int) style {
 	switch {
-	case s.X == plotspec.Time:
-		return s.seriesStyle(colour)
-	case s.OnlyCDF() && s.dashedValues() == nil:
+	case cp.X == plotspec.Time:
+		return cp.seriesStyle(colour)
+	case cp.OnlyCDF() && cp.dashedValues() == nil:
 		return style{color: colours[colour], dash: colour, pattern: colour, plain: true}
-	case s.Color == "":
-		return style{color: s.seriesStyle(0).color, dash: dash, pattern: dash, plain: true}
+	case cp.Color == "":
+		return style{color: cp.seriesStyle(0).color, dash: dash, pattern: dash, plain: true}
 	}
 	return style{color: colours[colour], shape: colour, dash: dash, pattern: colour, line: true}
 }
@@ -295,10 +298,10 @@ func (s sample) xCells(points plotter.XYs) []string {
 }
 
 // addCDFRows adds a curve and its band to the table. It has a file of its own beside other panels.
-func (s *sheet) addCDFRows(
+func (cp *cdfPanels) addCDFRows(
 	column *group, colour, dash, name string, xCells []string, points plotter.XYs, steps []rangeStep,
 ) {
-	colourAxis, dashAxis := s.curveAxes()
+	colourAxis, dashAxis := cp.curveAxes()
 	var head, first []string
 	if colourAxis != "" {
 		head = []string{colourAxis}
@@ -308,13 +311,13 @@ func (s *sheet) addCDFRows(
 		head = append(head, dashAxis)
 		first = append(first, dash)
 	}
-	if s.OnlyCDF() && s.isColorGiven { // x comes first, whatever the colours stand for
+	if cp.OnlyCDF() && cp.isColorGiven { // x comes first, whatever the colours stand for
 		slices.Reverse(head)
 		slices.Reverse(first)
 	}
 	share := "percent"
 	format := decimal
-	if s.y.Log {
+	if cp.y.Log {
 		share = "percent_above"
 		format = func(percent float64) string { return compare.Decimal(stats.Round(percent, 7)) }
 	}
@@ -325,10 +328,10 @@ func (s *sheet) addCDFRows(
 	}
 	head = append(head, name, share)
 	table := "-cdf"
-	if s.OnlyCDF() {
+	if cp.OnlyCDF() {
 		table = ""
 	}
-	s.addRows(table, column, len(head), append(head, "min", "max"), rows...)
+	cp.addRows(table, column, len(head), append(head, "min", "max"), rows...)
 }
 
 // poolSamples sorts the samples, and returns their union.

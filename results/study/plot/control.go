@@ -10,24 +10,24 @@ import (
 )
 
 // fillControls gives the runs without a fault the values of their whole run, for measures of a fault's phases.
-func (s *sheet) fillControls() {
-	if !s.faulted {
+func (r *runNotes) fillControls() {
+	if !r.faulted {
 		return
 	}
-	runs := slices.Clone(s.group.runs)
+	runs := slices.Clone(r.group.runs)
 	for i := range runs {
-		r := &runs[i]
-		for _, m := range s.runMeasures() {
-			whole, isControl := plotspec.WholeRun(m, r.Axes["fault"])
-			if _, has := r.Values[m.Name]; isControl && !has {
-				r.Values = withCopy(r.Values, whole.Name, m.Name)
-				r.Few = withCopy(r.Few, whole.Name, m.Name)
-				r.Marked = withCopy(r.Marked, whole.Name, m.Name)
-				r.Unanswered = withCopy(r.Unanswered, whole.Name, m.Name)
+		run := &runs[i]
+		for _, m := range r.runMeasures() {
+			whole, isControl := plotspec.WholeRun(m, run.Axes["fault"])
+			if _, has := run.Values[m.Name]; isControl && !has {
+				run.Values = withCopy(run.Values, whole.Name, m.Name)
+				run.Few = withCopy(run.Few, whole.Name, m.Name)
+				run.Marked = withCopy(run.Marked, whole.Name, m.Name)
+				run.Unanswered = withCopy(run.Unanswered, whole.Name, m.Name)
 			}
 		}
 	}
-	s.group = &group{s.group.name, runs}
+	r.group = &group{r.group.name, runs}
 }
 
 // withCopy returns a map that has the value of one key under another too. It does not change m.

@@ -23,9 +23,9 @@ const (
 )
 
 // faultNames returns the faults that the runs injected, each once.
-func (s *sheet) faultNames(runs []compare.Run) (names []string) {
+func (tp *timePanels) faultNames(runs []compare.Run) (names []string) {
 	for _, r := range runs {
-		for _, name := range s.traces[r.Dir].faultNames {
+		for _, name := range tp.traces[r.Dir].faultNames {
 			if !slices.Contains(names, name) {
 				names = append(names, name)
 			}
@@ -36,29 +36,29 @@ func (s *sheet) faultNames(runs []compare.Run) (names []string) {
 
 // addFaultLanes adds a panel that names the shaded bands, with a lane for each fault. It is left out if the key, the
 // legend or the headings name them already.
-func (s *sheet) addFaultLanes() {
-	names := s.faultNames(s.group.runs)
+func (tp *timePanels) addFaultLanes() {
+	names := tp.faultNames(tp.group.runs)
 	hasUnnamed := func(r compare.Run) bool {
 		isOther := func(name string) bool { return name != valueOf(r, "fault") }
-		return slices.ContainsFunc(s.traces[r.Dir].faultNames, isOther)
+		return slices.ContainsFunc(tp.traces[r.Dir].faultNames, isOther)
 	}
-	if len(names) < 2 || !slices.ContainsFunc(s.group.runs, hasUnnamed) {
+	if len(names) < 2 || !slices.ContainsFunc(tp.group.runs, hasUnnamed) {
 		return
 	}
 	if len(names) > maxFaultLanes {
 		names = append(names[:maxFaultLanes-1], "other faults")
 	}
-	plots := s.newTimePlots()
-	rows := len(s.valuesOr(s.leaderColor()))
-	for c, column := range s.columns {
-		plots[c].Add(faultLanes{names, rows, s.faultBars(column, names)})
+	plots := tp.newTimePlots()
+	rows := len(tp.valuesOr(tp.leaderColor()))
+	for c, column := range tp.columns {
+		plots[c].Add(faultLanes{names, rows, tp.faultBars(column, names)})
 		y := &plots[c].Y
 		y.Min = 0
 		y.Max = 1
 		y.Tick.Marker = plot.ConstantTicks{}
 	}
-	s.addPanel(plots, "faults", nil)
-	s.chart.Panels[len(s.chart.Panels)-1].Height = float64(len(names)) * laneHeight(rows)
+	tp.addPanel(plots, "faults", nil)
+	tp.chart.Panels[len(tp.chart.Panels)-1].Height = float64(len(names)) * laneHeight(rows)
 }
 
 func laneHeight(rows int) float64 { return faultNameHeight + faultRowHeight*float64(rows) }
@@ -71,17 +71,17 @@ type faultBar struct {
 }
 
 // faultBars returns the injections of the column's runs.
-func (s *sheet) faultBars(column *group, lanes []string) (bars []faultBar) {
-	series := s.valuesOr(s.leaderColor())
+func (tp *timePanels) faultBars(column *group, lanes []string) (bars []faultBar) {
+	series := tp.valuesOr(tp.leaderColor())
 	for _, r := range compare.WholeRuns(column.runs) {
-		t := s.traces[r.Dir]
+		t := tp.traces[r.Dir]
 		for i, span := range t.faults {
 			bar := faultBar{Span: span, lane: slices.Index(lanes, t.faultNames[i]), style: style{color: canvas.Grey}}
 			if bar.lane < 0 {
 				bar.lane = len(lanes) - 1
 			}
-			if s.leaderColor() != "" {
-				bar.row = max(0, slices.Index(series, valueOf(r, s.Color)))
+			if tp.leaderColor() != "" {
+				bar.row = max(0, slices.Index(series, valueOf(r, tp.Color)))
 				bar.style = barStyle(bar.row)
 			}
 			bars = append(bars, bar)

@@ -119,12 +119,12 @@ func leaderShares(points []*group) (shares []float64) {
 }
 
 // noteHits says whether the hits of a random target are drawn apart, make points differ, or are pooled in them.
-func (s *sheet) noteHits() {
-	axes := slices.DeleteFunc([]string{s.X, s.Color, s.Columns}, plotspec.IsSliceAxis)
+func (r *runNotes) noteHits() {
+	axes := slices.DeleteFunc([]string{r.X, r.Color, r.Columns}, plotspec.IsSliceAxis)
 	var pooled []*group
 	var counts []int
-	for _, g := range groups(compare.WholeRuns(s.group.runs), axes) {
-		if s.isUsed(hitAxis) && hitOf(g.runs[0]) != "" {
+	for _, g := range groups(compare.WholeRuns(r.group.runs), axes) {
+		if r.isUsed(hitAxis) && hitOf(g.runs[0]) != "" {
 			counts = append(counts, len(g.runs))
 		} else {
 			pooled = append(pooled, g)
@@ -133,14 +133,14 @@ func (s *sheet) noteHits() {
 	if len(counts) > 0 {
 		runs := strings.TrimSuffix(rangeText(counts, human.Count), human.Count(slices.Max(counts))) +
 			human.CountOf(slices.Max(counts), "run")
-		s.explain("Hits on the leader and on followers are drawn apart, with " + runs + " each.")
+		r.explain("Hits on the leader and on followers are drawn apart, with " + runs + " each.")
 	}
 	switch shares := leaderShares(pooled); {
 	case len(shares) == 0:
 	case slices.Min(shares) < slices.Max(shares):
-		s.note("Warning: the points differ in how often a random target was the leader: in " +
+		r.note("Warning: the points differ in how often a random target was the leader: in " +
 			rangeText(shares, human.Share) + " of their runs.")
 	case 0 < shares[0] && shares[0] < 1:
-		s.note("A random target was the leader in " + human.Share(shares[0]) + " of its runs, which are pooled.")
+		r.note("A random target was the leader in " + human.Share(shares[0]) + " of its runs, which are pooled.")
 	}
 }

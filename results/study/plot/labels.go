@@ -210,13 +210,13 @@ func (l *layout) measureLabel(m measure.Measure) string {
 }
 
 // yLabel returns the label of an axis that the measures share.
-func (s *sheet) yLabel(all []measure.Measure) string {
+func (fr *frame) yLabel(all []measure.Measure) string {
 	unit, _ := all[0].Axis(0) // one unit for a quantity, however large its values are
 	if len(all) == 1 {
-		return withUnit(s.withSLO(s.measureLabel(all[0]), all), unit)
+		return withUnit(fr.withSLO(fr.measureLabel(all[0]), all), unit)
 	}
 	if slices.ContainsFunc(all, func(m measure.Measure) bool { return m.Quantity != all[0].Quantity }) {
-		return s.withSLO(cmp.Or(unit, "count"), all)
+		return fr.withSLO(cmp.Or(unit, "count"), all)
 	}
-	return withUnit(s.withSLO(all[0].Quantity, all), unit)
+	return withUnit(fr.withSLO(all[0].Quantity, all), unit)
 }

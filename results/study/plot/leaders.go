@@ -45,32 +45,32 @@ const leaderRowHeight = 9
 
 // addLeaders adds a panel with a lane for each node that led. Repeats elect different leaders at different times, so
 // the panel is left out unless each configuration has one run. Without an election, it adds only the table.
-func (s *sheet) addLeaders() {
+func (tp *timePanels) addLeaders() {
 	var nodes []string
 	elected := false
-	for _, r := range s.group.runs {
-		for _, span := range s.traces[r.Dir].leaders {
+	for _, r := range tp.group.runs {
+		for _, span := range tp.traces[r.Dir].leaders {
 			nodes = append(nodes, span.node)
 			elected = elected || span.elected
 		}
 	}
-	repeated := len(groups(s.group.runs, []string{s.Color, s.Columns})) < len(s.group.runs)
+	repeated := len(groups(tp.group.runs, []string{tp.Color, tp.Columns})) < len(tp.group.runs)
 	if repeated || len(nodes) == 0 {
 		return
 	}
 	slices.SortFunc(nodes, compare.Natural)
 	nodes = slices.Compact(nodes)
-	plots := s.newTimePlots()
-	series := s.valuesOr(s.leaderColor())
-	for c, column := range s.columns {
+	plots := tp.newTimePlots()
+	series := tp.valuesOr(tp.leaderColor())
+	for c, column := range tp.columns {
 		for _, r := range compare.WholeRuns(column.runs) {
-			row := max(0, slices.Index(series, valueOf(r, s.Color)))
-			lanes := leaderLanes{s.traces[r.Dir].leaders, nodes, barStyle(row), row, len(series)}
-			if s.leaderColor() == "" { // colours stand for measures, hosts or slices
+			row := max(0, slices.Index(series, valueOf(r, tp.Color)))
+			lanes := leaderLanes{tp.traces[r.Dir].leaders, nodes, barStyle(row), row, len(series)}
+			if tp.leaderColor() == "" { // colours stand for measures, hosts or slices
 				lanes.style = style{color: canvas.Grey}
 			}
 			plots[c].Add(lanes)
-			s.describeLeaders(column, series[row], lanes.spans)
+			tp.describeLeaders(column, series[row], lanes.spans)
 		}
 		y := &plots[c].Y
 		y.Min = -0.5
@@ -80,30 +80,30 @@ func (s *sheet) addLeaders() {
 	if !elected {
 		return
 	}
-	s.addPanel(plots, "leader", nil)
-	s.chart.Panels[len(s.chart.Panels)-1].Height = float64(max(3, len(nodes)*len(series)) * leaderRowHeight)
+	tp.addPanel(plots, "leader", nil)
+	tp.chart.Panels[len(tp.chart.Panels)-1].Height = float64(max(3, len(nodes)*len(series)) * leaderRowHeight)
 }
 
 // leaderColor returns the axis of colours, unless the colours are slices of the same runs.
-func (s *sheet) leaderColor() string {
-	if plotspec.IsSliceAxis(s.Color) {
+func (tp *timePanels) leaderColor() string {
+	if plotspec.IsSliceAxis(tp.Color) {
 		return ""
 	}
-	return s.Color
+	return tp.Color
 }
 
 // describeLeaders adds a run's leaders to their table, and explains the mark of an election if it had one.
-func (s *sheet) describeLeaders(column *group, series string, spans []leaderSpan) {
+func (tp *timePanels) describeLeaders(column *group, series string, spans []leaderSpan) {
 	for _, span := range spans {
 		head := []string{"from_s", "to_s", "node", "term"}
 		row := []string{decimal(span.From), decimal(span.To), span.node, strconv.FormatUint(span.term, 10)}
-		if s.leaderColor() != "" {
-			head = append(head, s.Color)
+		if tp.leaderColor() != "" {
+			head = append(head, tp.Color)
 			row = append(row, series)
 		}
-		s.addRows("-leaders", column, len(head), append(head, "elected"), append(row, strconv.FormatBool(span.elected)))
+		tp.addRows("-leaders", column, len(head), append(head, "elected"), append(row, strconv.FormatBool(span.elected)))
 		if span.elected {
-			s.addKey("election won", drawElection)
+			tp.addKey("election won", drawElection)
 		}
 	}
 }

@@ -43,11 +43,9 @@ func TestElectionsAreMarkedWhereTheTermChanges(t *testing.T) {
 func TestLeadersHaveAPanelOnlyAfterAnElection(t *testing.T) {
 	runs := sweepRuns("none")
 	for elected, want := range map[bool]int{false: 0, true: 1} {
-		s := &sheet{
-			layout: &layout{}, group: &group{runs: runs}, columns: []*group{{runs: runs}},
-			tables: map[string][][]string{},
-			traces: map[string]trace{runs[0].Dir: {leaders: []leaderSpan{{node: "n1", elected: elected}}}},
-		}
+		s := newEmptySheet(&layout{}, &group{runs: runs})
+		s.columns = []*group{{runs: runs}}
+		s.traces = map[string]trace{runs[0].Dir: {leaders: []leaderSpan{{node: "n1", elected: elected}}}}
 		s.addLeaders()
 		got := len(s.chart.Panels)
 		assert.Equal(t, want, got, "elected %v", elected)

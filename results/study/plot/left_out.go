@@ -39,8 +39,8 @@ const wholeRunSentence = "Without a fault, the value is that of the whole run."
 const maxNamed = 4
 
 // noteOmissions says which runs the figure leaves out, and for which it shows the whole run in place of a phase.
-func (s *sheet) noteOmissions() {
-	for _, o := range s.omissions() {
+func (r *runNotes) noteOmissions() {
+	for _, o := range r.omissions() {
 		var names []string
 		seen := map[string]bool{}
 		for _, name := range o.names {
@@ -54,31 +54,31 @@ func (s *sheet) noteOmissions() {
 			return fmt.Sprintf("Left out: %s of %s (%s).", runs, list, strings.Join(o.reasons, ", "))
 		}
 		if len(names) > maxNamed {
-			s.explain(note(strings.Join(names, "; ")))
+			r.explain(note(strings.Join(names, "; ")))
 		}
-		s.notes = append(s.notes, note(listSome(names)))
+		r.notes = append(r.notes, note(listSome(names)))
 	}
-	showsWholeRun := func(r compare.Run) bool {
-		return slices.ContainsFunc(s.measures(), func(m measure.Measure) bool { return isWholeRun(r, m) })
+	showsWholeRun := func(run compare.Run) bool {
+		return slices.ContainsFunc(r.measures(), func(m measure.Measure) bool { return isWholeRun(run, m) })
 	}
-	if slices.ContainsFunc(s.group.runs, showsWholeRun) {
-		s.explain(wholeRunSentence)
+	if slices.ContainsFunc(r.group.runs, showsWholeRun) {
+		r.explain(wholeRunSentence)
 	}
-	s.notePooling()
+	r.notePooling()
 }
 
 // notePooling says if a measure of the phase "during" also covers the healthy time between faults.
-func (s *sheet) notePooling() {
-	for _, m := range s.measures() {
-		if worst := m.ByFault(); worst != "" && slices.ContainsFunc(s.group.runs, compare.Run.PoolsFaults) {
-			s.notes = append(s.notes,
+func (r *runNotes) notePooling() {
+	for _, m := range r.measures() {
+		if worst := m.ByFault(); worst != "" && slices.ContainsFunc(r.group.runs, compare.Run.PoolsFaults) {
+			r.notes = append(r.notes,
 				"This pools all faults and the time between them; "+worst+" shows the worst fault.")
 			return
 		}
 	}
 }
 
-func (s *sheet) omissions() (all []omission) {
+func (r *runNotes) omissions() (all []omission) {
 	add := func(why string, names []string) {
 		i := slices.IndexFunc(all, func(o omission) bool { return slices.Equal(o.names, names) })
 		if i < 0 && len(names) > 0 {
@@ -89,9 +89,9 @@ func (s *sheet) omissions() (all []omission) {
 	}
 	byReason := map[string][]string{}
 	belongs := map[string]bool{}
-	for _, c := range s.absent {
+	for _, c := range r.absent {
 		if _, known := belongs[c.Name]; !known { // it parses flags, which is too slow for each of many repeats
-			belongs[c.Name] = s.wouldShow(c)
+			belongs[c.Name] = r.wouldShow(c)
 		}
 		if belongs[c.Name] {
 			byReason[c.Why] = append(byReason[c.Why], c.Name)
@@ -100,36 +100,36 @@ func (s *sheet) omissions() (all []omission) {
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		add(why, byReason[why])
 	}
-	add("no colour is left", s.namesOf(func(r compare.Run) bool {
-		lacks := func(axis string) bool { return !slices.Contains(s.valuesOr(axis), valueOf(r, axis)) }
-		return lacks(s.Color) || (s.Has(plotspec.CDF) && !s.OverTime() && lacks(s.X))
+	add("no colour is left", r.namesOf(func(run compare.Run) bool {
+		lacks := func(axis string) bool { return !slices.Contains(r.valuesOr(axis), valueOf(run, axis)) }
+		return lacks(r.Color) || (r.Has(plotspec.CDF) && !r.OverTime() && lacks(r.X))
 	}))
-	for _, m := range s.runMeasures() {
-		lacksValue := func(r compare.Run) bool { _, ok := r.Values[m.Name]; return !ok }
-		hasTooFew := func(r compare.Run) bool { return r.Few[m.Name] > 0 }
-		add("too few operations for "+m.Called(), s.namesOf(hasTooFew))
-		if len(readingsOf(s.group.runs, m)) > 0 { // otherwise the figure does not show the measure
-			add("no "+m.Called(), s.namesOf(func(r compare.Run) bool { return lacksValue(r) && !hasTooFew(r) }))
+	for _, m := range r.runMeasures() {
+		lacksValue := func(run compare.Run) bool { _, ok := run.Values[m.Name]; return !ok }
+		hasTooFew := func(run compare.Run) bool { return run.Few[m.Name] > 0 }
+		add("too few operations for "+m.Called(), r.namesOf(hasTooFew))
+		if len(readingsOf(r.group.runs, m)) > 0 { // otherwise the figure does not show the measure
+			add("no "+m.Called(), r.namesOf(func(run compare.Run) bool { return lacksValue(run) && !hasTooFew(run) }))
 		}
 	}
 	return all
 }
 
 // namesOf returns the configuration of each selected run, by its values on the figure's axes.
-func (s *sheet) namesOf(selected func(compare.Run) bool) (names []string) {
-	for _, r := range s.group.runs {
-		if !selected(r) {
+func (r *runNotes) namesOf(selected func(compare.Run) bool) (names []string) {
+	for _, run := range r.group.runs {
+		if !selected(run) {
 			continue
 		}
 		var parts []string
-		for _, axis := range slices.Compact([]string{s.Columns, s.Color, s.X}) {
-			if value := valueOf(r, axis); value != "" {
-				parts = append(parts, s.seriesLabel(axis, value))
+		for _, axis := range slices.Compact([]string{r.Columns, r.Color, r.X}) {
+			if value := valueOf(run, axis); value != "" {
+				parts = append(parts, r.seriesLabel(axis, value))
 			}
 		}
-		isFaultNamed := s.isUsed("fault") || s.isUsed(plotspec.NameAxis) || s.varying["fault"] == nil
+		isFaultNamed := r.isUsed("fault") || r.isUsed(plotspec.NameAxis) || r.varying["fault"] == nil
 		if parts == nil || !isFaultNamed {
-			parts = append(parts, r.Axes["fault"])
+			parts = append(parts, run.Axes["fault"])
 		}
 		names = append(names, strings.Join(parts, " "))
 	}
@@ -137,9 +137,9 @@ func (s *sheet) namesOf(selected func(compare.Run) bool) (names []string) {
 }
 
 // wouldShow reports whether the cell's run would be in the figure. If no figure has its values, every figure names it.
-func (s *sheet) wouldShow(c plotspec.Cell) bool {
-	like := s.group.runs[0]
-	for axis, wanted := range s.Where {
+func (r *runNotes) wouldShow(c plotspec.Cell) bool {
+	like := r.group.runs[0]
+	for axis, wanted := range r.Where {
 		value, isSet := c.Values[axis]
 		if axis == plotspec.NameAxis {
 			value = c.Name
@@ -150,8 +150,8 @@ func (s *sheet) wouldShow(c plotspec.Cell) bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(s.groupAxes, func(axis string) bool {
+	return !slices.ContainsFunc(r.groupAxes, func(axis string) bool {
 		value := like.RecordedValue(axis, c.Values[axis])
-		return c.Values[axis] != "" && value != valueOf(like, axis) && slices.Contains(s.varying[axis], value)
+		return c.Values[axis] != "" && value != valueOf(like, axis) && slices.Contains(r.varying[axis], value)
 	})
 }

@@ -10,12 +10,12 @@ import (
 
 // measuredScale returns the scale of one curve of a figure with a measure on x. Each value of the flag along the curve
 // stands at the median of its runs. Without a finite median, it stands beyond the axis.
-func (s *sheet) measuredScale(runs []compare.Run) xScale {
+func (mp *measurePanels) measuredScale(runs []compare.Run) xScale {
 	x := xScale{numeric: true, measured: map[string]float64{}}
-	byValue := runsByValue(runs, s.X)
-	for _, v := range withBlank(s.varying[s.X]) {
+	byValue := runsByValue(runs, mp.X)
+	for _, v := range withBlank(mp.varying[mp.X]) {
 		x.measured[v] = math.Inf(1)
-		if readings := readingsOf(byValue[v], *s.xMeasure); len(readings) > 0 {
+		if readings := readingsOf(byValue[v], *mp.xMeasure); len(readings) > 0 {
 			x.measured[v] = measure.Median(readings).Rank()
 		}
 	}
@@ -23,11 +23,11 @@ func (s *sheet) measuredScale(runs []compare.Run) xScale {
 }
 
 // measuredRange returns the lowest positive and the highest finite position on x of any curve.
-func (s *sheet) measuredRange() (low, high float64) {
+func (mp *measurePanels) measuredRange() (low, high float64) {
 	low = math.Inf(1)
-	for _, column := range s.columns {
-		for _, series := range s.valuesOr(s.Color) {
-			for _, at := range s.measuredScale(runsWith(column.runs, s.Color, series)).measured {
+	for _, column := range mp.columns {
+		for _, series := range mp.valuesOr(mp.Color) {
+			for _, at := range mp.measuredScale(runsWith(column.runs, mp.Color, series)).measured {
 				if at > 0 && !math.IsInf(at, 0) {
 					low = min(low, at)
 					high = max(high, at)
@@ -39,26 +39,26 @@ func (s *sheet) measuredRange() (low, high float64) {
 }
 
 // placeSeries gives each series of the figure its scale. With a measure on x, it adds their positions to the table.
-func (s *sheet) placeSeries(f *figure, column *group, head []string, rows [][]string) []string {
+func (mp *measurePanels) placeSeries(f *figure, column *group, head []string, rows [][]string) []string {
 	for i := range f.series {
 		one := &f.series[i]
-		if s.xMeasure == nil {
-			one.x = s.xScale(s.group.runs)
+		if mp.xMeasure == nil {
+			one.x = mp.xScale(mp.group.runs)
 			continue
 		}
-		one.x = s.measuredScale(runsWith(column.runs, s.Color, one.value))
+		one.x = mp.measuredScale(runsWith(column.runs, mp.Color, one.value))
 		for _, p := range one.points {
 			at := one.x.place(p.x)
 			if math.IsInf(at, 0) {
 				at = math.NaN()
-				s.missing = append(s.missing, "a finite "+s.xMeasure.Called())
+				mp.missing = append(mp.missing, "a finite "+mp.xMeasure.Called())
 			}
 			rows[0] = append(rows[0], decimal(at))
 			rows = rows[1:]
 		}
 	}
-	if s.xMeasure == nil {
+	if mp.xMeasure == nil {
 		return head
 	}
-	return append(slices.Clone(head), "x_"+s.xMeasure.Column())
+	return append(slices.Clone(head), "x_"+mp.xMeasure.Column())
 }

@@ -3,7 +3,6 @@ package plot
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -15,36 +14,44 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
+// measurePanels adds the panels that have a point for each configuration, and collects their table.
+type measurePanels struct {
+	*frame
+	medians   medianTable
+	latencies latencyPoints
+	fewRuns   bool // some point has too few runs for an interval
+}
+
 // addMeasures adds a panel of measures, unless no run has any of them.
-func (s *sheet) addMeasures(measures []measure.Measure) {
-	if s.xMeasure != nil && len(readingsOf(s.group.runs, *s.xMeasure)) == 0 {
-		s.missing = append(s.missing, s.xMeasure.Called())
+func (mp *measurePanels) addMeasures(measures []measure.Measure) {
+	if mp.xMeasure != nil && len(readingsOf(mp.group.runs, *mp.xMeasure)) == 0 {
+		mp.missing = append(mp.missing, mp.xMeasure.Called())
 		return
 	}
 	var all []*figure
 	table := ""
-	if s.isBesideTime { // the usual table has the windows
+	if mp.isBesideTime { // the usual table has the windows
 		table = "-measures"
 	}
-	plots := s.newPlots()
-	for i, column := range s.columns {
+	plots := mp.newPlots()
+	for i, column := range mp.columns {
 		for k, m := range measures {
-			f := newFigure(column, s.X, s.Color, m, s.varying)
+			f := newFigure(column, mp.X, mp.Color, m, mp.varying)
 			if f == nil {
 				continue
 			}
 			all = append(all, f)
 			head, rows := f.table()
-			head = s.placeSeries(f, column, head, rows)
-			s.addRows(table, column, len(head), slices.Concat(head, markColumns), f.withMarks(rows)...)
+			head = mp.placeSeries(f, column, head, rows)
+			mp.addRows(table, column, len(head), slices.Concat(head, markColumns), f.withMarks(rows)...)
 			for _, one := range f.series {
-				colour := max(0, slices.Index(s.varying[s.Color], one.value))
-				d := dots{series: one, style: s.style(colour, m, measures), row: colour*len(measures) + k}
-				d.latencies = &s.latencies
-				if len(groups(column.runs, []string{s.X, s.Color})) == len(groups(column.runs, []string{s.X})) {
-					s.separate(&d, k, len(measures)) // no two colours share a value of x
+				colour := max(0, slices.Index(mp.varying[mp.Color], one.value))
+				d := dots{series: one, style: mp.style(colour, m, measures), row: colour*len(measures) + k}
+				d.latencies = &mp.latencies
+				if len(groups(column.runs, []string{mp.X, mp.Color})) == len(groups(column.runs, []string{mp.X})) {
+					mp.separate(&d, k, len(measures)) // no two colours share a value of x
 				} else {
-					s.separate(&d, colour, len(s.varying[s.Color]))
+					mp.separate(&d, colour, len(mp.varying[mp.Color]))
 				}
 				plots[i].Add(d)
 			}
@@ -52,51 +59,51 @@ func (s *sheet) addMeasures(measures []measure.Measure) {
 	}
 	for _, m := range measures {
 		if !slices.ContainsFunc(all, func(f *figure) bool { return f.measure.Name == m.Name }) {
-			s.missing = append(s.missing, m.Called())
+			mp.missing = append(mp.missing, m.Called())
 		}
 	}
 	if len(all) == 0 {
 		return
 	}
 	for _, p := range plots {
-		s.setY(&p.Y, all)
+		mp.setY(&p.Y, all)
 		if !slices.ContainsFunc(all, (*figure).hasFiniteValue) {
 			p.Y.Tick.Marker = plot.ConstantTicks{}
 		}
 	}
-	if !s.anyWithinLimits(all) {
-		s.emptyPanels++
+	if !mp.anyWithinLimits(all) {
+		mp.emptyPanels++
 	}
-	s.noteMarks(all, plots[0], s.yLabel(measures))
-	s.addToTable(measures, plots[0].Y.Max)
-	s.markTimeouts(plots, &plots[0].Y, measures...)
-	s.addPanel(plots, s.yLabel(measures), s.measureKeys(measures))
+	mp.noteMarks(all, plots[0], mp.yLabel(measures))
+	mp.addToTable(measures, plots[0].Y.Max)
+	mp.markTimeouts(plots, &plots[0].Y, measures...)
+	mp.addPanel(plots, mp.yLabel(measures), mp.measureKeys(measures))
 }
 
 // separate moves the i-th of n series along x, so that their intervals do not hide each other. On a numeric axis it
 // moves them by a few points, and only if there are repeats.
-func (s *sheet) separate(d *dots, i, n int) {
+func (mp *measurePanels) separate(d *dots, i, n int) {
 	steps := float64(i) - float64(n-1)/2
-	isRepeated := len(groups(s.group.runs, []string{s.X, s.Color, s.Columns})) < len(s.group.runs)
+	isRepeated := len(groups(mp.group.runs, []string{mp.X, mp.Color, mp.Columns})) < len(mp.group.runs)
 	switch {
 	case !d.x.numeric:
 		d.shift = steps * min(0.25, 0.7/float64(n))
-		if n > 1 && s.Color != "" && len(s.legendMeasures()) > 0 { // shapes then stand for measures, and not for colours
-			s.explain("At each value of x, the series stand in the order of the legend.")
+		if n > 1 && mp.Color != "" && len(mp.legendMeasures()) > 0 { // shapes then stand for measures, and not for colours
+			mp.explain("At each value of x, the series stand in the order of the legend.")
 		}
 	case n > 1 && isRepeated && d.x.measured == nil:
 		d.offset = vg.Length(steps * min(4, 12/float64(n)))
-		s.explain("Series are shifted slightly along x, so that their intervals do not overlap.")
+		mp.explain("Series are shifted slightly along x, so that their intervals do not overlap.")
 	}
 }
 
 // anyWithinLimits reports whether the limits of the axes include a value of the figures in the next panel.
-func (s *sheet) anyWithinLimits(all []*figure) bool {
-	withinY := func(v float64) bool { return math.IsInf(v, 0) || s.y.Limits.Overlap(v, v) }
+func (mp *measurePanels) anyWithinLimits(all []*figure) bool {
+	withinY := func(v float64) bool { return math.IsInf(v, 0) || mp.y.Limits.Overlap(v, v) }
 	for _, f := range all {
 		for _, one := range f.series {
 			for _, p := range one.points {
-				if at := one.x.place(p.x); slices.ContainsFunc(p.values, withinY) && s.XLimits.Overlap(at, at) {
+				if at := one.x.place(p.x); slices.ContainsFunc(p.values, withinY) && mp.XLimits.Overlap(at, at) {
 					return true
 				}
 			}
@@ -160,39 +167,6 @@ func nthStyle(k int) style {
 	return style{color: colours[k%mostColours], dash: second, shape: second, pattern: k % mostColours, plain: true}
 }
 
-// measureKeys explains the measures of a panel, if it has several.
-func (s *sheet) measureKeys(measures []measure.Measure) (keys []canvas.Key) {
-	if len(measures) == 1 {
-		return nil
-	}
-	for _, m := range measures {
-		st := s.style(0, m, measures)
-		text := s.measureKey(m)
-		switch {
-		case s.Color == "":
-			keys = append(keys, st.key(text))
-		case st.line:
-			st.color = canvas.Dark
-			keys = append(keys, st.lineKey(text))
-		default:
-			st.color = canvas.Dark
-			keys = append(keys, st.key(text))
-		}
-	}
-	return keys
-}
-
-// measureKey returns what the legend calls the measure. It leaves out the quantity, which the y axis names, unless
-// another measure would then have the same name.
-func (s *sheet) measureKey(m measure.Measure) string {
-	short := func(m measure.Measure) string { return strings.Replace(s.measureLabel(m), " "+m.Quantity, "", 1) }
-	isAlike := func(other measure.Measure) bool { return other.Name != m.Name && short(other) == short(m) }
-	if _, own := s.labels[labelKey{measureAxis, m.Called()}]; own || slices.ContainsFunc(s.measures(), isAlike) {
-		return s.measureLabel(m)
-	}
-	return short(m)
-}
-
 func (s style) lineKey(text string) canvas.Key {
 	return canvas.Key{Text: text, Swatch: swatch(func(c draw.Canvas, at vg.Point) {
 		c.StrokeLine2(s.lineStyle(), at.X-6, at.Y, at.X+6, at.Y)
@@ -208,18 +182,18 @@ const (
 const gapKey = "no outage: the longest gap"
 
 // noteMarks adds a key for each kind of mark that the figures have in the plot, whose y axis has the usual label.
-func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
+func (mp *measurePanels) noteMarks(all []*figure, in *plot.Plot, label string) {
 	grey := style{color: canvas.Dark}
 	arrow := func(c draw.Canvas, at vg.Point) { drawArrow(c, grey.color, at) }
 	for _, f := range all {
 		for p := range f.points() {
 			n := len(p.values)
 			if f.series[0].x.lacksPlace(p.x) {
-				s.addKey("horizontal line: "+s.blankLabel(s.group.runs, s.X), func(c draw.Canvas, at vg.Point) {
+				mp.addKey("horizontal line: "+mp.blankLabel(mp.group.runs, mp.X), func(c draw.Canvas, at vg.Point) {
 					c.StrokeLine2(grey.levelStyle(), at.X-6, at.Y, at.X+6, at.Y)
 				})
 			}
-			s.fewRuns = s.fewRuns || !p.hasInterval()
+			mp.fewRuns = mp.fewRuns || !p.hasInterval()
 			if n > 1 {
 				text := "median and range"
 				sentence := rangeSentence
@@ -227,46 +201,39 @@ func (s *sheet) noteMarks(all []*figure, in *plot.Plot, label string) {
 					text = "median and 95% interval"
 					sentence = intervalSentence
 				}
-				s.explain("A symbol is the median of its runs.")
-				s.explain(sentence)
-				s.addKey(text, func(c draw.Canvas, at vg.Point) {
+				mp.explain("A symbol is the median of its runs.")
+				mp.explain(sentence)
+				mp.addKey(text, func(c draw.Canvas, at vg.Point) {
 					drawBar(c, grey.color, at.X, at.Y-4.5, at.Y+4.5, p.hasInterval())
 					grey.mark(c, at, false)
 				})
 			}
-			if n > 1 && s.xMeasure == nil {
-				s.addKey("one run", func(c draw.Canvas, at vg.Point) { drawRun(c, grey.color, at) })
+			if n > 1 && mp.xMeasure == nil {
+				mp.addKey("one run", func(c draw.Canvas, at vg.Point) { drawRun(c, grey.color, at) })
 			}
 			if p.hasWarning {
-				s.addKey("has a warning", func(c draw.Canvas, at vg.Point) { grey.mark(c, at, true) })
+				mp.addKey("has a warning", func(c draw.Canvas, at vg.Point) { grey.mark(c, at, true) })
 			}
 			if p.isGap() {
-				s.explain("A ring marks the longest gap, where most runs had no such outage.")
-				s.addKey(gapKey, func(c draw.Canvas, at vg.Point) { drawRing(c, grey.color, at) })
+				mp.explain("A ring marks the longest gap, where most runs had no such outage.")
+				mp.addKey(gapKey, func(c draw.Canvas, at vg.Point) { drawRing(c, grey.color, at) })
 			}
 			if f.measure.OmitsUnanswered {
-				s.latencies.add(p)
+				mp.latencies.add(p)
 			}
 			if p.reading.State == measure.Unclear {
-				s.explain("A frame marks a median that the record does not settle.")
-				s.addKey("unclear", func(c draw.Canvas, at vg.Point) { drawFrame(c, grey.color, at) })
+				mp.explain("A frame marks a median that the record does not settle.")
+				mp.addKey("unclear", func(c draw.Canvas, at vg.Point) { drawFrame(c, grey.color, at) })
 			}
 			if most := p.values[n-1]; p.readings[n-1].State == measure.NoAnswer {
-				s.latencies.anyNoAnswer = true
-				s.latencies.anyOwnLabel = s.latencies.anyOwnLabel || !p.omits()
+				mp.latencies.anyNoAnswer = true
+				mp.latencies.anyOwnLabel = mp.latencies.anyOwnLabel || !p.omits()
 			} else if math.IsInf(most, 1) {
-				s.explain("A triangle at the top marks a value that is only a lower bound.")
-				s.addKey(human.Unbounded, arrow)
+				mp.explain("A triangle at the top marks a value that is only a lower bound.")
+				mp.addKey(human.Unbounded, arrow)
 			} else if most > in.Y.Max {
-				s.addKey(s.aboveKey(label, in.Y.Max), arrow)
+				mp.addKey(mp.aboveKey(label, in.Y.Max), arrow)
 			}
 		}
-	}
-}
-
-// addKey explains a mark below the figure, once.
-func (s *sheet) addKey(text string, mark swatch) {
-	if !slices.ContainsFunc(s.chart.Keys, func(k canvas.Key) bool { return k.Text == text }) {
-		s.chart.Keys = append(s.chart.Keys, canvas.Key{Text: text, Swatch: mark})
 	}
 }

@@ -28,11 +28,11 @@ type pooledWindow struct {
 }
 
 // poolWindows returns the measure of the runs in each window. The runs have the same plan.
-func (s *sheet) poolWindows(runs []compare.Run, m measure.Measure) (all []pooledWindow) {
+func (tp *timePanels) poolWindows(runs []compare.Run, m measure.Measure) (all []pooledWindow) {
 	var edges numbers.WindowEdges // those of the longest load
 	for _, r := range runs {
-		if len(s.valuesOverTime(r, m)) > edges.Count() {
-			edges = s.traces[r.Dir].edges
+		if len(tp.valuesOverTime(r, m)) > edges.Count() {
+			edges = tp.traces[r.Dir].edges
 		}
 	}
 	for i := range edges.Count() {
@@ -41,7 +41,7 @@ func (s *sheet) poolWindows(runs []compare.Run, m measure.Measure) (all []pooled
 			From: edges[i], To: edges[i+1], lowest: none, highest: none}
 		var values []float64
 		for _, r := range runs {
-			if own := s.valuesOverTime(r, m); i < len(own) {
+			if own := tp.valuesOverTime(r, m); i < len(own) {
 				values = append(values, own[i].value)
 				w.omits = w.omits || own[i].omits
 			}
@@ -74,7 +74,7 @@ func medianLine(windows []pooledWindow) (line timeLine) {
 
 // addWindowRows adds the windows of a series to the table. The last columns repeat the column's and the colour's value,
 // whose own names may be taken: "fault" also says whether the window had one.
-func (s *sheet) addWindowRows(column *group, series string, m measure.Measure, windows []pooledWindow) {
+func (tp *timePanels) addWindowRows(column *group, series string, m measure.Measure, windows []pooledWindow) {
 	for _, w := range windows {
 		head := []string{"from_s", "to_s", "measure", "unit", "n", "median"}
 		row := []string{decimal(w.From), decimal(w.To), m.Name, m.Unit, strconv.Itoa(w.runs), decimal(w.median)}
@@ -82,45 +82,45 @@ func (s *sheet) addWindowRows(column *group, series string, m measure.Measure, w
 			head = append(head, name)
 			row = append(row, cell)
 		}
-		if s.Color != "" {
-			add(s.Color, series)
+		if tp.Color != "" {
+			add(tp.Color, series)
 		}
 		beforeColumn := len(head)
 		add("omits_unanswered", strconv.FormatBool(w.omits))
-		add("fault", strconv.FormatBool(s.hasFault(column, w.From, w.To)))
+		add("fault", strconv.FormatBool(tp.hasFault(column, w.From, w.To)))
 		add("min", decimal(w.lowest))
 		add("max", decimal(w.highest))
-		if s.Columns != "" {
+		if tp.Columns != "" {
 			add("column", column.name)
 		}
-		if s.Color != "" {
+		if tp.Color != "" {
 			add("series", series)
 		}
-		s.addRows("", column, beforeColumn, head, row)
+		tp.addRows("", column, beforeColumn, head, row)
 	}
 }
 
 // hasFault reports whether a run of the column had a fault between the two times, which are then shaded.
-func (s *sheet) hasFault(column *group, from, to float64) bool {
+func (tp *timePanels) hasFault(column *group, from, to float64) bool {
 	overlaps := func(span canvas.Span) bool { return span.From < to && span.To >= from }
 	return slices.ContainsFunc(column.runs, func(r compare.Run) bool {
-		return slices.ContainsFunc(s.traces[r.Dir].faults, overlaps)
+		return slices.ContainsFunc(tp.traces[r.Dir].faults, overlaps)
 	})
 }
 
 // addOverTime adds a panel of measures over time, with a line and a band for each configuration.
-func (s *sheet) addOverTime(measures []measure.Measure) {
-	plots := s.newTimePlots()
+func (tp *timePanels) addOverTime(measures []measure.Measure) {
+	plots := tp.newTimePlots()
 	var all plotter.XYs
-	for c, column := range s.columns {
+	for c, column := range tp.columns {
 		var lines []plot.Plotter
-		for i, series := range s.valuesOr(s.Color) {
-			runs := runsWith(column.runs, s.Color, series)
+		for i, series := range tp.valuesOr(tp.Color) {
+			runs := runsWith(column.runs, tp.Color, series)
 			for _, m := range measures {
-				windows := s.poolWindows(runs, m)
-				s.addWindowRows(column, series, m, windows)
+				windows := tp.poolWindows(runs, m)
+				tp.addWindowRows(column, series, m, windows)
 				line := medianLine(windows)
-				line.style = s.style(i, m, measures)
+				line.style = tp.style(i, m, measures)
 				line.row = i
 				lines = append(lines, line)
 				spread := band{style: line.style}
@@ -133,48 +133,48 @@ func (s *sheet) addOverTime(measures []measure.Measure) {
 				if len(runs) > 1 {
 					plots[c].Add(spread)
 				}
-				s.explainLine(runs, line)
+				tp.explainLine(runs, line)
 			}
 		}
 		plots[c].Add(lines...) // above all bands
 	}
 	if len(all) == 0 {
-		s.missing = append(s.missing, "operations")
+		tp.missing = append(tp.missing, "operations")
 		return
 	}
-	for c, column := range s.columns {
-		s.markOutages(plots[c], column)
+	for c, column := range tp.columns {
+		tp.markOutages(plots[c], column)
 	}
 	for _, m := range measures {
-		s.noteSmallWindows(m)
+		tp.noteSmallWindows(m)
 	}
-	s.hasWindows = true
-	s.fitRevisions(plotspec.Kind(measures[0].Name), all)
-	s.addTimePanel(plots, all, math.Inf(1), s.yLabel(measures), s.measureKeys(measures))
-	s.markTimeouts(plots, &plots[0].Y, measures...)
+	tp.hasWindows = true
+	tp.fitRevisions(plotspec.Kind(measures[0].Name), all)
+	tp.addTimePanel(plots, all, math.Inf(1), tp.yLabel(measures), tp.measureKeys(measures))
+	tp.markTimeouts(plots, &plots[0].Y, measures...)
 }
 
 // explainLine adds the keys, sentences and notes that the line of these runs needs.
-func (s *sheet) explainLine(runs []compare.Run, line timeLine) {
+func (tp *timePanels) explainLine(runs []compare.Run, line timeLine) {
 	if len(runs) > 1 {
-		s.explain("A line is the median of its runs, and its band reaches from their lowest to their highest value.")
-		s.hasBands = true
-		s.addKey("median and range of the runs", func(c draw.Canvas, at vg.Point) {
+		tp.explain("A line is the median of its runs, and its band reaches from their lowest to their highest value.")
+		tp.hasBands = true
+		tp.addKey("median and range of the runs", func(c draw.Canvas, at vg.Point) {
 			grey := style{color: canvas.Dark}
 			grey.drawBandKey(c, at)
 			c.StrokeLine2(grey.lineStyle(), at.X-6, at.Y, at.X+6, at.Y)
 		})
 	}
-	if faultsDiffer(runs, s.window.Seconds()/2) {
-		s.note("Warning: the runs' faults differ in time, so the median hides their effect.")
+	if faultsDiffer(runs, tp.window.Seconds()/2) {
+		tp.note("Warning: the runs' faults differ in time, so the median hides their effect.")
 	}
 	if len(line.omits) > 0 {
-		s.explain("A strip at the top marks where a latency " + omissionKey + ".")
-		s.addKey("strip at the top: "+omissionKey, func(c draw.Canvas, at vg.Point) {
+		tp.explain("A strip at the top marks where a latency " + omissionKey + ".")
+		tp.addKey("strip at the top: "+omissionKey, func(c draw.Canvas, at vg.Point) {
 			drawStrip(c, canvas.Dark, at.X-5, at.X+5, at.Y)
 		})
-		if s.Color != "" {
-			s.explain("From the top down, the strips have the order of the legend.")
+		if tp.Color != "" {
+			tp.explain("From the top down, the strips have the order of the legend.")
 		}
 	}
 }
@@ -190,16 +190,16 @@ func faultsDiffer(runs []compare.Run, seconds float64) bool {
 }
 
 // noteSmallWindows warns if most windows of some run hold too few operations for a quantile.
-func (s *sheet) noteSmallWindows(m measure.Measure) {
+func (tp *timePanels) noteSmallWindows(m measure.Measure) {
 	isMostlyMax := func(r compare.Run) bool {
-		values := s.valuesOverTime(r, m)
+		values := tp.valuesOverTime(r, m)
 		small := slices.DeleteFunc(slices.Clone(values), func(v windowValue) bool { return !v.isMax })
 		return 2*len(small) > len(values)
 	}
-	if slices.ContainsFunc(s.group.runs, isMostlyMax) {
+	if slices.ContainsFunc(tp.group.runs, isMostlyMax) {
 		text := fmt.Sprintf("%s needs %s operations in a window; with fewer, it is their maximum",
 			m.Called(), human.Count(opsForQuantile(m)))
-		s.note("Warning: " + text + ".")
-		s.warnings = append(s.warnings, text+"; use a wider --window, or a longer or faster load")
+		tp.note("Warning: " + text + ".")
+		tp.warnings = append(tp.warnings, text+"; use a wider --window, or a longer or faster load")
 	}
 }

@@ -30,7 +30,8 @@ func plantedSheet(t *testing.T, runs []compare.Run, panel string, windows [][]nu
 	t.Helper()
 	l, err := newLayout(runs, specOf(t, plotspec.Spec{X: plotspec.Time}, panel))
 	require.NoError(t, err)
-	s := &sheet{layout: l, group: l.groups[0], tables: map[string][][]string{}, traces: map[string]trace{}}
+	s := newEmptySheet(l, l.groups[0])
+	s.traces = map[string]trace{}
 	s.setRuns(runs)
 	s.window = time.Second
 	s.xEnd = float64(len(windows[0]))
@@ -215,7 +216,7 @@ func TestWindowHoldsWhatItsQuantileNeeds(t *testing.T) {
 		{"p99.9", "100", "20s", time.Second}, // two windows would show nothing
 	} {
 		runs := sweepRuns("none --rate=" + tc.rate + " --duration=" + tc.duration)
-		s := &sheet{layout: &layout{Spec: plotspec.WithPanels(tc.panel)}, group: &group{}}
+		s := newEmptySheet(&layout{Spec: plotspec.WithPanels(tc.panel)}, &group{})
 		s.setRuns(runs)
 		s.chart.Across = 1
 		if got := s.windowWidth(); got != tc.want {
@@ -307,7 +308,7 @@ func TestLinesDifferInMoreThanColour(t *testing.T) {
 		check(panel, styles)
 	}
 	for second, values := range map[string]int{"": 1, "topology": mostColours} {
-		s := &sheet{layout: &layout{Spec: specOf(t, plotspec.Spec{X: "fault", Color: second}, "cdf")}, group: &group{}}
+		s := newEmptySheet(&layout{Spec: specOf(t, plotspec.Spec{X: "fault", Color: second}, "cdf")}, &group{})
 		s.varying = map[string][]string{"topology": strings.Fields("a b c d e f")}
 		var styles []style
 		for i := range mostColours * values {
@@ -337,7 +338,7 @@ func TestWindowFitsTheSliceAndHidesNoFault(t *testing.T) {
 		})
 		runs[0].Axes["--rate"] = "100"
 		runs[0].Axes["--duration"] = "30s"
-		s := &sheet{layout: &layout{Spec: plotspec.WithPanels(tc.panel)}, group: &group{}}
+		s := newEmptySheet(&layout{Spec: plotspec.WithPanels(tc.panel)}, &group{})
 		s.setRuns(runs)
 		if got := s.windowWidth(); got != tc.want {
 			t.Errorf("%s: got %v, want %v", tc.name, got, tc.want)

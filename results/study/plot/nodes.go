@@ -21,43 +21,43 @@ import (
 )
 
 // addNodeMetric adds a panel with a metric of the nodes.
-func (s *sheet) addNodeMetric(kind plotspec.Kind) {
-	runs := compare.WholeRuns(s.group.runs)
-	lacking := slices.DeleteFunc(slices.Clone(runs), func(r compare.Run) bool { return len(s.linesOf(r, kind)) > 0 })
+func (tp *timePanels) addNodeMetric(kind plotspec.Kind) {
+	runs := compare.WholeRuns(tp.group.runs)
+	lacking := slices.DeleteFunc(slices.Clone(runs), func(r compare.Run) bool { return len(tp.linesOf(r, kind)) > 0 })
 	if len(lacking) == len(runs) {
-		s.missing = append(s.missing, fmt.Sprintf("%s (%s)", kind, s.whyMissing(lacking[0], kind)))
+		tp.missing = append(tp.missing, fmt.Sprintf("%s (%s)", kind, tp.whyMissing(lacking[0], kind)))
 		return
 	}
 	if len(lacking) > 0 {
-		s.notes = append(s.notes, fmt.Sprintf("No %s in %d of %d runs: %s.",
-			nodeMetrics[kind].label, len(lacking), len(runs), s.whyMissing(lacking[0], kind)))
+		tp.notes = append(tp.notes, fmt.Sprintf("No %s in %d of %d runs: %s.",
+			nodeMetrics[kind].label, len(lacking), len(runs), tp.whyMissing(lacking[0], kind)))
 	}
-	s.explain("Nodes report every one or two seconds, and not while they are dead or paused.")
-	panels := len(s.chart.Panels)
+	tp.explain("Nodes report every one or two seconds, and not while they are dead or paused.")
+	panels := len(tp.chart.Panels)
 	hasSeveral := func(column *group) bool { return len(compare.WholeRuns(column.runs)) > 1 }
-	if slices.ContainsFunc(s.columns, hasSeveral) || s.leaderColor() != "" {
-		s.addNodeWindows(kind)
+	if slices.ContainsFunc(tp.columns, hasSeveral) || tp.leaderColor() != "" {
+		tp.addNodeWindows(kind)
 	} else {
-		s.addNodeSamples(kind)
+		tp.addNodeSamples(kind)
 	}
-	if kind == plotspec.Revision && len(s.chart.Panels) > panels {
-		s.labelRevisions()
+	if kind == plotspec.Revision && len(tp.chart.Panels) > panels {
+		tp.labelRevisions()
 	}
 }
 
 // linesOf returns the lines of all nodes of the run.
-func (s *sheet) linesOf(r compare.Run, kind plotspec.Kind) map[string]nodeLine {
-	return s.traces[r.Dir].nodes[kind]
+func (tp *timePanels) linesOf(r compare.Run, kind plotspec.Kind) map[string]nodeLine {
+	return tp.traces[r.Dir].nodes[kind]
 }
 
 // shownNodes returns the nodes of the run that have a line, or only the one that the run was narrowed to.
-func (s *sheet) shownNodes(r compare.Run, kind plotspec.Kind) []string {
-	nodes := slices.SortedFunc(maps.Keys(s.linesOf(r, kind)), compare.Natural)
+func (tp *timePanels) shownNodes(r compare.Run, kind plotspec.Kind) []string {
+	nodes := slices.SortedFunc(maps.Keys(tp.linesOf(r, kind)), compare.Natural)
 	return slices.DeleteFunc(nodes, func(node string) bool { return r.Slice.Label != "" && node != r.Slice.Name })
 }
 
-func (s *sheet) whyMissing(r compare.Run, kind plotspec.Kind) string {
-	switch t := s.traces[r.Dir]; {
+func (tp *timePanels) whyMissing(r compare.Run, kind plotspec.Kind) string {
+	switch t := tp.traces[r.Dir]; {
 	case t.simulated:
 		return "simulated nodes report no metrics"
 	case kind == plotspec.Revision && t.hasEtcdMetrics:
@@ -67,73 +67,73 @@ func (s *sheet) whyMissing(r compare.Run, kind plotspec.Kind) string {
 }
 
 // addNodeWindows adds a panel with a line for each configuration, as for a measure.
-func (s *sheet) addNodeWindows(kind plotspec.Kind) {
+func (tp *timePanels) addNodeWindows(kind plotspec.Kind) {
 	metric := nodeMetrics[kind]
 	m := measure.Measure{Name: string(kind), Label: metric.labelOfAll, Unit: metric.unit}
-	if s.SliceAxis() != "" {
+	if tp.SliceAxis() != "" {
 		m.Label = metric.label + " of a node"
 	}
-	for _, r := range s.group.runs {
+	for _, r := range tp.group.runs {
 		var lines []nodeLine
-		for _, node := range s.shownNodes(r, kind) {
-			lines = append(lines, s.linesOf(r, kind)[node])
+		for _, node := range tp.shownNodes(r, kind) {
+			lines = append(lines, tp.linesOf(r, kind)[node])
 		}
-		t := s.traces[r.Dir]
+		t := tp.traces[r.Dir]
 		t.values[traceKey{r.Slice, m.Name}] = metric.windowValues(lines, t.edges)
 	}
-	s.addOverTime([]measure.Measure{m})
+	tp.addOverTime([]measure.Measure{m})
 }
 
 // addNodeSamples adds a panel with the samples of each node. Each column must have one run.
-func (s *sheet) addNodeSamples(kind plotspec.Kind) {
+func (tp *timePanels) addNodeSamples(kind plotspec.Kind) {
 	metric := nodeMetrics[kind]
-	plots := s.newTimePlots()
+	plots := tp.newTimePlots()
 	var nodes []string
-	for _, r := range s.group.runs {
-		nodes = append(nodes, s.shownNodes(r, kind)...)
+	for _, r := range tp.group.runs {
+		nodes = append(nodes, tp.shownNodes(r, kind)...)
 	}
 	slices.SortFunc(nodes, compare.Natural)
 	nodes = slices.Compact(nodes)
 	var all plotter.XYs
-	for c, column := range s.columns {
+	for c, column := range tp.columns {
 		for _, r := range column.runs {
-			for _, node := range s.shownNodes(r, kind) {
-				st := s.nodeStyle(slices.Index(nodes, node))
-				if s.Color != "" {
-					st = s.seriesStyle(slices.Index(s.varying[s.Color], valueOf(r, s.Color)))
+			for _, node := range tp.shownNodes(r, kind) {
+				st := tp.nodeStyle(slices.Index(nodes, node))
+				if tp.Color != "" {
+					st = tp.seriesStyle(slices.Index(tp.varying[tp.Color], valueOf(r, tp.Color)))
 				}
-				line := s.linesOf(r, kind)[node]
-				load := s.traces[r.Dir].measured
+				line := tp.linesOf(r, kind)[node]
+				load := tp.traces[r.Dir].measured
 				plots[c].Add(metric.plotter(line, load, st))
-				all = append(all, s.describeSamples(column, kind, node, line, load)...)
+				all = append(all, tp.describeSamples(column, kind, node, line, load)...)
 			}
 		}
-		s.markOutages(plots[c], column)
+		tp.markOutages(plots[c], column)
 	}
 	var keys []canvas.Key
-	if s.SliceAxis() == "" && !s.hasNodeKeys {
+	if tp.SliceAxis() == "" && !tp.hasNodeKeys {
 		for k, node := range nodes {
-			keys = append(keys, s.nodeStyle(k).lineKey(node))
+			keys = append(keys, tp.nodeStyle(k).lineKey(node))
 		}
-		s.hasNodeKeys = true
+		tp.hasNodeKeys = true
 	}
-	s.fitRevisions(kind, all)
-	s.addTimePanel(plots, all, math.Inf(1), withUnit(metric.label, metric.unit), keys)
+	tp.fitRevisions(kind, all)
+	tp.addTimePanel(plots, all, math.Inf(1), withUnit(metric.label, metric.unit), keys)
 }
 
 // lonePanel stands for a panel with one measure.
 var lonePanel = []measure.Measure{{}}
 
 // nodeStyle returns the style of the kth node. The dashes keep equal lines visible.
-func (s *sheet) nodeStyle(k int) style {
-	st := nthStyle(s.firstFreeStyle() + k)
+func (tp *timePanels) nodeStyle(k int) style {
+	st := nthStyle(tp.firstFreeStyle() + k)
 	st.dash = (k + k/mostColours) % len(dashes)
 	return st
 }
 
 // describeSamples adds the node's samples during the load to their table, and returns them. A rate covers the time from
 // from_s to its sample.
-func (s *sheet) describeSamples(
+func (tp *timePanels) describeSamples(
 	column *group, kind plotspec.Kind, node string, line nodeLine, load canvas.Span,
 ) (points plotter.XYs) {
 	metric := nodeMetrics[kind]
@@ -148,7 +148,7 @@ func (s *sheet) describeSamples(
 		from := max(step.From, load.From)
 		to := min(step.To, load.To)
 		points = append(points, plotter.XY{X: (from + to) / 2, Y: step.value})
-		s.addRows("-nodes", column, len(head), head,
+		tp.addRows("-nodes", column, len(head), head,
 			[]string{decimal(to), node, string(kind), metric.unit, decimal(step.value), decimal(from)})
 	}
 	return points
@@ -211,27 +211,27 @@ func (l sampleLine) Plot(c draw.Canvas, p *plot.Plot) {
 }
 
 // fitRevisions lets the next axis of revisions begin near the lowest one, because a store with data begins far above 0.
-func (s *sheet) fitRevisions(kind plotspec.Kind, points plotter.XYs) {
-	if kind != plotspec.Revision || s.y.Limits.Given() || s.y.Log {
+func (tp *timePanels) fitRevisions(kind plotspec.Kind, points plotter.XYs) {
+	if kind != plotspec.Revision || tp.y.Limits.Given() || tp.y.Log {
 		return
 	}
 	low := math.Inf(1)
 	high := math.Inf(-1)
 	for _, pt := range points {
-		if !math.IsNaN(pt.Y) && s.XLimits.Overlap(pt.X, pt.X) {
+		if !math.IsNaN(pt.Y) && tp.XLimits.Overlap(pt.X, pt.X) {
 			low = min(low, pt.Y)
 			high = max(high, pt.Y)
 		}
 	}
 	if low <= high {
 		margin := max(3, 0.12*(high-low)) // the ticks are whole numbers
-		s.y.Limits = plotspec.Limits{Low: max(0, low-margin), High: high + margin}
+		tp.y.Limits = plotspec.Limits{Low: max(0, low-margin), High: high + margin}
 	}
 }
 
 // labelRevisions prints all digits on the last panel's y axis. canvas.Number keeps only seven.
-func (s *sheet) labelRevisions() {
-	panel := s.chart.Panels[len(s.chart.Panels)-1]
+func (tp *timePanels) labelRevisions() {
+	panel := tp.chart.Panels[len(tp.chart.Panels)-1]
 	for _, p := range append([]*plot.Plot{panel.Plot}, panel.Beside...) {
 		marker := p.Y.Tick.Marker
 		p.Y.Tick.Marker = plot.TickerFunc(func(low, high float64) []plot.Tick {

@@ -32,7 +32,7 @@ const (
 
 // An overview is one part of the figure that shows a matrix's table: the configurations from first up to end.
 type overview struct {
-	sheet
+	*sheet
 	table      *report.Table
 	first, end int
 	rows       []int // their indexes in the table
@@ -57,16 +57,19 @@ func DrawOverview(t *report.Table, runs []compare.Run, out string, safeCells boo
 	if err := results.MkdirAll(out); err != nil {
 		return nil, fmt.Errorf("plot: %w", err)
 	}
-	all := sheet{layout: &layout{Spec: plotspec.WithPanels("p50"), varying: varying(runs)}, group: &group{runs: runs}}
+	all := newEmptySheet(&layout{Spec: plotspec.WithPanels("p50"), varying: varying(runs)}, &group{runs: runs})
 	all.chart = canvas.Chart{Name: plotspec.Overview, Width: plotspec.FullWidth, Across: 1}
 	all.notes = compare.FigureNotes(runs)
-	all.isOverview = true
 	all.noteConditions()
 	all.explainRuns()
 	n := min(len(t.Configurations), mostFigures*maxOverviewRows)
 	parts := (n + maxOverviewRows - 1) / maxOverviewRows
 	for i := range parts {
-		o := &overview{sheet: all, table: t, first: i * n / parts, end: (i + 1) * n / parts}
+		o := &overview{table: t, first: i * n / parts, end: (i + 1) * n / parts}
+		o.sheet = newEmptySheet(all.layout, all.group)
+		o.chart = all.chart
+		o.frame.remarks = all.remarks
+		o.isOverview = true
 		o.layOut()
 		if i > 0 {
 			o.chart.Name += "_" + strconv.Itoa(i+1)

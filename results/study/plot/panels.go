@@ -6,12 +6,9 @@ import (
 	"slices"
 
 	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/reckon-bench/reckon/results/judge/measure"
 	"github.com/reckon-bench/reckon/results/show/canvas"
-	"github.com/reckon-bench/reckon/results/study/compare"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
@@ -73,23 +70,6 @@ func (s *sheet) addPanelsFor(i int) (err error) {
 		s.addLeaders()
 	}
 	return err
-}
-
-// narrowTo gives the sheet the axes and the runs of one panel, until restore is called. A panel that reads the runs'
-// records leaves out those that have only passes.
-func (s *sheet) narrowTo(p plotspec.Panel) (restore func()) {
-	figure := s.layout
-	all := s.group
-	columns := s.columns
-	s.layout = figure.layoutOf(p)
-	if p.Kind == plotspec.CDF || figure.ShowsTime(p) {
-		s.group = &group{all.name, conclusiveRuns(all.runs)}
-		s.columns = nil
-		for _, c := range columns {
-			s.columns = append(s.columns, &group{c.name, conclusiveRuns(c.runs)})
-		}
-	}
-	return func() { s.layout, s.group, s.columns = figure, all, columns }
 }
 
 // layoutOf returns the layout of one panel. The label and the limits of x belong to the axis that X names. In a figure
@@ -158,33 +138,3 @@ func (s *sheet) colourKeys() []canvas.Key {
 
 // seriesStyle returns the style of the ith colour in the legend.
 func (l *layout) seriesStyle(i int) style { return l.style(i, measure.Measure{}, lonePanel) }
-
-// keysOf returns a key for each value of the axis that some run has.
-func (s *sheet) keysOf(axis string, styleOf func(int) style) (keys []canvas.Key) {
-	hasRun := func(value string) bool {
-		return slices.ContainsFunc(s.group.runs, func(r compare.Run) bool { return valueOf(r, axis) == value })
-	}
-	for i, value := range s.varying[axis] {
-		if !hasRun(value) {
-			continue
-		}
-		st := styleOf(i)
-		key := st.key(s.seriesLabel(axis, value))
-		switch mark, bar := key.Swatch, outcomeSwatch(passed, st); {
-		case s.hasBands:
-			key.Swatch = swatch(func(c draw.Canvas, at vg.Point) {
-				st.drawBandKey(c, at)
-				mark.DrawSwatch(c, at)
-			})
-		case s.hasBars && len(s.chart.Panels) == 1:
-			key.Swatch = bar
-		case s.hasBars:
-			key.Swatch = swatch(func(c draw.Canvas, at vg.Point) {
-				bar(c, at)
-				mark.DrawSwatch(c, at)
-			})
-		}
-		keys = append(keys, key)
-	}
-	return keys
-}

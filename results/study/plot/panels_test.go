@@ -71,10 +71,11 @@ func TestPanelsOfDifferentKindsShareOneLegend(t *testing.T) {
 			if hasKey != (i == 0) {
 				t.Errorf("%q: panel %d names the colours: got %t, want %t", args, i, hasKey, i == 0)
 			}
-			one := *s
+			one := newEmptySheet(s.layout, s.group)
+			one.chart = s.chart
 			one.chart.Panels = s.chart.Panels[i:]
 			for _, own := range colours[:2] {
-				if !slices.ContainsFunc(shapesOf(&one), func(drawn shape) bool { return drawn.color == own }) {
+				if !slices.ContainsFunc(shapesOf(one), func(drawn shape) bool { return drawn.color == own }) {
 					t.Errorf("%q: panel %d lacks the colour %v", args, i, own)
 				}
 			}

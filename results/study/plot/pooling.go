@@ -33,14 +33,14 @@ func withoutIdentical(runs []compare.Run) (distinct []compare.Run, copies map[st
 }
 
 // noteIdentical says how many runs the figure leaves out because they repeat one of its own.
-func (s *sheet) noteIdentical() {
+func (r *runNotes) noteIdentical() {
 	n := 0
-	for _, r := range compare.WholeRuns(s.group.runs) {
-		n += s.copies[r.Dir]
+	for _, run := range compare.WholeRuns(r.group.runs) {
+		n += r.copies[run.Dir]
 	}
 	if n > 0 {
-		s.note("Left out: " + human.CountOf(n, "run") + " (identical simulations count once).")
-		s.warnings = append(s.warnings, "identical simulated runs count once; give each matrix its own --seed")
+		r.note("Left out: " + human.CountOf(n, "run") + " (identical simulations count once).")
+		r.warnings = append(r.warnings, "identical simulated runs count once; give each matrix its own --seed")
 	}
 }
 
@@ -50,10 +50,10 @@ const fabricKey = "links' backend"
 
 // noteMachines warns if the runs differ in their machine or software. The caption names no machine, because a paper may
 // have to be anonymous.
-func (s *sheet) noteMachines() {
+func (r *runNotes) noteMachines() {
 	counts := map[string]map[string]int{} // by property and value
-	for _, r := range compare.WholeRuns(s.group.runs) {
-		for name, value := range r.Where {
+	for _, run := range compare.WholeRuns(r.group.runs) {
+		for name, value := range run.Where {
 			if counts[name] == nil {
 				counts[name] = map[string]int{}
 			}
@@ -70,10 +70,10 @@ func (s *sheet) noteMachines() {
 			parts = append(parts, value+" in "+human.CountOf(counts[name][value], "run"))
 		}
 		names = append(names, "the "+strings.Replace(name, "reckon", "version of reckon", 1))
-		s.warnings = append(s.warnings, fmt.Sprintf("%s is %s", names[len(names)-1], listSome(parts)))
+		r.warnings = append(r.warnings, fmt.Sprintf("%s is %s", names[len(names)-1], listSome(parts)))
 	}
 	if len(names) > 0 {
-		s.note("Warning: the runs differ in " + strings.Join(names, ", ") + ".")
+		r.note("Warning: the runs differ in " + strings.Join(names, ", ") + ".")
 	}
 }
 

@@ -4,59 +4,38 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
-	"gonum.org/v1/plot"
-
-	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
-	"github.com/reckon-bench/reckon/results/judge/measure"
-	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/compare"
-	"github.com/reckon-bench/reckon/results/study/matrix/report"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
-// A sheet is the chart of one group of runs, with its numbers.
+// A sheet is the chart of one group of runs, with its numbers. Its parts add their panels and notes to one frame.
 type sheet struct {
-	*layout
-	group       *group
-	columns     []*group // named by their values
-	chart       canvas.Chart
-	tables      map[string][][]string // by the suffix of the file's name; the first row is the header
-	medians     medianTable
-	verified    report.VerificationTable
-	ownTable    string   // the path of the LaTeX table, once it is written
-	keptTable   string   // the path of a user's table that was not replaced
-	missing     []string // what was asked for, and no run has
-	warnings    []string
-	isOverview  bool
-	latencies   latencyPoints
-	fewRuns     bool           // some point has too few runs for an interval
-	emptyPanels int            // how many panels have no point within the limits of the axes
-	commonSLO   float64        // in milliseconds; 0 if each run keeps its own
-	replacesSLO bool           // some run has another SLO than commonSLO
-	otherSLO    float64        // the figure's stricter SLO, if the runs cannot be judged by it; in milliseconds
-	overruled   []float64      // the other SLOs that the user set, in milliseconds
-	y           plotspec.YAxis // the settings of the panel that is added next
+	*frame
+	runNotes
+	measurePanels
+	cdfPanels
+	timePanels
+	verificationPanels
 
-	explanations []string // sentences for the caption
-	notes        []string // sentences for the caption that a reader must not miss, so the picture points to them
+	isOverview bool
+	ownTable   string // the path of the LaTeX table, once it is written
+	keptTable  string // the path of a user's table that was not replaced
+}
 
-	omitsUnmarked bool // latencies leave out unanswered operations, and have no mark for that
-
-	// With time on x:
-	traces map[string]trace // by the run's directory
-	window time.Duration
-	xEnd   float64 // the end of the longest load, in seconds
-
-	hasWindows  bool // a panel has a value for each window
-	hasBands    bool // a panel shows the range of the runs as a band
-	hasBars     bool // a panel shows passes in the colours of the series
-	hasNodeKeys bool // a panel's legend names the nodes
+func newEmptySheet(l *layout, g *group) *sheet {
+	f := &frame{layout: l, group: g, tables: map[string][][]string{}}
+	return &sheet{
+		frame:              f,
+		runNotes:           runNotes{f},
+		measurePanels:      measurePanels{frame: f},
+		cdfPanels:          cdfPanels{f},
+		timePanels:         timePanels{frame: f},
+		verificationPanels: verificationPanels{frame: f},
+	}
 }
 
 // The heights of a panel's data, in points.
@@ -68,7 +47,7 @@ const (
 
 // newSheet lays out the group's chart. It has no panels where no run has what they show.
 func (l *layout) newSheet(g *group) (*sheet, error) {
-	s := &sheet{layout: l, group: g, tables: map[string][][]string{}}
+	s := newEmptySheet(l, g)
 	if l.Has(plotspec.Traffic) {
 		s.keepFirstRuns()
 	}
@@ -107,71 +86,7 @@ func (l *layout) newSheet(g *group) (*sheet, error) {
 	return s, nil
 }
 
-// setRuns makes the runs those of the sheet, and divides them into its columns.
-func (s *sheet) setRuns(runs []compare.Run) {
-	s.group = &group{s.group.name, runs}
-	s.columns = nil
-	for _, v := range s.valuesOr(s.Columns) {
-		if own := runsWith(runs, s.Columns, v); len(own) > 0 {
-			s.columns = append(s.columns, &group{v, own})
-		}
-	}
-}
-
-// explain adds a sentence to the caption, once.
-func (s *sheet) explain(sentence string) {
-	if !slices.Contains(s.explanations, sentence) {
-		s.explanations = append(s.explanations, sentence)
-	}
-}
-
-// explainRuns says what a reader must know about the load, and about the roles of nodes.
-func (s *sheet) explainRuns() {
-	if slices.ContainsFunc(s.group.runs, isClosedLoop) {
-		s.explain("A closed loop hides latency, because it sends next to nothing while the store is stalled.")
-	}
-	var injections []int
-	for _, r := range s.group.runs {
-		if n := len(r.Recoveries); n > 0 {
-			injections = append(injections, n)
-		}
-	}
-	isSlowest := func(m measure.Measure) bool {
-		return m.Name == measure.TimeToRecover && m.Short != measure.EachRecovery
-	}
-	if len(injections) > 0 && slices.Max(injections) > 1 && slices.ContainsFunc(s.measures(), isSlowest) {
-		s.explain("A run's time to recover is the slowest of " + rangeText(injections, human.Count) + " injections.")
-	}
-	if s.byRole() {
-		s.explain("Nodes are named by their role, because the leader or the fault's target differs between repeats.")
-	}
-}
-
 func isClosedLoop(r compare.Run) bool { return r.Conditions().ClosedLoop }
-
-// noteConditions adds a warning if the figure's configurations differ in more than their arguments and flags.
-func (s *sheet) noteConditions() {
-	axes := slices.DeleteFunc(slices.Sorted(maps.Keys(s.varying)), plotspec.IsSliceAxis)
-	var rows [][]compare.Run
-	for _, g := range groups(compare.WholeRuns(s.group.runs), axes) {
-		rows = append(rows, g.runs)
-	}
-	if warning := conditions.Caveat(rows); warning != "" {
-		s.notes = append(s.notes, "Warning: "+warning+".")
-	}
-	s.noteMachines()
-}
-
-// noteUncertainValues warns if a value of the figure is unclear.
-func (s *sheet) noteUncertainValues() {
-	for _, m := range s.measures() {
-		isUnclear := func(r compare.Run) bool { return r.Reading(m).State == measure.Unclear }
-		if slices.ContainsFunc(s.group.runs, isUnclear) {
-			s.notes = append(s.notes, "Warning: the record does not settle the "+m.Title()+" of some runs.")
-			return
-		}
-	}
-}
 
 // fileName returns the name of the group's files. Of figures with the same usual name, the last one keeps it, and the
 // others get a hash.
@@ -202,51 +117,7 @@ func fileSafe(name string) string {
 	}, strings.ReplaceAll(name, ", ", "-"))
 }
 
-// newPlots returns an empty plot for each column.
-func (s *sheet) newPlots() (all []*plot.Plot) {
-	for range s.columns {
-		p := canvas.NewPlot()
-		p.Add(canvas.Grid())
-		all = append(all, p)
-	}
-	return all
-}
-
-func (s *sheet) addPanel(plots []*plot.Plot, y string, keys []canvas.Key) {
-	label, perUnit := shownLabel(y, s.y.Label, plots[0].Y.Max)
-	for _, p := range plots {
-		convertTicks(&p.Y, perUnit)
-	}
-	p := canvas.ChartPanel{Plot: plots[0], Beside: plots[1:], Y: label, Height: singleHeight}
-	s.y.Label = "" // it is not that of the second panel of traffic
-	if s.Has(plotspec.Traffic) {
-		p.Height = trafficHeight
-	} else if len(s.Panels) > 1 {
-		p.Height = stackedHeight
-	}
-	if !s.NoLegend {
-		p.Legend = keys
-	}
-	if s.Columns != "" && len(s.chart.Panels) < s.chart.Across {
-		for _, c := range s.columns {
-			p.Headings = append(p.Headings, s.seriesLabel(s.Columns, c.name))
-		}
-	}
-	s.chart.Panels = append(s.chart.Panels, p)
-}
-
-// addRows adds rows to a table. The column's value follows their first n cells, because scripts may count on that.
-func (s *sheet) addRows(suffix string, column *group, n int, head []string, rows ...[]string) {
-	insert := func(row []string, cell string) []string {
-		if s.Columns == "" {
-			return row
-		}
-		return slices.Concat(row[:n], []string{cell}, row[n:])
-	}
-	if s.tables[suffix] == nil {
-		s.tables[suffix] = [][]string{insert(head, s.Columns)}
-	}
-	for _, row := range rows {
-		s.tables[suffix] = append(s.tables[suffix], insert(row, column.name))
-	}
+func (s *sheet) caption() string {
+	c := captioner{frame: s.frame, isOverview: s.isOverview, hasWindows: s.hasWindows, window: s.window}
+	return c.text()
 }

@@ -164,7 +164,8 @@ func TestWindowHoldsEnoughOperations(t *testing.T) {
 			Axes:   map[string]string{"--rate": c.rate, "--arrival-process": c.arrivals, "--duration": "30s"},
 			Values: map[string]float64{"throughput": c.throughput},
 		}
-		s := &sheet{layout: &layout{}, group: &group{runs: []compare.Run{run}}, columns: make([]*group, 1)}
+		s := newEmptySheet(&layout{}, &group{runs: []compare.Run{run}})
+		s.columns = make([]*group, 1)
 		require.NoError(t, s.Panels.Set(c.panel))
 		if got := s.windowWidth(); got != c.want {
 			t.Errorf("%+v: got %v", c, got)

@@ -36,32 +36,32 @@ type tableRow struct {
 }
 
 // addToTable adds the measures of the next panel to the table, in the unit of its y axis, which ends at most.
-func (s *sheet) addToTable(measures []measure.Measure, most float64) {
-	if s.medians.rows == nil {
-		s.medians.axes, s.medians.rows = s.tableRows()
-		if s.xMeasure != nil {
-			_, high := s.measuredRange()
-			_, perUnit := shownLabel(s.yLabel([]measure.Measure{*s.xMeasure}), s.XLabel, high)
-			s.addTableColumn(*s.xMeasure, perUnit)
+func (mp *measurePanels) addToTable(measures []measure.Measure, most float64) {
+	if mp.medians.rows == nil {
+		mp.medians.axes, mp.medians.rows = mp.tableRows()
+		if mp.xMeasure != nil {
+			_, high := mp.measuredRange()
+			_, perUnit := shownLabel(mp.yLabel([]measure.Measure{*mp.xMeasure}), mp.XLabel, high)
+			mp.addTableColumn(*mp.xMeasure, perUnit)
 		}
 	}
-	_, perUnit := shownLabel(s.yLabel(measures), s.y.Label, most)
+	_, perUnit := shownLabel(mp.yLabel(measures), mp.y.Label, most)
 	for _, m := range measures {
-		s.addTableColumn(m, perUnit)
+		mp.addTableColumn(m, perUnit)
 	}
 }
 
 // unitNames has the units of time by their length in milliseconds.
 var unitNames = map[float64]string{1e-3: "µs", 1e3: "s", 60e3: "min", 3600e3: "h"}
 
-func (s *sheet) addTableColumn(m measure.Measure, perUnit float64) {
+func (mp *measurePanels) addTableColumn(m measure.Measure, perUnit float64) {
 	isSame := func(h tableHeading) bool { return h.measure.Name == m.Name }
-	if len(readingsOf(s.group.runs, m)) == 0 || slices.ContainsFunc(s.medians.headings, isSame) {
+	if len(readingsOf(mp.group.runs, m)) == 0 || slices.ContainsFunc(mp.medians.headings, isSame) {
 		return
 	}
 	unit, _ := m.Axis(0)
-	s.medians.headings = append(s.medians.headings, tableHeading{
-		measure: m, name: s.withSLO(s.measureLabel(m), []measure.Measure{m}),
+	mp.medians.headings = append(mp.medians.headings, tableHeading{
+		measure: m, name: mp.withSLO(mp.measureLabel(m), []measure.Measure{m}),
 		unit: cmp.Or(unitNames[stats.Round(perUnit, 6)], unit), perUnit: perUnit,
 	})
 }
@@ -110,11 +110,11 @@ func (l *layout) tableAxes() []string {
 }
 
 // tableRows returns the rows, and the headings of their labels.
-func (s *sheet) tableRows() (axes []string, rows []tableRow) {
-	rows = []tableRow{{runs: s.group.runs}}
-	for _, axis := range s.tableAxes() {
-		values := s.varying[axis]
-		if axis == s.X { // runs that do not take the flag on x are a horizontal line
+func (fr *frame) tableRows() (axes []string, rows []tableRow) {
+	rows = []tableRow{{runs: fr.group.runs}}
+	for _, axis := range fr.tableAxes() {
+		values := fr.varying[axis]
+		if axis == fr.X { // runs that do not take the flag on x are a horizontal line
 			values = withBlank(values)
 		}
 		var divided []tableRow
@@ -122,13 +122,13 @@ func (s *sheet) tableRows() (axes []string, rows []tableRow) {
 			byValue := runsByValue(row.runs, axis)
 			for _, v := range values {
 				if len(byValue[v]) > 0 {
-					labels := append(slices.Clip(row.labels), s.valueLabel(axis, v))
+					labels := append(slices.Clip(row.labels), fr.valueLabel(axis, v))
 					divided = append(divided, tableRow{labels, append(slices.Clip(row.values), v), byValue[v]})
 				}
 			}
 		}
 		rows = divided
-		axes = append(axes, s.axisHeading(axis))
+		axes = append(axes, fr.axisHeading(axis))
 	}
 	return axes, rows
 }

@@ -26,6 +26,16 @@ import (
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
+// timePanels adds the panels that have time on x.
+type timePanels struct {
+	*frame
+	traces      map[string]trace // by the run's directory
+	window      time.Duration
+	xEnd        float64 // the end of the longest load, in seconds
+	hasWindows  bool    // a panel has a value for each window
+	hasNodeKeys bool    // a panel's legend names the nodes
+}
+
 // A trace is what figures over time read of one run. Times are in seconds since the load started.
 type trace struct {
 	edges      numbers.WindowEdges
@@ -56,28 +66,28 @@ type windowValue struct {
 }
 
 // ReadTraces reads the record of each run once, for all panels.
-func (s *sheet) ReadTraces() error {
-	defer s.narrowTo(s.Panels[slices.IndexFunc(s.Panels, s.ShowsTime)])()
-	s.window = cmp.Or(s.Window, s.windowWidth())
-	s.traces = map[string]trace{}
-	divide := s.sharedWindows()
+func (tp *timePanels) ReadTraces() error {
+	defer tp.narrowTo(tp.Panels[slices.IndexFunc(tp.Panels, tp.ShowsTime)])()
+	tp.window = cmp.Or(tp.Window, tp.windowWidth())
+	tp.traces = map[string]trace{}
+	divide := tp.sharedWindows()
 	var reading *numbers.Reading
-	for _, r := range s.group.runs {
-		t, isRead := s.traces[r.Dir] // the slices of a run follow each other
+	for _, r := range tp.group.runs {
+		t, isRead := tp.traces[r.Dir] // the slices of a run follow each other
 		if !isRead {
 			var err error
 			if reading, err = readRun(r.Dir); err != nil {
 				return fmt.Errorf("plot: %w", err)
 			}
-			if t, err = s.newTrace(r, reading, divide); err != nil {
+			if t, err = tp.newTrace(r, reading, divide); err != nil {
 				return fmt.Errorf("plot: %w", err)
 			}
-			s.traces[r.Dir], s.xEnd = t, max(s.xEnd, reading.Since(reading.LoadEnd))
+			tp.traces[r.Dir], tp.xEnd = t, max(tp.xEnd, reading.Since(reading.LoadEnd))
 		}
-		for _, m := range s.timeMeasures() {
+		for _, m := range tp.timeMeasures() {
 			key := traceKey{selectorFor(r, m), m.Name}
 			if slice, ok := findSlice(r, key.slice); ok {
-				slo := time.Duration(s.sloOf(r) * float64(time.Millisecond))
+				slo := time.Duration(tp.sloOf(r) * float64(time.Millisecond))
 				t.values[key] = windowValues(m, reading.WindowsBetween(slice, t.edges, t.onsets, slo), t.edges)
 			}
 		}
@@ -86,11 +96,11 @@ func (s *sheet) ReadTraces() error {
 }
 
 // newTrace returns the trace of a run, without values.
-func (s *sheet) newTrace(r compare.Run, reading *numbers.Reading, divide divideFunc) (trace, error) {
+func (tp *timePanels) newTrace(r compare.Run, reading *numbers.Reading, divide divideFunc) (trace, error) {
 	load := reading.Since(reading.LoadEnd) - reading.Info.Warmup.Seconds()
-	if n := load / s.Window.Seconds(); s.Window > 0 && (n < 1 || n > maxGivenWindows) {
+	if n := load / tp.Window.Seconds(); tp.Window > 0 && (n < 1 || n > maxGivenWindows) {
 		return trace{}, fmt.Errorf("window %v: want 1 to %d windows in the load of %s",
-			s.Window, maxGivenWindows, human.Length(1e3*load))
+			tp.Window, maxGivenWindows, human.Length(1e3*load))
 	}
 	record, err := archive.Read(r.Dir)
 	if err != nil {
@@ -103,7 +113,7 @@ func (s *sheet) newTrace(r compare.Run, reading *numbers.Reading, divide divideF
 	}
 	t.measured = canvas.Span{From: reading.Info.Warmup.Seconds(), To: reading.Since(reading.LoadEnd)}
 	t.nodes = map[plotspec.Kind]map[string]nodeLine{}
-	for _, p := range s.Panels {
+	for _, p := range tp.Panels {
 		if p.Kind.OfNodes() {
 			t.nodes[p.Kind] = nodeMetrics[p.Kind].read(reading.H.Events, reading.Since)
 		}
@@ -120,8 +130,8 @@ func (s *sheet) newTrace(r compare.Run, reading *numbers.Reading, divide divideF
 }
 
 // valuesOverTime returns the run's measure in each window.
-func (s *sheet) valuesOverTime(r compare.Run, m measure.Measure) []windowValue {
-	return s.traces[r.Dir].values[traceKey{selectorFor(r, m), m.Name}]
+func (tp *timePanels) valuesOverTime(r compare.Run, m measure.Measure) []windowValue {
+	return tp.traces[r.Dir].values[traceKey{selectorFor(r, m), m.Name}]
 }
 
 // windowValues returns the measure in each window, or nil if no operation was due in any.
@@ -235,12 +245,12 @@ func drawStrip(c draw.Canvas, col color.Color, from, to, y vg.Length) {
 
 // addTimePanel adds the plots as a panel whose y axis covers the points within the limits of x, up to top.
 // Points at +Inf get the level "no answer".
-func (s *sheet) addTimePanel(plots []*plot.Plot, points plotter.XYs, top float64, label string, keys []canvas.Key) {
+func (tp *timePanels) addTimePanel(plots []*plot.Plot, points plotter.XYs, top float64, label string, keys []canvas.Key) {
 	least := math.Inf(1)
 	low := math.Inf(1)
 	high := 0.0
 	for _, pt := range points {
-		if math.IsNaN(pt.Y) || math.IsInf(pt.Y, 1) || !s.XLimits.Overlap(pt.X, pt.X) {
+		if math.IsNaN(pt.Y) || math.IsInf(pt.Y, 1) || !tp.XLimits.Overlap(pt.X, pt.X) {
 			continue
 		}
 		if least = min(least, pt.Y); pt.Y > 0 {
@@ -250,20 +260,20 @@ func (s *sheet) addTimePanel(plots []*plot.Plot, points plotter.XYs, top float64
 	}
 	hasNoAnswer := slices.ContainsFunc(points, func(pt plotter.XY) bool { return math.IsInf(pt.Y, 1) })
 	for _, p := range plots {
-		s.scaleY(&p.Y, least, min(low, top), min(high, top))
+		tp.scaleY(&p.Y, least, min(low, top), min(high, top))
 		if hasNoAnswer {
 			addNoAnswerLevel(p)
 		}
 	}
 	if hasNoAnswer {
-		s.explain(`At "no answer", the window's quantile falls on an unanswered operation.`)
-		s.explainTimeout()
+		tp.explain(`At "no answer", the window's quantile falls on an unanswered operation.`)
+		tp.explainTimeout()
 	}
 	if high > plots[0].Y.Max {
-		s.addKey("above the axis", func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })
+		tp.addKey("above the axis", func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })
 	}
-	if !s.XLimits.Overlap(0, s.xEnd) {
-		s.emptyPanels++
+	if !tp.XLimits.Overlap(0, tp.xEnd) {
+		tp.emptyPanels++
 	}
-	s.addPanel(plots, label, keys)
+	tp.addPanel(plots, label, keys)
 }

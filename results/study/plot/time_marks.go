@@ -13,25 +13,25 @@ import (
 )
 
 // newTimePlots returns a plot for each column, shaded wherever one of its runs had a fault.
-func (s *sheet) newTimePlots() (all []*plot.Plot) {
+func (tp *timePanels) newTimePlots() (all []*plot.Plot) {
 	label := "fault"
-	names := s.faultNames(s.group.runs)
+	names := tp.faultNames(tp.group.runs)
 	if len(names) == 1 {
 		label += ": " + canvas.OneLine(trait.KindName(names[0]), maxFaultName)
 	}
-	for _, column := range s.columns {
+	for _, column := range tp.columns {
 		var spans []canvas.Span
 		for _, r := range column.runs {
-			spans = append(spans, s.traces[r.Dir].faults...)
+			spans = append(spans, tp.traces[r.Dir].faults...)
 		}
 		p := canvas.NewPlot()
 		p.Add(faultShade(spans), canvas.Grid())
 		all = append(all, p)
 		if len(spans) > 0 {
-			s.addKey(label, func(c draw.Canvas, at vg.Point) {
+			tp.addKey(label, func(c draw.Canvas, at vg.Point) {
 				drawFault(c, at.X-5, at.Y-3.5, at.X+5, at.Y+2.5)
 			})
-			s.addKey("injection", drawInjection)
+			tp.addKey("injection", drawInjection)
 		}
 	}
 	return all
@@ -68,20 +68,20 @@ type painter func(draw.Canvas, *plot.Plot)
 func (paint painter) Plot(c draw.Canvas, p *plot.Plot) { paint(c, p) }
 
 // markOutages adds bars for the outages of all runs, because wide windows and medians hide them.
-func (s *sheet) markOutages(p *plot.Plot, column *group) {
-	axis := s.Color
+func (tp *timePanels) markOutages(p *plot.Plot, column *group) {
+	axis := tp.Color
 	if plotspec.IsSliceAxis(axis) { // the outages are those of the whole run
 		axis = ""
 	}
 	key := "outage"
-	if len(compare.WholeRuns(s.group.runs)) > len(groups(s.group.runs, []string{axis, s.Columns})) {
+	if len(compare.WholeRuns(tp.group.runs)) > len(groups(tp.group.runs, []string{axis, tp.Columns})) {
 		key += " in any run"
 	}
 	drawOutage := func(c draw.Canvas, st style, from, to, y vg.Length) {
 		st.fillBar(c, rectangle(from, y-1.2, max(to, from+0.8), y+1.2))
 	}
 	dark := style{color: canvas.Dark}
-	for i, series := range s.valuesOr(axis) {
+	for i, series := range tp.valuesOr(axis) {
 		runs := compare.WholeRuns(runsWith(column.runs, axis, series))
 		var outages []results.Downtime
 		for _, r := range runs {
@@ -94,8 +94,8 @@ func (s *sheet) markOutages(p *plot.Plot, column *group) {
 		if axis == "" {
 			st = dark
 		}
-		s.explain("A bar at the bottom marks an " + key + ".")
-		s.addKey(key, func(c draw.Canvas, at vg.Point) { drawOutage(c, dark, at.X-5, at.X+5, at.Y) })
+		tp.explain("A bar at the bottom marks an " + key + ".")
+		tp.addKey(key, func(c draw.Canvas, at vg.Point) { drawOutage(c, dark, at.X-5, at.X+5, at.Y) })
 		p.Add(painter(func(c draw.Canvas, p *plot.Plot) {
 			x, _ := p.Transforms(&c)
 			for _, d := range outages {

@@ -62,7 +62,7 @@ func convertTicks(a *plot.Axis, perUnit float64) {
 }
 
 // aboveKey returns the key of the values above the next panel's axis, which ends at most.
-func (s *sheet) aboveKey(usualLabel string, most float64) string {
-	_, perUnit := shownLabel(usualLabel, s.y.Label, most)
+func (fr *frame) aboveKey(usualLabel string, most float64) string {
+	_, perUnit := shownLabel(usualLabel, fr.y.Label, most)
 	return "above " + canvas.Number(most/perUnit)
 }

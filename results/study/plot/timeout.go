@@ -35,8 +35,8 @@ func timeoutsOf(runs []compare.Run) (timeouts []float64) {
 
 // upToTimeout returns the largest value that an x axis of the measure must show: high, or a timeout just above it. A y
 // axis has that much room anyway.
-func (s *sheet) upToTimeout(m measure.Measure, high float64) float64 {
-	for _, timeout := range timeoutsOf(s.group.runs) {
+func (fr *frame) upToTimeout(m measure.Measure, high float64) float64 {
+	for _, timeout := range timeoutsOf(fr.group.runs) {
 		if isLatency(m) && high < timeout && high >= nearTimeout*timeout {
 			return timeout
 		}
@@ -63,19 +63,19 @@ func (l timeoutLine) Plot(c draw.Canvas, p *plot.Plot) {
 
 // markTimeouts adds a line for each operation timeout that an axis of the measures reaches, if they are latencies.
 // plots has one plot for each column, and axis is the complete X or Y of the first.
-func (s *sheet) markTimeouts(plots []*plot.Plot, axis *plot.Axis, measures ...measure.Measure) {
+func (fr *frame) markTimeouts(plots []*plot.Plot, axis *plot.Axis, measures ...measure.Measure) {
 	if !slices.ContainsFunc(measures, isLatency) {
 		return
 	}
 	for i, p := range plots {
-		for _, ms := range timeoutsOf(s.columns[i].runs) {
+		for _, ms := range timeoutsOf(fr.columns[i].runs) {
 			if ms < axis.Min || ms > axis.Max {
 				continue
 			}
 			p.Add(timeoutLine{ms: ms, onX: axis == &plots[0].X})
-			s.explainTimeout()
-			s.explain("A dotted line marks the operation timeout.")
-			s.addKey("operation timeout", func(c draw.Canvas, at vg.Point) {
+			fr.explainTimeout()
+			fr.explain("A dotted line marks the operation timeout.")
+			fr.addKey("operation timeout", func(c draw.Canvas, at vg.Point) {
 				c.StrokeLine2(timeoutStyle, at.X-6, at.Y, at.X+6, at.Y)
 			})
 		}
@@ -83,9 +83,9 @@ func (s *sheet) markTimeouts(plots []*plot.Plot, axis *plot.Axis, measures ...me
 }
 
 // explainTimeout names the operation timeout in the caption.
-func (s *sheet) explainTimeout() {
-	if timeouts := timeoutsOf(s.group.runs); len(timeouts) > 0 {
-		s.explain("Clients give up after the operation timeout of " + rangeText(timeouts, human.Length) +
+func (fr *frame) explainTimeout() {
+	if timeouts := timeoutsOf(fr.group.runs); len(timeouts) > 0 {
+		fr.explain("Clients give up after the operation timeout of " + rangeText(timeouts, human.Length) +
 			", which limits the latencies.")
 	}
 }

@@ -11,31 +11,31 @@ import (
 
 // keepFirstRuns reduces each column to its first run. Repeats elect different leaders, so their traffic cannot be
 // combined, and the other panels must show the same run.
-func (s *sheet) keepFirstRuns() {
-	kept := &group{name: s.group.name}
-	for _, v := range present(s.group.runs, s.Columns, s.valuesOr(s.Columns)) {
-		kept.runs = append(kept.runs, runsWith(s.group.runs, s.Columns, v)[0])
+func (tp *timePanels) keepFirstRuns() {
+	kept := &group{name: tp.group.name}
+	for _, v := range present(tp.group.runs, tp.Columns, tp.valuesOr(tp.Columns)) {
+		kept.runs = append(kept.runs, runsWith(tp.group.runs, tp.Columns, v)[0])
 	}
-	if len(kept.runs) < len(s.group.runs) {
-		s.warnings = append(s.warnings, "a figure with traffic shows only the first run of each configuration")
+	if len(kept.runs) < len(tp.group.runs) {
+		tp.warnings = append(tp.warnings, "a figure with traffic shows only the first run of each configuration")
 	}
-	s.group = kept
+	tp.group = kept
 }
 
 // trafficOf returns the traffic of the column's run. It is empty if that run has only passes.
-func (s *sheet) trafficOf(column *group) link.Traffic {
+func (tp *timePanels) trafficOf(column *group) link.Traffic {
 	if len(column.runs) == 0 {
 		return link.Traffic{}
 	}
-	return s.traces[column.runs[0].Dir].traffic
+	return tp.traces[column.runs[0].Dir].traffic
 }
 
 // addTraffic adds a panel with the traffic between nodes, and one with that of clients.
-func (s *sheet) addTraffic() {
-	for _, column := range s.columns {
-		line := s.trafficOf(column)
+func (tp *timePanels) addTraffic() {
+	for _, column := range tp.columns {
+		line := tp.trafficOf(column)
 		if len(line.Rates) == 0 {
-			s.missing = append(s.missing, "traffic")
+			tp.missing = append(tp.missing, "traffic")
 			continue
 		}
 		var rows [][]string
@@ -45,30 +45,30 @@ func (s *sheet) addTraffic() {
 			}
 		}
 		head := []string{"from_s", "to_s", "path", "kb_per_s"}
-		s.addRows("-traffic", column, len(head), head, rows...)
+		tp.addRows("-traffic", column, len(head), head, rows...)
 	}
-	next := s.firstFreeStyle()
-	next += s.addPairs(link.TrafficBetweenNodes, next)
-	s.addPairs(link.TrafficWithClients, next)
+	next := tp.firstFreeStyle()
+	next += tp.addPairs(link.TrafficBetweenNodes, next)
+	tp.addPairs(link.TrafficWithClients, next)
 }
 
 // firstFreeStyle returns the first style that no measure has.
-func (s *sheet) firstFreeStyle() (next int) {
-	for _, m := range s.measures() {
-		next = max(next, s.styleIndex(m)+1)
+func (tp *timePanels) firstFreeStyle() (next int) {
+	for _, m := range tp.measures() {
+		next = max(next, tp.styleIndex(m)+1)
 	}
 	return next
 }
 
 // addPairs adds a panel with a line for each pair of the group. A pair has the same style in all columns. It returns
 // how many styles it used, from firstStyle on.
-func (s *sheet) addPairs(g link.TrafficGroup, firstStyle int) int {
-	plots := s.newTimePlots()
+func (tp *timePanels) addPairs(g link.TrafficGroup, firstStyle int) int {
+	plots := tp.newTimePlots()
 	var keys []canvas.Key
 	var all plotter.XYs
 	top := 0.0
-	for c, column := range s.columns {
-		timeline := s.trafficOf(column)
+	for c, column := range tp.columns {
+		timeline := tp.trafficOf(column)
 		pairs := timeline.Pairs(g, mostColours)
 		if len(pairs) > 0 {
 			top = max(top, link.TrafficAxisTop(pairs))
@@ -88,7 +88,7 @@ func (s *sheet) addPairs(g link.TrafficGroup, firstStyle int) int {
 		}
 	}
 	if len(all) > 0 {
-		s.addTimePanel(plots, all, top, string(g), keys)
+		tp.addTimePanel(plots, all, top, string(g), keys)
 	}
 	return len(keys)
 }

@@ -37,25 +37,25 @@ func (l *latencyPoints) add(p point) {
 func (l *latencyPoints) areCommon() bool { return 2*l.omitting > l.points }
 
 // explainUnanswered adds the keys or the note for the unanswered operations of all panels.
-func (s *sheet) explainUnanswered() {
-	o := s.latencies
+func (mp *measurePanels) explainUnanswered() {
+	o := mp.latencies
 	if o.areCommon() {
-		s.omitsUnmarked = true
-		s.notes = append(s.notes, fmt.Sprintf(
+		mp.omitsUnmarked = true
+		mp.notes = append(mp.notes, fmt.Sprintf(
 			"Latency leaves out unanswered operations at %d of %d points, up to %s of a run.",
 			o.omitting, o.points, human.Share(o.largestShare)))
 	} else if o.omitting > 0 {
-		s.explain("A cross marks a latency that " + omissionKey + ".")
-		s.addKey(omissionKey, func(c draw.Canvas, at vg.Point) { drawCross(c, canvas.Dark, at) })
+		mp.explain("A cross marks a latency that " + omissionKey + ".")
+		mp.addKey(omissionKey, func(c draw.Canvas, at vg.Point) { drawCross(c, canvas.Dark, at) })
 	}
 	if !o.anyNoAnswer {
 		return
 	}
-	s.explain("A triangle at the top marks a quantile that falls on an unanswered operation.")
-	s.explainTimeout()
+	mp.explain("A triangle at the top marks a quantile that falls on an unanswered operation.")
+	mp.explainTimeout()
 	key := measure.NoAnswer
 	if o.anyOwnLabel || !o.areCommon() {
 		key += " (% unanswered)"
 	}
-	s.addKey(key, func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })
+	mp.addKey(key, func(c draw.Canvas, at vg.Point) { drawArrow(c, canvas.Dark, at) })
 }

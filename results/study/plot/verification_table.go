@@ -14,14 +14,14 @@ import (
 )
 
 // addVerificationTable adds the totals of each bar, for LaTeX and as a CSV file.
-func (s *sheet) addVerificationTable() {
-	axes, rows := s.tableRows()
-	s.verified = report.VerificationTable{Axes: axes, Keys: s.tableAxes()}
+func (vp *verificationPanels) addVerificationTable() {
+	axes, rows := vp.tableRows()
+	vp.verified = report.VerificationTable{Axes: axes, Keys: vp.tableAxes()}
 	for _, row := range rows {
 		runs := compare.WholeRuns(row.runs)
-		s.verified.AddRow(row.labels, row.values, len(runs), runs)
+		vp.verified.AddRow(row.labels, row.values, len(runs), runs)
 	}
-	s.tables[plotspec.TotalsSuffix] = s.verified.Records()
+	vp.tables[plotspec.TotalsSuffix] = vp.verified.Records()
 }
 
 // WriteVerification writes what the workers of a matrix verified, as a LaTeX table and a CSV file. It writes nothing
@@ -32,13 +32,14 @@ func WriteVerification(t report.VerificationTable, out string, safeCells bool) (
 	if _, err := os.Lstat(path + ".svg"); err == nil || len(t.Rows) == 0 {
 		return d, nil
 	}
-	s := sheet{layout: &layout{}, group: &group{}, verified: t}
+	s := newEmptySheet(&layout{}, &group{})
+	s.verified = t
 	s.tables = map[string][][]string{plotspec.TotalsSuffix: t.Records()}
 	if err := results.MkdirAll(out); err != nil {
 		return d, fmt.Errorf("plot: %w", err)
 	}
 	err := s.writeTables(path, safeCells)
-	d.addTableOf(&s)
+	d.addTableOf(s)
 	return d, err
 }
 

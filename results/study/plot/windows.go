@@ -99,23 +99,23 @@ func opsForQuantile(m measure.Measure) int {
 }
 
 // windowWidth returns a round width that suits all runs of the sheet.
-func (s *sheet) windowWidth() time.Duration {
+func (tp *timePanels) windowWidth() time.Duration {
 	ops := float64(opsPerRate)
-	if slices.ContainsFunc(s.timeMeasures(), func(m measure.Measure) bool { return plotspec.Quantile(m) > 0 }) {
+	if slices.ContainsFunc(tp.timeMeasures(), func(m measure.Measure) bool { return plotspec.Quantile(m) > 0 }) {
 		ops = opsPerLatency
 	}
 	period := math.Inf(1)
-	for _, r := range s.group.runs {
+	for _, r := range tp.group.runs {
 		period = min(period, shortestPeriod(faultSpans(r.Conditions().Injections)))
 	}
-	maxWindows := s.chart.ColumnWidth(len(s.columns)) / minWindowWidth
+	maxWindows := tp.chart.ColumnWidth(len(tp.columns)) / minWindowWidth
 	least := 0.0
-	for _, r := range s.group.runs {
+	for _, r := range tp.group.runs {
 		seconds, _ := compare.Size(valueOf(r, "duration"))
 		rate := opRate(r)
 		forFaults := max(period/4, minWindowOps/rate) // a period has two windows even after rounding
 		least = max(least, seconds/maxWindows, min(seconds/minWindows, ops/rate, forFaults))
-		for _, m := range s.timeMeasures() {
+		for _, m := range tp.timeMeasures() {
 			needed := float64(opsForQuantile(m)) / measureRate(r, m)
 			if needed <= forFaults && roundWidth(needed).Seconds() <= seconds/minQuantileWindows {
 				least = max(least, needed)
@@ -141,16 +141,16 @@ func roundWidth(least float64) time.Duration {
 type divideFunc func(*numbers.Reading) numbers.WindowEdges
 
 // sharedWindows gives all runs of the sheet the same windows. A width that the user gave is exact.
-func (s *sheet) sharedWindows() divideFunc {
-	starts := faultStarts(s.group.runs...)
-	size := numbers.WindowSize{Width: s.window.Seconds(), Shortest: s.window.Seconds() * minWindowOps / opsPerRate}
-	for _, r := range s.group.runs {
+func (tp *timePanels) sharedWindows() divideFunc {
+	starts := faultStarts(tp.group.runs...)
+	size := numbers.WindowSize{Width: tp.window.Seconds(), Shortest: tp.window.Seconds() * minWindowOps / opsPerRate}
+	for _, r := range tp.group.runs {
 		size.Shortest = min(max(size.Shortest, minWindowOps/opRate(r)), size.Width/2)
 	}
 	return func(r *numbers.Reading) numbers.WindowEdges {
 		from := r.Info.Warmup.Seconds()
 		to := r.Since(r.LoadEnd)
-		if s.Window > 0 || len(starts) == 0 {
+		if tp.Window > 0 || len(starts) == 0 {
 			return numbers.EvenWindows(from, to, size.Width)
 		}
 		return numbers.DivideLoad(from, min(to, numbers.AxisEnd(to, r.Info.Duration.Seconds())), size, starts)
