@@ -79,7 +79,7 @@ func TestPassesFollowEachOther(t *testing.T) {
 		{"the earliest final pass", during("final", 31, 33), ""},
 		{"an earlier one", during("final", 30.9, 33), "is of the final"},
 		{"one during the final reads", during("final", 41, 42), "is of the final"},
-		{"another stage", during("preload", 16, 18), "of stage"},
+		{"another stage", during("probing", 16, 18), "of stage"},
 		{"a success with an error", ofPass(func(p *pass) { p.Error = "no" }), "with the error"},
 		{"a success with a failure", ofPass(func(p *pass) { p.Failing = c1 }), "with the error|its worker c1 is"},
 		{"a failure", fail, ""},
