@@ -3,7 +3,7 @@
 #   (cd examples/raftkv && go build)
 #   reckon program simple uniform leader --program examples/program/raftkv.yaml
 #
-# docs/tasks/extending.md describes the keys.
+# docs/tasks/store.md describes the keys.
 command:
   - "{here}/../raftkv/raftkv"
   - --id={name}
