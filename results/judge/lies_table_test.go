@@ -18,7 +18,7 @@ import (
 
 const liesTable = "testdata/planted.md" // has the tables of lies
 
-var evidence = testenv.Path("docs/concepts/trust.md") // has the totals
+var evidence = testenv.Path("docs/studies/evidence.md") // has the totals
 
 // compareTable compares the tables and the totals with those of the rows, or writes them with -update.
 func compareTable(t *testing.T, table map[string]*row) {
@@ -85,7 +85,7 @@ func liesPage(table map[string]*row) (string, tally) {
 	var b strings.Builder
 	b.WriteString(`# Errors planted in recorded runs
 
-[How reckon's verdicts are tested](../../../docs/concepts/trust.md) says how they are planted. ` + "`make lies LIES=-update`" + ` writes this page, and the totals there.
+[How reckon's verdicts are tested](../../../docs/studies/evidence.md#damaged-records) says how they are planted. ` + "`make lies LIES=-update`" + ` writes this page, and the totals there.
 
 ## Errors that may go unnoticed
 

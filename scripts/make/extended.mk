@@ -22,7 +22,7 @@ test-failover: build ## build etcd with the experimental changes, and expect hal
 fuzz: ## run each fuzz target for FUZZTIME
 	GO='$(GO)' scripts/ci/fuzz
 
-# This writes its table into docs/concepts/trust.md.
+# This writes its table into docs/studies/evidence.md.
 .PHONY: liars
 liars: ## measure how often the checks catch a faulty store
 	$(EXHAUSTIVE) $(GO) test ./cmd/reckon/e2e/liar -run '^TestTable$$' -parallel 8 -timeout 40m -v

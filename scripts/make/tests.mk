@@ -35,7 +35,7 @@ test-manual: build ## run the manual's commands that need no real cluster, and c
 test-slow: ## run the tests on one core beside a busy process
 	GO='$(GO)' scripts/ci/test-slow
 
-# LIES=-update writes the tables and the totals of docs/concepts/trust.md.
+# LIES=-update writes the tables and the totals of docs/studies/evidence.md.
 .PHONY: lies
 lies: ## falsify recorded runs, and expect each to be detected
 	$(EXHAUSTIVE) $(GO) test ./results/judge -run '^TestLies$$' $(LIES) -timeout 30m

@@ -138,7 +138,7 @@ var ordinaryRuns = []string{
 
 // TestStoreBugs runs each ordinary command on etcd with each bug. No run may end inconclusive, because reckon would
 // then blame itself and repeat it. Each bug that is not rare must be noticed in some run, and a correct change in
-// none. The test logs the table of docs/concepts/trust.md.
+// none. The test logs the table of docs/studies/evidence.md.
 func TestStoreBugs(t *testing.T) {
 	testenv.NeedExhaustive(t, "test-store-bugs")
 	needHosts(t)

@@ -42,7 +42,7 @@ const (
 	tries = uint64(10)
 )
 
-var tableFile = testenv.Path("docs/concepts/trust.md")
+var tableFile = testenv.Path("docs/studies/evidence.md")
 
 // TestEveryLieIsCaught: no check calls the history of a liar valid, and all do that of an honest
 // store. With -short there is one lie.
@@ -208,7 +208,7 @@ func startEtcd(t *testing.T, address string) {
 }
 
 // TestTable measures how often each lie is caught, by how often it is told. It writes the table into
-// docs/concepts/trust.md.
+// docs/studies/evidence.md.
 func TestTable(t *testing.T) {
 	testenv.NeedExhaustive(t, "liars")
 	rates := []float64{0.001, 0.01, 0.1}
