@@ -114,8 +114,11 @@ func wordsOfCode(page string) map[string]bool {
 // codeOfTheManual returns the words of the code in the pages for users, and in the Go examples.
 func codeOfTheManual(t *testing.T) map[string]bool {
 	words := map[string]bool{}
+	excluded := []string{
+		"CHANGELOG.md", "CONTRIBUTING.md", "docs/architecture.md", "docs/reference/older-releases.md", "scripts/README.md",
+	}
 	for page, text := range manual(t) {
-		if !slices.Contains([]string{"CHANGELOG.md", "CONTRIBUTING.md", "docs/architecture.md", "scripts/README.md"}, page) {
+		if !slices.Contains(excluded, page) {
 			maps.Copy(words, wordsOfCode(text))
 		}
 	}
