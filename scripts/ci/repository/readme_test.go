@@ -143,10 +143,15 @@ func TestReadmeQuotesTheMainStudy(t *testing.T) {
 	const outage, stall = "longest_outage_ms", "longest_stall_ms"
 	longest := func(s study, column string) float64 { return slices.Max(s.numbers(t, column)) / 1000 }
 
-	readme, err := os.ReadFile("README.md")
-	require.NoError(t, err)
-	for _, want := range []string{
-		fmt.Sprintf("%d of %d runs were valid", len(all.where("verdict", "valid")), len(all)),
+	assertQuotes(t, "README.md",
+		fmt.Sprintf("a median outage of %.1f s, and the longest took %.1f s",
+			kills.medianSeconds(t, outage), longest(kills, outage)),
+		fmt.Sprintf("%.0f to %.0f %% missed the SLO", slices.Min(missed), slices.Max(missed)),
+		fmt.Sprintf("median rejoins within %.0f s, and the longest %.0f s", slices.Max(rejoins), longest(cuts, "rejoin_ms")),
+		fmt.Sprintf("all %d runs were valid", len(all)))
+	require.Len(t, all.where("verdict", "valid"), len(all), "README.md says that all runs were valid")
+
+	assertQuotes(t, "docs/studies/scenarios.md",
 		fmt.Sprintf("median outages of %.1f s and %.1f s, and the longest of %d took %.1f s",
 			kills.where("topology", "star").medianSeconds(t, outage),
 			kills.where("topology", "wan").medianSeconds(t, outage), len(kills), longest(kills, outage)),
@@ -157,10 +162,17 @@ func TestReadmeQuotesTheMainStudy(t *testing.T) {
 			longest(cuts.where("fault", "partial-partition"), "rejoin_ms"), longest(cuts, "rejoin_ms")),
 		fmt.Sprintf("%d of %d passes passed, with median stalls of %.1f s and %.1f s", all.sum(t, "passed_passes"),
 			all.sum(t, "passed_passes", "failed_passes", "incomplete_passes", "damaged_passes"),
-			kills.medianSeconds(t, stall), etcd.where("fault", "none").medianSeconds(t, stall)),
-	} {
-		if !quotes(string(readme), want) {
-			t.Errorf("no paragraph or bullet of README.md has the numbers of %q", want)
+			kills.medianSeconds(t, stall), etcd.where("fault", "none").medianSeconds(t, stall)))
+}
+
+// assertQuotes fails the test unless the page at path quotes the numbers of each statement.
+func assertQuotes(t *testing.T, path string, statements ...string) {
+	t.Helper()
+	page, err := os.ReadFile(path)
+	require.NoError(t, err)
+	for _, want := range statements {
+		if !quotes(string(page), want) {
+			t.Errorf("no paragraph or bullet of %s has the numbers of %q", path, want)
 		}
 	}
 }
