@@ -56,3 +56,62 @@ func TestOnlyADisorderedWatchDuringTheLoadIsKept(t *testing.T) {
 		}
 	}
 }
+
+var errCompacted = errors.New("compacted")
+
+// A refusingStore fails the requests for its history and for its hash with these errors.
+type refusingStore struct {
+	sleepers
+	admin.System
+	historyErr, hashErr error
+	forgets             bool
+}
+
+var (
+	_ admin.System  = refusingStore{}
+	_ reckon.Hasher = refusingStore{}
+)
+
+func (s refusingStore) Forgets() bool { return s.forgets }
+
+func (refusingStore) Members(context.Context, reckon.Member, reckon.Dial) (map[uint64]string, map[uint64]bool, error) {
+	return nil, nil, nil
+}
+
+func (refusingStore) Refusal(err error) string {
+	if errors.Is(err, errCompacted) {
+		return errCompacted.Error()
+	}
+	return ""
+}
+
+func (s refusingStore) Changes(context.Context, reckon.Member, reckon.Dial) iter.Seq2[history.Change, error] {
+	return func(yield func(history.Change, error) bool) { yield(history.Change{Revision: 2}, s.historyErr) }
+}
+
+func (s refusingStore) Hash(context.Context, reckon.Member, int64, reckon.Dial) (int64, uint32, error) {
+	return 2, 1, s.hashErr
+}
+
+func TestARefusalAfterTheLoadIsNotReckonsFault(t *testing.T) {
+	errLost := errors.New("connection refused")
+	for name, tc := range map[string]struct {
+		store        refusingStore
+		wantErr      error
+		wantRefusals int
+	}{
+		"the hash":                  {refusingStore{hashErr: errCompacted}, nil, 1},
+		"the history":               {refusingStore{historyErr: errCompacted}, nil, 1},
+		"no answer":                 {refusingStore{hashErr: errLost}, errLost, 0},
+		"the store compacts itself": {refusingStore{historyErr: errCompacted, forgets: true}, errCompacted, 0},
+	} {
+		r := newMaintainedRun(t, plan.Options{}, nil)
+		r.plan.System = tc.store
+		if err := r.collect(t.Context(), r.plan.Members); !errors.Is(err, tc.wantErr) {
+			t.Errorf("%s: got the error %v, want %v", name, err, tc.wantErr)
+		}
+		if got := len(r.events(history.CollectRefusedKind, "")); got != tc.wantRefusals {
+			t.Errorf("%s: got %d refusals on record, want %d", name, got, tc.wantRefusals)
+		}
+	}
+}

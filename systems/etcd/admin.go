@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/api/v3/version"
 	"google.golang.org/grpc/codes"
 	grpcstatus "google.golang.org/grpc/status"
@@ -30,6 +31,9 @@ var unavailable = regexp.MustCompile(`too many requests|not? leader|leader chang
 
 // Refusal implements admin.System.
 func (*etcd) Refusal(err error) string {
+	if converted, ok := errors.AsType[rpctypes.EtcdError](err); ok { // by etcd's client
+		err = grpcstatus.Error(converted.Code(), converted.Error())
+	}
 	answer, ok := errors.AsType[interface {
 		error
 		GRPCStatus() *grpcstatus.Status

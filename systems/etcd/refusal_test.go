@@ -18,6 +18,8 @@ func TestOnlyAnAnswerOfTheStoreIsARefusal(t *testing.T) {
 		rpctypes.ErrGRPCUnhealthy:                               "etcdserver: unhealthy cluster",
 		fmt.Errorf("add n2: %w", rpctypes.ErrGRPCPeerURLExist):  "etcdserver: Peer URLs already exists",
 		status.Error(codes.Unknown, "no space left on device"):  "no space left on device",
+		fmt.Errorf("watch: %w", rpctypes.ErrCompacted):          rpctypes.ErrCompacted.Error(),
+		rpctypes.ErrNoLeader:                                    "",
 		rpctypes.ErrGRPCTimeout:                                 "",
 		rpctypes.ErrGRPCRequestTooManyRequests:                  "",
 		rpctypes.ErrGRPCNoLeader:                                "",

@@ -30,6 +30,7 @@ type defect struct {
 func (r reading) defects(s *results.Summary) []defect {
 	d := r.reportedDefects()
 	d = append(d, r.stalledWatchDefects(s)...)
+	d = append(d, r.collectionDefects()...)
 	d = append(d, r.recordDefects()...)
 	d = append(d, r.clockDefects()...)
 	d = append(d, ofLoad(r.idleDefects(s))...)

@@ -66,3 +66,14 @@ func refusalDefects(injections []results.Injection, misses map[int]miss) (d []de
 	}
 	return d, at
 }
+
+// collectionDefects returns a finding for each time that the store refused to give its history or its hash.
+func (r reading) collectionDefects() (d []defect) {
+	for _, e := range r.H.Events {
+		if e.Kind == history.CollectRefusedKind {
+			finding := fmt.Sprintf("The store served, but refused to give its history or its hash: %q", e.Finding)
+			d = append(d, defect{why: e.Detail, finding: finding})
+		}
+	}
+	return d
+}
