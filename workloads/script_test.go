@@ -105,6 +105,23 @@ func TestScriptsThatAreRefused(t *testing.T) {
 	}
 }
 
+func TestScriptLeavesTheKeysOfAPIAlone(t *testing.T) {
+	for _, tc := range []struct {
+		step            string
+		hasAPI, refused bool
+	}{
+		{"put reckon-api/a", true, true}, {"delete reckon-api/a*", true, true}, {"get a, delete *", true, true},
+		{"delete r*", true, true}, {"delete r", true, false}, {"delete api/*", true, false}, {"get *", true, false},
+		{"delete *", false, false},
+	} {
+		w, s := scriptOf(t, "put a; "+tc.step)
+		s.HasAPI = tc.hasAPI
+		if err := w.(reckon.Validator).Validate(s); (err != nil) != tc.refused {
+			t.Errorf("%q, with api %t: got the error %v, want a refusal: %t", tc.step, tc.hasAPI, err, tc.refused)
+		}
+	}
+}
+
 func TestScriptRefusesANodeThatItsClientCannotUse(t *testing.T) {
 	for _, tc := range []struct {
 		text, pinnedNode string

@@ -17,8 +17,8 @@ import (
 // Feature is the feature of a system that is a [Dialer].
 const Feature reckon.Feature = "etcd's whole API"
 
-// Prefix begins every key of the workload.
-const Prefix = "api/"
+// Prefix begins every key of the workload. It has reckon's name, so that no user's program writes there by chance.
+const Prefix = "reckon-api/"
 
 // IsKey reports whether the key ends with Prefix and one letter, as those of the workload do. A dataset's prefix may
 // come before that.

@@ -28,7 +28,7 @@ func (r *record) answerChecks() (all []check.Result) {
 		}
 		all = append(all, result)
 	}
-	if HasAPICheck(r.Plan) {
+	if r.Plan.Setting.HasAPI {
 		all = append(all, r.checkAPI())
 	}
 	return all

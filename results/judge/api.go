@@ -8,21 +8,12 @@ import (
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/admin"
 	"github.com/reckon-bench/reckon/reckon/check"
-	"github.com/reckon-bench/reckon/reckon/etcdapi"
 	"github.com/reckon-bench/reckon/reckon/etcdapi/model"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/judge/validity"
 )
-
-// HasAPICheck reports whether a run of the plan gets the check of the workload api.
-func HasAPICheck(p *plan.Plan) bool {
-	return slices.ContainsFunc(p.Workloads, func(w plan.Named[reckon.Workload]) bool {
-		_, isAPI := w.Value.(etcdapi.Workload)
-		return isAPI
-	})
-}
 
 // checkAPI runs the check of the workload api on the run's files. It adds a note on the requests that were avoided.
 func (r *record) checkAPI() check.Result {

@@ -20,7 +20,6 @@ import (
 	"github.com/reckon-bench/reckon/reckon/plan"
 	"github.com/reckon-bench/reckon/reckon/plan/preview"
 	"github.com/reckon-bench/reckon/results"
-	"github.com/reckon-bench/reckon/results/judge"
 	"github.com/reckon-bench/reckon/results/judge/conditions"
 )
 
@@ -93,7 +92,7 @@ func printPlan(cmd *cobra.Command, p *plan.Plan, _ localFlags) error {
 	if p.Setting.HasTrees {
 		fmt.Fprintf(out, "  %s\n", answers.CheckName)
 	}
-	if judge.HasAPICheck(p) {
+	if p.Setting.HasAPI {
 		fmt.Fprintf(out, "  %s\n", check.KindAPI)
 	}
 	return nil

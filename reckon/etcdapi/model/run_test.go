@@ -87,7 +87,16 @@ func (r *run) event(e history.Event) {
 	r.events = append(r.events, e.When(r.now))
 }
 
-func (r *run) stored(c ...history.Change) { r.changes = append(r.changes, c...) }
+// shortPrefix begins the keys of a run's requests, in place of etcdapi.Prefix.
+const shortPrefix = "api/"
+
+// stored adds changes to the store's history, where the workload's keys begin with etcdapi.Prefix.
+func (r *run) stored(changes ...history.Change) {
+	for _, c := range changes {
+		c.Key = strings.Replace(c.Key, shortPrefix, etcdapi.Prefix, 1)
+		r.changes = append(r.changes, c)
+	}
+}
 
 // encodeRecord returns the record of client c1.
 func encodeRecord(s etcdapi.Setup, exchanges []*etcdapi.Exchange) []byte {
@@ -115,7 +124,7 @@ func inputOf(record []byte, changes []history.Change, events []history.Event) In
 }
 
 func (r *run) input() Input {
-	record := encodeRecord(etcdapi.Setup{Prefix: etcdapi.Prefix, MaxTxnOps: 128}, r.exchanges)
+	record := encodeRecord(etcdapi.Setup{Prefix: shortPrefix, MaxTxnOps: 128}, r.exchanges)
 	return inputOf(record, r.changes, append(r.events, history.NewCollected("n1", len(r.changes), 0)))
 }
 

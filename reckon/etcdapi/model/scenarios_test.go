@@ -149,6 +149,7 @@ func TestEveryChangeNeedsACause(t *testing.T) {
 	const put = `key:"api/a" value:"3"`
 	runScenarios(t, []scenario{
 		{"no request", withoutCause, func(r *run) { r.stored(secondPut) }},
+		{"a user's key", "", func(r *run) { r.changes = append(r.changes, secondPut) }},
 		{"unanswered request", "", func(r *run) {
 			r.unanswered(api.MethodPut, put)
 			r.stored(secondPut)
