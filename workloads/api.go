@@ -49,7 +49,8 @@ var apiMix = []struct {
 }
 
 // The first client writes large values once in largePeriod, and then watches them. With their previous values they
-// exceed the 2 MiB at which etcd fragments a response by default. largeSteps has the earliest time of each request.
+// exceed the 2 MiB at which etcd fragments a response by default. It also opens one stream with many watches.
+// largeSteps has the earliest time of each request.
 const largePeriod = time.Minute
 
 var largeSteps = []struct {
@@ -58,7 +59,7 @@ var largeSteps = []struct {
 }{
 	{etcdapi.LargePut, 1000 * time.Millisecond}, {etcdapi.LargePut, 1100 * time.Millisecond},
 	{etcdapi.LargePut, 1200 * time.Millisecond}, {etcdapi.LargePut, 1300 * time.Millisecond},
-	{etcdapi.LargeWatch, 2500 * time.Millisecond},
+	{etcdapi.CrowdWatch, 2000 * time.Millisecond}, {etcdapi.LargeWatch, 2500 * time.Millisecond},
 }
 
 func deviationNames() (names []string) {

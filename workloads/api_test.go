@@ -30,7 +30,7 @@ func TestAPIPlansEveryKindAndFewLargeValues(t *testing.T) {
 			t.Errorf("got %d requests of the kind %s, want about %d", got, share.kind, want)
 		}
 	}
-	for kind, want := range map[etcdapi.Kind]int{etcdapi.LargePut: 8, etcdapi.LargeWatch: 2} {
+	for kind, want := range map[etcdapi.Kind]int{etcdapi.LargePut: 8, etcdapi.LargeWatch: 2, etcdapi.CrowdWatch: 2} {
 		if kinds[kind] != want {
 			t.Errorf("got %d requests of the kind %s, want %d", kinds[kind], kind, want)
 		}

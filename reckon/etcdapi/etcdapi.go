@@ -61,6 +61,7 @@ const (
 	Leases     Kind = "leases"
 	Watch      Kind = "watch"       // a stream with a few watches
 	LargeWatch Kind = "large-watch" // a watch of the last large puts
+	CrowdWatch Kind = "crowd-watch" // a stream with so many watches that etcd has to hold events back
 )
 
 // Op returns the client's n-th operation. Its Key names the request, and identifies it in the record.
@@ -75,6 +76,9 @@ func (k Kind) Op(n int) reckon.Op {
 	}
 	return op
 }
+
+// IsWatch reports whether the kind is that of a watch stream.
+func (k Kind) IsWatch() bool { return k == Watch || k == LargeWatch || k == CrowdWatch }
 
 // KindOf returns the kind in the name of a request.
 func KindOf(name string) Kind {

@@ -103,7 +103,7 @@ func (c *apiClient) Do(ctx context.Context, op reckon.Op) reckon.Op {
 	kind, rng := etcdapi.KindOf(op.Key), seed.Stream(c.Setting.Seed, "api request "+op.Key)
 	trace := new(callTrace)
 	var err error
-	if kind == etcdapi.Watch || kind == etcdapi.LargeWatch {
+	if kind.IsWatch() {
 		op.Via, err = c.startStream(ctx, op.Key, c.source.Script(kind, rng))
 	} else {
 		x := etcdapi.Exchange{Name: op.Key}

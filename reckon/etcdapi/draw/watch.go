@@ -14,6 +14,11 @@ const (
 	maxWatchLag = 500
 	// maxHold is the longest time for which a stream only receives.
 	maxHold = 3 * time.Second
+	// crowdSize is the number of watches of a CrowdWatch. etcd queues 128 responses for a stream. It then treats the
+	// remaining watches as it does those of a client that reads slowly.
+	crowdSize = 300
+	// crowdHold is the Hold of a CrowdWatch.
+	crowdHold = time.Second
 	// unusedWatchID is the ID of no watch.
 	unusedWatchID = 1000
 )
@@ -29,7 +34,7 @@ type Script struct {
 	Progress *pb.WatchRequest
 }
 
-// Script returns a script of the kind Watch or LargeWatch.
+// Script returns a script of a kind of watch.
 func (s *Source) Script(kind etcdapi.Kind, rng *rand.Rand) Script {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -40,11 +45,15 @@ func (s *Source) Script(kind etcdapi.Kind, rng *rand.Rand) Script {
 			RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}},
 		},
 	}
-	if kind == etcdapi.LargeWatch {
+	switch kind {
+	case etcdapi.LargeWatch:
 		large := &pb.WatchCreateRequest{Key: s.key(largeKey), StartRevision: s.largeFrom, PrevKv: true, Fragment: true}
 		s.largeFrom = 0
 		script.Creations = append(script.Creations, creation(large))
-	} else {
+	case etcdapi.CrowdWatch:
+		script.Hold = crowdHold
+		script.Creations = s.crowd()
+	default:
 		for range 1 + s.rng.IntN(3) {
 			script.Creations = append(script.Creations, creation(s.watch()))
 		}
@@ -61,6 +70,16 @@ func (s *Source) Script(kind etcdapi.Kind, rng *rand.Rand) Script {
 
 func creation(w *pb.WatchCreateRequest) *pb.WatchRequest {
 	return &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: w}}
+}
+
+// crowd returns the creations of many watches of one key. They begin in the recent past, so that they catch up together.
+func (s *Source) crowd() (creations []*pb.WatchRequest) {
+	key := s.key(s.rng.IntN(keyCount))
+	for range crowdSize {
+		start := max(1, s.revision-20-s.rng.Int64N(20))
+		creations = append(creations, creation(&pb.WatchCreateRequest{Key: key, StartRevision: start}))
+	}
+	return creations
 }
 
 func (s *Source) watch() *pb.WatchCreateRequest {

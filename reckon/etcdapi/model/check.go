@@ -12,6 +12,7 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/etcdapi"
@@ -181,6 +182,9 @@ func (c *checker) violationOf(x *etcdapi.Exchange) *violation {
 		return wrongField(x, "header.revision", revision, fmt.Sprintf("from 1 to %d, the history's end", c.store.end))
 	}
 	c.answers++
+	if field := missingID(x.Response); field != "" {
+		return wrongField(x, field, 0, "another value")
+	}
 	if known := epoch.lowestAfter(x.Call); isLinearizable(x) && baseRevision(x) < known {
 		return staleAnswer(x, known)
 	}
@@ -188,6 +192,17 @@ func (c *checker) violationOf(x *etcdapi.Exchange) *violation {
 		return c.checkKV(x, op, epoch)
 	}
 	return c.checkLease(x, epoch)
+}
+
+// missingID returns the name of an ID that the response's header lacks, or "". The model does not know their values.
+func missingID(response proto.Message) string {
+	switch h := etcdapi.HeaderOf(response); {
+	case h.GetClusterId() == 0:
+		return "header.cluster_id"
+	case h.GetMemberId() == 0:
+		return "header.member_id"
+	}
+	return ""
 }
 
 func (c *checker) addUnconfirmed(x *etcdapi.Exchange) {

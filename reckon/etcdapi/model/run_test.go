@@ -30,6 +30,10 @@ func parse[M proto.Message](r *run, m M, text string) M {
 	if err := prototext.Unmarshal([]byte(text), m); err != nil {
 		r.t.Fatalf("parse %s: %v", text, err)
 	}
+	if h := etcdapi.HeaderOf(m); h != nil {
+		h.ClusterId = 1
+		h.MemberId = 1
+	}
 	return m
 }
 

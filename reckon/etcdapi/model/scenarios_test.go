@@ -36,7 +36,7 @@ func (r *run) putAgain() *api.Exchange {
 
 func TestAViolationShowsTheRequestTheAnswersAndTheField(t *testing.T) {
 	r := newRun(t)
-	r.read(all+` limit:1`, `header{revision:3 member_id:5} count:2 kvs`+keyA)
+	r.read(all+` limit:1`, `header{revision:3} count:2 kvs`+keyA)
 	got, _ := Check(r.input())
 	const want = `n1 answered a Range with a wrong more: it is false, and must be true. ` +
 		`Request "test 1" of c1: {key:"api/a" range_end:"api/m" limit:1}. ` +
@@ -58,6 +58,8 @@ func TestReadsAndWrites(t *testing.T) {
 		{"cut before the sort", "wrong kvs[0].key", func(r *run) {
 			r.read(all+` limit:1 sort_target:MOD sort_order:DESCEND`, `header{revision:3} count:2 more:true kvs`+keyA)
 		}},
+		{"no cluster ID", "header.cluster_id", func(r *run) { api.HeaderOf(r.putAgain().Response).ClusterId = 0 }},
+		{"no member ID", "header.member_id", func(r *run) { api.HeaderOf(r.putAgain().Response).MemberId = 0 }},
 		{"stale serializable read", "", func(r *run) { r.read(all+` serializable:true`, `header{revision:1}`) }},
 		{"stale transaction without branches", "", func(r *run) {
 			r.answered(api.MethodTxn, ``, `header{revision:1} succeeded:true`)
@@ -311,6 +313,10 @@ func TestWatches(t *testing.T) {
 	runScenarios(t, []scenario{
 		{"all events", "", func(r *run) {
 			r.stream(create+`}`, created, at3+eventA+eventB, progress, at3+`watch_id:-1`)
+		}},
+		{"no member ID", "wrong header.member_id", func(r *run) {
+			r.stream(create+`}`, created)
+			r.exchanges[len(r.exchanges)-1].Stream[1].Response.Header.MemberId = 0
 		}},
 		{"gap", "wrong events[0].kv.key", func(r *run) { r.stream(create+`}`, created, at3+eventB) }},
 		{"repeat", "wrong events", func(r *run) { r.stream(create+`}`, created, at3+eventA, at3+eventA) }},

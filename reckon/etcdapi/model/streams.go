@@ -66,10 +66,13 @@ func (s *stream) addRequest(r *pb.WatchRequest) {
 func (s *stream) checkResponse(r *pb.WatchResponse) *violation {
 	w, revision := s.watches[r.WatchId], r.GetHeader().GetRevision()
 	isCompaction := r.CompactRevision != 0 // its header has no revision
+	missing := missingID(r)
 	switch {
 	case revision > s.store.end || (revision < 1 && !isCompaction):
 		return s.wrongField(w, r, "header.revision", revision,
 			fmt.Sprintf("from 1 to %d, the history's end", s.store.end))
+	case missing != "":
+		return s.wrongField(w, r, missing, 0, "another value")
 	case r.Created, r.Canceled && !isCompaction:
 		return s.checkControl(r)
 	case r.WatchId == noWatch && s.progressRequests > 0:
