@@ -22,6 +22,14 @@ func TestADeviationIsAvoidedOnTheVersionsThatHaveIt(t *testing.T) {
 	}
 }
 
+func TestABackportMendsOnlyItsMinorVersion(t *testing.T) {
+	for version, want := range map[string]bool{"3.4.24": true, "3.4.25": false, "3.5.7": true, "3.5.8": false} {
+		if got := slices.Contains(Avoided([]string{version}, nil), EarlyProgress); got != want {
+			t.Errorf("%s avoids %s: got %t, want %t", version, EarlyProgress, got, want)
+		}
+	}
+}
+
 func TestTheManualListsEveryDeviation(t *testing.T) {
 	page, err := os.ReadFile(testenv.Path("docs/tasks/load.md"))
 	if err != nil {

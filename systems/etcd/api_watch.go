@@ -93,7 +93,7 @@ func (s *apiStream) finish(script draw.Script, cancel func()) error {
 	if err := s.await(time.After(script.Hold), func() bool { return false }); err != nil {
 		return err
 	}
-	if err := s.sendAndAwait(script.Ending); err != nil {
+	if err := s.sendAndAwait(script.Ending); err != nil || script.Progress == nil {
 		return err
 	}
 	for attempt := 0; attempt < progressAttempts && !s.hasProgress; attempt++ {

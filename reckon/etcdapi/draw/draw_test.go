@@ -161,6 +161,16 @@ func TestTransactionsNestToDepthThree(t *testing.T) {
 	}
 }
 
+func TestProgressIsRequestedOnlyWhereItFollowsTheEvents(t *testing.T) {
+	for version, want := range map[string]bool{"3.4.23": false, "3.5.35": true} {
+		versions := []string{version}
+		s := NewSource(etcdapi.Setup{Versions: versions, Avoided: etcdapi.Avoided(versions, nil)}, 0, 1<<20)
+		if got := s.Script(etcdapi.Watch, rand.New(rand.NewPCG(1, 2))).Progress != nil; got != want {
+			t.Errorf("%s is asked for progress: got %t, want %t", version, got, want)
+		}
+	}
+}
+
 func TestOlderVersionsGetNoRequestThatBreaksThem(t *testing.T) {
 	for _, d := range drawMany("3.5.35") {
 		if d.method == etcdapi.MethodRangeStream {

@@ -31,7 +31,7 @@ type Script struct {
 	// Ending cancels some watches. Its last request is a creation that must be refused. etcd answers both in order, so
 	// that refusal shows that no answer is still to come.
 	Ending   []*pb.WatchRequest
-	Progress *pb.WatchRequest
+	Progress *pb.WatchRequest // nil if it is avoided
 }
 
 // Script returns a script of a kind of watch.
@@ -39,11 +39,11 @@ func (s *Source) Script(kind etcdapi.Kind, rng *rand.Rand) Script {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.rng = rng
-	script := Script{
-		Hold: time.Duration(s.rng.Int64N(int64(pick(s, maxHold/10, maxHold/3, maxHold)))),
-		Progress: &pb.WatchRequest{
+	script := Script{Hold: time.Duration(s.rng.Int64N(int64(pick(s, maxHold/10, maxHold/3, maxHold))))}
+	if !s.setup.Avoids(etcdapi.EarlyProgress) {
+		script.Progress = &pb.WatchRequest{
 			RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}},
-		},
+		}
 	}
 	switch kind {
 	case etcdapi.LargeWatch:
