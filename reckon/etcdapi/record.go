@@ -30,6 +30,9 @@ type Setup struct {
 	Prefix string `json:"prefix"`
 	// MaxTxnOps is etcd's --max-txn-ops, or 0 if the nodes differ in it.
 	MaxTxnOps int `json:"max_txn_ops"`
+	// ProgressInterval is the longest time that any node leaves between the progress notifications of a watch. It is 0
+	// if that is not known.
+	ProgressInterval time.Duration `json:"progress_interval,omitempty"`
 }
 
 // Avoids reports whether the requests of the named deviation are not sent.

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -28,6 +29,9 @@ import (
 // defaultMaxTxnOps is etcd's default of --max-txn-ops.
 const defaultMaxTxnOps = 128
 
+// minNotifyInterval is the interval to which etcd raises a shorter --watch-progress-notify-interval.
+const minNotifyInterval = 100 * time.Millisecond
+
 var _ etcdapi.Dialer = (*etcd)(nil)
 
 // DialAPI returns the client of the workload api. It has connections of its own, so that its large values do not delay
@@ -43,6 +47,7 @@ func (e *etcd) DialAPI(members []reckon.Member, dial reckon.Dial, c etcdapi.Conf
 	connections.ActiveConnection().Connect()
 	setup := etcdapi.Setup{
 		Versions: []string{e.knownVersion()}, Prefix: e.dataset().Prefix + etcdapi.Prefix, MaxTxnOps: e.maxTxnOps(),
+		ProgressInterval: e.notifyInterval(),
 	}
 	if next, ok := c.Next.(*etcd); ok {
 		setup.Versions = append(setup.Versions, next.knownVersion())
@@ -67,6 +72,21 @@ func (e *etcd) maxTxnOps() int {
 		return 0
 	}
 	return limits[0]
+}
+
+// notifyInterval returns the longest --watch-progress-notify-interval of the nodes, or 0 if one has etcd's default. That
+// is longer than any stream of the workload.
+func (e *etcd) notifyInterval() time.Duration {
+	const name = "watch-progress-notify-interval"
+	longest := minNotifyInterval
+	for _, member := range e.configurations() {
+		interval, _ := time.ParseDuration(cmp.Or(e.flagOf(member, name), e.flagOf(member, experimentalPrefix+name)))
+		if interval <= 0 {
+			return 0
+		}
+		longest = max(longest, interval)
+	}
+	return longest
 }
 
 // recordedLease returns the lease of a key of the workload api, whose model needs it, and 0 for any other key.

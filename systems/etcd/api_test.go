@@ -68,6 +68,18 @@ func TestEtcdAgreesWithTheModelOfItsAPI(t *testing.T) {
 	}
 }
 
+func TestTheNotifyIntervalIsThatOfTheFlag(t *testing.T) {
+	for flag, want := range map[string]time.Duration{
+		"unsafe-no-fsync=true":                 0,
+		"watch-progress-notify-interval=1ms":   minNotifyInterval,
+		"watch-progress-notify-interval=200ms": 200 * time.Millisecond,
+	} {
+		if got := systemtest.New(t, "etcd", "--etcd-flag="+flag).(*etcd).notifyInterval(); got != want {
+			t.Errorf("%s: got %v, want %v", flag, got, want)
+		}
+	}
+}
+
 // If this fails after an upgrade of etcd, set Mended in etcdapi.Deviations.
 func TestTheBuiltInEtcdStillHasItsKnownDeviations(t *testing.T) {
 	testenv.Long(t)

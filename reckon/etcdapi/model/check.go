@@ -76,6 +76,9 @@ type checker struct {
 	unconfirmed []*etcdapi.Exchange
 	first       *violation
 
+	// The progress notifications that streams asked for, and those that watches with progress_notify were due.
+	requestedProgress, periodicProgress tally
+
 	answers, refusals, events, fragments, lost int
 }
 
@@ -216,18 +219,26 @@ func (c *checker) addUnconfirmed(x *etcdapi.Exchange) {
 // enoughRequests is the number of requests of one kind among which a working store answers at least one.
 const enoughRequests = 20
 
+func (t tally) isSilent() bool { return t.sent >= enoughRequests && t.answered == 0 }
+
 // whyUntested returns a reason if a part of the API gave no answer that could be checked, or else "".
 func (c *checker) whyUntested() string {
 	if c.answers == 0 {
 		return "no request was answered"
 	}
 	for _, kind := range slices.Sorted(maps.Keys(c.kinds)) {
-		if t := c.kinds[kind]; t.sent >= enoughRequests && t.answered == 0 {
+		if t := c.kinds[kind]; t.isSilent() {
 			return fmt.Sprintf("none of %d requests of the kind %s was answered", t.sent, kind)
 		}
 	}
 	if t := c.kinds[etcdapi.Watch]; t != nil && t.answered >= enoughRequests && c.events == 0 {
 		return fmt.Sprintf("none of %d watch streams delivered an event", t.answered)
+	}
+	if t := c.requestedProgress; t.isSilent() {
+		return fmt.Sprintf("none of %d requests for the progress of a watch stream was answered", t.sent)
+	}
+	if t := c.periodicProgress; t.isSilent() {
+		return fmt.Sprintf("none of %d due progress notifications was sent to a watch that asked for them", t.sent)
 	}
 	return ""
 }

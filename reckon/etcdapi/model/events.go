@@ -16,6 +16,7 @@ type watch struct {
 
 	step, event int   // the position in the store's history from which events are due
 	delivered   int64 // the revision of its last event; 0 if there was none
+	responses   int   // that had events
 
 	isCancelRequested, hasEnded, isFragmented bool
 }
@@ -78,6 +79,7 @@ func (s *stream) checkEvents(w *watch, r *pb.WatchResponse) *violation {
 	if rest := s.peek(w, w.delivered); rest != nil && !want.Fragment {
 		want.Events = append(want.Events, rest)
 	}
+	w.responses++
 	s.events += len(r.Events)
 	if r.Fragment && !w.isFragmented {
 		s.fragments++

@@ -75,7 +75,7 @@ func (r *run) refused(method etcdapi.Method, request string, refusal etcdapi.Ref
 }
 
 // stream adds a watch stream. Its requests begin with ">".
-func (r *run) stream(messages ...string) {
+func (r *run) stream(messages ...string) *etcdapi.Exchange {
 	x := r.add(etcdapi.MethodWatch)
 	for _, m := range messages {
 		if request, ok := strings.CutPrefix(m, ">"); ok {
@@ -84,6 +84,7 @@ func (r *run) stream(messages ...string) {
 			x.Stream = append(x.Stream, etcdapi.WatchMessage{Response: parse(r, &pb.WatchResponse{}, m)})
 		}
 	}
+	return x
 }
 
 func (r *run) event(e history.Event) {
@@ -128,7 +129,8 @@ func inputOf(record []byte, changes []history.Change, events []history.Event) In
 }
 
 func (r *run) input() Input {
-	record := encodeRecord(etcdapi.Setup{Prefix: shortPrefix, MaxTxnOps: 128}, r.exchanges)
+	setup := etcdapi.Setup{Prefix: shortPrefix, MaxTxnOps: 128, ProgressInterval: time.Second}
+	record := encodeRecord(setup, r.exchanges)
 	return inputOf(record, r.changes, append(r.events, history.NewCollected("n1", len(r.changes), 0)))
 }
 

@@ -315,8 +315,7 @@ func TestWatches(t *testing.T) {
 			r.stream(create+`}`, created, at3+eventA+eventB, progress, at3+`watch_id:-1`)
 		}},
 		{"no member ID", "wrong header.member_id", func(r *run) {
-			r.stream(create+`}`, created)
-			r.exchanges[len(r.exchanges)-1].Stream[1].Response.Header.MemberId = 0
+			r.stream(create+`}`, created).Stream[1].Response.Header.MemberId = 0
 		}},
 		{"gap", "wrong events[0].kv.key", func(r *run) { r.stream(create+`}`, created, at3+eventB) }},
 		{"repeat", "wrong events", func(r *run) { r.stream(create+`}`, created, at3+eventA, at3+eventA) }},
@@ -367,6 +366,45 @@ func TestWatches(t *testing.T) {
 				deletionA)
 		}},
 	})
+}
+
+func TestAStoreThatNeverReportsProgressIsUnknown(t *testing.T) {
+	const (
+		plain     = `>create_request{key:"api/a" start_revision:2}`
+		notifying = `>create_request{key:"api/a" start_revision:2 progress_notify:true}`
+		created   = `header{revision:3} created:true`
+		canceled  = `header{revision:3} canceled:true`
+		event     = `header{revision:3} events{kv` + keyA + `}`
+		request   = `>progress_request{}`
+		progress  = `header{revision:3} watch_id:-1`
+		long      = 2200 * time.Millisecond // two intervals at etcd's slowest
+	)
+	for name, tc := range map[string]struct {
+		messages []string
+		length   time.Duration
+		err      string
+		want     check.Verdict
+	}{
+		"requested":              {[]string{plain, created, request}, 0, "", check.Unknown},
+		"requested and sent":     {[]string{plain, created, event, request, request, progress}, 0, "", check.Valid},
+		"requested for no watch": {[]string{plain, created, `>cancel_request{}`, canceled, request}, 0, "", check.Valid},
+		"the stream broke":       {[]string{notifying, created, request}, long, "EOF", check.Valid},
+		"periodic":               {[]string{notifying, created}, long, "", check.Unknown},
+		"periodic and sent":      {[]string{notifying, created, event, `header{revision:3}`}, 2 * long, "", check.Valid},
+		"not due yet":            {[]string{notifying, created}, long - 1, "", check.Valid},
+		"events in their place":  {[]string{notifying, created, event}, long, "", check.Valid},
+		"not asked for":          {[]string{plain, created}, long, "", check.Valid},
+	} {
+		r := newRun(t)
+		for range enoughRequests {
+			x := r.stream(tc.messages...)
+			x.Return = x.Call + tc.length
+			x.Error = tc.err
+		}
+		if got, _ := Check(r.input()); got.Verdict != tc.want {
+			t.Errorf("%s: got %v, want %v", name, got, tc.want)
+		}
+	}
 }
 
 func TestRestores(t *testing.T) {

@@ -45,7 +45,27 @@ func (c *checker) checkStream(x *etcdapi.Exchange, e *epoch) *violation {
 			return v
 		}
 	}
+	s.countDueProgress()
 	return nil
+}
+
+// countDueProgress counts the progress notifications that the stream could expect, if it ran to its end. etcd sends none
+// for a watch that has ended, and none in an interval in which the watch got events.
+func (s *stream) countDueProgress() {
+	if s.x.Error != "" {
+		return
+	}
+	isOpen := false
+	for _, w := range s.watches {
+		isOpen = isOpen || !w.hasEnded
+		if interval := s.setup.ProgressInterval; interval > 0 && w.request.ProgressNotify && !w.hasEnded {
+			intervals := int((s.x.Return - s.x.Call) / (interval + interval/10)) // etcd adds up to a tenth
+			s.periodicProgress.sent += max(0, intervals-1-w.responses)
+		}
+	}
+	if isOpen && s.progressRequests > 0 {
+		s.requestedProgress.sent++
+	}
 }
 
 func (s *stream) addRequest(r *pb.WatchRequest) {
@@ -77,6 +97,7 @@ func (s *stream) checkResponse(r *pb.WatchResponse) *violation {
 		return s.checkControl(r)
 	case r.WatchId == noWatch && s.progressRequests > 0:
 		s.progressRequests--
+		s.requestedProgress.answered++
 		return s.checkProgressOfAll(r)
 	case w == nil || w.hasEnded:
 		return s.wrongField(w, r, "watch_id", r.WatchId, "that of an open watch")
@@ -87,6 +108,7 @@ func (s *stream) checkResponse(r *pb.WatchResponse) *violation {
 	case !w.request.ProgressNotify:
 		return s.wrongField(w, r, "events", "empty", "events, as the watch asked for no progress notifications")
 	}
+	s.periodicProgress.answered++
 	return cmp.Or(s.compare(w.request, r, &pb.WatchResponse{WatchId: r.WatchId}), s.checkProgress(w, r))
 }
 
