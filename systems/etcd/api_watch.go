@@ -85,7 +85,7 @@ func (s *apiStream) receive(ctx context.Context) {
 
 // finish runs the script from its hold on. It calls cancel if the node does not answer in time.
 func (s *apiStream) finish(script draw.Script, cancel func()) error {
-	if s.client.openStreams.Add(1) > maxHeldStreams {
+	if s.client.openStreams.Add(1) > maxHeldStreams && !script.IsCrowd {
 		script.Hold = 0
 	}
 	defer s.client.openStreams.Add(-1)

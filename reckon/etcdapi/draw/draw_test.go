@@ -2,6 +2,7 @@ package draw
 
 import (
 	"bytes"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -168,6 +169,18 @@ func TestProgressIsRequestedOnlyWhereItFollowsTheEvents(t *testing.T) {
 		if got := s.Script(etcdapi.Watch, rand.New(rand.NewPCG(1, 2))).Progress != nil; got != want {
 			t.Errorf("%s is asked for progress: got %t, want %t", version, got, want)
 		}
+	}
+}
+
+func TestACrowdOverflowsTheQueueOfItsStream(t *testing.T) {
+	const queueLength = 128 // etcd's chanBufLen
+	script := NewSource(etcdapi.Setup{}, 0, 1<<20).Script(etcdapi.CrowdWatch, rand.New(rand.NewPCG(1, 2)))
+	byKey := map[string]int{}
+	for _, r := range script.Creations {
+		byKey[string(r.GetCreateRequest().Key)]++
+	}
+	if got := slices.Max(slices.Collect(maps.Values(byKey))); got < 2*queueLength {
+		t.Errorf("got %d watches of one key, want at least %d", got, 2*queueLength)
 	}
 }
 

@@ -28,6 +28,7 @@ const (
 type Script struct {
 	Creations []*pb.WatchRequest
 	Hold      time.Duration
+	IsCrowd   bool // a crowd is rare, so its Hold must not be cut short
 	// Ending cancels some watches. Its last request is a creation that must be refused. etcd answers both in order, so
 	// that refusal shows that no answer is still to come.
 	Ending   []*pb.WatchRequest
@@ -52,6 +53,7 @@ func (s *Source) Script(kind etcdapi.Kind, rng *rand.Rand) Script {
 		script.Creations = append(script.Creations, creation(large))
 	case etcdapi.CrowdWatch:
 		script.Hold = crowdHold
+		script.IsCrowd = true
 		script.Creations = s.crowd()
 	default:
 		for range 1 + s.rng.IntN(3) {

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"fmt"
 	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -109,6 +110,10 @@ func (s *stream) checkProgress(w *watch, r *pb.WatchResponse) *violation {
 	revision := r.GetHeader().GetRevision()
 	if revision < w.delivered {
 		return s.wrongField(w, r, "header.revision", revision, "no revision below that of an earlier event")
+	}
+	// A client would resume before the watch's start. Only late patches of earlier versions avoid that.
+	if start := w.request.StartRevision; revision < start-1 && s.setup.AllAtLeast("3.7") {
+		return s.wrongField(w, r, "header.revision", revision, fmt.Sprintf("no revision below %d", start-1))
 	}
 	if e := s.peek(w, revision); e != nil {
 		return s.wrongField(w, r, "header.revision", revision, "first the event "+text(e))

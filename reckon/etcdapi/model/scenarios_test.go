@@ -322,6 +322,12 @@ func TestWatches(t *testing.T) {
 		{"early progress", "first the event", func(r *run) {
 			r.stream(create+`}`, created, progress, at3+`watch_id:-1`)
 		}},
+		{"progress just before the start", "", func(r *run) {
+			r.stream(fromFour+`}`, created, progress, at3+`watch_id:-1`)
+		}},
+		{"progress long before the start", "no revision below 4", func(r *run) {
+			r.stream(`>create_request{key:"api/a" start_revision:5}`, created, progress, at3+`watch_id:-1`)
+		}},
 		{"unasked progress", "no progress notifications", func(r *run) { r.stream(create+`}`, created, at3) }},
 		{"filter ignored", "wrong events", func(r *run) { r.stream(create+`filters:NOPUT}`, created, at3+eventA) }},
 		{"event after the cancellation", "an open watch", func(r *run) {
