@@ -97,8 +97,12 @@ func (e *etcd) changes(
 	var open []watch
 	for {
 		for ; next <= newest && len(open) < maxOpen; next += watchSpan {
-			open = append(open, openWatch(ctx, client, next, min(next+watchSpan-1, newest)))
-			open[len(open)-1].mapChange = e.ownChange
+			w, err := openWatch(ctx, client, m, next, min(next+watchSpan-1, newest))
+			if err != nil {
+				return err
+			}
+			w.mapChange = e.ownChange
+			open = append(open, w)
 		}
 		if len(open) == 0 {
 			return nil
@@ -127,12 +131,19 @@ type watch struct {
 	mapChange   func(history.Change, string) (history.Change, bool)
 }
 
-func openWatch(ctx context.Context, c *clientv3.Client, first, last int64) watch {
+// openWatch waits until the member has created the watch. It fails if the member stays silent.
+func openWatch(ctx context.Context, c clientv3.Watcher, m reckon.Member, first, last int64) (watch, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	return watch{
+	stall := time.AfterFunc(answers.WatchStallTimeout, cancel)
+	w := watch{
 		first: first, last: last, cancel: cancel, revision: first - 1, keys: map[string]bool{},
 		answers: c.Watch(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithRev(first)),
 	}
+	if !stall.Stop() {
+		what := fmt.Sprintf("was not created within %v", answers.WatchStallTimeout)
+		return watch{}, &answers.WatchError{Node: m.Name, Stalled: true, What: what}
+	}
+	return w, nil
 }
 
 // drain yields the watch's changes and closes it. more is false if the consumer has stopped. The loop ends because

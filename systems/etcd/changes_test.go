@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -57,4 +58,25 @@ func TestABadWatchOfTheHistoryIsTheStoresFailure(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A silentWatcher is the client of a member that never confirms a watch.
+type silentWatcher struct{ clientv3.Watcher }
+
+func (silentWatcher) Watch(ctx context.Context, _ string, _ ...clientv3.OpOption) clientv3.WatchChan {
+	<-ctx.Done()
+	return nil
+}
+
+func TestAWatchThatIsNeverCreatedHasStalled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, err := openWatch(t.Context(), silentWatcher{}, reckon.Member{Name: "n1"}, 5, 7)
+		bad, ok := errors.AsType[*answers.WatchError](err)
+		if !ok {
+			t.Fatalf("got the error %v, want a WatchError", err)
+		}
+		if !bad.Stalled {
+			t.Errorf("got %v, want a stall", bad)
+		}
+	})
 }

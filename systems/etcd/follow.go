@@ -35,7 +35,10 @@ func (e *etcd) FollowChanges(
 	if err := awaitReady(ctx, client.ActiveConnection()); err != nil {
 		return fmt.Errorf("follow the changes of %s: %w", m.Name, err)
 	}
-	w := openWatch(ctx, client, max(after, e.dataset().Revision, reckon.FirstRevision)+1, math.MaxInt64)
+	w, err := openWatch(ctx, client, m, max(after, e.dataset().Revision, reckon.FirstRevision)+1, math.MaxInt64)
+	if err != nil {
+		return err
+	}
 	w.mapChange = e.ownChange
 	e.followed.Store(m.Name, true) // openWatch returns once the member has created the watch
 	defer e.followed.Delete(m.Name)

@@ -50,7 +50,9 @@ func readRecording(t testing.TB) recording {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return recording{unzip(t, "api.jsonl"), changes}
+	var r run
+	r.stored(changes...) // its keys begin with shortPrefix
+	return recording{unzip(t, "api.jsonl"), r.changes}
 }
 
 func (r recording) check() check.Result {
