@@ -39,7 +39,8 @@ type Source struct {
 	rng       *rand.Rand // of the request that is being drawn
 	values    int        // drawn so far
 	grants    int64      // drawn so far
-	leases    []lease    // the most recent ones
+	leases    []lease    // the most recent ones that may be revoked
+	lasting   []lease    // the most recent ones that have lastingTTL
 	keys      [keyCount]keyState
 	revision  int64 // of the last answer
 	compacted int64 // as the last canceled watch reported it
@@ -109,9 +110,7 @@ func (s *Source) Observe(request, response proto.Message) {
 			s.largeFrom = s.revision
 		}
 	case *pb.LeaseGrantRequest:
-		if r.ID == 0 {
-			s.addLease(lease{response.(*pb.LeaseGrantResponse).ID, r.TTL})
-		}
+		s.observeGrant(r, response.(*pb.LeaseGrantResponse).ID)
 	}
 	etcdapi.Walk(response, func(m proto.Message) {
 		if kv, ok := m.(*mvccpb.KeyValue); ok {

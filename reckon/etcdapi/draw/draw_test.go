@@ -184,6 +184,28 @@ func TestACrowdOverflowsTheQueueOfItsStream(t *testing.T) {
 	}
 }
 
+func TestALastingLeaseIsUsedAfterAnOutageAndNeverRevoked(t *testing.T) {
+	const id = 7
+	s, rng := NewSource(etcdapi.Setup{}, 0, 1<<20), rand.New(rand.NewPCG(1, 2))
+	s.Observe(&pb.LeaseGrantRequest{ID: id, TTL: lastingTTL}, &pb.LeaseGrantResponse{ID: id})
+	countUses := func(kind etcdapi.Kind) (n int) {
+		for range 100 {
+			if _, r := s.Request(kind, rng); r.(interface{ GetID() int64 }).GetID() == id {
+				n++
+			}
+		}
+		return n
+	}
+	for _, kind := range []etcdapi.Kind{etcdapi.Grant, etcdapi.Revoke} { // none is answered
+		if got := countUses(kind); got != 0 {
+			t.Errorf("got %d requests of the kind %s for the lease, want 0", got, kind)
+		}
+	}
+	if got := countUses(etcdapi.TimeToLive); got < 10 {
+		t.Errorf("got %d requests for the lease's time to live, want at least 10", got)
+	}
+}
+
 func TestOlderVersionsGetNoRequestThatBreaksThem(t *testing.T) {
 	for _, d := range drawMany("3.5.35") {
 		if d.method == etcdapi.MethodRangeStream {
