@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/reckon/check/answers"
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/plan"
+	"github.com/reckon-bench/reckon/reckon/runner/cluster"
 )
 
 // A compactingStore ends its first watch with an error. Later ones succeed without a change.
@@ -74,10 +75,6 @@ var (
 
 func (s refusingStore) Forgets() bool { return s.forgets }
 
-func (refusingStore) Members(context.Context, reckon.Member, reckon.Dial) (map[uint64]string, map[uint64]bool, error) {
-	return nil, nil, nil
-}
-
 func (refusingStore) Refusal(err error) string {
 	if errors.Is(err, errCompacted) {
 		return errCompacted.Error()
@@ -86,7 +83,11 @@ func (refusingStore) Refusal(err error) string {
 }
 
 func (s refusingStore) Changes(context.Context, reckon.Member, reckon.Dial) iter.Seq2[history.Change, error] {
-	return func(yield func(history.Change, error) bool) { yield(history.Change{Revision: 2}, s.historyErr) }
+	return func(yield func(history.Change, error) bool) {
+		if s.historyErr != nil {
+			yield(history.Change{}, s.historyErr)
+		}
+	}
 }
 
 func (s refusingStore) Hash(context.Context, reckon.Member, int64, reckon.Dial) (int64, uint32, error) {
@@ -107,6 +108,7 @@ func TestARefusalAfterTheLoadIsNotReckonsFault(t *testing.T) {
 	} {
 		r := newMaintainedRun(t, plan.Options{}, nil)
 		r.plan.System = tc.store
+		r.administrator = cluster.NewAdministrator(cluster.AdministratorConfig{Cluster: cluster.New(cluster.Config{})})
 		if err := r.collect(t.Context(), r.plan.Members); !errors.Is(err, tc.wantErr) {
 			t.Errorf("%s: got the error %v, want %v", name, err, tc.wantErr)
 		}
