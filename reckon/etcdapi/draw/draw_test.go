@@ -2,6 +2,7 @@ package draw
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -203,6 +204,21 @@ func TestALastingLeaseIsUsedAfterAnOutageAndNeverRevoked(t *testing.T) {
 	}
 	if got := countUses(etcdapi.TimeToLive); got < 10 {
 		t.Errorf("got %d requests for the lease's time to live, want at least 10", got)
+	}
+}
+
+func TestManyRangesReadThePresentAndManyThePast(t *testing.T) {
+	ranges, bySign := 0, map[int]int{}
+	for _, d := range drawMany("3.7.5") {
+		if d.kind == etcdapi.Range {
+			ranges++
+			bySign[cmp.Compare(d.request.(*pb.RangeRequest).Revision, 0)]++
+		}
+	}
+	for sign, name := range []string{"the present", "a revision"} {
+		if got, want := bySign[sign], ranges/10; got < want {
+			t.Errorf("got %d ranges of %s, want at least %d", got, name, want)
+		}
 	}
 }
 
