@@ -33,7 +33,7 @@ func TestAPIPlansEveryKindAndFewLargeValues(t *testing.T) {
 		assert.GreaterOrEqual(t, got, want/2, "%s", share.kind)
 		assert.LessOrEqual(t, got, want*2, "%s", share.kind)
 	}
-	for kind, want := range map[etcdapi.Kind]int{etcdapi.LargePut: 8, etcdapi.LargeWatch: 2} {
+	for kind, want := range map[etcdapi.Kind]int{etcdapi.LargePut: 8, etcdapi.LargeWatch: 2, etcdapi.CrowdWatch: 2} {
 		if kinds[kind] != want {
 			t.Errorf("got %d requests of the kind %s, want %d", kinds[kind], kind, want)
 		}

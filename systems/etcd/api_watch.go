@@ -85,7 +85,7 @@ func (s *apiStream) receive(ctx context.Context) {
 
 // finish runs the script from its hold on. It calls cancel if the node does not answer in time.
 func (s *apiStream) finish(script draw.Script, cancel func()) error {
-	if s.client.openStreams.Add(1) > maxHeldStreams {
+	if s.client.openStreams.Add(1) > maxHeldStreams && !script.IsCrowd {
 		script.Hold = 0
 	}
 	defer s.client.openStreams.Add(-1)
@@ -93,7 +93,7 @@ func (s *apiStream) finish(script draw.Script, cancel func()) error {
 	if err := s.await(time.After(script.Hold), func() bool { return false }); err != nil {
 		return err
 	}
-	if err := s.sendAndAwait(script.Ending); err != nil {
+	if err := s.sendAndAwait(script.Ending); err != nil || script.Progress == nil {
 		return err
 	}
 	for attempt := 0; attempt < progressAttempts && !s.hasProgress; attempt++ {

@@ -2,6 +2,8 @@ package draw
 
 import (
 	"bytes"
+	"cmp"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -160,6 +162,65 @@ func TestTransactionsNestToDepthThree(t *testing.T) {
 	}
 	if deepest != 3 {
 		t.Errorf("got the depth %d, want 3", deepest)
+	}
+}
+
+func TestProgressIsRequestedOnlyWhereItFollowsTheEvents(t *testing.T) {
+	for version, want := range map[string]bool{"3.4.23": false, "3.5.35": true} {
+		versions := []string{version}
+		s := NewSource(etcdapi.Setup{Versions: versions, Avoided: etcdapi.Avoided(versions, nil)}, 0, 1<<20)
+		if got := s.Script(etcdapi.Watch, rand.New(rand.NewPCG(1, 2))).Progress != nil; got != want {
+			t.Errorf("%s is asked for progress: got %t, want %t", version, got, want)
+		}
+	}
+}
+
+func TestACrowdOverflowsTheQueueOfItsStream(t *testing.T) {
+	const queueLength = 128 // etcd's chanBufLen
+	script := NewSource(etcdapi.Setup{}, 0, 1<<20).Script(etcdapi.CrowdWatch, rand.New(rand.NewPCG(1, 2)))
+	byKey := map[string]int{}
+	for _, r := range script.Creations {
+		byKey[string(r.GetCreateRequest().Key)]++
+	}
+	if got := slices.Max(slices.Collect(maps.Values(byKey))); got < 2*queueLength {
+		t.Errorf("got %d watches of one key, want at least %d", got, 2*queueLength)
+	}
+}
+
+func TestALastingLeaseIsUsedAfterAnOutageAndNeverRevoked(t *testing.T) {
+	const id = 7
+	s, rng := NewSource(etcdapi.Setup{}, 0, 1<<20), rand.New(rand.NewPCG(1, 2))
+	s.Observe(&pb.LeaseGrantRequest{ID: id, TTL: lastingTTL}, &pb.LeaseGrantResponse{ID: id})
+	countUses := func(kind etcdapi.Kind) (n int) {
+		for range 100 {
+			if _, r := s.Request(kind, rng); r.(interface{ GetID() int64 }).GetID() == id {
+				n++
+			}
+		}
+		return n
+	}
+	for _, kind := range []etcdapi.Kind{etcdapi.Grant, etcdapi.Revoke} { // none is answered
+		if got := countUses(kind); got != 0 {
+			t.Errorf("got %d requests of the kind %s for the lease, want 0", got, kind)
+		}
+	}
+	if got := countUses(etcdapi.TimeToLive); got < 10 {
+		t.Errorf("got %d requests for the lease's time to live, want at least 10", got)
+	}
+}
+
+func TestManyRangesReadThePresentAndManyThePast(t *testing.T) {
+	ranges, bySign := 0, map[int]int{}
+	for _, d := range drawMany("3.7.5") {
+		if d.kind == etcdapi.Range {
+			ranges++
+			bySign[cmp.Compare(d.request.(*pb.RangeRequest).Revision, 0)]++
+		}
+	}
+	for sign, name := range []string{"the present", "a revision"} {
+		if got, want := bySign[sign], ranges/10; got < want {
+			t.Errorf("got %d ranges of %s, want at least %d", got, name, want)
+		}
 	}
 }
 

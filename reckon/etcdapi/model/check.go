@@ -12,6 +12,7 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/reckon-bench/reckon/reckon/check"
 	"github.com/reckon-bench/reckon/reckon/etcdapi"
@@ -74,6 +75,9 @@ type checker struct {
 	// unconfirmed has the writes that may have taken effect, although no answer says at which revision of the history.
 	unconfirmed []*etcdapi.Exchange
 	first       *violation
+
+	// The progress notifications that streams asked for, and those that watches with progress_notify were due.
+	requestedProgress, periodicProgress tally
 
 	answers, refusals, events, fragments, lost int
 }
@@ -181,6 +185,9 @@ func (c *checker) violationOf(x *etcdapi.Exchange) *violation {
 		return wrongField(x, "header.revision", revision, fmt.Sprintf("from 1 to %d, the history's end", c.store.end))
 	}
 	c.answers++
+	if field := missingID(x.Response); field != "" {
+		return wrongField(x, field, 0, "another value")
+	}
 	if known := epoch.lowestAfter(x.Call); isLinearizable(x) && baseRevision(x) < known {
 		return staleAnswer(x, known)
 	}
@@ -188,6 +195,17 @@ func (c *checker) violationOf(x *etcdapi.Exchange) *violation {
 		return c.checkKV(x, op, epoch)
 	}
 	return c.checkLease(x, epoch)
+}
+
+// missingID returns the name of an ID that the response's header lacks, or "". The model does not know their values.
+func missingID(response proto.Message) string {
+	switch h := etcdapi.HeaderOf(response); {
+	case h.GetClusterId() == 0:
+		return "header.cluster_id"
+	case h.GetMemberId() == 0:
+		return "header.member_id"
+	}
+	return ""
 }
 
 func (c *checker) addUnconfirmed(x *etcdapi.Exchange) {
@@ -201,18 +219,26 @@ func (c *checker) addUnconfirmed(x *etcdapi.Exchange) {
 // enoughRequests is the number of requests of one kind among which a working store answers at least one.
 const enoughRequests = 20
 
+func (t tally) isSilent() bool { return t.sent >= enoughRequests && t.answered == 0 }
+
 // whyUntested returns a reason if a part of the API gave no answer that could be checked, or else "".
 func (c *checker) whyUntested() string {
 	if c.answers == 0 {
 		return "no request was answered"
 	}
 	for _, kind := range slices.Sorted(maps.Keys(c.kinds)) {
-		if t := c.kinds[kind]; t.sent >= enoughRequests && t.answered == 0 {
+		if t := c.kinds[kind]; t.isSilent() {
 			return fmt.Sprintf("none of %d requests of the kind %s was answered", t.sent, kind)
 		}
 	}
 	if t := c.kinds[etcdapi.Watch]; t != nil && t.answered >= enoughRequests && c.events == 0 {
 		return fmt.Sprintf("none of %d watch streams delivered an event", t.answered)
+	}
+	if t := c.requestedProgress; t.isSilent() {
+		return fmt.Sprintf("none of %d requests for the progress of a watch stream was answered", t.sent)
+	}
+	if t := c.periodicProgress; t.isSilent() {
+		return fmt.Sprintf("none of %d due progress notifications was sent to a watch that asked for them", t.sent)
 	}
 	return ""
 }

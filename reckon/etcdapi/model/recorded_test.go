@@ -43,7 +43,9 @@ func readRecording(t testing.TB) recording {
 	t.Helper()
 	changes, _, err := history.ReadLines[history.Change](bytes.NewReader(unzip(t, "changes.jsonl")))
 	require.NoError(t, err)
-	return recording{unzip(t, "api.jsonl"), changes}
+	var r run
+	r.stored(changes...) // its keys begin with shortPrefix
+	return recording{unzip(t, "api.jsonl"), r.changes}
 }
 
 func (r recording) check() check.Result {

@@ -30,6 +30,10 @@ func parse[M proto.Message](r *run, m M, text string) M {
 	r.t.Helper()
 	err := prototext.Unmarshal([]byte(text), m)
 	require.NoError(r.t, err, "parse %s", text)
+	if h := etcdapi.HeaderOf(m); h != nil {
+		h.ClusterId = 1
+		h.MemberId = 1
+	}
 	return m
 }
 
@@ -71,7 +75,7 @@ func (r *run) refused(method etcdapi.Method, request string, refusal etcdapi.Ref
 }
 
 // stream adds a watch stream. Its requests begin with ">".
-func (r *run) stream(messages ...string) {
+func (r *run) stream(messages ...string) *etcdapi.Exchange {
 	x := r.add(etcdapi.MethodWatch)
 	for _, m := range messages {
 		if request, ok := strings.CutPrefix(m, ">"); ok {
@@ -80,6 +84,7 @@ func (r *run) stream(messages ...string) {
 			x.Stream = append(x.Stream, etcdapi.WatchMessage{Response: parse(r, &pb.WatchResponse{}, m)})
 		}
 	}
+	return x
 }
 
 func (r *run) event(e history.Event) {
@@ -87,7 +92,16 @@ func (r *run) event(e history.Event) {
 	r.events = append(r.events, e.When(r.now))
 }
 
-func (r *run) stored(c ...history.Change) { r.changes = append(r.changes, c...) }
+// shortPrefix begins the keys of a run's requests, in place of etcdapi.Prefix.
+const shortPrefix = "api/"
+
+// stored adds changes to the store's history, where the workload's keys begin with etcdapi.Prefix.
+func (r *run) stored(changes ...history.Change) {
+	for _, c := range changes {
+		c.Key = strings.Replace(c.Key, shortPrefix, etcdapi.Prefix, 1)
+		r.changes = append(r.changes, c)
+	}
+}
 
 // encodeRecord returns the record of client c1.
 func encodeRecord(s etcdapi.Setup, exchanges []*etcdapi.Exchange) []byte {
@@ -115,7 +129,8 @@ func inputOf(record []byte, changes []history.Change, events []history.Event) In
 }
 
 func (r *run) input() Input {
-	record := encodeRecord(etcdapi.Setup{Prefix: etcdapi.Prefix, MaxTxnOps: 128}, r.exchanges)
+	setup := etcdapi.Setup{Prefix: shortPrefix, MaxTxnOps: 128, ProgressInterval: time.Second}
+	record := encodeRecord(setup, r.exchanges)
 	return inputOf(record, r.changes, append(r.events, history.NewCollected("n1", len(r.changes), 0)))
 }
 

@@ -36,7 +36,7 @@ func (r *run) putAgain() *api.Exchange {
 
 func TestAViolationShowsTheRequestTheAnswersAndTheField(t *testing.T) {
 	r := newRun(t)
-	r.read(all+` limit:1`, `header{revision:3 member_id:5} count:2 kvs`+keyA)
+	r.read(all+` limit:1`, `header{revision:3} count:2 kvs`+keyA)
 	got, _ := Check(r.input())
 	const want = `n1 answered a Range with a wrong more: it is false, and must be true. ` +
 		`Request "test 1" of c1: {key:"api/a" range_end:"api/m" limit:1}. ` +
@@ -58,6 +58,8 @@ func TestReadsAndWrites(t *testing.T) {
 		{"cut before the sort", "wrong kvs[0].key", func(r *run) {
 			r.read(all+` limit:1 sort_target:MOD sort_order:DESCEND`, `header{revision:3} count:2 more:true kvs`+keyA)
 		}},
+		{"no cluster ID", "header.cluster_id", func(r *run) { api.HeaderOf(r.putAgain().Response).ClusterId = 0 }},
+		{"no member ID", "header.member_id", func(r *run) { api.HeaderOf(r.putAgain().Response).MemberId = 0 }},
 		{"stale serializable read", "", func(r *run) { r.read(all+` serializable:true`, `header{revision:1}`) }},
 		{"stale transaction without branches", "", func(r *run) {
 			r.answered(api.MethodTxn, ``, `header{revision:1} succeeded:true`)
@@ -149,6 +151,7 @@ func TestEveryChangeNeedsACause(t *testing.T) {
 	const put = `key:"api/a" value:"3"`
 	runScenarios(t, []scenario{
 		{"no request", withoutCause, func(r *run) { r.stored(secondPut) }},
+		{"a user's key", "", func(r *run) { r.changes = append(r.changes, secondPut) }},
 		{"unanswered request", "", func(r *run) {
 			r.unanswered(api.MethodPut, put)
 			r.stored(secondPut)
@@ -311,10 +314,19 @@ func TestWatches(t *testing.T) {
 		{"all events", "", func(r *run) {
 			r.stream(create+`}`, created, at3+eventA+eventB, progress, at3+`watch_id:-1`)
 		}},
+		{"no member ID", "wrong header.member_id", func(r *run) {
+			r.stream(create+`}`, created).Stream[1].Response.Header.MemberId = 0
+		}},
 		{"gap", "wrong events[0].kv.key", func(r *run) { r.stream(create+`}`, created, at3+eventB) }},
 		{"repeat", "wrong events", func(r *run) { r.stream(create+`}`, created, at3+eventA, at3+eventA) }},
 		{"early progress", "first the event", func(r *run) {
 			r.stream(create+`}`, created, progress, at3+`watch_id:-1`)
+		}},
+		{"progress just before the start", "", func(r *run) {
+			r.stream(fromFour+`}`, created, progress, at3+`watch_id:-1`)
+		}},
+		{"progress long before the start", "no revision below 4", func(r *run) {
+			r.stream(`>create_request{key:"api/a" start_revision:5}`, created, progress, at3+`watch_id:-1`)
 		}},
 		{"unasked progress", "no progress notifications", func(r *run) { r.stream(create+`}`, created, at3) }},
 		{"filter ignored", "wrong events", func(r *run) { r.stream(create+`filters:NOPUT}`, created, at3+eventA) }},
@@ -360,6 +372,45 @@ func TestWatches(t *testing.T) {
 				deletionA)
 		}},
 	})
+}
+
+func TestAStoreThatNeverReportsProgressIsUnknown(t *testing.T) {
+	const (
+		plain     = `>create_request{key:"api/a" start_revision:2}`
+		notifying = `>create_request{key:"api/a" start_revision:2 progress_notify:true}`
+		created   = `header{revision:3} created:true`
+		canceled  = `header{revision:3} canceled:true`
+		event     = `header{revision:3} events{kv` + keyA + `}`
+		request   = `>progress_request{}`
+		progress  = `header{revision:3} watch_id:-1`
+		long      = 2200 * time.Millisecond // two intervals at etcd's slowest
+	)
+	for name, tc := range map[string]struct {
+		messages []string
+		length   time.Duration
+		err      string
+		want     check.Verdict
+	}{
+		"requested":              {[]string{plain, created, request}, 0, "", check.Unknown},
+		"requested and sent":     {[]string{plain, created, event, request, request, progress}, 0, "", check.Valid},
+		"requested for no watch": {[]string{plain, created, `>cancel_request{}`, canceled, request}, 0, "", check.Valid},
+		"the stream broke":       {[]string{notifying, created, request}, long, "EOF", check.Valid},
+		"periodic":               {[]string{notifying, created}, long, "", check.Unknown},
+		"periodic and sent":      {[]string{notifying, created, event, `header{revision:3}`}, 2 * long, "", check.Valid},
+		"not due yet":            {[]string{notifying, created}, long - 1, "", check.Valid},
+		"events in their place":  {[]string{notifying, created, event}, long, "", check.Valid},
+		"not asked for":          {[]string{plain, created}, long, "", check.Valid},
+	} {
+		r := newRun(t)
+		for range enoughRequests {
+			x := r.stream(tc.messages...)
+			x.Return = x.Call + tc.length
+			x.Error = tc.err
+		}
+		if got, _ := Check(r.input()); got.Verdict != tc.want {
+			t.Errorf("%s: got %v, want %v", name, got, tc.want)
+		}
+	}
 }
 
 func TestRestores(t *testing.T) {

@@ -43,7 +43,7 @@ func newRunRecord(p *plan.Plan, h *history.History) *runRecord {
 	r.timeouts = p.Timeouts()
 	for _, e := range h.Events {
 		switch e.Kind {
-		case history.Interrupted, history.Inconclusive, history.Ended:
+		case history.Interrupted, history.Inconclusive, history.Ended, history.CollectRefusedKind:
 			r.complete = false
 		case history.Violated:
 			r.complete = r.complete && !p.Simulated // only simulated runs have invariants
