@@ -1,15 +1,12 @@
 package site
 
 import (
-	"bytes"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/reckon-bench/reckon/reckon/machine/files"
 	"github.com/reckon-bench/reckon/results"
@@ -17,14 +14,17 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix/index"
 )
 
-// A nightly replaces its site every night. The directory itself stays, as it may be a mount point. The list of matrices
-// shows that reckon wrote the directory, so it is the first file to come and the last to go. The first page is the last
+// A nightly replaces its site every night. The directory itself stays, as it may be a mount point. The manifest
+// shows what reckon wrote there, so it is the first file to come and the last to go. The first page is the last
 // to come and the first to go. So a killed process leaves no stale verdict, and nothing that the next night refuses.
 
 // draftPrefix begins the name of the directory in which a site is written, inside the one that it replaces.
 const draftPrefix = ".new-site-"
 
-// CheckReplaceable returns an error unless the directory is missing, is empty, or holds only a site.
+var draftName = regexp.MustCompile(`^` + regexp.QuoteMeta(draftPrefix) + `\d+$`)
+
+// CheckReplaceable returns an error unless the directory is missing, is empty, or holds only what reckon wrote
+// into a site.
 func CheckReplaceable(out string) error {
 	_, err := siteEntries(out)
 	return err
@@ -53,32 +53,15 @@ func siteEntries(out string) (names []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	pages := linksOf(true)
-	list, _ := results.ReadRegular(filepath.Join(out, pages.Matrices)) // without it, the directory is no site
-	isSite := bytes.Contains(list, []byte("<title>reckon: Matrices</title>"))
+	if err := checkManifest(out); err != nil {
+		return nil, err
+	}
 	for _, e := range entries {
-		isDraft := e.IsDir() && strings.HasPrefix(e.Name(), draftPrefix)
-		isPublished := isSite && isSiteEntry(e)
-		if !isDraft && !isPublished {
-			return nil, fmt.Errorf("it has %s, which is no part of a site of reckon; name a new or empty directory",
-				results.Quote(e.Name()))
-		}
 		names = append(names, e.Name())
 	}
-	rank := map[string]int{pages.Matrices: -1, index.JUnitFile: 1, pages.Runs: 2}
+	rank := map[string]int{manifestFile: -1, index.JUnitFile: 1, linksOf(true).Runs: 2}
 	slices.SortStableFunc(names, func(a, b string) int { return rank[a] - rank[b] })
 	return names, nil
-}
-
-// isSiteEntry reports whether a site has a file or directory of that name at its top.
-func isSiteEntry(e fs.DirEntry) bool {
-	if e.IsDir() {
-		return e.Name() == runsDir
-	}
-	pages := linksOf(true)
-	isTrends, _ := path.Match("trends-*.html", e.Name()) // the pattern is well-formed
-	isKnown := isTrends || slices.Contains([]string{pages.Runs, pages.Matrices, index.JUnitFile}, e.Name())
-	return isKnown && e.Type().IsRegular()
 }
 
 // A Night is the matrix that a nightly has just finished.
@@ -122,7 +105,7 @@ func (s *Site) Replace(out string, night Night) error {
 // exportWithNight is Export with the night's junit.xml. If the root has only a copy of the night, it also publishes
 // the reports and figures of the original.
 func (s *Site) exportWithNight(out string, night Night) error {
-	if err := s.Export(out, false); err != nil {
+	if err := s.exportFiles(out, false); err != nil {
 		return err
 	}
 	published := filepath.Join(out, runsDir, night.Path)
@@ -139,5 +122,8 @@ func (s *Site) exportWithNight(out string, night Night) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(out, index.JUnitFile), junit, 0o666)
+	if err := os.WriteFile(filepath.Join(out, index.JUnitFile), junit, 0o666); err != nil {
+		return err
+	}
+	return writeManifest(out)
 }

@@ -1,45 +1,59 @@
 package site
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
 )
 
-// exportedSite returns the directory of a site without runs.
+// exportedSite returns the directory of a site with the run 00-leader.
 func exportedSite(t *testing.T) string {
-	s, err := New(t.TempDir())
+	s, err := New(nights(t, 1))
 	must(t, err)
 	out := filepath.Join(t.TempDir(), "public")
 	must(t, s.Export(out, false))
-	must(t, os.MkdirAll(filepath.Join(out, runsDir, "night"), 0o777))
 	return out
 }
 
-func countEntries(t *testing.T, dir string) int {
-	entries, err := os.ReadDir(dir)
-	must(t, err)
-	return len(entries)
+func copyOf(t *testing.T, site string) string {
+	out := filepath.Join(t.TempDir(), "public")
+	must(t, os.CopyFS(out, os.DirFS(site)))
+	return out
+}
+
+// countEntries counts everything below the directory.
+func countEntries(t *testing.T, dir string) (n int) {
+	must(t, filepath.WalkDir(dir, func(_ string, _ fs.DirEntry, err error) error {
+		n++
+		return err
+	}))
+	return n - 1
 }
 
 func TestClearLeavesADirectoryWithOtherFilesAlone(t *testing.T) {
-	for name, change := range map[string]func(out string) error{
-		"a file":      func(out string) error { return os.WriteFile(filepath.Join(out, "CNAME"), nil, 0o666) },
-		"a directory": func(out string) error { return os.Mkdir(filepath.Join(out, ".git"), 0o777) },
-		"a link":      func(out string) error { return os.Symlink(runsDir, filepath.Join(out, "junit.xml")) },
-		"no list":     func(out string) error { return os.Remove(filepath.Join(out, "matrices.html")) },
-		"another list": func(out string) error {
-			return os.WriteFile(filepath.Join(out, "matrices.html"), []byte("<title>Mine</title>"), 0o666)
-		},
+	site := exportedSite(t)
+	file := func(path string) error { return os.WriteFile(path, []byte("mine"), 0o666) }
+	dir := func(path string) error { return os.Mkdir(path, 0o777) }
+	link := func(path string) error { return os.Symlink(site, path) }
+	for _, tc := range []struct {
+		path   string
+		create func(path string) error
+	}{
+		{"CNAME", file}, {".git", dir}, {"junit.xml", link}, {"trends-mine.html", file}, {draftPrefix + "mine", dir},
+		{"run/notes.txt", file}, {"run/mine", dir}, {"run/link", link}, {"run/" + draftPrefix + "1", dir},
+		{"run/00-leader/notes.txt", file}, {"run/00-leader/summary.json", dir}, {"run/00-leader/plan.json", link},
+		{manifestFile, file}, {manifestFile, os.RemoveAll},
 	} {
-		out := exportedSite(t)
-		must(t, change(out))
+		out := copyOf(t, site)
+		must(t, os.RemoveAll(filepath.Join(out, tc.path)))
+		must(t, tc.create(filepath.Join(out, tc.path)))
 		want := countEntries(t, out)
 		if err := Clear(out); err == nil {
-			t.Errorf("%s: got no error, want a refusal", name)
+			t.Errorf("%s: got no error, want a refusal", tc.path)
 		}
 		if got := countEntries(t, out); got != want {
-			t.Errorf("%s: got %d entries, want all %d", name, got, want)
+			t.Errorf("%s: got %d entries, want all %d", tc.path, got, want)
 		}
 	}
 }
@@ -61,15 +75,14 @@ func TestEveryPartOfASiteCanBeCleared(t *testing.T) {
 	}
 }
 
-func TestClearKeepsTheDirectoryAndFollowsNoLinkInIt(t *testing.T) {
-	out, other := exportedSite(t), exportedSite(t)
-	want := countEntries(t, other)
-	must(t, os.Symlink(other, filepath.Join(out, runsDir, "link")))
-	must(t, Clear(out))
+func TestClearKeepsTheDirectoryAndALinkToIt(t *testing.T) {
+	out := exportedSite(t)
+	link := filepath.Join(t.TempDir(), "link")
+	must(t, os.Symlink(out, link))
+	must(t, Clear(link))
 	if got := countEntries(t, out); got != 0 {
 		t.Errorf("got %d entries, want none", got)
 	}
-	if got := countEntries(t, other); got != want {
-		t.Errorf("got %d entries behind the link, want %d", got, want)
-	}
+	_, err := os.Stat(link)
+	must(t, err)
 }
