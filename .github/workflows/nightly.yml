@@ -9,6 +9,9 @@ on:
       all:
         type: boolean
         description: Run the tests of the whole week
+      accept:
+        type: boolean
+        description: Make the matrix's results the new normal; a night without a history needs this
 
 permissions:
   contents: read
@@ -59,6 +62,7 @@ jobs:
         with:
           merge: shard-*
           name: nightly
+          accept: ${{ inputs.accept }}
 
   today:
     runs-on: ubuntu-24.04

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -68,5 +69,27 @@ func TestSnippets(t *testing.T) {
 	}
 	if workflows == 0 {
 		t.Error("docs/tasks/nightly.md has no workflow of GitHub Actions")
+	}
+}
+
+// A job without a history passes only if it is accepted, and so does one with an intended change.
+func TestOurNightlyCanBeAccepted(t *testing.T) {
+	text, err := os.ReadFile("../../.github/workflows/nightly.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var workflow struct{ Jobs map[string]workflowJob }
+	if err := yaml.Unmarshal(text, &workflow); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, s := range workflow.Jobs["merge"].Steps {
+		if s.Uses == "./" {
+			got = append(got, s.With["accept"])
+		}
+	}
+	// TestWorkflows checks that the workflow has this input.
+	if want := []string{"${{ inputs.accept }}"}; !slices.Equal(got, want) {
+		t.Errorf("the input accept of the merge: got %q, want %q", got, want)
 	}
 }
