@@ -28,6 +28,9 @@ func scaleOutage(r *archive.Record, factor float64) {
 	}
 }
 
+// Each measure is tested at 5 % on both sides, so outage and p99 may each fail 25 of 1,000 good nights. With a minimum
+// change of a tenth of the noise, the test of one night fails 19 in all, on average. The limit is the 99th percentile of
+// that count. Stretches and the nights after a false alarm get no allowance of their own.
 func TestErrorRatesWithUnequalNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-real runs it")
@@ -35,7 +38,7 @@ func TestErrorRatesWithUnequalNodes(t *testing.T) {
 	t.Parallel()
 	var placebo, slower rate
 	seeds := 50
-	most := 17
+	most := 29
 	for seed := range uint64(seeds) {
 		w := &nightly{TB: t, seed: seed}
 		for range 20 {
