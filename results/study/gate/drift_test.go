@@ -236,17 +236,3 @@ func TestANightIsNoDriftWhileTheBaselineStays(t *testing.T) {
 	}})
 	h.expect(1, 31, 0)
 }
-
-// BenchmarkNightlyGateWithADrift counts the last ten of 61 nights, over which the timeout grows from 1 to 1.6 s.
-func BenchmarkNightlyGateWithADrift(b *testing.B) {
-	var drifted rate
-	for seed := range uint64(benchHistories()) {
-		w := &nightly{TB: b, seed: seed}
-		for night := range 61 {
-			if x := w.next(func(_ int, s *settings) { elections(s); s.timeout += float64(night) / 100 }); night > 50 {
-				drifted.count(outageOfTarget(x).Regression)
-			}
-		}
-	}
-	b.Logf("%.1f %% of the last ten nights fail", drifted.percent())
-}

@@ -77,6 +77,7 @@ type settings struct {
 	killed         bool    // the night ends before its comparison
 	unfinishedRuns int     // of each configuration
 	targetOnly     bool    // the matrix has no other configuration
+	family         int     // see compareAmong
 
 	simulated, missing, targetInconclusive, notCompared bool
 }
@@ -120,7 +121,7 @@ func (w *nightly) next(adjust func(night int, s *settings)) *index.Index {
 	default:
 		c := newComparer(n)
 		c.earlier = w.kept
-		w.must(c.compare(cells))
+		w.must(compareAmong(c, cells, s.family))
 		old := slices.Clone(w.kept[:max(0, len(w.kept)-29)])
 		w.kept = slices.DeleteFunc(w.kept, func(n *night) bool {
 			return slices.Contains(old, n) && !slices.Contains(c.Needed, n.path)
