@@ -34,7 +34,8 @@ func TestJitterSpreadsLengthsAroundTheMTBF(t *testing.T) {
 			if got := f.(plan.InjectionCounter).Injections(s); got != len(planned) {
 				t.Errorf("%d %%, seed %d: counted %d injections, planned %d", percent, s.Seed, got, len(planned))
 			}
-			from, to := planned[0].From, planned[len(planned)-1].To
+			from := planned[0].From
+			to := planned[len(planned)-1].To
 			assert.Equal(t, 20*time.Minute, from, "%d %%, seed %d: want the middle third", percent, s.Seed)
 			assert.LessOrEqual(t, to, 40*time.Minute, "%d %%, seed %d: want the middle third", percent, s.Seed)
 			lengths := cutsAndPauses(planned)

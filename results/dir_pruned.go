@@ -92,7 +92,7 @@ func checkLines(dir *Dir, name string, written int, s Summary) error {
 		return shortFileError(dir, name)
 	}
 	summarised, isCounted := s.RecordLines[name]
-	hadEnded := slices.ContainsFunc(s.Phases, func(p PhaseAt) bool { return p.Name == "done" })
+	hadEnded := slices.ContainsFunc(s.Phases, func(p PhaseAt) bool { return p.Name == history.PhaseDone })
 	switch {
 	case !isCounted || lines == summarised:
 	case !hadEnded && lines > summarised: // the run went on after it was summarised

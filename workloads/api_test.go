@@ -29,7 +29,8 @@ func TestAPIPlansEveryKindAndFewLargeValues(t *testing.T) {
 		t.Errorf("got %d different names of requests, want 6000", len(names))
 	}
 	for _, share := range apiMix {
-		got, want := kinds[share.kind], 60*share.percent
+		got := kinds[share.kind]
+		want := 60 * share.percent
 		assert.GreaterOrEqual(t, got, want/2, "%s", share.kind)
 		assert.LessOrEqual(t, got, want*2, "%s", share.kind)
 	}

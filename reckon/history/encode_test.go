@@ -97,7 +97,8 @@ func TestUnknownWordsInOps(t *testing.T) {
 
 func TestAbridge(t *testing.T) {
 	long := strings.Repeat("a", 1000)
-	a, b := Abridge(long), Abridge(long[:999]+"b")
+	a := Abridge(long)
+	b := Abridge(long[:999] + "b")
 	assert.NotEqual(t, b, a)
 	assert.LessOrEqual(t, len(a), 100)
 	if a := Abridge(strings.Repeat("x", 1<<20)); Abridge(a) != a {

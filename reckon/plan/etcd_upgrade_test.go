@@ -23,7 +23,8 @@ func TestPrerequisites(t *testing.T) {
 		{"", "3.7.3", "", true},
 		{"main-abc123", "3.7.3", "", true},
 	} {
-		minimum, auth := EtcdUpgradeMinimum(c.from, c.to), EtcdUpgradeSupportsAuth(c.from, c.to)
+		minimum := EtcdUpgradeMinimum(c.from, c.to)
+		auth := EtcdUpgradeSupportsAuth(c.from, c.to)
 		assert.Equal(t, c.minimum, minimum, "%+v", c)
 		assert.Equal(t, c.auth, auth, "%+v", c)
 	}

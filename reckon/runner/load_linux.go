@@ -46,7 +46,7 @@ func (s *Session) EndLoad(ctx context.Context) (healed string, err error) {
 	r := s.run
 	r.journal.Event(history.NewInterrupted("at the prompt, where faults are made by hand"))
 	r.drivers.Stop()
-	r.journal.Phase("drain")
+	r.journal.Phase(history.PhaseDrain)
 	if err := r.drivers.Await(ctx); err != nil {
 		return "", err
 	}

@@ -222,7 +222,7 @@ func (r *run) build(ctx context.Context) error {
 
 // probeLinks measures the links before anything else uses them.
 func (r *run) probeLinks(ctx context.Context) error {
-	r.journal.Phase("probe")
+	r.journal.Phase(history.PhaseProbe)
 	r.prober = cluster.NewProber(r.journal.Clock, r.bed.Hosts)
 	r.verifier = cluster.NewVerifier(cluster.VerifierConfig{
 		Prober: r.prober, Net: r.bed.Net, Fabric: r.bed.Fabric, Event: r.journal.Event, Slack: r.plan.Bounds.Late,
@@ -242,7 +242,7 @@ func (r *run) start(ctx context.Context) error {
 
 // startMembers starts the members, and samples their status from then on.
 func (r *run) startMembers(ctx context.Context) error {
-	r.journal.Phase("start")
+	r.journal.Phase(history.PhaseStart)
 	if err := r.createCertificates(); err != nil {
 		return err
 	}
@@ -270,7 +270,7 @@ func (r *run) dial(host string) reckon.Dial { return r.bed.Hosts[host].Dial }
 
 // awaitReady waits until the cluster and the load drivers are ready, and initializes the system.
 func (r *run) awaitReady(ctx context.Context) error {
-	r.journal.Phase("ready")
+	r.journal.Phase(history.PhaseReady)
 	ctx, cancel := context.WithTimeout(ctx, r.plan.Bounds.Ready)
 	defer cancel()
 	if err := r.cluster.Ready(ctx); err != nil {
@@ -285,7 +285,7 @@ func (r *run) awaitReady(ctx context.Context) error {
 
 // preload makes the drivers write the keys that must exist before the load.
 func (r *run) preload(ctx context.Context) error {
-	r.journal.Phase("preload")
+	r.journal.Phase(history.PhasePreload)
 	keys, _ := r.plan.PreloadSize()
 	defer r.journal.ReportOps("preload", keys, "keys written")()
 	return blameMTU(r.plan.Links, r.drivers.Preload(ctx))

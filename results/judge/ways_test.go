@@ -192,7 +192,8 @@ func TestThresholdsThatAnEarlierReleaseReplacedStayInTheReport(t *testing.T) {
 	old.ReplacedThresholds = []check.Result{{Name: "p50 < 1us", Verdict: check.Invalid}}
 	require.NoError(t, dir.WriteSummary(old))
 	s, err := testJudge.Conclude(dir, thresholdsOf("p50 < 1m"))
-	got, want := verdictsOf(s.ReplacedThresholds), "p50 < 1us invalid"
+	got := verdictsOf(s.ReplacedThresholds)
+	want := "p50 < 1us invalid"
 	require.NoError(t, err)
 	require.Equal(t, want, got)
 	page, err := os.ReadFile(dir.Path(results.ReportFile))

@@ -108,9 +108,9 @@ func (rc *recount) instants() {
 		last = max(last, e.At)
 		i, _ := e.InjectionNumber()
 		switch {
-		case e.Begins("load"):
+		case e.Begins(history.PhaseLoad):
 			rc.start = e.At
-		case e.Begins("drain"):
+		case e.Begins(history.PhaseDrain):
 			drained = e.At
 		case e.Kind == history.Injected:
 			rc.injections[i] = &recountedInjection{acted: e.At - e.Injection().Took, effect: e.At, healed: never, planned: rc.info.Planned[i].From}

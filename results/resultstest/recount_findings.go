@@ -58,7 +58,7 @@ func (rc *recount) findings() {
 	done := false
 	reported := map[string]bool{}
 	for _, e := range rc.h.Events {
-		done = done || e.Begins("done")
+		done = done || e.Begins(history.PhaseDone)
 		reported[e.Subject] = reported[e.Subject] || e.Kind == history.Driver
 	}
 	partial := slices.ContainsFunc(rc.load, func(o *history.Op) bool { return !reported[o.Client] })

@@ -98,10 +98,10 @@ func (s Scene) events(rng *rand.Rand, injectedAt, healed time.Duration) []histor
 	injection := map[string]float64{"strike": 0, "planned_from": (s.Duration / 3).Seconds(), "planned_to": (2 * s.Duration / 3).Seconds()}
 	term := func(t float64) map[string]float64 { return map[string]float64{"term": t} }
 	es := []history.Event{
-		history.NewPhase("build").When(0), history.NewPhase("start").When(40e6),
+		history.NewPhase(history.PhaseBuild).When(0), history.NewPhase(history.PhaseStart).When(40e6),
 		{At: 700e6, Kind: history.Up, Subject: "n1"}, {At: 710e6, Kind: history.Up, Subject: "n2"}, {At: 720e6, Kind: history.Up, Subject: "n3"},
 		{At: 1500e6, Kind: history.Leads, Subject: "n2", Data: term(2)},
-		history.NewPhase("preload").When(1600e6), history.NewPhase("load").When(LoadAt),
+		history.NewPhase(history.PhasePreload).When(1600e6), history.NewPhase(history.PhaseLoad).When(LoadAt),
 		history.NewHeld(0, "n2", history.Dead).When(injectedAt - 1e6),
 		history.NewVerified(0, history.EndInjected, "n2", "process 231 of n2 is gone").When(injectedAt - 1e6),
 		{At: injectedAt, Kind: history.Down, Subject: "n2", Detail: "killed"}, {At: injectedAt, Kind: history.Leads, Subject: ""},
@@ -112,12 +112,12 @@ func (s Scene) events(rng *rand.Rand, injectedAt, healed time.Duration) []histor
 		{At: healed + 420e6, Kind: history.Up, Subject: "n2"},
 		history.NewVerified(0, history.EndHealed, "n2", "n2 answers again after 430ms").When(healed + 430e6),
 		{At: healed + 420e6, Kind: history.Settled, Subject: "n3"},
-		history.NewPhase("drain").When(end), history.NewPhase("settle").When(end + 30e6),
-		history.NewPhase("final").When(end + 2100e6), history.NewPhase("collect").When(end + 2300e6),
+		history.NewPhase(history.PhaseDrain).When(end), history.NewPhase(history.PhaseSettle).When(end + 30e6),
+		history.NewPhase(history.PhaseFinal).When(end + 2100e6), history.NewPhase(history.PhaseCollect).When(end + 2300e6),
 		{At: end + 2350e6, Kind: history.Links, Subject: "userspace", Data: map[string]float64{
 			"late_p50_us": 38, "late_p99_us": 410, "late_max_us": 2200, "packets": float64(12 * s.Ops), "lost": 0, "cut": 0, "overflow": 0}},
 		{At: end + 2360e6, Kind: history.Driver, Subject: "c1", Data: map[string]float64{"offered": float64(s.Ops)}},
-		history.NewPhase("done").When(end + 2400e6),
+		history.NewPhase(history.PhaseDone).When(end + 2400e6),
 	}
 	es = append(es, healthyProbes(rng, star("c1", "n1", "n2", "n3"))...)
 	for t := LoadAt; t < end; t += 250 * time.Millisecond {

@@ -89,7 +89,7 @@ func recordedRun(dir *results.Dir, all bool) (export.Run, error) {
 	}
 	run := export.Run{All: all, Name: filepath.Base(path), Events: events}
 	h := history.History{Events: events}
-	run.Load, _ = h.PhaseStart("load")
+	run.Load, _ = h.PhaseStart(history.PhaseLoad)
 	if run.Epoch, err = epochOf(dir, events); err != nil {
 		return run, err
 	}

@@ -117,7 +117,7 @@ func readCell(path string) (export.Cell, error) {
 		return export.Cell{}, err
 	}
 	var run export.Run
-	run.Load, _ = h.PhaseStart("load")
+	run.Load, _ = h.PhaseStart(history.PhaseLoad)
 	if run.Epoch, err = epochOf(dir, h.Events); err != nil {
 		return export.Cell{}, err
 	}

@@ -101,7 +101,8 @@ func TestObserveFindsARestore(t *testing.T) {
 			n.restore(backup)
 			_ = cmd.Wait() // its status is below
 			sum, _ := n.recorded(run)
-			got, l := cmd.ProcessState.ExitCode(), sum.Findings.Lost
+			got := cmd.ProcessState.ExitCode()
+			l := sum.Findings.Lost
 			assert.Equal(t, 1, got, "%s", out)
 			assert.False(t, l != nil && l.Of > 0,
 				"got exit status %d and the lost writes %+v, want 1 and no count:\n%s", got, l, out)

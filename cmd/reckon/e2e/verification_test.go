@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
 )
@@ -61,14 +63,11 @@ expect: {invalid: [{fault: corrupt-data}]}
 reports: on-demand
 `
 	file := filepath.Join(t.TempDir(), "m.yaml")
-	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o666))
 	dir := filepath.Join(t.TempDir(), "m")
 	command := exec.Command(commandLink(t), "matrix", file, "--retry-harness", "2", "--result-location", dir)
-	if out, err := command.CombinedOutput(); err != nil {
-		t.Fatalf("matrix: %v\n%s", err, out)
-	}
+	out, err := command.CombinedOutput()
+	require.NoError(t, err, "matrix: %v\n%s", err, out)
 	records, err := csv.NewReader(strings.NewReader(readAll(t, dir+"/plots/verification-totals.csv"))).ReadAll()
 	if len(records) != 3 {
 		t.Fatalf("got the totals %q (%v), want two rows", records, err)

@@ -139,8 +139,8 @@ func read(path string) (*run, error) {
 	if r.h, _, err = summary.Read(dir); err != nil {
 		return nil, err
 	}
-	begin, loaded := r.h.PhaseStart("load")
-	end, over := r.h.PhaseStart("drain")
+	begin, loaded := r.h.PhaseStart(history.PhaseLoad)
+	end, over := r.h.PhaseStart(history.PhaseDrain)
 	if !loaded || !over {
 		return nil, fmt.Errorf("merge: %s ended before its load did", path)
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/simulate"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -87,7 +89,8 @@ func TestMergeCopiesANightAndDeletesOldOnes(t *testing.T) {
 		x.Started = x.Started.AddDate(year-x.Started.Year(), 0, 0)
 		writeNight(t, filepath.Join(history, fmt.Sprint(year, "0101-021700")), x)
 	}
-	out, public := filepath.Join(t.TempDir(), "whole"), t.TempDir()
+	out := filepath.Join(t.TempDir(), "whole")
+	public := t.TempDir()
 	_, err := runMerge(t, writeShard(t, "repeats: 1"),
 		"--output", out, "--baseline", history, "--keep", "2", "--site", public)
 	require.NoError(t, err)

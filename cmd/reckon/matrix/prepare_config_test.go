@@ -27,7 +27,8 @@ func TestConfigurationFileChangesOnlyItsOwnCells(t *testing.T) {
 	cells, err := planCells(f, simulate.Plans{})
 	require.NoError(t, err)
 	require.NoError(t, Prepare(index.Cells(cells), 1))
-	a, b := cells[0].Plan().Args.System, cells[1].Plan().Args.System
+	a := cells[0].Plan().Args.System
+	b := cells[1].Plan().Args.System
 	assert.Equal(t, "etcd-no-pre-vote", a)
 	assert.Equal(t, "etcd", b)
 }

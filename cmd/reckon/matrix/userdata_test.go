@@ -126,7 +126,8 @@ func TestCopiesStaySparse(t *testing.T) {
 		require.NoError(t, err)
 		var stat syscall.Stat_t
 		require.NoError(t, syscall.Stat(image, &stat))
-		same, used := bytes.Equal(got, want), 512*stat.Blocks
+		same := bytes.Equal(got, want)
+		used := 512 * stat.Blocks
 		assert.True(t, same, "%s takes %d bytes; its content is the same", image, used)
 		assert.LessOrEqual(t, used, int64(imageBytes/4), "%s takes %d bytes; its content is the same", image, used)
 	}

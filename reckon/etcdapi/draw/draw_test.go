@@ -189,7 +189,8 @@ func TestACrowdOverflowsTheQueueOfItsStream(t *testing.T) {
 
 func TestALastingLeaseIsUsedAfterAnOutageAndNeverRevoked(t *testing.T) {
 	const id = 7
-	s, rng := NewSource(etcdapi.Setup{}, 0, 1<<20), rand.New(rand.NewPCG(1, 2))
+	s := NewSource(etcdapi.Setup{}, 0, 1<<20)
+	rng := rand.New(rand.NewPCG(1, 2))
 	s.Observe(&pb.LeaseGrantRequest{ID: id, TTL: lastingTTL}, &pb.LeaseGrantResponse{ID: id})
 	countUses := func(kind etcdapi.Kind) (n int) {
 		for range 100 {
@@ -210,7 +211,8 @@ func TestALastingLeaseIsUsedAfterAnOutageAndNeverRevoked(t *testing.T) {
 }
 
 func TestManyRangesReadThePresentAndManyThePast(t *testing.T) {
-	ranges, bySign := 0, map[int]int{}
+	ranges := 0
+	bySign := map[int]int{}
 	for _, d := range drawMany("3.7.5") {
 		if d.kind == etcdapi.Range {
 			ranges++

@@ -155,7 +155,8 @@ func TestSteadyWorkNeedsNoLateSample(t *testing.T) {
 		{"swapping", []step{{16, 250, with(cpuBurst, values{memoryPressure: 95})}}, "", true},
 	} {
 		all := DisturbanceOfLoad(DisturbanceFindSteadyWork(samples(tc.steps...), time.Second), 4)
-		got, leavesTime := brief(all), DisturbanceLeaveTime(all, 4)
+		got := brief(all)
+		leavesTime := DisturbanceLeaveTime(all, 4)
 		assert.Equal(t, tc.want, got, tc.name)
 		assert.Equal(t, tc.leavesTime, leavesTime, tc.name)
 	}
@@ -208,7 +209,8 @@ func TestOnlyTheLoadCounts(t *testing.T) {
 		{"a disk that is always busy", busyDisk, 0, 4, "", false},
 	} {
 		all := DisturbanceOfLoad(DisturbanceFind(samples(step{10, 300, tc.burst}), tc.loadStart, nil), tc.loadEnd)
-		got, covered := brief(all), DisturbanceCover(all, history.SpanSeconds{To: tc.loadEnd})
+		got := brief(all)
+		covered := DisturbanceCover(all, history.SpanSeconds{To: tc.loadEnd})
 		assert.Equal(t, tc.want, got, tc.name)
 		assert.Equal(t, tc.covered, covered, tc.name)
 	}

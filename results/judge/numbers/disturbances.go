@@ -12,7 +12,7 @@ import (
 // AllDisturbances returns the disturbances of the whole run. Other work's writes are none while the nodes report fast
 // fsyncs, because the disk's pressure includes that work's own waits.
 func (r *Reading) AllDisturbances() []results.Disturbance {
-	loadStart, _ := r.H.PhaseStart("load")
+	loadStart, _ := r.H.PhaseStart(history.PhaseLoad)
 	all := DisturbanceFind(r.H.Events, loadStart, r.injections)
 	isOtherWrites := func(d results.Disturbance) bool { return d.Cause == results.DisturbedByDisk && d.Excuses }
 	if !r.Loaded || !slices.ContainsFunc(all, isOtherWrites) {

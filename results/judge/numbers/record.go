@@ -24,7 +24,7 @@ type record struct {
 func newRecord(h *history.History, info Info) *record {
 	h = h.Packed()
 	r := &record{H: h, Info: info}
-	r.loadStart, r.Loaded = h.PhaseStart("load")
+	r.loadStart, r.Loaded = h.PhaseStart(history.PhaseLoad)
 	for i := range h.Events {
 		r.recordEnd = max(r.recordEnd, h.Events[i].At)
 	}
@@ -35,7 +35,7 @@ func newRecord(h *history.History, info Info) *record {
 		r.recordEnd = max(r.recordEnd, h.Passes[i].Return)
 	}
 	r.LoadEnd = r.loadStart + info.Duration
-	if at, ok := h.PhaseStart("drain"); ok {
+	if at, ok := h.PhaseStart(history.PhaseDrain); ok {
 		// The runner may record the drain late if a heal is in progress, but no load was sent in that time.
 		r.LoadEnd = min(r.LoadEnd, at)
 	} else if r.recordEnd < r.LoadEnd {

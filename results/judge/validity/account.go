@@ -259,7 +259,7 @@ func (l *changeLogChecker) checkHashes() {
 	if l.partial { // any member may have failed to report one
 		return
 	}
-	collect, _ := l.history.PhaseStart("collect")
+	collect, _ := l.history.PhaseStart(history.PhaseCollect)
 	hashes := slices.DeleteFunc(l.eventsOf(history.Hash), func(e history.Event) bool { return e.At < collect })
 	var want []string
 	if reckon.AbilitiesOf(l.plan.System).Hasher != nil && l.settled {

@@ -187,7 +187,7 @@ func (ic *injectionChecker) waitForOtherFaults(s plan.Injection) (wait time.Dura
 // one.
 func (ic *injectionChecker) drainTimeFor(due time.Duration) time.Duration {
 	if due >= ic.loadEnd {
-		return ic.phaseStart["drain"]
+		return ic.phaseStart[history.PhaseDrain]
 	}
 	return 0
 }

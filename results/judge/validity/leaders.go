@@ -92,7 +92,7 @@ func (l *leaderChecker) checkObservedEnd(
 // must alternate, a term has one leader, and a dead member neither answers nor leads. The cluster must settle under the
 // last leader seen, after it has led for two election timeouts.
 func (l *leaderChecker) checkLeaders() {
-	deadline := l.phaseStart["preload"]
+	deadline := l.phaseStart[history.PhasePreload]
 	if l.plan.Simulated { // members are polled, and the load may begin between two polls
 		deadline += l.detectionDelay()
 	}
@@ -238,7 +238,7 @@ func (l *leaderChecker) checkDeadStaySilent() {
 func (l *leaderChecker) checkSettledLeader() {
 	var end time.Duration
 	for _, e := range byTime(l.eventsOf(history.Phase)) {
-		if e.At > l.phaseStart["settle"] {
+		if e.At > l.phaseStart[history.PhaseSettle] {
 			end = e.At
 			break
 		}

@@ -99,19 +99,19 @@ func (p *passChecker) checkPassTimes(pass, previous *history.Pass) {
 	// Workers continue until the load's last operation has ended, which can take as long as its timeout. A pass that
 	// starts during the load first asks the store which workers are present, so it may be called a little later.
 	from := p.loadStart
-	to := max(p.loadEnd+time.Second, p.phaseStart["settle"])
+	to := max(p.loadEnd+time.Second, p.phaseStart[history.PhaseSettle])
 	switch pass.Stage {
 	case history.Load.String():
 	case history.Preload.String():
 		from = 0
 		to = p.done
-		if at, ok := p.phaseStart["load"]; ok {
+		if at, ok := p.phaseStart[history.PhaseLoad]; ok {
 			to = at
 		}
 	case history.Final.String():
-		from = p.phaseStart["settle"]
+		from = p.phaseStart[history.PhaseSettle]
 		to = p.done
-		if at, ok := p.phaseStart["final"]; ok {
+		if at, ok := p.phaseStart[history.PhaseFinal]; ok {
 			to = at
 		}
 	default:

@@ -26,7 +26,7 @@ type phaseChecker struct {
 // finish, and the data may not be read. The consistency checks decide whether the store is to blame.
 func (c *phaseChecker) phaseNames() []history.PhaseName {
 	all := history.Phases()
-	final := slices.Index(all, "final")
+	final := slices.Index(all, history.PhaseFinal)
 	names := slices.Clone(all[:final])
 	for _, w := range c.plan.Launchers() {
 		if _, finished := c.phaseStart[history.FinishPhase(w.Name)]; c.settled || (c.partial && finished) {
@@ -36,7 +36,7 @@ func (c *phaseChecker) phaseNames() []history.PhaseName {
 	if c.settled || c.partial {
 		return append(names, all[final:]...)
 	}
-	return append(names, "done")
+	return append(names, history.PhaseDone)
 }
 
 // checkPhases checks that every phase was entered once, in order, and that the load lasted as planned.
@@ -48,11 +48,11 @@ func (c *phaseChecker) checkPhases() {
 	if want := c.phaseNames(); !slices.Equal(got, want) {
 		c.recordDefect(Phases, "the run went through %s; its plan has %s", joinPhases(got), joinPhases(want))
 	}
-	if overrun := c.phaseStart["drain"] - c.loadEnd; overrun < 0 || overrun > c.maxLateness() {
+	if overrun := c.phaseStart[history.PhaseDrain] - c.loadEnd; overrun < 0 || overrun > c.maxLateness() {
 		c.recordDefect(Phases, "the load ended at %s, planned are %v",
-			c.loadTime(c.phaseStart["drain"]), c.plan.Options.Duration)
+			c.loadTime(c.phaseStart[history.PhaseDrain]), c.plan.Options.Duration)
 	}
-	lastPhase := c.done - max(c.phaseStart["collect"], c.phaseStart["settle"])
+	lastPhase := c.done - max(c.phaseStart[history.PhaseCollect], c.phaseStart[history.PhaseSettle])
 	allowed := c.plan.Bounds.Final + c.plan.LiftedTimeout() // no first wait is longer
 	if len(c.eventsOf(history.Lifted)) > 0 {
 		allowed += c.plan.LiftedTimeout()
@@ -115,7 +115,7 @@ var countFields = map[history.EventKind][]string{
 func isOptionalCount(e history.Event, name string) bool {
 	switch e.Kind {
 	case history.Phase:
-		return !e.Begins("done") || name == "notices" // which records of earlier releases lack
+		return !e.Begins(history.PhaseDone) || name == "notices" // which records of earlier releases lack
 	case history.Leads:
 		return e.Subject == ""
 	case history.Settled: // the record may predate serving probes
@@ -138,7 +138,7 @@ func (c *phaseChecker) checkNumbers() {
 	for _, e := range c.history.Events {
 		for _, name := range countFields[e.Kind] {
 			v, present := e.Data[name]
-			countsNotices := name == "notices" && e.Begins("done") && len(c.history.Notices) > 0
+			countsNotices := name == "notices" && e.Begins(history.PhaseDone) && len(c.history.Notices) > 0
 			switch {
 			case !present && isOptionalCount(e, name) && !countsNotices:
 			case !present:
@@ -177,17 +177,17 @@ func (c *phaseChecker) checkPlaces() {
 		}
 		switch e.Kind {
 		case history.Up, history.Down, history.Leads, history.Metrics:
-			c.checkInPhase(Places, e, "start", "done")
+			c.checkInPhase(Places, e, history.PhaseStart, history.PhaseDone)
 		case history.Driver:
-			c.checkInPhase(Places, e, "load", "settle")
+			c.checkInPhase(Places, e, history.PhaseLoad, history.PhaseSettle)
 		case history.Collected:
-			c.checkInPhase(Places, e, "collect", "done")
+			c.checkInPhase(Places, e, history.PhaseCollect, history.PhaseDone)
 		case history.Hash:
 			from := history.PhaseCollect
 			if c.plan.Options.HashEvery > 0 {
-				from = "load"
+				from = history.PhaseLoad
 			}
-			c.checkInPhase(Places, e, from, "done")
+			c.checkInPhase(Places, e, from, history.PhaseDone)
 		}
 		if !c.hasValidSubject(e) {
 			c.harnessDefect(Places, "event %q names %q, which the plan does not have", e.Kind, e.Subject)

@@ -58,7 +58,7 @@ func newRunRecord(p *plan.Plan, h *history.History) *runRecord {
 			r.settled = true
 			r.waived = e.Waived()
 		case history.Unsettled, history.Lifted:
-			_, r.partial = h.PhaseStart("final")
+			_, r.partial = h.PhaseStart(history.PhaseFinal)
 			r.waived = e.Waived()
 		case answers.WatchDisorderedKind, answers.WatchStalledKind:
 			r.badWatch = true
@@ -68,14 +68,14 @@ func newRunRecord(p *plan.Plan, h *history.History) *runRecord {
 			r.phaseStart[e.PhaseName()] = e.At
 		}
 	}
-	if _, ended := r.phaseStart["done"]; !ended {
+	if _, ended := r.phaseStart[history.PhaseDone]; !ended {
 		r.complete = false
 	}
-	r.loadStart = r.phaseStart["load"]
-	r.done = r.phaseStart["done"]
+	r.loadStart = r.phaseStart[history.PhaseLoad]
+	r.done = r.phaseStart[history.PhaseDone]
 	r.loadEnd = r.loadStart + p.Options.Duration
 	if r.endedEarly {
-		r.loadEnd = min(r.loadEnd, r.phaseStart["drain"])
+		r.loadEnd = min(r.loadEnd, r.phaseStart[history.PhaseDrain])
 	}
 	return r
 }
@@ -118,7 +118,7 @@ func (r *runRecord) leaderAt(at time.Duration) string { return r.timeline.At(at)
 func (r *runRecord) probingEnd() time.Duration {
 	until := r.done
 	for _, e := range r.eventsOf(history.Phase) {
-		if e.At > r.phaseStart["settle"] {
+		if e.At > r.phaseStart[history.PhaseSettle] {
 			until = min(until, e.At)
 		}
 	}

@@ -28,7 +28,7 @@ func (l *leaderChecker) checkServing() {
 		if members, ok := answered[o.Return]; ok {
 			answered[o.Return] = append(members, o.Via)
 		}
-		if o.Stage == history.Probing && o.Return >= l.phaseStart["drain"] {
+		if o.Stage == history.Probing && o.Return >= l.phaseStart[history.PhaseDrain] {
 			if finalProbes[o.Via] == nil {
 				finalProbes[o.Via] = map[history.Kind]bool{}
 			}
@@ -63,7 +63,7 @@ func (l *leaderChecker) checkServingKey(o *history.Op) {
 		l.storeDefect(Serving, o.Via+" acknowledged a write that differs from the store's history",
 			"%s is not in the store's account as it was written", o)
 	}
-	if o.Call < l.phaseStart["settle"] {
+	if o.Call < l.phaseStart[history.PhaseSettle] {
 		l.recordDefect(Serving, "%s is a write of the reserved key, before the cluster was to settle", o)
 	}
 }

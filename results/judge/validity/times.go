@@ -53,10 +53,10 @@ func (c *timeChecker) stageSpans() map[history.Stage]history.Span {
 		return c.done
 	}
 	return map[history.Stage]history.Span{
-		history.Preload: {From: c.phaseStart["preload"], To: c.loadStart},
+		history.Preload: {From: c.phaseStart[history.PhasePreload], To: c.loadStart},
 		history.Load:    {From: c.loadStart, To: c.loadEnd + c.maxOpDuration()},
 		history.Retry:   {From: c.loadStart, To: c.loadEnd + c.maxOpDuration()},
-		history.Final:   {From: startOrDone("final"), To: startOrDone("collect")},
+		history.Final:   {From: startOrDone(history.PhaseFinal), To: startOrDone(history.PhaseCollect)},
 		history.Probing: {From: c.loadStart, To: c.probingEnd() + c.maxOpDuration()},
 	}
 }

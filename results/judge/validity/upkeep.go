@@ -114,7 +114,7 @@ func (c *maintenanceChecker) checkIntervals(steps []history.Event, every time.Du
 // hashedDuringLoad returns the first hash of each round of hashes before the collect phase. The hashes of one round
 // have the same revision. A node that was cut off may answer after later rounds.
 func (c *maintenanceChecker) hashedDuringLoad() (first []history.Event) {
-	collect, collected := c.history.PhaseStart("collect")
+	collect, collected := c.history.PhaseStart(history.PhaseCollect)
 	seen := map[float64]bool{}
 	for _, e := range c.eventsOf(history.Hash) {
 		if collected && e.At >= collect {

@@ -121,7 +121,7 @@ func (r reading) recordDefects() []defect {
 // report. An operation is recorded only when it ends. Those in flight are therefore missing, although their writes may
 // have been read.
 func (r reading) isTruncated() bool {
-	if _, done := r.H.PhaseStart("done"); !done {
+	if _, done := r.H.PhaseStart(history.PhaseDone); !done {
 		return true
 	}
 	return r.lacksDriverReport()
@@ -315,7 +315,7 @@ func (r reading) wasInterrupted() bool {
 	has := func(k history.EventKind) bool {
 		return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == k })
 	}
-	_, done := r.H.PhaseStart("done")
+	_, done := r.H.PhaseStart(history.PhaseDone)
 	return has(history.Interrupted) || (!done && !has(history.Inconclusive))
 }
 

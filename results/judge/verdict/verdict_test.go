@@ -38,7 +38,8 @@ func TestTooBusyOnlyIfTimingIsTheOnlyDefect(t *testing.T) {
 
 func TestShutdownWithinTheLoadCountsAsFault(t *testing.T) {
 	k := results.Injection{Acted: new(9.0), InEffect: new(17.0), Healed: new(17.5)}
-	terminated, other := faultLength(k, true, 15), faultLength(k, false, 15)
+	terminated := faultLength(k, true, 15)
+	other := faultLength(k, false, 15)
 	assert.Equal(t, 6.5, terminated, "a termination lasted %v s, and another fault %v s", terminated, other)
 	assert.Equal(t, 0.5, other, "a termination lasted %v s, and another fault %v s", terminated, other)
 }

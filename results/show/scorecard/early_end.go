@@ -3,6 +3,7 @@ package scorecard
 import (
 	"slices"
 
+	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/reckon/lib/human"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -12,7 +13,7 @@ const minMissingSeconds = 0.5
 
 // EarlyEnd returns how long a load that ended early lasted: "7.3 s of the planned 20 s". It returns "" for other runs.
 func EarlyEnd(s results.Summary) string {
-	loaded := slices.ContainsFunc(s.Phases, func(p results.PhaseAt) bool { return p.Name == "load" })
+	loaded := slices.ContainsFunc(s.Phases, func(p results.PhaseAt) bool { return p.Name == history.PhaseLoad })
 	if !loaded || s.Duration-s.LoadEnd < minMissingSeconds {
 		return ""
 	}

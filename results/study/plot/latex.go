@@ -71,14 +71,15 @@ func (t medianTable) latex(notice string) string {
 
 // tabularEnd returns what follows the last row of a tabular with that many columns. The notes are LaTeX.
 func tabularEnd(columns int, notes []string) string {
-	text := "\\bottomrule\n"
+	var text strings.Builder
+	text.WriteString("\\bottomrule\n")
 	if len(notes) > 0 {
-		text += "\\addlinespace[2pt]\n"
+		text.WriteString("\\addlinespace[2pt]\n")
 	}
 	for _, note := range notes {
-		text += fmt.Sprintf(`\multicolumn{%d}{l}{\footnotesize %s} \\`+"\n", columns, note)
+		text.WriteString(fmt.Sprintf(`\multicolumn{%d}{l}{\footnotesize %s} \\`+"\n", columns, note))
 	}
-	return text + "\\end{tabular}\n"
+	return text.String() + "\\end{tabular}\n"
 }
 
 // latex returns the file with the sheet's tables: its medians, and below them the totals of verification. It returns

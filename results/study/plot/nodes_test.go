@@ -259,7 +259,8 @@ func TestNodesWithoutClientsHaveARole(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, split, 3)
 	require.Len(t, withSlices, 3)
-	got, want := leaders[runs[0].Dir], leaderInSlices(runs[0])
+	got := leaders[runs[0].Dir]
+	want := leaderInSlices(runs[0])
 	assert.Equal(t, want, got)
 	assert.NotEmpty(t, got)
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/resultstest"
@@ -75,9 +77,7 @@ func TestVerificationHasATableOfTotals(t *testing.T) {
 	out := t.TempDir()
 	spec := specFrom(t, "--name=kept", "--panel=verification", "--panel=stall", "--label=a=first_one")
 	drawn, err := DrawFigures(workerRuns(t), []plotspec.Spec{spec}, out)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	path := filepath.Join(out, "kept-table.tex")
 	if want := []string{path}; !slices.Equal(drawn.Tables, want) {
 		t.Errorf("got the tables %v, want %v", drawn.Tables, want)
@@ -115,17 +115,15 @@ func TestAFigureReplacesTheTableOfAMatrix(t *testing.T) {
 	whole.AddRow([]string{"all"}, []string{"all"}, len(runs), runs)
 	writeAndExpect := func(want string) {
 		t.Helper()
-		if _, err := WriteVerification(whole, out, false); err != nil {
-			t.Fatal(err)
-		}
+		_, err := WriteVerification(whole, out, false)
+		require.NoError(t, err)
 		table, _ := os.ReadFile(filepath.Join(out, "verification-table.tex"))
 		wantParts(t, string(table), want)
 	}
 	writeAndExpect("all & 4 & 3 & 1 to 3 & 36 of 40")
 	spec := specFrom(t, "--name=verification", "--panel=verification")
-	if _, err := DrawFigures(runs, []plotspec.Spec{spec}, out); err != nil {
-		t.Fatal(err)
-	}
+	_, err := DrawFigures(runs, []plotspec.Spec{spec}, out)
+	require.NoError(t, err)
 	writeAndExpect("a & 2 & 2 & 1 & 18 of 20")
 }
 

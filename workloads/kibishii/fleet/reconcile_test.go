@@ -175,7 +175,8 @@ func TestWorkersSurviveARestore(t *testing.T) {
 			}
 			assert.NoError(t, err, "want that n1 and n2 verify pass 3")
 			assert.Equal(t, "n1,n2", op.Standing.NodesSuccessful, "want that n1 and n2 verify pass 3")
-			got1, got2 := n1.generates.Load(), n2.generates.Load()
+			got1 := n1.generates.Load()
+			got2 := n2.generates.Load()
 			assert.Equal(t, int64(3), got1)
 			assert.Equal(t, int64(2), got2)
 			c.eventually("the end of restored operations", func(ctx context.Context) error {

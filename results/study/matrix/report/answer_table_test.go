@@ -241,7 +241,8 @@ func TestSettingsStandOnce(t *testing.T) {
 func TestATimelineIsShownWithoutItsComments(t *testing.T) {
 	got := tableOf(t, "flags: {faults: ['leader at=5s; # then pause at=9s', pause]}", nil)
 	const want = "leader at=5s"
-	entry, label := got.Columns[0].Entries[0].Text, got.Rows[0].Label
+	entry := got.Columns[0].Entries[0].Text
+	label := got.Rows[0].Label
 	assert.Equal(t, want, entry, "want %q in both", want)
 	assert.Equal(t, "faults="+want, label, "want %q in both", want)
 }
