@@ -29,8 +29,8 @@ func scaleOutage(r *archive.Record, factor float64) {
 }
 
 // Each measure is tested at 5 % on both sides, so outage and p99 may each fail 25 of 1,000 good nights. With a minimum
-// change of a tenth of the noise, the test of one night fails 19 in all, on average. The limit is the 99th percentile of
-// that count. Stretches and the nights after a false alarm get no allowance of their own.
+// change of a tenth of the noise, the test of one night fails 19 in all, on average. The limit is the 99th percentile
+// of that count. Stretches and the nights after a false alarm get no allowance of their own.
 func TestErrorRatesWithUnequalNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-real runs it")

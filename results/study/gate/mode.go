@@ -7,7 +7,8 @@ import (
 )
 
 // A baseline has a second mode if a fifth of its runs, and at least minModeRuns, are modeFactor times as bad as usual.
-// A smaller factor would take a few split votes for a mode, and let a doubled outage pass.
+// A smaller factor would take a few split votes for a mode. With 1.5, twice as many doubled outages pass after three
+// good nights: 18 of 400 in place of 9.
 const (
 	modeFactor  = 3
 	minModeRuns = 4
