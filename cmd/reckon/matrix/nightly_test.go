@@ -74,7 +74,8 @@ func TestMergeStoresANightAndWarnsWithoutRepeats(t *testing.T) {
 		if len(nights) != 1 {
 			t.Fatalf("%q: got %d nights, want 1", further, len(nights))
 		}
-		if want := "report: " + filepath.Join(history, nights[0].path, index.PageFile); !strings.Contains(printed, want) {
+		want := "report: " + filepath.Join(history, nights[0].path, index.PageFile)
+		if !strings.Contains(printed, want) {
 			t.Errorf("%q: got\n%s\nwant %s", further, printed, want)
 		}
 	}
