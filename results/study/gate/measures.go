@@ -53,7 +53,7 @@ const medianLatency = "p50"
 var reported = []string{medianLatency, "p99", measure.Errors}
 
 // medianLatencyMargin is by how many milliseconds the median latency of real runs must rise beyond the minimum change,
-// unless something names it. Other work adds a few milliseconds, whatever the links' latency; see docs/tasks/nightly.md.
+// unless something names it. Other work adds a few milliseconds, whatever the links' latency; see docs/reference/gate.md.
 const medianLatencyMargin = 5
 
 // minThroughputChange is the least change of a throughput that is gated by default. A closed loop runs as fast as the

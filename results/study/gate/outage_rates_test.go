@@ -14,7 +14,7 @@ import (
 	"github.com/reckon-bench/reckon/results/study/matrix"
 )
 
-// The benchmarks of this file measure the error rates of docs/tasks/nightly.md. Configurations affect each other only
+// The benchmarks of this file measure the error rates of docs/reference/gate.md. Configurations affect each other only
 // through the correction of their tests, so a history plays just one of them.
 
 // compareAmong compares the night. If family is not 0, it tests only the gated series, each as one of that many.

@@ -148,7 +148,7 @@ func TestEditsOfTheManualsFilesStopWithinTwoNights(t *testing.T) {
 		nights int        // of the good history
 		edits  [][]string // pairs of a text and its replacement
 	}{
-		// With three repeats, a few good nights in a hundred do not pass; see docs/tasks/nightly.md. Here the twelfth is one.
+		// With three repeats, a few good nights in a hundred do not pass; see docs/reference/gate.md. Here the twelfth is one.
 		"study": {study, 10, [][]string{
 			{"slo:", "failure-timeout: 3s, slo:"}, {"link-loss: 1", "link-loss: 8"}, {"slo:", "kill-n: 2, slo:"},
 		}},
