@@ -12,6 +12,7 @@ import (
 	"github.com/reckon-bench/reckon/results"
 	"github.com/reckon-bench/reckon/results/show/canvas"
 	"github.com/reckon-bench/reckon/results/study/compare"
+	"github.com/reckon-bench/reckon/results/study/matrix/report"
 	"github.com/reckon-bench/reckon/results/study/plotspec"
 )
 
@@ -99,8 +100,8 @@ func (s *sheet) checkReplaceable(path string) error {
 	}
 	unknown = append(unknown, captionSuffix)
 	for _, table := range slices.Sorted(maps.Keys(s.tables)) {
-		if table == plotspec.TotalsSuffix && isOwn(plotspec.TableSuffix, plotspec.IsOwnTable) {
-			continue // a matrix writes these two without a picture
+		if table == plotspec.TotalsSuffix && isOwn(table+".csv", report.IsVerificationCSV) {
+			continue // a matrix writes it without a picture
 		}
 		unknown = append(unknown, table+".csv", table+drawnSuffix+".csv")
 	}

@@ -127,6 +127,27 @@ func TestAFigureReplacesTheTableOfAMatrix(t *testing.T) {
 	writeAndExpect("a & 2 & 2 & 1 & 18 of 20")
 }
 
+// A revised matrix has moved its figure away, and has kept the table that the user changed.
+func TestAFigureIsDrawnBesideAnEditedTable(t *testing.T) {
+	t.Setenv("RECKON_TEST_FIGURES", "svg")
+	out := t.TempDir()
+	runs := workerRuns(t)
+	edited := filepath.Join(out, "verification-table.tex")
+	require.NoError(t, os.WriteFile(edited, []byte("mine"), 0o666))
+	var whole report.VerificationTable
+	whole.AddRow(nil, nil, len(runs), runs)
+	_, err := WriteVerification(whole, out, false)
+	require.NoError(t, err)
+
+	spec := specFrom(t, "--name=verification", "--panel=verification")
+	drawn, err := DrawFigures(runs, []plotspec.Spec{spec}, out)
+	require.NoError(t, err)
+	require.Equal(t, []string{filepath.Join(out, "verification.svg")}, drawn.Paths)
+	table, err := os.ReadFile(edited)
+	require.NoError(t, err)
+	require.Equal(t, "mine", string(table))
+}
+
 func TestCaptionNamesWhatDiffers(t *testing.T) {
 	wantParts(t, sheetOf(t, workerRuns(t), "ttr").caption(),
 		"trees of 40 files and 655.4 kB each.\n",

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -213,12 +214,21 @@ func (t VerificationTable) Notes() []string {
 	return notes
 }
 
+// totalsColumns follow the keys in a CSV file.
+var totalsColumns = []string{
+	"runs", "valid_runs", "counted_runs", "workers", "generated", "verify_passes_passed", "verify_passes_begun",
+	"verified_files", "verified_bytes", "damaged_files", "distinct_files", "lost_writes", "acknowledged_writes",
+}
+
+// IsVerificationCSV reports whether the file begins with the header of [VerificationTable.Records].
+func IsVerificationCSV(file []byte) bool {
+	header, _, _ := bytes.Cut(file, []byte("\n"))
+	return bytes.HasSuffix(header, []byte(strings.Join(totalsColumns, ",")))
+}
+
 // Records returns the table for a CSV file, beginning with its header. A field is empty if no run counted it.
 func (t VerificationTable) Records() [][]string {
-	records := [][]string{slices.Concat(t.Keys, []string{
-		"runs", "valid_runs", "counted_runs", "workers", "generated", "verify_passes_passed", "verify_passes_begun",
-		"verified_files", "verified_bytes", "damaged_files", "distinct_files", "lost_writes", "acknowledged_writes",
-	})}
+	records := [][]string{slices.Concat(t.Keys, totalsColumns)}
 	for _, row := range t.Rows {
 		v := row.total
 		records = append(records, slices.Concat(
