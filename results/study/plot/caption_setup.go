@@ -68,8 +68,7 @@ func (c *captioner) differingSetupLines() (lines []string) {
 			owners[item][&runs[i]] = true
 		}
 	}
-	var subjects []string
-	parts := map[string][]string{} // by subject
+	var setups []partialSetup
 	for _, item := range items {
 		if item == "" || len(owners[item]) == len(runs) || strings.HasPrefix(item, "links ") {
 			continue
@@ -78,15 +77,24 @@ func (c *captioner) differingSetupLines() (lines []string) {
 		if word := itemWords[axis]; word != "" && strings.Contains(item, word) {
 			continue
 		}
-		if parts[subject] == nil {
-			subjects = append(subjects, subject)
+		i := slices.IndexFunc(setups, func(s partialSetup) bool { return maps.Equal(s.isOwner, owners[item]) })
+		if i < 0 {
+			i = len(setups)
+			setups = append(setups, partialSetup{subject: subject, isOwner: owners[item]})
 		}
-		parts[subject] = append(parts[subject], item)
+		setups[i].items = append(setups[i].items, item)
 	}
-	for _, subject := range subjects {
-		lines = append(lines, "Setup of "+subject+": "+strings.Join(parts[subject], ", ")+".")
+	for _, s := range setups {
+		lines = append(lines, "Setup of "+s.subject+": "+strings.Join(s.items, ", ")+".")
 	}
 	return lines
+}
+
+// A partialSetup has the items that exactly the same runs have.
+type partialSetup struct {
+	subject string // other runs may have the same, such as "2 runs"
+	isOwner map[*compare.Run]bool
+	items   []string
 }
 
 // describeOwners names some of the runs by their values on one axis, which it returns, or else on two. If no such

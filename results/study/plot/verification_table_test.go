@@ -160,3 +160,11 @@ func TestCaptionNamesWhatDiffers(t *testing.T) {
 	wantParts(t, sheetOf(t, byChance, "ttr").caption(),
 		"Setup of 1 run: leader in east.\n", "Setup of 3 runs: leader in west.\n")
 }
+
+func TestCaptionKeepsEquallyManyRunsApart(t *testing.T) {
+	runs := editedRuns(t, []string{"a", "a", "b", "b"}, func(i int, s *results.Summary) {
+		s.Setup = &results.Setup{Nodes: 3, Balance: "sticky", LeaderRegion: []string{"east", "west"}[i%2]}
+	})
+	wantParts(t, sheetOf(t, runs, "ttr").caption(),
+		"Setup of 2 runs: leader in east.\n", "Setup of 2 runs: leader in west.\n")
+}
