@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -31,6 +32,10 @@ func WriteVerification(t report.VerificationTable, out string, safeCells bool) (
 	path := filepath.Join(out, plotspec.MatrixVerification)
 	if _, err := os.Lstat(path + ".svg"); err == nil || len(t.Rows) == 0 {
 		return d, nil
+	}
+	totals := path + plotspec.TotalsSuffix + ".csv"
+	if file, err := results.ReadRegular(totals); !errors.Is(err, os.ErrNotExist) && !report.IsVerificationCSV(file) {
+		return d, fmt.Errorf("plot: %s exists, and reckon did not write it; rename it", totals)
 	}
 	s := newEmptySheet(&layout{}, &group{})
 	s.verified = t

@@ -148,6 +148,24 @@ func TestAFigureIsDrawnBesideAnEditedTable(t *testing.T) {
 	require.Equal(t, "mine", string(table))
 }
 
+func TestAMatrixKeepsAUsersFileOfTotals(t *testing.T) {
+	out := t.TempDir()
+	runs := workerRuns(t)
+	var whole report.VerificationTable
+	whole.AddRow(nil, nil, len(runs), runs)
+	for range 2 { // it replaces its own
+		_, err := WriteVerification(whole, out, false)
+		require.NoError(t, err)
+	}
+	totals := filepath.Join(out, "verification-totals.csv")
+	require.NoError(t, os.WriteFile(totals, []byte("mine"), 0o666))
+	_, err := WriteVerification(whole, out, false)
+	require.ErrorContains(t, err, "reckon did not write it")
+	kept, err := os.ReadFile(totals)
+	require.NoError(t, err)
+	require.Equal(t, "mine", string(kept))
+}
+
 func TestCaptionNamesWhatDiffers(t *testing.T) {
 	wantParts(t, sheetOf(t, workerRuns(t), "ttr").caption(),
 		"trees of 40 files and 655.4 kB each.\n",
