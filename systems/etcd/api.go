@@ -74,8 +74,8 @@ func (e *etcd) maxTxnOps() int {
 	return limits[0]
 }
 
-// notifyInterval returns the longest --watch-progress-notify-interval of the nodes, or 0 if one has etcd's default. That
-// is longer than any stream of the workload.
+// notifyInterval returns the longest --watch-progress-notify-interval of the nodes, or 0 if one has etcd's default.
+// That is longer than any stream of the workload.
 func (e *etcd) notifyInterval() time.Duration {
 	const name = "watch-progress-notify-interval"
 	longest := minNotifyInterval

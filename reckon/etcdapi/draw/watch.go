@@ -74,7 +74,7 @@ func creation(w *pb.WatchCreateRequest) *pb.WatchRequest {
 	return &pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: w}}
 }
 
-// crowd returns the creations of many watches of one key. They begin in the recent past, so that they catch up together.
+// crowd returns the creations of many watches of one key. They begin in the recent past, and catch up together.
 func (s *Source) crowd() (creations []*pb.WatchRequest) {
 	key := s.key(s.rng.IntN(keyCount))
 	for range crowdSize {

@@ -49,8 +49,8 @@ func (c *checker) checkStream(x *etcdapi.Exchange, e *epoch) *violation {
 	return nil
 }
 
-// countDueProgress counts the progress notifications that the stream could expect, if it ran to its end. etcd sends none
-// for a watch that has ended, and none in an interval in which the watch got events.
+// countDueProgress counts the progress notifications that the stream could expect, if it ran to its end. etcd sends
+// none for a watch that has ended, and none in an interval in which the watch got events.
 func (s *stream) countDueProgress() {
 	if s.x.Error != "" {
 		return
