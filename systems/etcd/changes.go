@@ -4,10 +4,13 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc/codes"
+	grpcstatus "google.golang.org/grpc/status"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/check/answers"
@@ -162,7 +165,7 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 			return false, &answers.WatchError{Node: m.Name, Stalled: true, What: what}
 		case answer, ok := <-w.answers:
 			if err := answer.Err(); err != nil {
-				return false, fmt.Errorf("after revision %d: %w", w.revision, err)
+				return false, fmt.Errorf("after revision %d: %w", w.revision, restoreStatus(err))
 			}
 			if !ok {
 				return false, fmt.Errorf("after revision %d: the watch was closed", w.revision)
@@ -177,6 +180,15 @@ func (w *watch) drain(ctx context.Context, m reckon.Member, yield func(history.C
 		}
 	}
 	return true, nil
+}
+
+// restoreStatus gives the reason for which the store refused a watch a status, so that it counts as a refusal. etcd's
+// client passes that reason on as plain text. Other errors are returned as they are.
+func restoreStatus(err error) error {
+	if strings.HasPrefix(err.Error(), "mvcc: ") {
+		return grpcstatus.Error(codes.FailedPrecondition, err.Error())
+	}
+	return err
 }
 
 // advance moves the watch past the events. If one is out of order, it returns what the watch did. None of the events

@@ -80,3 +80,12 @@ func TestAWatchThatIsNeverCreatedHasStalled(t *testing.T) {
 		}
 	})
 }
+
+func TestTheReasonOfARefusedWatchIsARefusal(t *testing.T) {
+	const reason = "mvcc: watcher range is empty"
+	for text, want := range map[string]string{reason: reason, "connection reset": ""} {
+		if got := new(etcd).Refusal(restoreStatus(errors.New(text))); got != want {
+			t.Errorf("%s: got the refusal %q, want %q", text, got, want)
+		}
+	}
+}
