@@ -65,7 +65,7 @@ func TestAddingAFault(t *testing.T) {
 	}
 	run("go", "test", "-c", "-overlay", write("overlay.json", string(build)), "-o", binary, ".")
 	transcript := write("faults/testdata/stutter.txt", transcripts[0])
-	run(binary, "-test.run", "^(TestTranscripts|TestDocumentation)$", "-rewrite")
+	run(binary, "-test.run", "^(TestTranscripts|TestDocumentation)$", "-rewrite", "-update")
 	run(binary, "-test.short", "-test.skip", "^TestDefectsHaveTests$") // that one reads other packages
 	for _, name := range []string{"testdata/churn.txt", "testdata/random.txt"} {
 		if added := linesBeyond(t, filepath.Join(dir, "faults", name), name); len(added) > 0 {

@@ -73,7 +73,7 @@ func TestNewFaultNeedsNoOtherFile(t *testing.T) {
 	if out := run(written); !strings.Contains(out, "brand-new") {
 		t.Errorf("the table lacks a fault, and passes:\n%s", out)
 	}
-	if out := run(written, "-rewrite"); out != "" {
+	if out := run(written, "-rewrite", "-update"); out != "" {
 		t.Errorf("cannot be written: %s", out)
 	}
 	const others = "|TestFaultsHealThemselves|TestEveryFaultValidatesItsTarget|TestExampleTimeline"

@@ -70,8 +70,10 @@ type refusingStore struct {
 }
 
 var (
-	_ admin.System  = refusingStore{}
-	_ reckon.Hasher = refusingStore{}
+	_ admin.System     = refusingStore{}
+	_ reckon.Hasher    = refusingStore{}
+	_ admin.Compactor  = refusingStore{}
+	_ reckon.Historian = refusingStore{}
 )
 
 func (s refusingStore) Forgets() bool { return s.forgets }

@@ -70,7 +70,9 @@ func TestNumbersOfFollowersAreSimilar(t *testing.T) {
 			a := measureValue(t, n2, name)
 			b := measureValue(t, n3, name)
 			assert.Equal(t, math.IsNaN(b), math.IsNaN(a), "%s: want similar values", name)
-			assert.LessOrEqual(t, max(a, b), 2*min(a, b)+slack, "%s: want similar values", name)
+			if !math.IsNaN(a) {
+				assert.LessOrEqual(t, max(a, b), 2*min(a, b)+slack, "%s: want similar values", name)
+			}
 		}
 	})
 }

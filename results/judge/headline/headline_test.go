@@ -42,7 +42,7 @@ func TestHeadlineHasLatencyAndPasses(t *testing.T) {
 				s.Kibishii.LoadOutcomes = results.PassOutcomes{Incomplete: 4, Failed: 2, Damaged: 1}
 				s.Kibishii.Outcomes = results.PassOutcomes{Passed: 1, Incomplete: 4, Failed: 2, Damaged: 1}
 			},
-			"1 of 8 passes passed, but none during the load; longest stall 2.19 s. " + lost,
+			"1 of 8 passes passed, none during the load; longest stall 2.19 s. " + lost,
 		},
 		"passes only in the warm-up": {
 			func(s *summary) { s.Kibishii.Standstill.All = nil }, "29 passes passed. " + lost,

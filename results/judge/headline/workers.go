@@ -18,7 +18,7 @@ func passesSlot(s *results.Summary) string {
 	slot := human.OutOf(k.ByOutcome().Passed, k.ByOutcome().Total()) + " passes passed"
 	switch inLoad, inWarmup := k.LoadOutcomes, k.WarmupOutcomes; {
 	case k.ByOutcome().Passed > 0 && inLoad.Passed == 0 && inLoad.Total() > 0:
-		slot += ", but none during the load"
+		slot += ", none during the load"
 	case inWarmup.Passed > 0:
 		slot += ", " + human.Count(inWarmup.Passed) + " in the warm-up"
 	}

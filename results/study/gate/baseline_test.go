@@ -108,7 +108,7 @@ var histories = []history{
 	}},
 	{
 		"a regression that is repaired, and returns", []adjustment{{11, 15, tripleTimeout}, {18, 50, tripleTimeout}},
-		[][2]int{{11, 15}, {18, 50}}, map[int][]string{18: {outageRuns(12), "since c18"}, 60: {outageRuns(21)}},
+		[][2]int{{11, 15}, {18, 50}}, map[int][]string{18: {outageRuns(12), "since the night c18"}, 60: {outageRuns(21)}},
 	},
 	{
 		"an accepted regression, and another",
@@ -210,7 +210,7 @@ var histories = []history{
 	},
 	{
 		"a regression that comes and goes", on(tripleTimeout, 11, 13, 15, 17, 18),
-		[][2]int{{11, 11}, {13, 13}, {15, 15}, {17, 18}}, map[int][]string{18: {outageRuns(13), "since c17"}},
+		[][2]int{{11, 11}, {13, 13}, {15, 15}, {17, 18}}, map[int][]string{18: {outageRuns(13), "since the night c17"}},
 	},
 	{
 		"a history that was blinded heals",
@@ -235,7 +235,7 @@ var histories = []history{
 	},
 	{
 		"a regression on the second night", []adjustment{{1, 60, fiveRepeats}, {2, 60, tripleTimeout}},
-		[][2]int{{3, 60}}, map[int][]string{2: {"undecided: a large change"}, 3: {"5 runs: outage", "since c2"}},
+		[][2]int{{3, 60}}, map[int][]string{2: {"undecided: a large change"}, 3: {"5 runs: outage", "since the night c2"}},
 	},
 	{
 		"a result that missed a threshold is no baseline", []adjustment{{5, 10, missThreshold}}, nil,
@@ -394,7 +394,7 @@ func TestAcceptingANightAfterLaterOnesWereFlagged(t *testing.T) {
 			h := history{
 				adjust: []adjustment{{11, 60, tripleTimeout}, {25, 60, func(s *settings) { s.timeout = 6 }}},
 				fails:  [][2]int{{11, 13}, {25, 60}},
-				says:   map[int][]string{14: {outageRuns(3)}, 60: {outageRuns(14), "since c25"}},
+				says:   map[int][]string{14: {outageRuns(3)}, 60: {outageRuns(14), "since the night c25"}},
 			}
 			h.check(w, 13)
 			n := w.kept[accepted-1]
@@ -443,7 +443,7 @@ func TestShardsBesideTheirMergedMatrixDoNotCount(t *testing.T) {
 			s.repeats = 9
 			s.rates = "100, 200"
 		}}, {2, 3, tripleTimeout}},
-		fails: [][2]int{{2, 3}}, says: map[int][]string{3: {outageRuns(3), "since c2"}},
+		fails: [][2]int{{2, 3}}, says: map[int][]string{3: {outageRuns(3), "since the night c2"}},
 	}
 	h.check(w, 2)
 	for _, n := range w.kept {

@@ -226,7 +226,7 @@ func TestOutageContinuesTheHistoryOfItsPredecessors(t *testing.T) {
 		}
 		for _, st := range []story{
 			{name: "worse with the upgrade", nights: "oooow", want: "00001"},
-			{name: "worse since before it", nights: "ooooOOww", want: "00001111", says: "since c5"},
+			{name: "worse since before it", nights: "ooooOOww", want: "00001111", says: "since the night c5"},
 			{name: "accepted before it", nights: "ooooOAww", want: "00001000"},
 		} {
 			st.name, st.always, st.letters = name+": "+st.name, always, nights

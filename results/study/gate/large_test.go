@@ -64,7 +64,7 @@ func TestAMeasureStaysUndecidedUntilItRecovers(t *testing.T) {
 	t.Parallel()
 	nights := letters{'g': outagesOf(1), 'w': outagesOf(5), 'n': outagesOf(3.2), 'b': outagesOf(2.8)}
 	for _, st := range []story{
-		{name: "nearer to the red night", nights: "gwng", want: "0440", says: "it has not recovered since c2"},
+		{name: "nearer to the red night", nights: "gwng", want: "0440", says: "it has not recovered since the night c2"},
 		{name: "nearer to the baseline", nights: "gwb", want: "040"},
 		{name: "no red night", nights: "gnn", want: "000"},
 		{name: "after a good night", nights: "gwgn", want: "0400"},

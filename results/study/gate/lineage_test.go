@@ -39,11 +39,11 @@ func TestAReplacedVersionContinuesItsHistory(t *testing.T) {
 		'e': func(s *settings) { versions("x")(s); s.systems = "etcd-no-pre-vote@x" },
 	}
 	for _, st := range []story{
-		{name: "a worse version", nights: "aaaxx", want: "00011", says: "since c4"},
+		{name: "a worse version", nights: "aaaxx", want: "00011", says: "since the night c4"},
 		{name: "the built-in one is replaced", nights: "gggx", want: "0001"},
-		{name: "a good one, and then a worse one", nights: "aaabx", want: "00001", says: "since c5"},
+		{name: "a good one, and then a worse one", nights: "aaabx", want: "00001", says: "since the night c5"},
 		{name: "a rollback", nights: "aaaxax", want: "000101"},
-		{name: "the next version is no better", nights: "aaaxy", want: "00011", says: "since c4"},
+		{name: "the next version is no better", nights: "aaaxy", want: "00011", says: "since the night c4"},
 		{name: "accepted", nights: "aaaxXxy", want: "0001000"},
 		{name: "two at once", nights: "1112", want: "0000"},
 		{name: "in the order of the file", nights: "1113", want: "0001"},

@@ -48,12 +48,12 @@ func TestPanelsOfDifferentKindsShareOneLegend(t *testing.T) {
 	for _, tc := range []struct{ axes, panels, wantX, wantTables string }{
 		{
 			"--x=time --columns=rate --log-x --x-limits=0:3", "p99 goodput cdf ttr verification",
-			",time,latency,,system", "[ -cdf -measures -passes]",
+			",time,latency,,system", "[ -cdf -measures -passes -totals]",
 		},
-		{"--x=time --columns=rate", "verification p99", "system,time", "[ -passes]"},
-		{"--x=rate --color=system", "cdf p99 verification", "latency,,load", "[ -cdf -passes]"},
+		{"--x=time --columns=rate", "verification p99", "system,time", "[ -passes -totals]"},
+		{"--x=rate --color=system", "cdf p99 verification", "latency,,load", "[ -cdf -passes -totals]"},
 		{"--color=system --columns=rate", "ttr cdf", "system,latency", "[ -cdf]"},
-		{"--color=system --columns=rate", "verification", "system", "[-passes]"},
+		{"--color=system --columns=rate", "verification", "system", "[-passes -totals]"},
 	} {
 		args := strings.Fields(tc.axes)
 		for p := range strings.FieldsSeq(tc.panels) {

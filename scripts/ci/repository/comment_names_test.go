@@ -26,7 +26,8 @@ func isNoLetter(r rune) bool { return !unicode.IsLetter(r) }
 var foreignNames = strings.Fields(`
 	AlarmMember Client.KeepAlive DefaultMaxRequestBytes DefaultQuotaBytes ErrLeaderChanged ErrLeadershipLost
 	ErrNoSpace ErrStopped HealthInterval HyStart InReceives JavaScript LeaseRenew NumPy OpenType Proto.Actor SciPy
-	ShareByPhase WebSocket applyEntryNormal arXiv checkTxn defaultExpiredleaseRetryInterval defaultMaxCallSendMsgSize
+	ShareByPhase WebSocket chanBufLen
+	applyEntryNormal arXiv checkTxn defaultExpiredleaseRetryInterval defaultMaxCallSendMsgSize
 	delayMs ensureLeadership isMemberBootstrapped leaseRevokeRate linearizableReadLoop livenessProbe maxElectionMs
 	parquet.Group pdf.Draw quotaApplierV3.Put rafthttp.ConnReadTimeout startupProbe stopServers streamBufSize
 	toString unaryClientInterceptor watchBatchMaxRevs xdraw.Transformer`)
