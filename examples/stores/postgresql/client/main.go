@@ -216,7 +216,7 @@ func (ss *servers) through(ctx context.Context, target string, op program.Op) (*
 	case primary == nil:
 		return nil, program.NoEffect(errors.New("the standby receives nothing from a primary"))
 	}
-	if s, err = x.at(*primary); err != nil {
+	if s, err = ss.at(*primary); err != nil {
 		return nil, program.NoEffect(err)
 	}
 	return s.do(ctx, op)
