@@ -10,26 +10,26 @@ import (
 // application is what the probes of a user's application showed. Of several services, the worst counts.
 var application = slices.Concat(needing("the workload app", []Measure{
 	{
-		Name: "app outage", kind: kindAppOutage, anyRun: true, never: "the application did not recover",
+		Name: "app outage", kind: kindAppOutage, never: "the application did not recover",
 		Doc: "longest outage of all instances of the application together; without an outage, their longest gap",
 		of:  worstService(func(s results.AppService) float64 { return gapLength(s.Longest) }),
 
 		untilEnd: worstService(func(s results.AppService) float64 { return s.Longest.Length }),
 	},
 	{
-		Name: "instance outage", kind: kindAppOutage, anyRun: true, never: "an instance did not recover",
+		Name: "instance outage", kind: kindAppOutage, never: "an instance did not recover",
 		Doc: "longest outage of any one instance", of: worstService(longestInstanceGap(gapLength)),
 		untilEnd: worstService(longestInstanceGap(func(g results.AppGap) float64 { return g.Length })),
 	},
-	{Name: "app exits", Doc: "how often an instance exited by itself", anyRun: true, of: appExits},
+	{Name: "app exits", Doc: "how often an instance exited by itself", of: appExits},
 }), needing("the workload app with --app-leader", []Measure{
 	{
-		Name: "app no leader", Label: "app without a leader", kind: kindDuration, Quantity: "time", anyRun: true,
+		Name: "app no leader", Label: "app without a leader", kind: kindDuration, Quantity: "time",
 		Printed: "app no leader", Doc: "total time in which no instance considered itself the leader",
 		of: ofLeadership(func(l *results.AppLeadership) float64 { return l.None }), growsUntilEnd: true,
 	},
 	{
-		Name: "app two leaders", Label: "app with two leaders", kind: kindDuration, Quantity: "time", anyRun: true,
+		Name: "app two leaders", Label: "app with two leaders", kind: kindDuration, Quantity: "time",
 		Printed: "app two leaders", Doc: "total time in which two instances provably considered themselves the leader",
 		of: ofLeadership(func(l *results.AppLeadership) float64 { return l.Several }),
 	},

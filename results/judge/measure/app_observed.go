@@ -10,27 +10,27 @@ import (
 // observedApplication is what etcd showed of a user's application.
 var observedApplication = needing("the workload app", []Measure{
 	{
-		Name: "app unregistered", kind: kindDuration, Quantity: "time", anyRun: true,
+		Name: "app unregistered", kind: kindDuration, Quantity: "time",
 		never: "the application did not register again",
 		Doc:   "total time in which a leased key of the application was missing", of: ofObserved(unregisteredTime),
 		untilEnd: ofObserved(func(o *results.AppObserved) float64 { return o.Unregistered }),
 	},
 	{
-		Name: "app update delay", kind: kindDuration, Quantity: "time", anyRun: true, growsUntilEnd: true,
+		Name: "app update delay", kind: kindDuration, Quantity: "time", growsUntilEnd: true,
 		never: "the application missed a change or lost a watch",
 		Doc:   "longest time that a change in a watched range took to reach an instance", of: ofObserved(updateDelay),
 	},
 	{
 		Name: "app extra watchers", Doc: "how many more watchers it had at the end than before the first fault",
-		anyRun: true, of: ofObserved(func(o *results.AppObserved) float64 { return growth(o.Watchers) }),
+		of: ofObserved(func(o *results.AppObserved) float64 { return growth(o.Watchers) }),
 	},
 	{
 		Name: "app extra leases", Doc: "how many more leases it had at the end than before the first fault",
-		anyRun: true, of: ofObserved(func(o *results.AppObserved) float64 { return growth(o.Leases) }),
+		of: ofObserved(func(o *results.AppObserved) float64 { return growth(o.Leases) }),
 	},
 	{
 		Name: "app peak requests", Doc: "its highest number of requests a second, over five seconds",
-		anyRun: true, of: ofObserved(peakRequests),
+		of: ofObserved(peakRequests),
 	},
 })
 

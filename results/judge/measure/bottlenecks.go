@@ -16,7 +16,7 @@ func linksAlone() (all []Measure) {
 			Name: linksAloneName + name, Label: "links alone" + label, kind: kindLinksAlone,
 			Printed: linksAloneName + name,
 			Doc:     "median latency of the protocol's round trips alone" + label,
-			Control: ops.phase.index == 0, anyRun: !ops.phase.needsFault(), selects: &ops,
+			Control: ops.phase.index == 0, needsFault: ops.phase.needsFault(), selects: &ops,
 			of: func(o Outcome) (float64, int) { return ops.linksAlone(o), 0 },
 		})
 	}
@@ -52,7 +52,7 @@ func excess() (all []Measure) {
 			Name: "excess" + p.name, Label: "time beyond the network" + p.label, kind: kindLatency,
 			Printed: "excess p50" + p.name,
 			Doc:     "median time that writes took beyond the network" + p.label,
-			Control: p.index == 0, anyRun: !p.needsFault(), ofAnswered: &opSet{phase: p},
+			Control: p.index == 0, needsFault: p.needsFault(), ofAnswered: &opSet{phase: p},
 			of: func(o Outcome) (float64, int) { return orNaN(in(p, o.Excess)), 0 },
 		})
 	}
@@ -62,7 +62,7 @@ func excess() (all []Measure) {
 // bottlenecks is how close links and disks were to their limits.
 var bottlenecks = []Measure{
 	{
-		Name: "busiest link", kind: kindUtilization, Quantity: "share of the rate", anyRun: true,
+		Name: "busiest link", kind: kindUtilization, Quantity: "share of the rate",
 		needs: "a link with a rate limit",
 		Doc:   "largest share of its rate limit that a path or host used, in its worst phase",
 		of: func(o Outcome) (float64, int) {
@@ -70,7 +70,7 @@ var bottlenecks = []Measure{
 		},
 	},
 	{
-		Name: "tcp backlog", Label: "TCP backlog", kind: kindSize, anyRun: true,
+		Name: "tcp backlog", Label: "TCP backlog", kind: kindSize,
 		needs: "emulated links, and a kernel with sock_diag",
 		Doc:   "median of the unsent bytes in the sockets of the worst path, in its worst phase",
 		of: func(o Outcome) (float64, int) {
@@ -78,7 +78,7 @@ var bottlenecks = []Measure{
 		},
 	},
 	{
-		Name: "slowest disk", Label: "fsync latency of the slowest disk", kind: kindLatency, anyRun: true,
+		Name: "slowest disk", Label: "fsync latency of the slowest disk", kind: kindLatency,
 		Printed: "slowest disk", needs: "nodes that report their fsyncs, as etcd's do",
 		Doc: "usual fsync latency of the slowest node, in its worst phase",
 		of: func(o Outcome) (float64, int) {

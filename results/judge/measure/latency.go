@@ -102,7 +102,7 @@ func latencies() (all []Measure) {
 		for _, s := range statistics {
 			m := Measure{
 				Name: s.name + p.name, Label: s.short + " latency" + p.label, kind: kindLatency,
-				Control: p.index == 0, Compared: s.compared && p.name != "", anyRun: !s.compared && !p.needsFault(),
+				Control: p.index == 0, Compared: s.compared && p.name != "", needsFault: p.needsFault(),
 				ops: ops, ofAnswered: ops, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
 				of: s.inPhase(p), ofAll: s.ofAll,
 			}
@@ -118,7 +118,7 @@ func latencies() (all []Measure) {
 		for _, s := range statistics {
 			all = append(all, Measure{
 				Name: s.name + " of " + kind + "s", Short: s.short + " " + kind + "s", Label: s.short + " " + kind + " latency",
-				Printed: "latency " + s.short + " " + kind + "s", kind: kindLatency, anyRun: true,
+				Printed: "latency " + s.short + " " + kind + "s", kind: kindLatency,
 				of: s.ofKind(kind), ofAll: s.ofAll,
 				ops: ops, ofAnswered: ops, OmitsUnanswered: true, tail: s.tail, isQuantile: s.ofAll != nil,
 			})

@@ -9,25 +9,25 @@ import (
 // nodes is what the nodes of the store used.
 var nodes = needing("real nodes that report this metric, as etcd's do", []Measure{
 	{
-		Name: "peak memory", kind: kindSize, Doc: "the largest resident memory of any node", anyRun: true,
+		Name: "peak memory", kind: kindSize, Doc: "the largest resident memory of any node",
 		of: resource(1e6, func(r *results.Resources) *float64 { return r.PeakMemory }),
 	},
 	{
 		Name: "cpu time", Label: "CPU time", kind: kindDuration,
-		Doc: "CPU time of all nodes together during the load", anyRun: true,
-		of: resource(1, func(r *results.Resources) *float64 { return r.CPUTime }),
+		Doc: "CPU time of all nodes together during the load",
+		of:  resource(1, func(r *results.Resources) *float64 { return r.CPUTime }),
 	},
 	{
-		Name: "database size", kind: kindSize, Doc: "the largest database of any node", anyRun: true,
+		Name: "database size", kind: kindSize, Doc: "the largest database of any node",
 		of: resource(1e6, func(r *results.Resources) *float64 { return r.Database }),
 	},
 	{
-		Name: "fsync p99", Label: "p99 fsync latency", kind: kindLatency, anyRun: true,
+		Name: "fsync p99", Label: "p99 fsync latency", kind: kindLatency,
 		Printed: "fsync p99", Doc: "p99 fsync latency of the slowest node's log during the load",
 		of: resource(1, func(r *results.Resources) *float64 { return r.FsyncP99 }),
 	},
 	{
-		Name: "late heartbeats", kind: kindTimeoutCount, anyRun: true,
+		Name: "late heartbeats", kind: kindTimeoutCount,
 		Doc: "how often etcd warned during the load that its leader failed to send out a heartbeat on time",
 		of:  resource(1, func(r *results.Resources) *float64 { return r.LateHeartbeats }),
 	},
@@ -46,16 +46,16 @@ func resource(unit float64, of func(*results.Resources) *float64) func(Outcome) 
 // kubernetes is what a Kubernetes control plane went through.
 var kubernetes = needing("the workload control-plane", []Measure{
 	{
-		Name: "kubernetes restarts", Short: "restarts", Label: "control plane restarts", anyRun: true,
+		Name: "kubernetes restarts", Short: "restarts", Label: "control plane restarts",
 		Printed: "restarts", Doc: "how often a component of the control plane exited by itself",
 		of: ofKubernetes(func(k *results.Kubernetes) int { return len(k.Restarts) }),
 	},
 	{
-		Name: "notready nodes", Label: "NotReady nodes", Doc: "nodes that were NotReady at some time", anyRun: true,
+		Name: "notready nodes", Label: "NotReady nodes", Doc: "nodes that were NotReady at some time",
 		kind: kindTimeoutCount, of: ofKubernetes(notReadyNodes),
 	},
 	{
-		Name: "evictions", Doc: "pods that were evicted from unreachable nodes", anyRun: true,
+		Name: "evictions", Doc: "pods that were evicted from unreachable nodes",
 		kind: kindTimeoutCount, of: ofKubernetes(func(k *results.Kubernetes) int { return len(k.Evicted) }),
 	},
 })

@@ -7,7 +7,7 @@ const ProcedureTime = "procedure time"
 
 // procedures is how long the faults took that are an operator's procedure.
 var procedures = []Measure{{
-	Name: ProcedureTime, kind: kindDuration, of: procedureTime,
+	Name: ProcedureTime, kind: kindDuration, of: procedureTime, needsFault: true,
 	Doc: "longest time from the first action of a backup, replacement, defragmentation or reconfiguration to its " +
 		"completion, without planned waits",
 	needs: "the fault backup, replace-member, add-learner, defrag or reconfigure", never: "it was not completed",

@@ -13,17 +13,18 @@ func rates() []Measure {
 		throughputs = append(throughputs, Measure{
 			Name: "throughput" + p.name, Label: "throughput" + p.label, kind: kindThroughput,
 			Doc:    "acknowledged operations per second" + p.label + ", also those that missed the SLO",
-			Higher: true, Compared: p == wholeLoad, Control: p.index == 0, selects: ops, of: throughput(p),
+			Higher: true, Compared: p == wholeLoad, Control: p.index == 0, needsFault: p.needsFault(),
+			selects: ops, of: throughput(p),
 		})
 		goodputs = append(goodputs, Measure{
 			Name: "goodput" + p.name, Label: "goodput" + p.label, kind: kindThroughput,
 			Doc:    "operations per second" + p.label + " that were acknowledged within the SLO",
-			Higher: true, ByLimit: true, Control: p.index == 0, anyRun: !p.needsFault(), selects: ops, of: goodput(p),
+			Higher: true, ByLimit: true, Control: p.index == 0, needsFault: p.needsFault(), selects: ops, of: goodput(p),
 		})
 		errors = append(errors, Measure{
 			Name: Errors + p.name, Label: Unanswered + p.label, kind: kindShare, LeastChange: leastShareChange,
 			Doc:     "unanswered operations" + p.label,
-			Control: p.index == 0, anyRun: !p.needsFault(), selects: ops, of: errorPercent(p),
+			Control: p.index == 0, needsFault: p.needsFault(), selects: ops, of: errorPercent(p),
 		})
 	}
 	return slices.Concat(throughputs, goodputs, errors)

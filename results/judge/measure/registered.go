@@ -71,7 +71,7 @@ func checkNameIsFree(m Measure, others []Measure) error {
 func workloadRow(m results.WorkloadMeasure) Measure {
 	row := Measure{
 		Name: m.Name, Doc: m.Doc, Higher: m.Higher, workload: m.Workload,
-		needs: "the workload " + m.Workload, anyRun: true, never: "unbounded",
+		needs: "the workload " + m.Workload, never: "unbounded",
 		ofAnswered: &opSet{phase: wholeLoad}, // nothing says that the user's function counts unanswered operations
 	}
 	if m.Unit == "ms" {

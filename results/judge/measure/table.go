@@ -55,7 +55,8 @@ var outages = []Measure{
 	{
 		// A value per run, not per fault: the faults of one run share its cluster and its machine.
 		Name: TimeToRecover, Short: "ttr", kind: kindOutage, Compared: true, of: slowest, growsUntilEnd: true,
-		Doc: "time to recover: from a fault to the end of its outage of all clients; the slowest of the run",
+		Doc:        "time to recover: from a fault to the end of its outage of all clients; the slowest of the run",
+		needsFault: true,
 	},
 	{
 		Name: Unavailability, Short: OutageOfAll, kind: kindOutage, Compared: true,
@@ -90,13 +91,13 @@ var outages = []Measure{
 		ofLoadPart: true, growsUntilEnd: true,
 	},
 	{
-		Name: AfterHeal, Short: "after heal", kind: kindRecovery, Compared: true, of: afterHeal,
+		Name: AfterHeal, Short: "after heal", kind: kindRecovery, Compared: true, of: afterHeal, needsFault: true,
 		Doc: "time from the end of a fault to the end of its outage of all clients, if that lasted longer",
 	},
 	{
 		Name: rejoin, Label: "time to rejoin", Printed: rejoin, kind: kindRecovery, of: rejoinTime, ofWorstPart: true,
 		Doc:   "time from a heal until a node that was out of service serves steadily; the slowest of the run",
-		needs: "a fault that puts a node out of service", never: "a node did not serve again",
+		needs: "a fault that puts a node out of service", never: "a node did not serve again", needsFault: true,
 		untilEnd: func(o Outcome) (float64, int) { return o.Rejoin.Took, 0 },
 	},
 }
@@ -110,24 +111,25 @@ func withinSLO() []Measure {
 	all := []Measure{{
 		Name: Degraded, Label: "time degraded", kind: kindDegraded, Compared: true, ByLimit: true,
 		Doc: "how long the share of operations within SLO stayed below its level before the fault",
-		of:  timeDegraded, Printed: "degraded", growsUntilEnd: true,
+		of:  timeDegraded, Printed: "degraded", growsUntilEnd: true, needsFault: true,
 	}}
 	for _, p := range phases {
 		all = append(all, Measure{
 			Name: "good operations" + p.name, Short: "good" + p.name, Label: "within SLO" + p.label, kind: kindShare,
 			Doc: "operations within the SLO" + p.label, Higher: true, ByLimit: true,
-			Control: p.index == 0, Compared: p.index == 1, selects: &opSet{phase: p}, of: shareWithinSLO(p),
+			Control: p.index == 0, Compared: p.index == 1, needsFault: p.needsFault(),
+			selects: &opSet{phase: p}, of: shareWithinSLO(p),
 		})
 	}
 	for _, p := range phases {
 		all = append(all, Measure{
 			Name: MissedSLO + p.name, Label: missedSLOLabel + p.label, kind: kindShare, LeastChange: leastShareChange,
 			Doc: "operations" + p.label + " that were unanswered or slower than the SLO", ByLimit: true,
-			Control: p.index == 0, selects: &opSet{phase: p}, of: missedSLO(p),
+			Control: p.index == 0, needsFault: p.needsFault(), selects: &opSet{phase: p}, of: missedSLO(p),
 		})
 	}
 	return append(all, Measure{
-		Name: SLO, Label: "SLO", kind: kindLatency, ByLimit: true, anyRun: true,
+		Name: SLO, Label: "SLO", kind: kindLatency, ByLimit: true,
 		Doc: "the latency limit by which the run's operations were judged",
 		of: func(o Outcome) (float64, int) {
 			if o.Degradation == nil {
@@ -158,7 +160,7 @@ var operations = []Measure{
 	}},
 	{
 		Name: "ended leases", Printed: "lost leases", Doc: "leases that expired while their clients renewed them",
-		anyRun: true, needs: "the workload lease",
+		needs: "the workload lease",
 		of: func(o Outcome) (float64, int) {
 			if o.Leases == nil || o.Ops.Offered == 0 {
 				return math.NaN(), 0
@@ -167,7 +169,7 @@ var operations = []Measure{
 		},
 	},
 	{
-		Name: "lapsed leases", kind: kindTimeoutCount, anyRun: true, needs: "the workload lease",
+		Name: "lapsed leases", kind: kindTimeoutCount, needs: "the workload lease",
 		Doc: "further leases, which expired after their last keep-alives got no answer",
 		of: func(o Outcome) (float64, int) {
 			if o.Leases == nil || o.Leases.Lapsed == nil || o.Ops.Offered == 0 {
@@ -180,7 +182,7 @@ var operations = []Measure{
 
 // network is what the emulated links did.
 var network = []Measure{{
-	Name: "queue drops", Doc: "packets that were dropped because the queue for a rate was full", anyRun: true,
+	Name: "queue drops", Doc: "packets that were dropped because the queue for a rate was full",
 	of: func(o Outcome) (float64, int) { return orNaN(o.QueueDrops), 0 },
 }}
 

@@ -19,7 +19,7 @@ func byPhase(m Measure, total func(Outcome, phase) float64) (all []Measure) {
 		row.Label = m.Name + p.label
 		row.within = &p
 		row.Control = p.index == 0
-		row.anyRun = !p.needsFault()
+		row.needsFault = p.needsFault()
 		if p != wholeLoad {
 			row.Doc = ""
 			row.Compared = false
@@ -46,10 +46,10 @@ func leaderChanges() []Measure {
 	m := Measure{Name: LeaderChanges, kind: kindTimeoutCount, Quantity: LeaderChanges, Compared: true}
 	return append(byPhase(m, countLeaderChanges), Measure{
 		Name: "election rounds", Short: "elections", kind: kindTimeoutCount, Quantity: LeaderChanges,
-		Doc:    "Raft terms that began, also those that nobody won; a failed pre-vote begins none",
-		needs:  "a store with terms, and a leader at the start and at the end",
-		anyRun: true, needsLeader: true,
-		of: func(o Outcome) (float64, int) { return countTerms(o.Leaderships), 0 },
+		Doc:         "Raft terms that began, also those that nobody won; a failed pre-vote begins none",
+		needs:       "a store with terms, and a leader at the start and at the end",
+		needsLeader: true,
+		of:          func(o Outcome) (float64, int) { return countTerms(o.Leaderships), 0 },
 	})
 }
 

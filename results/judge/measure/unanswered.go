@@ -177,7 +177,7 @@ func latenciesOfAll() (all []Measure) {
 					Name: s.short + " all" + suffix, Label: s.short + " of all " + label, kind: kindLatency,
 					Printed: s.short + " all" + suffix,
 					Doc:     s.short + " latency of all " + label + "; unanswered ones rank above the rest",
-					Control: ops.phase.index == 0, anyRun: !ops.phase.needsFault(),
+					Control: ops.phase.index == 0, needsFault: ops.phase.needsFault(),
 					ops: &ops, tail: s.tail, isQuantile: true, of: s.withUnanswered(ops),
 				})
 			}

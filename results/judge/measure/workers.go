@@ -10,33 +10,33 @@ import (
 func workers() []Measure {
 	all := []Measure{
 		{
-			Name: PassedPasses, Printed: "passes passed", kind: kindTimeoutCount, Higher: true, anyRun: true,
+			Name: PassedPasses, Printed: "passes passed", kind: kindTimeoutCount, Higher: true,
 			Doc: "passes that every worker completed without damage",
 			of:  ofPasses(func(k *results.Kibishii) float64 { return float64(k.ByOutcome().Passed) }),
 		},
 		{
-			Name: "failed passes", Doc: "passes in which a worker had an error or lost its lease", anyRun: true,
+			Name: "failed passes", Doc: "passes in which a worker had an error or lost its lease",
 			of:        ofPasses(func(k *results.Kibishii) float64 { return float64(k.ByOutcome().Failed) }),
 			undecided: unfinishedPasses, growsUntilEnd: true,
 		},
 		{
-			Name: "incomplete passes", kind: kindTimeoutCount, anyRun: true,
+			Name: "incomplete passes", kind: kindTimeoutCount,
 			Doc: "passes in which a worker was absent or behind, or that needed the heal after the load",
 			of:  ofPasses(func(k *results.Kibishii) float64 { return float64(k.ByOutcome().Incomplete) }),
 		},
 		{
-			Name: "damaged passes", Doc: "passes that found damage", anyRun: true, of: ofPasses(damagedPasses),
+			Name: "damaged passes", Doc: "passes that found damage", of: ofPasses(damagedPasses),
 		},
 		{
-			Name: "damaged files", Doc: "files that a pass found missing, corrupted or extra", anyRun: true,
+			Name: "damaged files", Doc: "files that a pass found missing, corrupted or extra",
 			of: ofPasses(damagedFiles),
 		},
 		{
-			Name: "verify passes", kind: kindTimeoutCount, Higher: true, anyRun: true,
+			Name: "verify passes", kind: kindTimeoutCount, Higher: true,
 			Doc: "verify passes in which every worker found its tree intact", of: ofPasses(verifyPasses),
 		},
 		{
-			Name: "verified files", kind: kindTimeoutCount, Higher: true, anyRun: true,
+			Name: "verified files", kind: kindTimeoutCount, Higher: true,
 			Doc: "files of the trees that were found intact, counted in each verify pass",
 			of:  ofPasses(func(k *results.Kibishii) float64 { return float64(k.Files) }),
 		},
@@ -44,17 +44,17 @@ func workers() []Measure {
 	for _, p := range phases {
 		all = append(all, Measure{
 			Name: "pass time" + p.name, Label: "median pass time" + p.label, kind: kindDuration, Quantity: "pass time",
-			Control: p.index == 0, anyRun: !p.needsFault(), never: "no pass succeeded", growsUntilEnd: p.index != 0,
+			Control: p.index == 0, needsFault: p.needsFault(), never: "no pass succeeded", growsUntilEnd: p.index != 0,
 			of: ofPasses(func(k *results.Kibishii) float64 { return passTime(k, p) }),
 		})
 	}
 	all = append(all, Measure{
-		Name: Stall, Short: "stall", kind: kindDuration, anyRun: true, growsUntilEnd: true,
+		Name: Stall, Short: "stall", kind: kindDuration, growsUntilEnd: true,
 		Doc:         "the longest time in which a pass made no progress",
 		LeastChange: 2000, // a busy machine stalls the workers too
 		of:          ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Standstill.All) }),
 	}, Measure{
-		Name: "longest pass", kind: kindDuration, anyRun: true, growsUntilEnd: true,
+		Name: "longest pass", kind: kindDuration, growsUntilEnd: true,
 		Doc: "the longest time from the call of a pass to its result, of any outcome",
 		of:  ofPasses(func(k *results.Kibishii) float64 { return orNaN(k.Longest.All) }),
 	})
