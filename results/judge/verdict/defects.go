@@ -151,15 +151,12 @@ func (r reading) clockDefects() []defect {
 	return nil
 }
 
-// processExited reports whether one of the store's processes exited by itself, which cuts a run short.
-func (r reading) processExited() bool {
-	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Ended })
+func (r reading) hasEvent(kind history.EventKind) bool {
+	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == kind })
 }
 
-// endedByInvariant reports whether the simulator ended the run at a violated invariant.
-func (r reading) endedByInvariant() bool {
-	return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == history.Violated })
-}
+// processExited reports whether one of the store's processes exited by itself, which cuts a run short.
+func (r reading) processExited() bool { return r.hasEvent(history.Ended) }
 
 // injectionDefects returns a defect for each fault that was not injected, verified and healed as planned. Once the
 // store has refused a step, the rest of the plan cannot be expected to work.
@@ -178,7 +175,7 @@ func (r reading) injectionDefects(s *results.Summary) []defect {
 			d = append(d, defect{why: name + " failed: " + k.Missed, unhealed: k.InEffect != nil})
 		case k.Marked: // only the user can observe a marked fault
 		case endedEarly: // which explains the cases below
-		case k.InEffect == nil && r.endedByInvariant():
+		case k.InEffect == nil && r.hasEvent(history.Violated):
 			d = append(d, defect{why: name + " was never injected, because a violated invariant ended the run"})
 		case k.InEffect == nil:
 			d = append(d, defect{why: name + " was never injected, and the record does not say why"})
@@ -312,11 +309,8 @@ func formatSeconds(s float64) string { return strconv.FormatFloat(s, 'f', -1, 32
 // wasInterrupted reports whether the run was cut short: it says so itself, or its record ends before
 // the run did.
 func (r reading) wasInterrupted() bool {
-	has := func(k history.EventKind) bool {
-		return slices.ContainsFunc(r.H.Events, func(e history.Event) bool { return e.Kind == k })
-	}
 	_, done := r.H.PhaseStart(history.PhaseDone)
-	return has(history.Interrupted) || (!done && !has(history.Inconclusive))
+	return r.hasEvent(history.Interrupted) || (!done && !r.hasEvent(history.Inconclusive))
 }
 
 // LacksDriverReport reports whether a load driver ended without reporting what it sent. Its last operations may then

@@ -29,7 +29,7 @@ func setupRows(r run) []Row {
 			load += " on average"
 		}
 	}
-	details := slices.Concat(clusterItems(*s, r.Args), []string{load}, clientItems(*s))
+	details := slices.Concat(ItemTexts(clusterItems(*s, r.Args)), []string{load}, ItemTexts(clientItems(*s)))
 	lasted := EarlyEnd(*r.Summary)
 	if lasted != "" {
 		details = append(details, "duration "+lasted)
@@ -45,31 +45,63 @@ func setupRows(r run) []Row {
 	return []Row{{Label: "setup", Detail: joinDetails(details...)}}
 }
 
+// A SetupItem is one part of the row setup.
+type SetupItem struct {
+	Text string
+	// Repeats names the flag or the argument whose value the text only repeats; "" if it says more.
+	Repeats string
+	// IsDelay is true for the links' delays.
+	IsDelay bool
+}
+
 // SetupItems returns the items of the row setup, apart from the load and from Setup.Flags.
-func SetupItems(s results.Setup, system string) []string {
+func SetupItems(s results.Setup, system string) []SetupItem {
 	items := slices.Concat(clusterItems(s, []string{system}), clientItems(s))
-	return slices.DeleteFunc(items, func(item string) bool { return item == "" || s.Nodes == 0 })
+	return slices.DeleteFunc(items, func(item SetupItem) bool { return item.Text == "" || s.Nodes == 0 })
+}
+
+// ItemTexts returns the text of each item.
+func ItemTexts(items []SetupItem) (texts []string) {
+	for _, item := range items {
+		texts = append(texts, item.Text)
+	}
+	return texts
 }
 
 // clusterItems describes the nodes and their links. Some items may be empty.
-func clusterItems(s results.Setup, arguments []string) []string {
-	var links string
-	if s.LinkLatency != nil {
-		links = "links " + LengthRange(*s.LinkLatency) + " one way"
+func clusterItems(s results.Setup, arguments []string) []SetupItem {
+	items := []SetupItem{
+		{Text: systemName(s, arguments)},
+		{Text: human.CountOf(s.Nodes, "node"), Repeats: "number-nodes"},
 	}
-	return append([]string{systemName(s, arguments), human.CountOf(s.Nodes, "node"), links}, changedSettings(s)...)
+	if s.LinkLatency != nil {
+		items = append(items, SetupItem{Text: "links " + LengthRange(*s.LinkLatency) + " one way", IsDelay: true})
+	}
+	return slices.Concat(items, impairmentItems(s), changedSettings(s))
+}
+
+func impairmentItems(s results.Setup) (items []SetupItem) {
+	if s.LinkJitter > 0 {
+		items = append(items, SetupItem{Text: "jitter " + human.Length(s.LinkJitter), Repeats: "link-jitter"})
+	}
+	// A summary stores the others as one text, in which each begins with the last word of its flag.
+	for text := range strings.SplitSeq(s.Impairments, ", ") {
+		name, _, _ := strings.Cut(text, " ")
+		items = append(items, SetupItem{Text: text, Repeats: "link-" + name})
+	}
+	return items
 }
 
 // clientItems names what makes some latencies longer than a reader would expect.
-func clientItems(s results.Setup) (items []string) {
+func clientItems(s results.Setup) (items []SetupItem) {
 	if s.LeaderRegion != "" {
-		items = append(items, "leader in "+s.LeaderRegion)
+		items = append(items, SetupItem{Text: "leader in " + s.LeaderRegion})
 		if s.Balance == "" { // the leader's own region then has the worst median
-			items = append(items, "clients use all nodes")
+			items = append(items, SetupItem{Text: "clients use all nodes"})
 		}
 	}
 	if s.LockPause > 0 {
-		items = append(items, "some lock holders pause for "+human.Length(s.LockPause))
+		items = append(items, SetupItem{Text: "some lock holders pause for " + human.Length(s.LockPause)})
 	}
 	return items
 }
@@ -77,11 +109,8 @@ func clientItems(s results.Setup) (items []string) {
 // defaultElectionMillis is the default of --failure-timeout.
 const defaultElectionMillis = 1000
 
-func changedSettings(s results.Setup) []string {
-	var jitter, election, preVote, tls, auth, clients, payload, disks string
-	if s.LinkJitter > 0 {
-		jitter = "jitter " + human.Length(s.LinkJitter)
-	}
+func changedSettings(s results.Setup) []SetupItem {
+	var election, preVote, tls, auth, clients, payload, disks string
 	if s.ElectionTimeout > 0 && s.ElectionTimeout != defaultElectionMillis {
 		election = "election timeout " + human.Length(s.ElectionTimeout)
 	}
@@ -110,8 +139,15 @@ func changedSettings(s results.Setup) []string {
 	if s.Disk != "" && s.Disk != string(reckon.DiskDir) && !isFlag {
 		disks = "disk " + s.Disk
 	}
-	links := strings.Split(s.Impairments, ", ")
-	return slices.Concat([]string{jitter}, links, []string{election, preVote, tls, auth, clients, payload, disks})
+	return []SetupItem{
+		{Text: election, Repeats: "failure-timeout"},
+		{Text: preVote, Repeats: "system"},
+		{Text: tls},
+		{Text: auth},
+		{Text: clients},
+		{Text: payload, Repeats: "payload-size"},
+		{Text: disks},
+	}
 }
 
 // systemName returns the system's own name for its version, or else the system argument.

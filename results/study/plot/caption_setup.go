@@ -13,54 +13,55 @@ import (
 )
 
 // setupItems returns the parts of the scorecard's setup, and those that describe the run's workers.
-func setupItems(r compare.Run) []string {
+func setupItems(r compare.Run) []scorecard.SetupItem {
 	items := scorecard.SetupItems(r.Setup(), r.Axes["system"])
+	for _, text := range workerTexts(r) {
+		items = append(items, scorecard.SetupItem{Text: text})
+	}
+	return items
+}
+
+func workerTexts(r compare.Run) []string {
 	k := r.Kibishii
 	if k == nil || k.Workers == 0 {
-		return items
+		return nil
 	}
-	items = append(items, human.CountOf(k.Workers, "worker"))
+	texts := []string{human.CountOf(k.Workers, "worker")}
 	if t := k.Trees; t != nil {
 		files := rangeText([]int64{t.MinFiles, t.MaxFiles}, human.Count)
 		size := rangeText([]float64{float64(t.MinBytes), float64(t.MaxBytes)}, human.Size)
-		items = append(items, "trees of "+files+" files and "+size+" each")
+		texts = append(texts, "trees of "+files+" files and "+size+" each")
 	}
 	if k.Once {
-		return append(items, "generated once before the load")
+		return append(texts, "generated once before the load")
 	}
-	return append(items, "generated before each verify pass")
+	return append(texts, "generated before each verify pass")
 }
 
 // setupText returns the items of the setup that all runs have in common, or "" if there are none.
 func (c *captioner) setupText() string {
-	var common []string
+	var common []scorecard.SetupItem
 	for i, r := range c.group.runs {
-		parts := setupItems(r)
+		items := setupItems(r)
 		if i == 0 {
-			common = slices.Clone(parts)
+			common = slices.Clone(items)
 		}
-		common = slices.DeleteFunc(common, func(part string) bool { return !slices.Contains(parts, part) })
+		common = slices.DeleteFunc(common, func(item scorecard.SetupItem) bool { return !slices.Contains(items, item) })
 	}
 	if len(common) == 0 {
 		return ""
 	}
-	return "Setup: " + strings.Join(common, ", ") + "."
-}
-
-// itemWords has, for some axes, a part of the item that only repeats the value on that axis.
-var itemWords = map[string]string{
-	"link-loss": "loss ", "link-jitter": "jitter ", "link-rate": "rate ", "number-nodes": " node",
-	"failure-timeout": "election timeout ", "payload-size": "payload ", "system": "no pre-vote",
+	return "Setup: " + strings.Join(scorecard.ItemTexts(common), ", ") + "."
 }
 
 // differingSetupLines names the items of the setup that only some runs have: "Setup of wan: 3 clients, 3 workers."
 // linksText has the links' delays.
 func (c *captioner) differingSetupLines() (lines []string) {
 	runs := compare.WholeRuns(c.group.runs)
-	var items []string
-	owners := map[string]map[*compare.Run]bool{} // by item
+	var items []scorecard.SetupItem
+	owners := map[scorecard.SetupItem]map[*compare.Run]bool{}
 	for i, r := range runs {
-		for _, item := range append([]string{clientsText(r)}, setupItems(r)...) {
+		for _, item := range append([]scorecard.SetupItem{{Text: clientsText(r)}}, setupItems(r)...) {
 			if owners[item] == nil {
 				owners[item] = map[*compare.Run]bool{}
 				items = append(items, item)
@@ -70,11 +71,11 @@ func (c *captioner) differingSetupLines() (lines []string) {
 	}
 	var setups []partialSetup
 	for _, item := range items {
-		if item == "" || len(owners[item]) == len(runs) || strings.HasPrefix(item, "links ") {
+		if item.Text == "" || item.IsDelay || len(owners[item]) == len(runs) {
 			continue
 		}
 		axis, subject := c.describeOwners(runs, owners[item])
-		if word := itemWords[axis]; word != "" && strings.Contains(item, word) {
+		if axis != "" && axis == item.Repeats {
 			continue
 		}
 		i := slices.IndexFunc(setups, func(s partialSetup) bool { return maps.Equal(s.isOwner, owners[item]) })
@@ -82,7 +83,7 @@ func (c *captioner) differingSetupLines() (lines []string) {
 			i = len(setups)
 			setups = append(setups, partialSetup{subject: subject, isOwner: owners[item]})
 		}
-		setups[i].items = append(setups[i].items, item)
+		setups[i].items = append(setups[i].items, item.Text)
 	}
 	for _, s := range setups {
 		lines = append(lines, "Setup of "+s.subject+": "+strings.Join(s.items, ", ")+".")

@@ -102,8 +102,8 @@ const (
 	generatedBothWays   = "both"
 )
 
-// generated says how the row's trees were generated. It returns "" if no run has counts.
-func (row VerificationRow) generated() string {
+// generationText says how the row's trees were generated. It returns "" if no run has counts.
+func (row VerificationRow) generationText() string {
 	switch {
 	case len(row.workers) == 0:
 		return ""
@@ -142,7 +142,7 @@ func (t VerificationTable) hasRow(is func(VerificationRow) bool) bool {
 
 func (t VerificationTable) hasTrees(generated string) bool {
 	return t.hasRow(func(r VerificationRow) bool {
-		return r.generated() == generated || r.generated() == generatedBothWays
+		return r.generationText() == generated || r.generationText() == generatedBothWays
 	})
 }
 
@@ -185,7 +185,7 @@ func (t VerificationTable) Cells(row VerificationRow) []string {
 	}
 	all := slices.Concat([]string{runs, human.Count(row.valid)}, counts, []string{lost})
 	if t.hasBothKinds() {
-		all = append(all, row.generated())
+		all = append(all, row.generationText())
 	}
 	return all
 }
@@ -233,7 +233,7 @@ func (t VerificationTable) Records() [][]string {
 		v := row.total
 		records = append(records, slices.Concat(
 			row.values, fieldsIf(true, row.runs, row.valid, len(row.workers)),
-			[]string{row.workersText(), row.generated()},
+			[]string{row.workersText(), row.generationText()},
 			fieldsIf(len(row.workers) > 0, v.Passed, v.Begun, v.Files, v.Bytes, v.Damaged, v.Distinct),
 			fieldsIf(row.tracked > 0, row.lost.N, row.lost.Of),
 		))
