@@ -129,7 +129,8 @@ func readLines(text io.Reader, begin func(Config), add func(Input)) error {
 			previous = line.Stored.restore(previous)
 			line.Snapshot = previous
 		}
-		if add(line.Input); line.Kind == WaitEnded {
+		add(line.Input)
+		if line.Kind == WaitEnded {
 			_, err := io.Copy(io.Discard, lines) // gzip verifies its checksum at the end
 			return err
 		}

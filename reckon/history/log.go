@@ -293,7 +293,8 @@ func (h *History) In(stage Stage) iter.Seq2[int, *Op] {
 			if r.Stage != stage {
 				continue
 			}
-			if h.Log.read(i, &o); !yield(i, &o) {
+			h.Log.read(i, &o)
+			if !yield(i, &o) {
 				return
 			}
 		}

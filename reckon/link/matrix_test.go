@@ -17,7 +17,8 @@ func TestHostOrder(t *testing.T) {
 	want := []string{"9", "10", "c2", "n", "n0", "n8", "n9", "n10", "n19", "n20", "n100"}
 	got := slices.Clone(want)
 	slices.Reverse(got)
-	if slices.SortFunc(got, CompareHosts); !slices.Equal(got, want) {
+	slices.SortFunc(got, CompareHosts)
+	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

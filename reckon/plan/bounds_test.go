@@ -151,7 +151,8 @@ func TestBounds(t *testing.T) {
 		},
 	} {
 		p := planPreloads(t, 130)
-		if tc.change(p); p.Dataset() == nil {
+		tc.change(p)
+		if p.Dataset() == nil {
 			p.setBounds()
 		}
 		got := p.Bounds

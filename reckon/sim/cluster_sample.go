@@ -53,7 +53,8 @@ func (c *Cluster) Watch(leaderless bool) (look func()) {
 	}
 	var again func()
 	again = func() {
-		if look(); !c.over {
+		look()
+		if !c.over {
 			c.Loop.After(every, loop.Label{Kind: loop.Scenario, Subject: loop.Nobody}, again)
 		}
 	}

@@ -223,7 +223,8 @@ func TestLies(t *testing.T) {
 		lies := rows[name]
 		told.Go(func() error {
 			for i, x := range lies {
-				if x.try(t); !every && !x.truth {
+				x.try(t)
+				if !every && !x.truth {
 					lies = lies[:i+1]
 					break
 				}

@@ -212,7 +212,8 @@ func (rc *recount) quantiles() {
 		q    *results.Quantiles
 	}{{"all", l.All}, {"before", l.Before}, {"during", l.During}, {"after", l.After}, {"reads", l.Reads}, {"writes", l.Writes}} {
 		ms := rc.latencies(q.name)
-		if rc.same("latency "+q.name+" is there", q.q != nil, len(ms) > 0); q.q == nil || len(ms) == 0 {
+		rc.same("latency "+q.name+" is there", q.q != nil, len(ms) > 0)
+		if q.q == nil || len(ms) == 0 {
 			continue
 		}
 		rc.same("latency "+q.name+" n", q.q.N, len(ms))

@@ -61,7 +61,8 @@ func (rc *recount) answers() {
 				}
 			}
 		}
-		if rc.same("answers "+name+" is there", got != nil, len(ms) > 0); got == nil {
+		rc.same("answers "+name+" is there", got != nil, len(ms) > 0)
+		if got == nil {
 			continue
 		}
 		rc.same("answers "+name+" sent", got.Sent, len(ms))
@@ -72,7 +73,8 @@ func (rc *recount) answers() {
 		} {
 			what := fmt.Sprintf("answers %s p%v", name, 100*p)
 			want := smallest(ms, p)
-			if rc.same(what+" is null", q == nil, math.IsInf(want, 1)); q != nil {
+			rc.same(what+" is null", q == nil, math.IsInf(want, 1))
+			if q != nil {
 				rc.is(what, *q, want)
 			}
 		}

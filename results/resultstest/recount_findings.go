@@ -32,7 +32,8 @@ func (rc *recount) findings() {
 	}
 	if f.Stale != nil {
 		n, early, by := rc.staleReads()
-		if rc.same("stale reads", f.Stale.N, n); rc.info.LocalReads && n > 0 {
+		rc.same("stale reads", f.Stale.N, n)
+		if rc.info.LocalReads && n > 0 {
 			rc.same("stale reads before any fault", f.Stale.Before, early)
 			if !by[f.Stale.Member] {
 				rc.wrong = append(rc.wrong, "no stale read went through "+f.Stale.Member)

@@ -138,7 +138,8 @@ func (rc *recount) short(g results.SlowGap) {
 	its := func(o *history.Op) bool { return rc.isOf(o, results.Downtime{Kind: g.Kind}) }
 	all, _ := rc.findGaps(its)
 	i := slices.IndexFunc(all, func(a away) bool { return !a.outage && math.Abs(rc.seconds(a.from)-g.At[0]) < 1e-5 })
-	if rc.same(fmt.Sprintf("the gap from %v s on is no outage", g.At[0]), true, i >= 0); i < 0 {
+	rc.same(fmt.Sprintf("the gap from %v s on is no outage", g.At[0]), true, i >= 0)
+	if i < 0 {
 		return
 	}
 	answered, lost := rc.countAnswered(all[i].from, all[i].to, its)

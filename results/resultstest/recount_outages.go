@@ -375,7 +375,8 @@ func (rc *recount) late() {
 		}
 	}
 	late := len(ms) >= 20 && 20*quick <= len(ms)
-	if rc.same("answers were late", d.Late != nil, late); late && d.Late != nil {
+	rc.same("answers were late", d.Late != nil, late)
+	if late && d.Late != nil {
 		rc.is("late_ms", *d.Late, smallest(ms, 0.5))
 	}
 }

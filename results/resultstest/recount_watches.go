@@ -83,7 +83,8 @@ func (rc *recount) watchers() {
 	rc.is("the latest event", w.Worst.Late, all[len(all)-1])
 	for name, q := range map[string]*results.Quantiles{"all": w.Late.All, "before": w.Late.Before, "during": w.Late.During, "after": w.Late.After} {
 		ms := rc.lateness(name)
-		if rc.same("late "+name+" is there", q != nil, len(ms) > 0); q == nil || len(ms) == 0 {
+		rc.same("late "+name+" is there", q != nil, len(ms) > 0)
+		if q == nil || len(ms) == 0 {
 			continue
 		}
 		rc.same("late "+name+" n", q.N, len(ms))

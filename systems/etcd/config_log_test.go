@@ -46,7 +46,8 @@ func logOfStart(t *testing.T, arguments, environment []string) string {
 	defer cancel()
 	var log strings.Builder
 	for lines := bufio.NewScanner(stderr); lines.Scan(); {
-		if log.WriteString(lines.Text() + "\n"); strings.Contains(lines.Text(), "added member") {
+		log.WriteString(lines.Text() + "\n")
+		if strings.Contains(lines.Text(), "added member") {
 			return log.String()
 		}
 	}

@@ -111,7 +111,8 @@ func TestGuestHearsOfItsLease(t *testing.T) {
 	if lost != 0 {
 		t.Errorf("it was told %d times, and its lease is there", lost)
 	}
-	if g.leases.checkPutError(77, rpctypes.ErrGRPCLeaseNotFound); lost != 1 {
+	g.leases.checkPutError(77, rpctypes.ErrGRPCLeaseNotFound)
+	if lost != 1 {
 		t.Errorf("it was told %d times, want once", lost)
 	}
 }

@@ -299,7 +299,8 @@ func (t *table) large() {
 			m.Cached = true
 			t.run(m) // so that all is in memory
 			v := bytes / t.run(m).Seconds()
-			if remove(); id == ours {
+			remove()
+			if id == ours {
 				generateOwn = append(generateOwn, g)
 				verifyOwn = append(verifyOwn, v)
 			} else {

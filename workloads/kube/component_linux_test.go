@@ -80,7 +80,8 @@ func (l *life) crash() { _ = l.last.Kill() }
 
 func (l *life) want(t *testing.T, said ...string) {
 	t.Helper()
-	if l.Stop(); !slices.Equal(l.said, said) {
+	l.Stop()
+	if !slices.Equal(l.said, said) {
 		t.Errorf("recorded %q\nwant     %q", l.said, said)
 	}
 }

@@ -13,7 +13,8 @@ func TestDamageIsPrintedWithWhatWasFound(t *testing.T) {
 		{Path: "file1", What: "corrupt", Found: "block 2: zeros"}: "  file1: corrupt\n      block 2: zeros\n",
 	} {
 		var got strings.Builder
-		if printDamage(&got, "  ", *damage); got.String() != want {
+		printDamage(&got, "  ", *damage)
+		if got.String() != want {
 			t.Errorf("got %q, want %q", got.String(), want)
 		}
 	}

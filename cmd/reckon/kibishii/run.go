@@ -188,7 +188,8 @@ func (r *runFlags) call(ctx context.Context, e fleet.Etcd, operation string, out
 	if !r.json {
 		shown := time.Now()
 		c.Watch = func(o fleet.Operation) {
-			if printWaiting(o); o.Waiting == "" && time.Since(shown) > time.Second {
+			printWaiting(o)
+			if o.Waiting == "" && time.Since(shown) > time.Second {
 				shown = time.Now()
 				fmt.Fprintln(os.Stderr, history.Printable(progressLine(o)))
 			}

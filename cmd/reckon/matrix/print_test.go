@@ -27,7 +27,8 @@ func TestCommandThatGoesOn(t *testing.T) {
 	require.NoError(t, err)
 	dir.Index.Unfinished = 1
 	var out strings.Builder
-	if Print(&out, dir); !strings.Contains(out.String(), "reckon matrix --resume '"+location+"'\n") {
+	Print(&out, dir)
+	if !strings.Contains(out.String(), "reckon matrix --resume '"+location+"'\n") {
 		t.Errorf("it prints\n%s", out.String())
 	}
 }

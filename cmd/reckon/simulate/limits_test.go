@@ -37,7 +37,8 @@ func TestNumbersOfRepeatedFaults(t *testing.T) {
 		} {
 			h, info, s := simulated(t, "etcd simple uniform timeline", seed, "faults="+faults, "duration=19s",
 				"rate=40", "write-ratio=1", "payload-size=2000", "max-key=4")
-			if checkTraffic(t, h, info); !hasRow(s, limit.row) {
+			checkTraffic(t, h, info)
+			if !hasRow(s, limit.row) {
 				t.Errorf("seed %d, %s: got no row %q, but %+v", seed, faults, limit.row, scorecard.Of(s).Rows)
 			}
 		}
@@ -59,7 +60,8 @@ func TestRowsOfLinks(t *testing.T) {
 		{"pause", []string{"payload-size=1000"}, "TCP backlog", false},
 	} {
 		h, info, s := simulated(t, "etcd simple uniform "+tc.fault, 1, append([]string{"duration=12s"}, tc.flags...)...)
-		if checkTraffic(t, h, info); hasRow(s, tc.row) != tc.want {
+		checkTraffic(t, h, info)
+		if hasRow(s, tc.row) != tc.want {
 			t.Errorf("%s %v: want the row %q: %t; got %+v and %+v", tc.fault, tc.flags, tc.row, tc.want,
 				s.Bottlenecks.Link, s.Bottlenecks.Backlog)
 		}

@@ -156,7 +156,8 @@ func TestWrongCircumstancesAreFound(t *testing.T) {
 		s := right
 		s.Findings.Members = slices.Clone(s.Findings.Members)
 		s.Findings.Outages = slices.Clone(s.Findings.Outages)
-		if spoil(&s.Findings); len(resultstest.Recount(h, info, s)) == 0 {
+		spoil(&s.Findings)
+		if len(resultstest.Recount(h, info, s)) == 0 {
 			t.Errorf("not found: %s", name)
 		}
 	}

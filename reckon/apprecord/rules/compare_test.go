@@ -176,7 +176,8 @@ func TestProblemThatTheNextStepCuresWarns(t *testing.T) {
 		revoked(w)
 		w.tell(apprecord.Input{Kind: apprecord.StepEnded})
 		for second := 0; !w.IsDecided(); second++ {
-			if w.wait(1); second == backAt {
+			w.wait(1)
+			if second == backAt {
 				w.register("c1", 2, "svc/1")
 			}
 		}

@@ -65,7 +65,8 @@ func (t *Tracker) setLeases(s Snapshot, from, to time.Duration) {
 	}
 	for id, use := range t.owners {
 		if !alive[id] && use.at < from {
-			if delete(t.owners, id); t.isKeptUp(use, minLasting) {
+			delete(t.owners, id)
+			if t.isKeptUp(use, minLasting) {
 				t.Leaseless[use.instance] = true
 			}
 		}

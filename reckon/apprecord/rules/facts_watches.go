@@ -111,7 +111,8 @@ func (r *watchedRange) endLongPauses(now time.Duration) {
 // ageWatches extends the tenures of open watches until now.
 func (t *Tracker) ageWatches(now time.Duration) {
 	for h, r := range t.ranges {
-		if r.endLongPauses(now); len(r.levels) == 0 {
+		r.endLongPauses(now)
+		if len(r.levels) == 0 {
 			delete(t.ranges, h)
 		}
 		for i := range r.open {

@@ -200,7 +200,8 @@ func TestFailureNamesItsRequest(t *testing.T) {
 		w.fail("c1", request("put", key))
 		w.fail("c1", request("get", config))
 		c.first(w)
-		if w.beginSecondRound(); c.second != nil {
+		w.beginSecondRound()
+		if c.second != nil {
 			c.second(w)
 		}
 		goesOn := w.ShouldInject(apprecord.DropRequests, request("get", config))
@@ -221,7 +222,8 @@ func TestFailedStartNeverPasses(t *testing.T) {
 		if when == "in time" {
 			w.register("c1", 1, "svc/1")
 		}
-		if w.beginSecondRound(); when == "late" {
+		w.beginSecondRound()
+		if when == "late" {
 			w.register("c1", 1, "svc/1")
 		}
 		w.judge(t, apprecord.Registrations, nil)

@@ -95,7 +95,8 @@ func TestDroppedReadAfterAnEventMustBeRepeated(t *testing.T) {
 		w := newScenario(apprecord.Config{}, reload)
 		change := func() { w.put(key.Key); w.notify("c1", key.Key); w.wait(c.delay) }
 		w.wait(5)
-		if change(); !c.skipsFirst {
+		change()
+		if !c.skipsFirst {
 			reload(w)
 		}
 		w.wait(5)
@@ -105,7 +106,8 @@ func TestDroppedReadAfterAnEventMustBeRepeated(t *testing.T) {
 		read := request("get", key)
 		read.ReadsValues = !c.countsOnly
 		w.fail("c1", read)
-		if w.wait(2); c.then != nil {
+		w.wait(2)
+		if c.then != nil {
 			c.then(w)
 		}
 		if got := w.judge(t, apprecord.Updates, nil); !strings.HasPrefix(got, c.want) {

@@ -216,7 +216,8 @@ func TestWatches(t *testing.T) {
 		"resumed, and refused a moment later": {
 			fault: func(w *world) { w.cancel("c1", 1, "") }, want: "broken",
 			settled: func(w *world, second int64) {
-				if w.cancel("c1", 2, "compacted"); second == 0 {
+				w.cancel("c1", 2, "compacted")
+				if second == 0 {
 					w.watch("c1", 2, config)
 					w.now -= 900 * time.Millisecond // the next snapshot comes at once
 				}
@@ -231,7 +232,8 @@ func TestWatches(t *testing.T) {
 			w.cancel("c1", 10+second, "")
 		}},
 		"a short wait now and then": {fault: compacted, want: "broken", settled: func(w *world, second int64) {
-			if w.cancel("c1", 2, ""); second%7 < 2 {
+			w.cancel("c1", 2, "")
+			if second%7 < 2 {
 				w.watch("c1", 2, config)
 			}
 		}},

@@ -50,7 +50,8 @@ func TestFileInMemoryIsReported(t *testing.T) {
 	defer unix.Close(fd)
 	for _, cached := range []bool{false, true} {
 		r := UncachedReader{Cached: cached}
-		if r.Reset(fd, 0); (r.Limitation == "") != cached {
+		r.Reset(fd, 0)
+		if (r.Limitation == "") != cached {
 			t.Errorf("with Cached %v, the limitation is %q", cached, r.Limitation)
 		}
 	}

@@ -209,7 +209,8 @@ func TestInterruptReachesTheRunner(t *testing.T) {
 		rest, err := io.ReadAll(out)
 		assert.NoError(t, err, "%v", s)
 		assert.Equal(t, "interrupted\n", string(rest), "%v", s)
-		if cmd.Wait(); cmd.ProcessState.ExitCode() != 7 {
+		cmd.Wait()
+		if cmd.ProcessState.ExitCode() != 7 {
 			t.Errorf("%v: %v, want the runner's own status 7", s, cmd.ProcessState)
 		}
 	}

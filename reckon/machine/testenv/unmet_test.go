@@ -9,7 +9,8 @@ func TestOnlyCIFails(t *testing.T) {
 		t.Setenv("CI", c.ci)
 		t.Setenv("RECKON_TEST_WITHOUT", c.without)
 		said := &verdict{TB: t}
-		if Skip(said, "a disk that fails"); said.is != c.want {
+		Skip(said, "a disk that fails")
+		if said.is != c.want {
 			t.Errorf("CI=%s without %q: %s, want %s", c.ci, c.without, said.is, c.want)
 		}
 	}

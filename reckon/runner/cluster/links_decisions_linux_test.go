@@ -316,7 +316,8 @@ func TestOnlyIntactProbesCountAndOnlyOnce(t *testing.T) {
 	for _, packet := range [][]byte{corrupt, probe(7, 0)[:11], probe(8, 0), probe(7, 2)} {
 		p.recordArrival("n2", packet, 30)
 	}
-	if p.recordArrival("n3", probe(7, 0), 30); train.Reached() {
+	p.recordArrival("n3", probe(7, 0), 30)
+	if train.Reached() {
 		t.Errorf("got the delays %v from invalid probes", train.delays)
 	}
 	p.recordArrival("n2", probe(7, 1), 50)

@@ -54,7 +54,8 @@ func TestOnlyAFaultInEffectExplainsAnExit(t *testing.T) {
 			if tc.healed {
 				require.NoError(t, heal(t.Context()))
 				b.Answers("n1", following, nil)
-				if b.Verified(); !b.said("healed: mended, and answers again") {
+				b.Verified()
+				if !b.said("healed: mended, and answers again") {
 					t.Errorf("got the events %q", b.events)
 				}
 			}

@@ -50,7 +50,8 @@ func (c *Client) doUnderLock(op history.Op, only int, done func(history.Op)) {
 		err := h.acquire(op.Lock)
 		if h.paused = err == "" && op.Paused > 0; h.paused { // as a process that stands still
 			h.queued = cmp.Or(h.queued, c.loop.Now())
-			if task.WaitUntil(min(c.loop.Now()+op.Paused, h.until)); c.loop.Now() >= h.until {
+			task.WaitUntil(min(c.loop.Now()+op.Paused, h.until))
+			if c.loop.Now() >= h.until {
 				err = timedOut
 			}
 		}

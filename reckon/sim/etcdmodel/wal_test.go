@@ -247,7 +247,8 @@ func TestViewOfARottenLog(t *testing.T) {
 	_, err := b.disk.Rot(segmentName(0), 0, 0)
 	require.NoError(t, err)
 	v := newWALView(b.disk)
-	if v.Update(); v.Last() < b.promised.last {
+	v.Update()
+	if v.Last() < b.promised.last {
 		t.Errorf("the view ends at %d, where %d was promised", v.Last(), b.promised.last)
 	}
 }

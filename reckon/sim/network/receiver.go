@@ -101,7 +101,8 @@ func (s *stream) loseAcks(after time.Duration) {
 func (s *stream) cancelAcks(after time.Duration) {
 	for range s.acks.len() {
 		a := *s.acks.front()
-		if s.acks.pop(); a.made <= after {
+		s.acks.pop()
+		if a.made <= after {
 			*s.acks.push() = a
 		}
 	}

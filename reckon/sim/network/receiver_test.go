@@ -78,7 +78,8 @@ func TestAcknowledgementsAreReadInTheOrderOfTheirArrival(t *testing.T) {
 func TestLostAcknowledgementStartsTheTimer(t *testing.T) {
 	s := newReceiver(t)
 	s.route.back.shape.Cut = true
-	if s.transmitAck(ack{}); !s.hasLoss() || s.acks.len() != 0 {
+	s.transmitAck(ack{})
+	if !s.hasLoss() || s.acks.len() != 0 {
 		t.Errorf("got a loss: %t, and %d acknowledgements, want a loss and none", s.hasLoss(), s.acks.len())
 	}
 }

@@ -332,7 +332,8 @@ func (s *sender) setTimeout(now time.Duration) {
 // setTimer sets the timer for a probe if one may be sent, and else for the timeout. A probe is due no later than a
 // timeout that is counted from since.
 func (s *sender) setTimer(now, since time.Duration) {
-	if s.setTimeout(now); !s.mayProbe() {
+	s.setTimeout(now)
+	if !s.mayProbe() {
 		return
 	}
 	length := 2*s.srtt + minTimer

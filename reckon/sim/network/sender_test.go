@@ -150,7 +150,8 @@ func TestOrphanDrainsItsSendBuffer(t *testing.T) {
 		send("blocked", 100)
 		send("queued", 1)
 		w.do(ms, func() { c.end(w); send("next program", 1) })
-		if w.run(); !slices.Equal(w.got, c.want) {
+		w.run()
+		if !slices.Equal(w.got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, w.got, c.want)
 		}
 	}
@@ -167,7 +168,8 @@ func TestSlowWriteDropsWhatWaitsBehindIt(t *testing.T) {
 		send("first", segments)
 		w.do(time.Second, func() { send("copy", 1) })
 		w.do(5100*ms, func() { send("late", 1) })
-		if w.run(); !slices.Equal(w.got, want) {
+		w.run()
+		if !slices.Equal(w.got, want) {
 			t.Errorf("%d segments: got %q, want %q", segments, w.got, want)
 		}
 	}
@@ -235,7 +237,8 @@ func TestStreamsDeliverEverythingInOrder(t *testing.T) {
 			}
 			next++
 		})
-		if w.run(); next != messages {
+		w.run()
+		if next != messages {
 			t.Fatalf("seed %d: %d of %d messages arrived", seed, next, messages)
 		}
 	}

@@ -129,7 +129,8 @@ func TestFaultOfAMember(t *testing.T) {
 	s.Injections[2].TookLeader = true
 	for member, want := range map[string]int{"n1": 0, "n2": 1, "n3": 2, "n4": 2} {
 		d := results.Downtime{Scope: results.OfMember, Of: member, From: 2.8}
-		if attributeCause(s, &d, d.From, 500); *d.Injection != want {
+		attributeCause(s, &d, d.From, 500)
+		if *d.Injection != want {
 			t.Errorf("%s: fault %d, want %d", member, *d.Injection, want)
 		}
 	}
@@ -137,14 +138,16 @@ func TestFaultOfAMember(t *testing.T) {
 	s.Leaders.List = []results.Leadership{{Node: "n1"}}
 	s.Injections[0].Action.From = []string{"n4"}
 	d := results.Downtime{Scope: results.OfMember, Of: "n4", From: 2.8}
-	if attributeCause(s, &d, d.From, 500); *d.Injection != 0 {
+	attributeCause(s, &d, d.From, 500)
+	if *d.Injection != 0 {
 		t.Errorf("n4: fault %d, want the one that cut it from the leader", *d.Injection)
 	}
 
 	s.Injections = []results.Injection{did(4.86, results.Partitioned, "n2"), did(5.31, results.Partitioned, "n1", "n2")}
 	s.Injections[0].TookLeader = true
 	d = results.Downtime{Scope: results.OfMember, Of: "n1", From: 4.87}
-	if attributeCause(s, &d, 5.38, 500); *d.Injection != 0 {
+	attributeCause(s, &d, 5.38, 500)
+	if *d.Injection != 0 {
 		t.Errorf("n1: fault %d, want the one that took the leader as the outage began, and not the later cut", *d.Injection)
 	}
 }
@@ -236,7 +239,8 @@ func TestAmidFaults(t *testing.T) {
 		c.own.InEffect = new(7.0)
 		s := results.Summary{Injections: []results.Injection{c.own, {Acted: &c.other, InEffect: &c.other}}}
 		d := results.Downtime{Scope: results.OfAll, From: 7.01, Length: 16_000, Injection: new(0)}
-		if addConcurrentFaults(s, &d); hasAmbiguousCause(s, d) != c.amid {
+		addConcurrentFaults(s, &d)
+		if hasAmbiguousCause(s, d) != c.amid {
 			t.Errorf("%s: amid is not %v", name, c.amid)
 		}
 	}

@@ -151,7 +151,8 @@ func TestLiesAreFound(t *testing.T) {
 		if wrong := resultstest.Recount(h, info, s); len(wrong) > 0 {
 			t.Fatalf("without a lie: %q", wrong)
 		}
-		if lie(&s); len(resultstest.Recount(h, info, s)) == 0 {
+		lie(&s)
+		if len(resultstest.Recount(h, info, s)) == 0 {
 			t.Errorf("not found: %s", name)
 		}
 	}

@@ -19,7 +19,8 @@ func TestBeyondTheAccount(t *testing.T) {
 		r := asked(nil, history.Op{Store: c.store, Revision: c.revision})
 		r.history.Notices = []history.Notice{{Kind: history.WatchEvents, Store: c.store, Changes: []history.Change{{Revision: c.revision}}}}
 		r.plan.Setting.Shared = c.shared
-		if r.checkMaxRevision(10); len(r.violations) > 0 != c.want {
+		r.checkMaxRevision(10)
+		if len(r.violations) > 0 != c.want {
 			t.Errorf("%+v: %v", c, r.violations)
 		}
 	}

@@ -44,7 +44,8 @@ func TestSeenLate(t *testing.T) {
 		{"n3", 3100, 3500, true},
 	} {
 		r := asked(events, history.Op{Member: x.member, Outcome: history.OK, Call: at(x.call), Return: at(x.answer)})
-		if r.checkResponses(); len(r.violations) > 0 != x.want {
+		r.checkResponses()
+		if len(r.violations) > 0 != x.want {
 			t.Errorf("answered by %s from %d to %d ms: %v", x.member, x.call, x.answer, r.violations)
 		}
 	}
@@ -60,7 +61,8 @@ func TestAnsweredWithoutALeader(t *testing.T) {
 	}{{history.Read, false, true}, {history.Read, true, false}, {history.Write, true, true}} {
 		r := asked(events, history.Op{Kind: x.kind, Member: "n2", Outcome: history.OK, Call: 1100 * time.Millisecond, Return: 1200 * time.Millisecond})
 		r.plan.Setting.Eventual = x.stale
-		if r.checkResponses(); len(r.violations) > 0 != x.want {
+		r.checkResponses()
+		if len(r.violations) > 0 != x.want {
 			t.Errorf("%v, reads may be stale: %t: %v", x.kind, x.stale, r.violations)
 		}
 	}
@@ -90,11 +92,13 @@ func TestWrittenAgain(t *testing.T) {
 	}
 	read := history.Op{Key: "a", Value: "x", Outcome: history.OK, Call: 20, Return: 30}
 	r := asked(nil, put(10), read, put(40))
-	if r.checkClocks(); len(r.violations) > 0 {
+	r.checkClocks()
+	if len(r.violations) > 0 {
 		t.Errorf("read between two writes: %v", r.violations)
 	}
 	r = asked(nil, read, put(40), put(50))
-	if r.checkClocks(); len(r.violations) == 0 {
+	r.checkClocks()
+	if len(r.violations) == 0 {
 		t.Error("read before any write: no validity check is violated")
 	}
 }
@@ -109,7 +113,8 @@ func TestAnsweredAtTheEndOfDeath(t *testing.T) {
 		at := ms * time.Millisecond
 		r := asked(events, history.Op{Member: "n1", Outcome: history.OK, Call: at - 50*time.Millisecond, Return: at})
 		r.faults[0].due = 3 * time.Second
-		if r.checkResponses(); len(r.violations) > 0 != want {
+		r.checkResponses()
+		if len(r.violations) > 0 != want {
 			t.Errorf("answered at %v: %v", at, r.violations)
 		}
 	}

@@ -38,7 +38,8 @@ func TestListedAgain(t *testing.T) {
 		p, err := plan.New(plan.Args{System: "etcd", Topology: "simple", Workload: workload, Fault: "none"}, nil)
 		require.NoError(t, err)
 		r := newValidator(p, h)
-		if r.checkClocks(); len(r.violations) != want {
+		r.checkClocks()
+		if len(r.violations) != want {
 			t.Errorf("%s: %v", workload, r.violations)
 		}
 	}

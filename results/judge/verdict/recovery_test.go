@@ -44,7 +44,8 @@ func TestFailedRecoveryNeedsASoundRun(t *testing.T) {
 		for _, failed := range c.failed {
 			c.run.Checks = append(c.run.Checks, check.Result{Name: failed, Verdict: check.Invalid})
 		}
-		if decide(&c.run, c.events...); c.run.Verdict != c.want {
+		decide(&c.run, c.events...)
+		if c.run.Verdict != c.want {
 			t.Errorf("%s: %s, want %s: %s", name, c.run.Verdict, c.want, c.run.Reason)
 		}
 	}

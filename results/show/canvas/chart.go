@@ -141,7 +141,8 @@ func (c Chart) Warnings() []string {
 			}
 		}
 	}
-	if slices.Sort(missing); len(missing) == 0 {
+	slices.Sort(missing)
+	if len(missing) == 0 {
 		return g.warnings()
 	}
 	return append(g.warnings(), "the font lacks "+strings.Join(slices.Compact(missing), ", ")+"; see --font")

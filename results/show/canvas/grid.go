@@ -328,7 +328,8 @@ func (g *grid) warnings() (all []string) {
 	if slices.ContainsFunc(g.fitted, isNarrow) {
 		all = append(all, "its text leaves no room for the data; give a larger width")
 	}
-	if slices.Sort(g.dropped); len(g.dropped) > 0 {
+	slices.Sort(g.dropped)
+	if len(g.dropped) > 0 {
 		all = append(all, fmt.Sprintf("its axes have no room for %q; give a larger size", slices.Compact(g.dropped)))
 	}
 	return all

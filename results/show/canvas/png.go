@@ -19,7 +19,8 @@ type pngEncoder struct {
 
 func (e *pngEncoder) encode(img *image.RGBA) ([]byte, error) {
 	const bitsPerSample, trueColor, filterUp = 8, 2, 2
-	if e.data.Reset(); e.compressor == nil {
+	e.data.Reset()
+	if e.compressor == nil {
 		e.compressor = zlib.NewWriter(&e.data)
 	}
 	e.compressor.Reset(&e.data)

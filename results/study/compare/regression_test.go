@@ -163,7 +163,8 @@ func TestViolationsAreWorse(t *testing.T) {
 			t.Errorf("%d and %d invalid: %q, want %q", tc.a, tc.b, got, tc.worse)
 		}
 		var table bytes.Buffer
-		if c.Table(&table); strings.Contains(table.String(), "\nworse: "+tc.worse) != (tc.worse != "") {
+		c.Table(&table)
+		if strings.Contains(table.String(), "\nworse: "+tc.worse) != (tc.worse != "") {
 			t.Errorf("%d and %d invalid:\n%s", tc.a, tc.b, &table)
 		}
 	}

@@ -107,7 +107,8 @@ func (ny *nightly) next(adjust func(night int, s *settings)) *index.Index {
 		request: index.Baseline{Dir: ny.root, Gate: true, MinChange: 0.1}, rates: "100, 200, 400", repeats: 3,
 		seed: uint64(ny.count), noise: 0.1, speed: 1, timeout: 1, definitions: results.DefinitionsVersion,
 	}
-	if adjust(ny.count, &s); s.missing {
+	adjust(ny.count, &s)
+	if s.missing {
 		return nil
 	}
 	cells := ny.cells(s)

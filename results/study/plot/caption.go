@@ -192,7 +192,8 @@ func (c *captioner) argumentsText() string {
 				values[valueOf(r, axis)] = true
 			}
 		}
-		if delete(values, ""); len(values) > 0 {
+		delete(values, "")
+		if len(values) > 0 {
 			parts = append(parts, axis+" "+strings.Join(slices.SortedFunc(maps.Keys(values), compare.Natural), ", "))
 		}
 	}

@@ -27,7 +27,8 @@ func selectRuns(all []compare.Run, where plotspec.Where) ([]compare.Run, error) 
 		if runs = matching; len(runs) > 0 && !isMistyped {
 			continue
 		}
-		if delete(found, ""); len(found) == 0 {
+		delete(found, "")
+		if len(found) == 0 {
 			return nil, fmt.Errorf("plot: no conclusive run has the argument or flag %q", axis)
 		}
 		values := strings.Join(slices.SortedFunc(maps.Keys(found), compare.Natural), ", ")

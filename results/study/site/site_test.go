@@ -119,7 +119,8 @@ func TestStrangersGetNothing(t *testing.T) {
 	}
 	r, err := http.Post(server.URL, "", nil)
 	require.NoError(t, err)
-	if r.Body.Close(); r.StatusCode != http.StatusMethodNotAllowed {
+	r.Body.Close()
+	if r.StatusCode != http.StatusMethodNotAllowed {
 		t.Errorf("POST: %d", r.StatusCode)
 	}
 }

@@ -54,7 +54,8 @@ func loadProject(ctx context.Context, c Config, in *interpolations) (_ *types.Pr
 		}
 	}()
 	var guard sizeGuard
-	if guard.addProjectDir(filepath.Dir(c.Files[0])); guard.err != nil {
+	guard.addProjectDir(filepath.Dir(c.Files[0]))
+	if guard.err != nil {
 		return nil, guard.err
 	}
 	hooks := cli.WithLoadOptions(func(o *loader.Options) {

@@ -39,7 +39,8 @@ func (p *Problem) Title() string {
 		}
 	}
 	who := p.service
-	if slices.SortFunc(hosts, link.CompareHosts); len(hosts) > 0 {
+	slices.SortFunc(hosts, link.CompareHosts)
+	if len(hosts) > 0 {
 		who = apprecord.Instance(who, listNames(hosts, len(hosts)))
 	}
 	return strings.TrimSpace(who + " " + p.what + " " + listNames(p.Keys, maxTitleNames))

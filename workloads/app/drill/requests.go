@@ -50,7 +50,8 @@ func requestScenario(name string, f apprecord.RequestFault, quick func(applicati
 				length = writeAfter
 				t.write(0)
 			}
-			if t.add(begin, length, string(f)); begin > 0 {
+			t.add(begin, length, string(f))
+			if begin > 0 {
 				t.write(begin)
 			}
 			if a.requests.revokesLeases() {

@@ -88,7 +88,8 @@ func TestHurrySkipsTheBackoff(t *testing.T) {
 	if got := <-s.exits; !got.Success || s.Running() {
 		t.Errorf("got %+v and running = %v, want a success and no process", got, s.Running())
 	}
-	if s.SkipBackoff(); len(s.started) != 2 {
+	s.SkipBackoff()
+	if len(s.started) != 2 {
 		t.Errorf("got %d starts, want 2", len(s.started))
 	}
 }
@@ -162,7 +163,8 @@ func TestResumeRepeatsAFailedStartUntilStop(t *testing.T) {
 		t.Errorf("got %v and running = %v, want a process", err, s.Running())
 	}
 	s.Stop()
-	if s.SkipBackoff(); len(s.started) != 2 {
+	s.SkipBackoff()
+	if len(s.started) != 2 {
 		t.Errorf("got %d starts, want 2", len(s.started))
 	}
 }

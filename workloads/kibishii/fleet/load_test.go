@@ -239,7 +239,8 @@ func TestOneNodeAtATimeSubstitutesForTheAggregator(t *testing.T) {
 	}
 	for _, round := range [][]creationWait{waits[:], waits[1:]} { // the first substitute dies
 		for i := range round {
-			if c.must(round[i].offerToSubstitute(t.Context())); round[i].substitutes != (i == 0) {
+			c.must(round[i].offerToSubstitute(t.Context()))
+			if round[i].substitutes != (i == 0) {
 				t.Errorf("of %d nodes, node %d substitutes: %v", len(round), i, round[i].substitutes)
 			}
 		}

@@ -144,7 +144,8 @@ func TestWorkersSurviveARestore(t *testing.T) {
 			n1.holds.Store(false)
 			<-end
 			reach("end")
-			if reach("earlier registration"); row.savedAt == "earlier registration" {
+			reach("earlier registration")
+			if row.savedAt == "earlier registration" {
 				_, err := c.client().Delete(t.Context(), nodesPrefix, clientv3.WithPrefix())
 				c.must(err)
 				c.awaitNodes(caller, 2)

@@ -52,7 +52,8 @@ func TestVerifyWaitsForTheRecordedFleet(t *testing.T) {
 					c.lastingWorker(node, c.root("data"))
 				}
 			}))
-			if slices.Sort(awaited); !slices.Equal(awaited, all[1:]) {
+			slices.Sort(awaited)
+			if !slices.Equal(awaited, all[1:]) {
 				t.Errorf("it waited for %v", awaited)
 			}
 		})
@@ -87,7 +88,8 @@ func TestPassesDeleteOnlyTheirOwnOldKeys(t *testing.T) {
 		opsPrefix: 1, commandsPrefix: 1, generatedPrefix: 1, statusPrefix: 2, resultsPrefix: 2,
 	} {
 		resp, err := c.client().Get(t.Context(), prefix, clientv3.WithPrefix())
-		if c.must(err); resp.Count != keptPasses*perPass+1 {
+		c.must(err)
+		if resp.Count != keptPasses*perPass+1 {
 			t.Errorf("%d keys below %s, want those of %d passes and of the other caller", resp.Count, prefix, keptPasses)
 		}
 	}

@@ -52,7 +52,8 @@ func TestAdvise(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(text, "ADVISED"))
 	rows := tableRows(all, nil, 200*time.Millisecond)
 	var printed strings.Builder
-	if printTable(&printed, rows); strings.ContainsAny(printed.String(), "|*") {
+	printTable(&printed, rows)
+	if strings.ContainsAny(printed.String(), "|*") {
 		t.Errorf("the terminal gets Markdown:\n%s", &printed)
 	}
 	text = markdownTable(rows)

@@ -174,7 +174,8 @@ func TestKilledRevisionsLoseNothing(t *testing.T) {
 			}
 			_, err = OpenToRevise(path)
 			require.NoError(t, err)
-			if runMissing(t, path); countRuns(t, path) != len(asked) {
+			runMissing(t, path)
+			if countRuns(t, path) != len(asked) {
 				t.Fatalf("seed %d, edit %d: got %d runs, want %d", seed, edit, countRuns(t, path), len(asked))
 			}
 		}

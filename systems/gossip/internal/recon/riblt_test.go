@@ -54,7 +54,8 @@ func sketch(c ibltCode, cells int, ids []uint64) *ibltSketch {
 func decode(c ibltCode, remote, local *ibltSketch) (*ibltDecoder, int) {
 	d := newIBLTDecoder(c, 1<<20)
 	for i := range remote.Len() {
-		if d.Add(remote.At(i), local.At(i)); d.Done() {
+		d.Add(remote.At(i), local.At(i))
+		if d.Done() {
 			return d, i + 1
 		}
 	}

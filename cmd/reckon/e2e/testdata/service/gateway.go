@@ -56,7 +56,8 @@ func (p program) useGateway() {
 	g.token = login.Token
 	repeat(func() {
 		before := g.version("in")
-		if g.post("watch", object{"create_request": object{"key": []byte("in")}}); g.version("in") != before {
+		g.post("watch", object{"create_request": object{"key": []byte("in")}})
+		if g.version("in") != before {
 			log.Print("watch: in changed after the read")
 		}
 		before = g.version("out")

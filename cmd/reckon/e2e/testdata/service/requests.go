@@ -74,7 +74,8 @@ func (p program) registerAgain(checksError bool) {
 	p.registerOnce(p.node())
 	p.inSessions(func(s *concurrency.Session) {
 		_, err := p.Put(within(2), p.node(), secret, clientv3.WithLease(s.Lease()))
-		if log.Print("registered again: error ", err); err == nil || !checksError {
+		log.Print("registered again: error ", err)
+		if err == nil || !checksError {
 			<-s.Done()
 		}
 	})
@@ -108,7 +109,8 @@ func (p program) workUnderLock(knowsOwnLease bool) {
 func (p program) pollConfig(survivesErrors bool) {
 	for ; ; sleep(2) {
 		if _, err := p.Get(within(5), configDir, clientv3.WithPrefix()); err != nil {
-			if log.Print("poll: ", err); !survivesErrors {
+			log.Print("poll: ", err)
+			if !survivesErrors {
 				return
 			}
 		}
@@ -140,7 +142,8 @@ func (p program) readAfterEvents(repeatsRead bool) {
 		defer cancel()
 		for range p.Watch(ctx, key, clientv3.WithRev(p.list(key))) {
 			if _, err := p.Get(within(2), key); err != nil {
-				if log.Print("reload: ", err); repeatsRead {
+				log.Print("reload: ", err)
+				if repeatsRead {
 					return
 				}
 			}

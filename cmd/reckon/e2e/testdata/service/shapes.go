@@ -98,7 +98,8 @@ var buggyShapes = map[string]func(program){
 		repeat(func() { p.Put(within(2), p.node(), secret); sleep(2) })
 	},
 	"one-instance": func(p program) {
-		if p.registerOnce(p.node()); p.host == "c1" {
+		p.registerOnce(p.node())
+		if p.host == "c1" {
 			p.register(p.node())
 		}
 	},

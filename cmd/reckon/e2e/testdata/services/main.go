@@ -447,7 +447,8 @@ func cron(root context.Context) {
 			}
 			for _, kv := range r.Kvs {
 				var j struct{ Every int64 }
-				if json.Unmarshal(kv.Value, &j); j.Every <= 0 {
+				json.Unmarshal(kv.Value, &j)
+				if j.Every <= 0 {
 					continue
 				}
 				name, slot := path.Base(string(kv.Key)), time.Now().Unix()/j.Every*j.Every
