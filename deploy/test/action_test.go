@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 const actionMatrix = `system: etcd
@@ -22,9 +24,7 @@ thresholds: ["outage < 400ms"]
 // The steps of action.yml run two shards, of which one misses a threshold, and merge them.
 func TestAction(t *testing.T) {
 	hub := newHub(t)
-	if err := os.WriteFile(filepath.Join(hub.workspace, "my nightly.yaml"), []byte(actionMatrix), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(filepath.Join(hub.workspace, "my nightly.yaml"), []byte(actionMatrix), 0o666))
 	shard := func(n string) *job {
 		return hub.run(map[string]string{"matrix": "my nightly.yaml", "shard": n + "/2", "flags": "--simulate\n--jobs 1\n", "name": "shard-" + n})
 	}

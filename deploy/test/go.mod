@@ -5,6 +5,7 @@ go 1.27.0
 
 require (
 	github.com/rhysd/actionlint v1.7.12
+	github.com/stretchr/testify v1.12.1
 	k8s.io/api v0.38.0
 	k8s.io/apimachinery v0.38.0
 	k8s.io/client-go v0.38.0

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/util/yaml"
@@ -41,9 +42,7 @@ func kustomized(t *testing.T, dir string) (objects [][]byte) {
 func documents(t *testing.T, file string) (objects [][]byte) {
 	t.Helper()
 	f, err := os.Open(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	docs := yaml.NewDocumentDecoder(f)
 	defer docs.Close()
@@ -105,27 +104,19 @@ func TestFieldsAreKnown(t *testing.T) {
 // pulled from a registry.
 func TestOwnImage(t *testing.T) {
 	page, err := os.ReadFile("../kibishii/README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	m := regexp.MustCompile("`docker tag reckon-kibishii (\\S+:local)`[^`]*`(newName: .+)` and `(newTag: .+)` in `(.+)`").FindSubmatch(page)
 	if m == nil {
 		t.Fatal("the page does not say how to use an image of one's own")
 	}
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../kibishii")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(dir, os.DirFS("../kibishii")))
 	file := filepath.Join(dir, string(m[4]))
 	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	text = regexp.MustCompile("newName: .+").ReplaceAllLiteral(text, m[2])
 	text = regexp.MustCompile("newTag: .+").ReplaceAllLiteral(text, m[3])
-	if err := os.WriteFile(file, text, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(file, text, 0o644))
 	pods := 0
 	for _, object := range kustomized(t, filepath.Join(dir, "standalone")) {
 		for _, image := range regexp.MustCompile("image: (.+)").FindAllSubmatch(object, -1) {
@@ -143,9 +134,7 @@ func TestOwnImage(t *testing.T) {
 // not valid. kubectl wait wants one plain value.
 func TestWaitEndsWithTheJob(t *testing.T) {
 	text, err := os.ReadFile("../kubernetes/matrix.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	m := regexp.MustCompile(`kubectl wait --for=jsonpath='([^']+)'`).FindSubmatch(text)
 	if m == nil {
 		t.Fatal("matrix.yaml does not say how to wait for the shards")
@@ -157,13 +146,9 @@ func TestWaitEndsWithTheJob(t *testing.T) {
 		`{conditions: [{type: SuccessCriteriaMet}, {type: Complete}]}`: "Complete",
 	} {
 		path := jsonpath.New("wait").AllowMissingKeys(true)
-		if err := path.Parse(string(m[1])); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, path.Parse(string(m[1])))
 		job := map[string]any{}
-		if err := sigs.Unmarshal([]byte("status: "+status), &job); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, sigs.Unmarshal([]byte("status: "+status), &job))
 		var got strings.Builder
 		if err := path.Execute(&got, job); err != nil || got.String() != want {
 			t.Errorf("%s: %q, %v, want %q", status, &got, err, want)

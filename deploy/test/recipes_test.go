@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 )
 
@@ -20,9 +21,7 @@ import (
 func section(t *testing.T, page, heading string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("../../docs", page))
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	_, rest, found := strings.Cut(string(text), "# "+heading+"\n")
 	if !found {
 		t.Fatalf("%s has no heading %q", page, heading)
@@ -234,15 +233,11 @@ func TestSlurmGatesANightThatMissesAThreshold(t *testing.T) {
 // GitHub gives the pull request of a fork neither variables nor secrets.
 func TestWorkflowsOfPullRequestsHaveTheirOwnValues(t *testing.T) {
 	pages, err := filepath.Glob("../../docs/*/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	workflows := 0
 	for _, page := range pages {
 		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, workflow := range regexp.MustCompile("(?s)\non: pull_request\n.*?```").FindAllString(string(text), -1) {
 			workflows++
 			if used := regexp.MustCompile(`\b(vars|secrets)\.\w+`).FindString(workflow); used != "" {
@@ -296,9 +291,7 @@ func TestThePullRequestRecipeFailsASlowerBranch(t *testing.T) {
 // scripts/ci/test-manual runs the walk-through's commands on that example, and checks their outputs.
 func TestTheWalkThroughShowsItsExample(t *testing.T) {
 	example, err := os.ReadFile("../../examples/nightly.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	if shown := block(t, "Every night", "yaml"); !strings.HasSuffix(string(example), shown) {
 		t.Errorf("examples/nightly.yaml does not end with\n%s", shown)
 	}

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -35,9 +36,7 @@ import (
 func port(t *testing.T) int {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer l.Close()
 	return l.Addr().(*net.TCPAddr).Port
 }
@@ -48,9 +47,7 @@ func start(t *testing.T, path string, args ...string) {
 	var out bytes.Buffer
 	cmd := exec.Command(path)
 	cmd.Args, cmd.Stdout, cmd.Stderr = args, &out, &out
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, cmd.Start())
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
@@ -73,18 +70,12 @@ func serve(t *testing.T) *rest.Config {
 	_, programs, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
 	server := filepath.Join(programs, "kube-apiserver")
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	keyFile := filepath.Join(dir, "key.pem")
 	text := pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)})
-	if err := os.WriteFile(keyFile, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(keyFile, text, 0o600))
 	tokens := filepath.Join(dir, "tokens.csv")
-	if err := os.WriteFile(tokens, []byte("sesame,admin,1,system:masters\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.WriteFile(tokens, []byte("sesame,admin,1,system:masters\n"), 0o600))
 	client, peer, secure := port(t), port(t), port(t)
 	store := fmt.Sprintf("http://127.0.0.1:%d", client)
 	start(t, "../../bin/reckon", "reckon-etcd", "--data-dir="+filepath.Join(dir, "etcd"), "--listen-client-urls="+store, "--advertise-client-urls="+store,
@@ -109,9 +100,7 @@ func TestServerTakesThem(t *testing.T) {
 	delete(all, "kibishii/standalone")
 	config := serve(t)
 	set, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	for set.RESTClient().Get().AbsPath("/readyz").Do(ctx).Error() != nil {
@@ -123,9 +112,7 @@ func TestServerTakesThem(t *testing.T) {
 	}
 	mapper := restmapper.NewDeferredDiscoveryRESTMapper(memory.NewMemCacheClient(set.Discovery()))
 	client, err := dynamic.NewForConfig(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	create := func(from, namespace string, text []byte) {
 		t.Helper()
 		var o unstructured.Unstructured

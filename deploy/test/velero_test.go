@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -20,13 +21,9 @@ import (
 // to outlive their claims, and write patches for images into the provider's directory.
 func TestVeleroInstallsKibishii(t *testing.T) {
 	home := t.TempDir()
-	if err := os.CopyFS(filepath.Join(home, "reckon/deploy/kibishii"), os.DirFS("../kibishii")); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.CopyFS(filepath.Join(home, "reckon/deploy/kibishii"), os.DirFS("../kibishii")))
 	page, err := os.ReadFile("../kibishii/README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	m := regexp.MustCompile(`KIBISHII_DIRECTORY=(\S+)`).FindSubmatch(page)
 	if m == nil {
 		t.Fatal("the page does not name KIBISHII_DIRECTORY")
@@ -68,9 +65,7 @@ func whatVeleroSees(t *testing.T, objects [][]byte) (pods, volumes []string, rec
 	}
 	for _, text := range objects {
 		object, err := strict(text)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		switch o := object.(type) {
 		case *corev1.Pod:
 			see(o.Name, o.Annotations, o.Spec.Volumes)

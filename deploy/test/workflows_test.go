@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/rhysd/actionlint"
+	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 )
 
@@ -17,13 +18,9 @@ import (
 func lint(t *testing.T, name string, text []byte) []*actionlint.Error {
 	t.Helper()
 	l, err := actionlint.NewLinter(t.Output(), &actionlint.LinterOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	found, err := l.Lint(name, text, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return found
 }
 
@@ -35,9 +32,7 @@ func TestWorkflows(t *testing.T) {
 	}
 	for _, file := range files {
 		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if found := lint(t, file, text); len(found) > 0 {
 			t.Errorf("%s: %d errors, see above", file, len(found))
 		}
@@ -50,9 +45,7 @@ func TestWorkflows(t *testing.T) {
 // What docs/tasks/nightly.md offers to paste is well formed.
 func TestSnippets(t *testing.T) {
 	page, err := os.ReadFile("../../docs/tasks/nightly.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	workflows := 0
 	for _, m := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllSubmatch(page, -1) {
 		var object map[string]any
@@ -75,13 +68,9 @@ func TestSnippets(t *testing.T) {
 // A job without a history passes only if it is accepted, and so does one with an intended change.
 func TestOurNightlyCanBeAccepted(t *testing.T) {
 	text, err := os.ReadFile("../../.github/workflows/nightly.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var workflow struct{ Jobs map[string]workflowJob }
-	if err := yaml.Unmarshal(text, &workflow); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, yaml.Unmarshal(text, &workflow))
 	var got []string
 	for _, s := range workflow.Jobs["merge"].Steps {
 		if s.Uses == "./" {

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/results"
 )
 
@@ -103,9 +105,7 @@ func put(t testing.TB, path string, v any) {
 	if err == nil {
 		err = os.WriteFile(path, b, 0o666)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 }
 
 // ComparedLikeEtcd returns a run such as etcd has when its leader is killed: recovery takes one election

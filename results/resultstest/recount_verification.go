@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/reckon/history"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -16,13 +18,9 @@ func RecountVerification(t *testing.T, dirs ...string) map[string]string {
 	totals := map[string]int64{}
 	for _, path := range dirs {
 		dir, err := results.Open(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		h, _, err := dir.History()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		totals["runs"]++
 		recountPasses(h.Passes, totals)
 		recountWrites(h, totals)

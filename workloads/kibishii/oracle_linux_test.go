@@ -103,9 +103,7 @@ func (t *testTree) write(name string, b []byte) {
 
 func (t *testTree) must(err error) {
 	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 }
 
 func (t *testTree) generate(s Spec, o Options) Result {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // Mounts returns the mounts that this process sees, one a line, without those of container engines
@@ -12,9 +14,7 @@ import (
 func Mounts(t testing.TB) string {
 	t.Helper()
 	b, err := os.ReadFile("/proc/self/mounts")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	lines := strings.Split(strings.TrimSpace(string(b)), "\n")
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool {
 		foreign := []string{" fuse", "/docker/", "/containerd/", "/containers/"}

@@ -17,6 +17,7 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
 )
@@ -81,9 +82,7 @@ func (b Browser) Open(t *testing.T, address string, w Window) *Page {
 	t.Cleanup(stop)
 	p := &Page{t: t, ctx: ctx}
 	p.Do()
-	if err := chromedp.Listen(ctx, p.hear); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, chromedp.Listen(ctx, p.hear))
 	scheme := "light"
 	if w.Dark {
 		scheme = "dark"

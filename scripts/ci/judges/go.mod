@@ -4,6 +4,7 @@ go 1.27.0
 
 require (
 	github.com/reckon-bench/reckon v0.0.0
+	github.com/stretchr/testify v1.12.1
 	go.etcd.io/etcd/tests/v3 v3.7.5
 	go.uber.org/zap v1.28.0
 )
@@ -62,7 +63,6 @@ require (
 	github.com/soheilhy/cmux v0.1.5 // indirect
 	github.com/spf13/cobra v1.10.2 // indirect
 	github.com/spf13/pflag v1.1.0 // indirect
-	github.com/stretchr/testify v1.12.1 // indirect
 	github.com/tidwall/btree v1.8.2 // indirect
 	github.com/tmc/grpc-websocket-proxy v0.0.0-20220101234140-673ab2c3ae75 // indirect
 	github.com/twpayne/go-geom v1.7.0 // indirect

@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"go.etcd.io/etcd/tests/v3/robustness/model"
 	"go.etcd.io/etcd/tests/v3/robustness/report"
 	"go.etcd.io/etcd/tests/v3/robustness/validate"
@@ -63,13 +64,9 @@ func TestRecordedRuns(t *testing.T) {
 	}
 	for _, path := range paths {
 		dir, err := results.Open(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		h, _, err := dir.History()
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		agree(t, path, h, false, check.Valid)
 		if lie(h) {
 			agree(t, path+" with a stale read", h, false, check.Invalid)
@@ -136,22 +133,14 @@ func validated(t *testing.T, h *history.History, persisted []model.EtcdRequest) 
 	run := export.Run{Each: all(h.Ops), Notices: all(h.Notices)}
 	dir := t.TempDir()
 	client := filepath.Join(dir, "client-0")
-	if err := os.Mkdir(client, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, os.Mkdir(client, 0o700))
 	for format, name := range map[string]string{"etcd-robustness": "operations.json", "etcd-watches": "watch.json"} {
 		var b bytes.Buffer
-		if err := export.Write(&b, format, run); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(client, name), b.Bytes(), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, export.Write(&b, format, run))
+		require.NoError(t, os.WriteFile(filepath.Join(client, name), b.Bytes(), 0o600))
 	}
 	reports, err := report.LoadClientReports(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	r := validate.ValidateAndReturnVisualize(zap.NewNop(), validate.Config{}, reports, persisted, limit)
 	if err := r.Assumptions.Error(); err != nil {
 		t.Fatalf("an assumption of etcd's validators does not hold: %v", err)
@@ -227,9 +216,7 @@ func porcupines(t *testing.T, h *history.History) check.Verdict {
 		all = append(all, x)
 	}
 	v, err := all.Judge(foreign.Promise{Model: "register"}, limit)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return v.Verdict
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"github.com/moby/sys/reexec"
 	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -25,14 +26,10 @@ import (
 func New(t testing.TB, name string, flags ...string) reckon.System {
 	t.Helper()
 	w, err := reckon.Systems.Lookup(name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	fs := pflag.NewFlagSet(name, pflag.ContinueOnError)
 	s := w.New(fs)
-	if err := fs.Parse(flags); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, fs.Parse(flags))
 	return s
 }
 
@@ -56,9 +53,7 @@ func Start(t testing.TB, s reckon.System, n int) *Cluster {
 	host := testenv.LoopbackNet(t)
 	for i := 1; i <= n; i++ {
 		dir := filepath.Join(t.TempDir(), "data")
-		if err := os.Mkdir(dir, 0o700); err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, os.Mkdir(dir, 0o700))
 		c.Members = append(c.Members, reckon.Member{Name: fmt.Sprintf("n%d", i), Addr: netip.MustParseAddr(fmt.Sprint(host, i)), Dir: dir})
 	}
 	t.Cleanup(c.KillAll)

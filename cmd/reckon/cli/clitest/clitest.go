@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/reckon-bench/reckon/cmd/reckon/cli/launch"
 	"github.com/reckon-bench/reckon/results"
 )
@@ -48,8 +50,6 @@ func NeedHosts(t *testing.T) {
 func SummaryIn(t *testing.T, dir string) (s results.Summary) {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(dir, results.SummaryFile))
-	if err := errors.Join(err, json.Unmarshal(b, &s)); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, errors.Join(err, json.Unmarshal(b, &s)))
 	return s
 }

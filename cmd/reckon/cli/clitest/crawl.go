@@ -13,6 +13,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // CrawlResults follows every link and image of reckon serve for the directory, and of reckon site with and without
@@ -47,18 +49,12 @@ func CrawlServer(t *testing.T, reckon, dir, page string) map[string]string {
 	t.Helper()
 	serve := pagesCommand(t, reckon, "serve", dir, "--listen", "127.0.0.1:0")
 	stdout, err := serve.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := serve.Start(); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
+	require.NoError(t, serve.Start())
 	defer func() { _ = serve.Wait() }() // it was killed
 	defer func() { _ = serve.Process.Kill() }()
 	address, err := bufio.NewReader(stdout).ReadString('\n')
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return crawl(t, http.DefaultClient, strings.TrimSpace(address)+page)
 }
 
@@ -73,9 +69,7 @@ var relativeLink = regexp.MustCompile(`(?:href|src)="([^"#:]+)[#"]`)
 func crawl(t *testing.T, client *http.Client, start string) map[string]string {
 	t.Helper()
 	first, err := url.Parse(start)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	pages := map[string]string{}
 	for queue := []*url.URL{first}; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
@@ -83,9 +77,7 @@ func crawl(t *testing.T, client *http.Client, start string) map[string]string {
 			continue
 		}
 		response, err := client.Get(at.String())
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		body, err := io.ReadAll(response.Body)
 		if err := errors.Join(err, response.Body.Close()); err != nil || response.StatusCode != http.StatusOK {
 			t.Errorf("%s: got %s and %v, want 200: %.200s", at, response.Status, err, body)
@@ -93,9 +85,7 @@ func crawl(t *testing.T, client *http.Client, start string) map[string]string {
 		pages[at.RequestURI()] = string(body)
 		for _, m := range relativeLink.FindAllStringSubmatch(string(body), -1) {
 			to, err := response.Request.URL.Parse(html.UnescapeString(m[1])) // after any redirect
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if m[1] != "../" { // a list of files; it leaves the results in the end
 				queue = append(queue, to)
 			}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/stretchr/testify/require"
 
 	"github.com/reckon-bench/reckon/reckon/machine/resources"
 	"github.com/reckon-bench/reckon/reckon/machine/testenv"
@@ -24,9 +25,7 @@ import (
 // and the conditions hosts, holes and python.
 func ScriptParams(t *testing.T) testscript.Params {
 	testdata, err := filepath.Abs("testdata")
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
