@@ -52,10 +52,8 @@ func TestErrorRatesWithUnequalNodes(t *testing.T) {
 		slower.count(w.next(func(n int, s *settings) { unequalLeaders(n, s); s.timeout = 1.5 }).Baseline.Fails())
 	}
 	t.Logf("placebos: %+v; 50 %% slower: %+v", placebo, slower)
-	assert.LessOrEqual(t, placebo.failed, most,
-		"want at most %d placebos to fail, and at least 95 %% of the slower nights", most)
-	assert.GreaterOrEqual(t, slower.percent(), 95.0,
-		"want at most %d placebos to fail, and at least 95 %% of the slower nights", most)
+	assert.LessOrEqual(t, placebo.failed, most, "placebos that fail")
+	assert.GreaterOrEqual(t, slower.percent(), 95.0, "slower nights that fail")
 }
 
 func BenchmarkNightlyGateWithUnequalNodes(b *testing.B) {

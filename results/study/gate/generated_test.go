@@ -153,9 +153,9 @@ func TestErrorRates(t *testing.T) {
 	good, doubled := errorRates(t, seeds, noisyNights)
 	t.Logf("%.1f %% of %d good nights fail, and %.1f %% of %d with a doubling",
 		good.percent(), good.of, doubled.percent(), doubled.of)
-	assert.LessOrEqual(t, good.percent(), 3.0, "want at most 3 %%, and at least 95 %% of at least %d", 5*seeds/2)
-	assert.GreaterOrEqual(t, doubled.percent(), 95.0, "want at most 3 %%, and at least 95 %% of at least %d", 5*seeds/2)
-	assert.GreaterOrEqual(t, 2*doubled.of, 5*seeds, "want at most 3 %%, and at least 95 %% of at least %d", 5*seeds/2)
+	assert.LessOrEqual(t, good.percent(), 3.0)
+	assert.GreaterOrEqual(t, doubled.percent(), 95.0)
+	assert.GreaterOrEqual(t, 2*doubled.of, 5*seeds)
 }
 
 // withoutFault makes the target a cell without a fault, in a matrix without thresholds.
@@ -171,9 +171,9 @@ func TestErrorRatesOfTheDefaultGate(t *testing.T) {
 	t.Parallel()
 	for _, loop := range loops {
 		good, doubled := errorRates(t, 4, withoutFault(loop))
-		assert.LessOrEqual(t, good.percent(), 3.0, "%s: want at most 3 %%, and 95 %% of at least 10", loop)
-		assert.GreaterOrEqual(t, doubled.percent(), 95.0, "%s: want at most 3 %%, and 95 %% of at least 10", loop)
-		assert.GreaterOrEqual(t, doubled.of, 10, "%s: want at most 3 %%, and 95 %% of at least 10", loop)
+		assert.LessOrEqual(t, good.percent(), 3.0, loop)
+		assert.GreaterOrEqual(t, doubled.percent(), 95.0, loop)
+		assert.GreaterOrEqual(t, doubled.of, 10, loop)
 	}
 }
 
