@@ -1,5 +1,5 @@
 # What does pre-vote save under partial partitions, and do the workers' files survive the faults?
-# It takes about 16 minutes, and needs root for the worker's disk. plots/ then has service.pdf, tail.pdf,
+# It takes about 15 minutes, and needs root for the worker's disk. plots/ then has service.pdf, tail.pdf,
 # verification.pdf, service-table.tex and verification-table.tex:
 #
 #     reckon matrix examples/paper.yaml --result-location runs/paper
@@ -9,10 +9,10 @@ workload: uniform,kibishii
 fault: [partial-partition, intermittent-partial]
 flags:
   duration: 18s
-  fault-at: 3s
-  fault-for: 10s
+  fault-at: 2s
+  fault-for: 6s # without pre-vote the heal causes an outage, which must end before the load does
   mtbf: 2s
-  rate: 50
+  rate: 30
   slo: 1s
   number-clients: 2
   kibishii-once: true # the files that are verified after a fault were written before it
