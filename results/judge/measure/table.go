@@ -140,6 +140,9 @@ func withinSLO() []Measure {
 	})
 }
 
+// endedLeases is the stored name of the lost leases.
+const endedLeases = "ended leases"
+
 // operations is how many operations succeeded, and what became of them.
 var operations = []Measure{
 	{
@@ -152,14 +155,17 @@ var operations = []Measure{
 		}
 		return float64(o.Writes.Lost), 0
 	}},
-	{Name: "stale reads", Doc: "reads that missed an acknowledged write", of: func(o Outcome) (float64, int) {
-		if o.Reads == nil {
-			return math.NaN(), 0
-		}
-		return float64(o.Reads.Stale), 0
-	}},
 	{
-		Name: "ended leases", Printed: "lost leases", Doc: "leases that expired while their clients renewed them",
+		Name: "stale reads", Doc: "reads that missed an acknowledged write, if the workload has the check linearizable",
+		of: func(o Outcome) (float64, int) {
+			if o.Reads == nil {
+				return math.NaN(), 0
+			}
+			return float64(o.Reads.Stale), 0
+		},
+	},
+	{
+		Name: endedLeases, Printed: "lost leases", Doc: "leases that expired while their clients renewed them",
 		needs: "the workload lease",
 		of: func(o Outcome) (float64, int) {
 			if o.Leases == nil || o.Ops.Offered == 0 {
