@@ -12,7 +12,7 @@ bench: build bin/benchmark bin/reckon-without-deadlines ## run all Go benchmarks
 .PHONY: bench-quick
 bench-quick: ## start each benchmark behind a figure of the manual for a moment, except that of the lab
 	$(MAKE) -k QUICK=1 bench-overhead bench-peak bench-scale bench-growth bench-shards bench-disks bench-links bench-kibishii bench-data
-	$(BENCH) -short -bench '^Benchmark(NightlyGate.*|PullRequestGate)$$' ./results/study/gate
+	$(BENCH) -short -bench '^Benchmark(OutageRates.*|PullRequestGate)$$' ./results/study/gate
 	$(BENCH) -short -bench '^BenchmarkStream$$' ./reckon/check
 	$(BENCH) -short -bench '^BenchmarkInjection$$/kill' ./reckon/runner/cluster
 	$(BENCH) -short -bench '^BenchmarkSocketSample$$' ./reckon/runner/testbed
