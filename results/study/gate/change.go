@@ -117,7 +117,7 @@ func (s *series) remarksOn(state state) (text string) {
 	switch {
 	case s.stretch == nil:
 	case s.stretch.isDrift:
-		text += "; a slow drift from the good nights since " + s.stretch.before[0].night.label()
+		text += "; a slow drift since the night " + s.stretch.before[0].night.label()
 	default:
 		text += "; tested with " + human.CountOf(len(s.stretch.earlier), "earlier night")
 	}

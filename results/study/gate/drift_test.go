@@ -87,7 +87,7 @@ func TestASlowDriftFails(t *testing.T) {
 	h.expect(1, 38, 0)
 	h.expect(50, 60, 1)
 	h.expectReference(1, 10)
-	h.expectText("a slow drift from the good nights since c1 of", true)
+	h.expectText("a slow drift since the night c1 of", true)
 	h.expectText("tag: c10, now c60", true)
 	if got := h.last.Baseline.Matrices; got != referenceSize {
 		t.Errorf("got %d nights in the comparison, want %d", got, referenceSize)
