@@ -179,7 +179,10 @@ func (srv *Server) install(snap *raftpb.Snapshot) error {
 		return fmt.Errorf("install a snapshot: %w", err)
 	}
 	m := snap.GetMetadata()
-	srv.store, srv.applied, srv.snapshotAt, srv.confState = restored, m.GetIndex(), m.GetIndex(), m.GetConfState()
+	srv.store = restored
+	srv.applied = m.GetIndex()
+	srv.snapshotAt = m.GetIndex()
+	srv.confState = m.GetConfState()
 	srv.installed++
 	if c := srv.system.Checker; c != nil {
 		c.Restored(srv.env.ID(), srv.applied, srv.store.Hash())
