@@ -10,7 +10,8 @@ import (
 	"github.com/reckon-bench/reckon/reckon/history"
 )
 
-// countTimeout bounds one request for the defragmentation count. A member may not answer while it defragments.
+// countTimeout bounds a request for a member's counts that is repeated or optional. A member may not answer while it
+// defragments.
 const countTimeout = time.Second
 
 // defragment starts a defragmentation of the member. The undo function waits for it to end, and checks that the
@@ -22,7 +23,7 @@ func (t task) defragment(ctx context.Context, system admin.System) (string, undo
 		defer cancel()
 		return system.Defragmented(ctx, t.m, dial)
 	}
-	before, _, err := count(ctx)
+	before, _, err := system.Defragmented(ctx, t.m, dial)
 	if err != nil {
 		return "", nil, fmt.Errorf("defragment %s: %w", t.m.Name, err)
 	}
