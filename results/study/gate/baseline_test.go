@@ -153,7 +153,7 @@ var histories = []history{
 	{
 		"cells are added", []adjustment{{11, 60, func(s *settings) { s.rates = "800, 100, 200, 400" }}}, nil,
 		map[int][]string{
-			11: {"No history for 4 configurations.", "No earlier results: none rate=800"},
+			11: {"No history for 4 configurations.", "Configurations without earlier results: none rate=800"},
 			12: {"With 3 runs and this history"},
 		},
 	},
