@@ -230,6 +230,9 @@ var brief = []string{"--duration", "6s", "--fault-at", "1s", "--fault-for", "3s"
 // sessions are the flags of a run in which a follower fails for longer than the sessions that it keeps alive last.
 var sessions = strings.Fields("--balance sticky --leader n2 --duration 11s --fault-at 2s --fault-for 7s")
 
+// olderEtcd is the version to which a cluster is downgraded.
+const olderEtcd = "v3.6.16"
+
 var faultRuns = []faultRun{
 	// Several mechanisms in one run each, one after the other; the faults also have runs of their own below.
 	{args: `etcd --duration 14s --faults [{"fault":"slow-disk","at":1,"for":2},{"fault":"flaky-link","at":3.5,"for":2},{"fault":"refuse","at":6,"for":2},{"fault":"isolate-follower","at":8.5,"for":2,"with":{"cut":"reset"}},{"fault":"starve","at":11,"for":2}]`,
@@ -258,7 +261,7 @@ var faultRuns = []faultRun{
 	{args: "etcd torn-write --fault-for 3s", nodes: 3, injections: 1, want: []effect{unseats, answers}},
 	{args: "etcd lost-flush", nodes: 3, injections: 2, invalid: true},
 	{args: "etcd rolling --duration 12s --fault-at 1s --fault-for 6s", nodes: 3, injections: 3, want: []effect{unseats}},
-	{args: "etcd rolling --fault-at 1s --fault-for 3s --signal term --order followers-first --move-leader", nodes: 3, injections: 3, want: []effect{unseats, answers}},
+	{args: "etcd rolling --duration 12s --fault-at 1s --fault-for 3s --signal term --order followers-first --move-leader", nodes: 3, injections: 3, want: []effect{unseats, answers}},
 	{args: "etcd leader --signal term", nodes: 3, injections: 1, want: []effect{unseats, answers}},
 	{args: "etcd cut --fault-between leader,others", nodes: 3, injections: 1, want: []effect{unseats, answers}},
 	{args: "etcd cut --leader n1 --fault-from n1,n2 --fault-to n3,n4,n5 --fault-both-ways", nodes: 5, injections: 1, want: []effect{unseats, answers}},
@@ -327,7 +330,7 @@ var faultRuns = []faultRun{
 	{args: "etcd expire-certificate --tls all --expired both", nodes: 3, injections: 1, want: []effect{keeps, answers}},
 	{args: `etcd --tls all --faults [{"fault":"expire-certificate","at":2,"for":6},{"fault":"reset","at":3}]`, nodes: 3, injections: 2, want: []effect{unseats, answers}},
 	{args: "etcd upgrade --to-version /proc/self/exe --duration 18s --fault-at 1s --fault-for 12s", nodes: 3, injections: 3, want: []effect{unseats, answers}},
-	{args: "etcd downgrade --to-version v3.6.16 --duration 30s --fault-at 16s --fault-for 9s", nodes: 3, injections: 4, want: []effect{unseats, answers}},
+	{args: "etcd downgrade --to-version " + olderEtcd + " --duration 30s --fault-at 16s --fault-for 9s", nodes: 3, injections: 4, want: []effect{unseats, answers}},
 	{args: "etcd churn --churn-slot 2s --fault-at 1s --fault-for 6s", nodes: 3, injections: 3},
 	{args: "etcd leader,shape --fault-between nodes --fault-loss 1", nodes: 3, injections: 2, want: []effect{unseats, answers}},
 	{args: `etcd --faults [{"fault":"leader","target":"follower","at":2,"for":3},{"fault":"pause","at":3,"for":3}]`, nodes: 5, injections: 2, want: []effect{unseats}},
@@ -336,14 +339,22 @@ var faultRuns = []faultRun{
 // TestFaults injects faults into a real etcd, and wants the run to be valid, every injection and its
 // heal to be observed, and its effect.
 func TestFaults(t *testing.T) {
-	t.Parallel()
 	needHosts(t)
+	buildOlderEtcd(t) // before the parallel tests begin, because the compiler would starve their clusters
+	t.Parallel()
 	for _, b := range append(slices.Clone(faultRuns), otherFaultRuns(t)...) {
 		t.Run(strings.ReplaceAll(b.args, " ", "_"), func(t *testing.T) {
 			t.Parallel()
 			runFault(t, b)
 		})
 	}
+}
+
+// buildOlderEtcd puts olderEtcd into the cache, where a run finds it.
+func buildOlderEtcd(t *testing.T) {
+	p, err := plan.New(plan.Args{System: "etcd@" + olderEtcd, Topology: "simple", Workload: "uniform", Fault: "none"}, nil)
+	require.NoError(t, err)
+	require.NoError(t, p.Prepare(t.Context(), t.Output()))
 }
 
 // runFault runs the fault and judges the result.
