@@ -26,12 +26,16 @@ type undoFunc = func(context.Context) error
 func (t task) recordHeal(seen string) { t.injection.Verified(history.EndHealed, t.m.Name, seen) }
 
 // recordingFailure returns undo, extended to record its failure at once. The rest of the heal may start the member all
-// the same, and the store is not to blame if that member exits.
+// the same, and neither the store nor the machine is to blame if that member exits.
 func (t task) recordingFailure(undo undoFunc) undoFunc {
 	return func(ctx context.Context) error {
 		err := undo(ctx)
-		if err != nil {
-			t.Event(history.NewUnseen(t.injection.Number(), history.EndHealed, t.m.Name, err))
+		if err == nil {
+			return nil
+		}
+		t.Event(history.NewUnseen(t.injection.Number(), history.EndHealed, t.m.Name, err))
+		if n := t.find(t.m.Name); n != nil && n.holds.State() == reckon.Dead {
+			n.unhealed.Store(true)
 		}
 		return err
 	}

@@ -3,8 +3,14 @@ package cluster
 import (
 	"context"
 	"errors"
+	"syscall"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/reckon-bench/reckon/reckon"
+	"github.com/reckon-bench/reckon/reckon/history"
 )
 
 func TestAVerificationEndsWithItsMembersProcess(t *testing.T) {
@@ -20,5 +26,36 @@ func TestAVerificationEndsWithItsMembersProcess(t *testing.T) {
 	a.Verified()
 	if ended != context.Canceled {
 		t.Errorf("the verification ended with %v, want %v", ended, context.Canceled)
+	}
+}
+
+// etcd exits with status 0 or 1, by chance, if it is started although the cluster has refused to add it.
+func TestAFailedHealExplainsAnyExitOfTheProcessStartedAfterIt(t *testing.T) {
+	for _, tc := range []struct {
+		name  string
+		state reckon.State // during the heal
+		fails error
+		want  string
+	}{
+		{"started after a failed heal", reckon.Dead, errRefused, "ended n1"},
+		{"started after a heal", reckon.Dead, nil, string(history.Inconclusive)},
+		{"started before a failed heal", reckon.Paused, errRefused, string(history.Inconclusive)},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			b := newBed(t, "n1")
+			b.Monitor.Start()
+			a := NewAdministrator(AdministratorConfig{Cluster: b.Cluster})
+			release := b.hold(t, 0, tc.state)
+			heal := task{a, unseen{}, reckon.Member{Name: "n1"}}.recordingFailure(func(context.Context) error {
+				return tc.fails
+			})
+			require.Equal(t, tc.fails, heal(t.Context()))
+			release()
+			b.Answers("n1", following, nil)
+			b.Verified()
+
+			require.NoError(t, b.find("n1").process.Signal(syscall.SIGTERM))
+			b.awaitSaid(t, tc.want)
+		})
 	}
 }

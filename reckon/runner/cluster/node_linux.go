@@ -34,6 +34,7 @@ type node struct {
 	killed       bool               // the run ended the process, or its end has been recorded
 	activeFaults atomic.Int32       // node and disk faults in effect, which may make the process exit
 	hadFault     atomic.Bool        // there has been such a fault
+	unhealed     atomic.Bool        // a heal failed while it was held dead
 	damaged      sync.Map           // the set of reckon.DiskFault in effect
 	diskReport   string             // what was seen of the disk when the process was last started
 	groups       []string           // the files of control groups in which it is started

@@ -105,8 +105,9 @@ func (n *node) recordExit(p *host.Process, groups resources.Cgroup) {
 	}
 	err := fmt.Errorf("%s ended by itself (%v)%s", n.Name(), p.State(), n.log.Quote())
 	e := history.NewInconclusive(err.Error())
+	suggestsMachine := endedExternally(p.State()) || n.log.MissingResource() != ""
 	switch {
-	case endedExternally(p.State()) || n.log.MissingResource() != "": // the machine is at fault, not the store
+	case suggestsMachine && !n.unhealed.Load(): // the machine is at fault, not the store
 	case c.Monitor.Started():
 		e = history.NewEnded(n.Name(), fmt.Sprintf("%v, after: %s", p.State(), n.log.ExitReason()))
 	default:
