@@ -70,16 +70,15 @@ func TestObserveContainers(t *testing.T) {
 		t.Run(f.event, func(t *testing.T) {
 			c.t = t
 			var begun time.Time
-			var fault, name, member string
+			var name, member string
 			s, h := c.observes(true, func() []string {
 				i := c.leader()
 				begun = time.Now()
 				name = c.names[i]
 				member = fmt.Sprintf("n%d", i+1)
 				fill := strings.NewReplacer("NAME", name, "NETWORK", c.network, "ADDRESS", c.addresses[i])
-				fault = fill.Replace(f.do)
 				return append(c.as(visitor), "--duration", "12s", "--fault-at", "3s", "--fault-for", "5s",
-					"--fault-cmd", fault, "--heal-cmd", fill.Replace(f.undo))
+					"--fault-cmd", fill.Replace(f.do), "--heal-cmd", fill.Replace(f.undo))
 			})
 			if f.event == "disconnect" {
 				name = c.network // whose event names the container by its number
@@ -90,9 +89,7 @@ func TestObserveContainers(t *testing.T) {
 			marked := *s.Injections[0].InEffect
 			assert.GreaterOrEqual(t, from, marked-0.1, "Docker acted at %.2f s, marked was %.2f s", from, marked)
 			assert.LessOrEqual(t, from, marked+5, "Docker acted at %.2f s, marked was %.2f s", from, marked)
-			if !strings.Contains(s.Answer, `("`+fault+`")`) {
-				t.Errorf("the answer does not say what was done: %s", s.Answer)
-			}
+			assert.Contains(t, s.Answer, `("--fault-cmd")`, "the command may have credentials, so the flag names the fault")
 			away(t, s, member, from, to)
 			if h.Events[len(h.Events)-1].Kind != history.Phase {
 				t.Error("the record does not end with a phase")
