@@ -367,13 +367,14 @@ func timesTried(n int) string {
 // time.
 func (n *Nemesis) recordInjected(s plan.Injection, in reckon.Injection, begun time.Duration, tries int) time.Duration {
 	at := n.Clock.Now()
-	n.mu.Lock()
-	n.active = append(n.active, activeInjection{s, in.Heal})
-	n.mu.Unlock()
 	n.Event(history.NewInjected(history.Injection{
 		Number: s.Index, Fault: s.Fault, Target: in.Detail, PlannedFrom: s.From, PlannedTo: s.To, Took: at - begun,
 		Tries: tries, Rate: s.Rate, Ineffective: in.Ineffective, Control: in.Control, Region: in.Region,
 	}).When(at))
+	// Only now may Release find it, or its heal could be recorded first.
+	n.mu.Lock()
+	n.active = append(n.active, activeInjection{s, in.Heal})
+	n.mu.Unlock()
 	return at
 }
 
