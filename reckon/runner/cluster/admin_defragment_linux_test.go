@@ -32,6 +32,8 @@ func (s *stalled) Defragmented(ctx context.Context, _ reckon.Member, _ reckon.Di
 	}
 }
 
+var _ admin.Compactor = (*stalled)(nil)
+
 func (s *stalled) Defragment(context.Context, reckon.Member, reckon.Dial) error {
 	s.times.Add(1)
 	return nil
