@@ -352,7 +352,8 @@ func TestFaults(t *testing.T) {
 
 // buildOlderEtcd puts olderEtcd into the cache, where a run finds it.
 func buildOlderEtcd(t *testing.T) {
-	p, err := plan.New(plan.Args{System: "etcd@" + olderEtcd, Topology: "simple", Workload: "uniform", Fault: "none"}, nil)
+	args := plan.Args{System: "etcd@" + olderEtcd, Topology: "simple", Workload: "uniform", Fault: "none"}
+	p, err := plan.New(args, nil)
 	require.NoError(t, err)
 	require.NoError(t, p.Prepare(t.Context(), t.Output()))
 }

@@ -89,7 +89,7 @@ func TestObserveContainers(t *testing.T) {
 			marked := *s.Injections[0].InEffect
 			assert.GreaterOrEqual(t, from, marked-0.1, "Docker acted at %.2f s, marked was %.2f s", from, marked)
 			assert.LessOrEqual(t, from, marked+5, "Docker acted at %.2f s, marked was %.2f s", from, marked)
-			assert.Contains(t, s.Answer, `("--fault-cmd")`, "the command may have credentials, so the flag names the fault")
+			assert.Contains(t, s.Answer, `("--fault-cmd")`, "want the flag, as the command may have credentials")
 			away(t, s, member, from, to)
 			if h.Events[len(h.Events)-1].Kind != history.Phase {
 				t.Error("the record does not end with a phase")
